@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
@@ -148,7 +149,7 @@ func (f *fileAPI) download(c *call) error {
 	})
 }
 
-// stepBytes is how much of a download a client has to take within [stallWait].
+// stepBytes is about how much of a download a client has to take within [stallWait].
 const stepBytes = 256 << 10
 
 // send copies a file to the connection's own writer, which uses sendfile; that of echo does not. If it stops early, net/http
@@ -160,16 +161,29 @@ func (f *fileAPI) send(w http.ResponseWriter, body io.Reader, length int64) {
 	if _, local := body.(*os.File); !local {
 		buf := f.buffers.Get()
 		defer f.buffers.Put(buf)
-		copyN = func(w io.Writer, r io.Reader, n int64) (int64, error) {
-			return io.CopyBuffer(struct{ io.Writer }{w}, io.LimitReader(r, n), buf[:])
-		}
+		copyN = func(w io.Writer, r io.Reader, n int64) (int64, error) { return relay(w, r, n, buf[:]) }
 	}
-	for ; length > 0 && interrupted() == nil; length -= stepBytes {
+	for length > 0 && interrupted() == nil {
+		step := length
+		if step >= 2*stepBytes { // a photo goes in one step
+			step = stepBytes
+		}
 		_ = control.SetWriteDeadline(time.Now().Add(stallWait))
-		if sent, _ := copyN(w, body, min(length, stepBytes)); sent < min(length, stepBytes) {
+		if _, err := copyN(w, body, step); err != nil {
 			return
 		}
+		length -= step
 	}
+}
+
+// relay is [io.CopyN] with full buffers. TLS gives 16 KiB at a time, and each write would wake the client.
+func relay(w io.Writer, r io.Reader, n int64, buf []byte) (written int64, err error) {
+	for written < n && err == nil {
+		got, readErr := io.ReadFull(r, buf[:min(n-written, int64(len(buf)))])
+		got, err = w.Write(buf[:got])
+		written, err = written+int64(got), cmp.Or(err, readErr)
+	}
+	return written, err
 }
 
 // byteRange is the part of a file that a request gets, under that status.

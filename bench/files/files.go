@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/chatnode/chatnode/bench/internal/valid"
@@ -29,6 +30,8 @@ import (
 type Config struct {
 	Binary string // of chatnode; "" looks beside this program and in the path
 	Dir    string // in which a temporary directory takes all data; "" for the system's
+
+	Only []string // of [Parts]; nil for all
 
 	Turns       int
 	Window      time.Duration // of one measurement in one turn
@@ -53,6 +56,11 @@ func (c Config) Validate() error {
 	errs.Within("line", c.LineBytes>>20, 1, 4000)
 	errs.Within("photos", c.Photos, 1, 100_000)
 	errs.Within("slow_uploads", c.SlowUploads, 1, 512)
+	for _, name := range c.Only {
+		if !slices.Contains(Parts(), name) {
+			errs.Addf("only: %q is none of %s", name, strings.Join(Parts(), ", "))
+		}
+	}
 	if c.Window <= 0 || c.Window > time.Minute {
 		errs.Addf("window: give a time above 0, at most a minute")
 	}
@@ -76,7 +84,27 @@ type run struct {
 	rows       Table
 }
 
-// Run measures all rows. After an error the table has those that were measured before it.
+var parts = []struct {
+	name, what string
+	measure    func(*run, context.Context) error
+}{
+	{"memory", "slow uploads", (*run).memory}, // first, while the nodes have no heap left over from other work
+	{"photos", "photos", (*run).photos},
+	{"downloads", "downloads", (*run).downloads},
+	{"uploads", "uploads", (*run).uploads},
+	{"appends", "appends beside uploads", (*run).appends},
+	{"line", "a line that breaks", (*run).brokenLine},
+}
+
+// Parts names what can be measured alone.
+func Parts() (names []string) {
+	for _, p := range parts {
+		names = append(names, p.name)
+	}
+	return names
+}
+
+// Run measures the rows. After an error the table has those that were measured before it.
 func Run(ctx context.Context, cfg Config) (_ Table, err error) {
 	dir, err := os.MkdirTemp(cfg.Dir, "chatbench-files-")
 	if err != nil {
@@ -103,16 +131,13 @@ func Run(ctx context.Context, cfg Config) (_ Table, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, r.three.Close()) }()
-	for _, step := range []struct {
-		name    string
-		measure func(context.Context) error
-	}{
-		{"slow uploads", r.memory}, // first, while the nodes have no heap left over from other work
-		{"photos", r.photos}, {"downloads", r.downloads}, {"uploads", r.uploads}, {"appends beside uploads", r.appends}, {"a line that breaks", r.brokenLine},
-	} {
-		r.say("measuring %s", step.name)
-		if err := step.measure(ctx); err != nil {
-			return r.rows, fmt.Errorf("%s: %w", step.name, errors.Join(err, r.one.Alive(), r.three.Alive()))
+	for _, p := range parts {
+		if len(cfg.Only) > 0 && !slices.Contains(cfg.Only, p.name) {
+			continue
+		}
+		r.say("measuring %s", p.what)
+		if err := p.measure(r, ctx); err != nil {
+			return r.rows, fmt.Errorf("%s: %w", p.what, errors.Join(err, r.one.Alive(), r.three.Alive()))
 		}
 	}
 	return r.rows, nil

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -39,6 +40,7 @@ and 5 GB on the disk of --dir.`,
 	fs.StringVar(&cfg.Binary, "binary", "", "the chatnode binary (default: beside this one, else in the path)")
 	fs.StringVar(&cfg.Dir, "dir", "", "directory on the disk to be measured; the data is removed afterwards (default: the temporary one)")
 	fs.BoolVar(&asJSON, "json", false, "print JSON")
+	fs.StringSliceVar(&cfg.Only, "only", nil, "measure only these: "+strings.Join(files.Parts(), ", "))
 	flag(fs, &cfg.Turns, "turns", "how often each side is measured")
 	flag(fs, &cfg.Window, "window", "time of one side in one turn")
 	fs.Var((*size)(&cfg.LargeBytes), "large", "bytes of a large download, such as 256MB; an upload has half")

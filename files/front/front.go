@@ -55,17 +55,23 @@ type Deps struct {
 
 // Service is the files of the cluster as users see them. It may be used from many goroutines.
 type Service struct {
-	cfg    Config
-	deps   Deps
-	spread *spread.Spread
-	active active
+	cfg      Config
+	deps     Deps
+	spread   *spread.Spread
+	active   active
+	accesses *accesses
 }
 
 // New makes the service.
-func New(cfg Config, deps Deps) *Service { return &Service{cfg: cfg, deps: deps, spread: spread.New()} }
+func New(cfg Config, deps Deps) *Service {
+	return &Service{cfg: cfg, deps: deps, spread: spread.New(), accesses: newAccesses(deps.Backend)}
+}
 
 // Close waits for calls to slow replicas. No request may be running.
-func (s *Service) Close() { s.spread.Wait() }
+func (s *Service) Close() {
+	s.accesses.running.Wait()
+	s.spread.Wait()
+}
 
 // Config returns the limits.
 func (s *Service) Config() Config { return s.cfg }
@@ -97,7 +103,7 @@ func (s *Service) access(ctx context.Context, ref Ref, level wire.Level) (a read
 	if err := CheckLevel(s.deps.Backend.Level()); err != nil {
 		return a, err
 	}
-	return router.Ask(ctx, s.deps.Backend, reads.FileQuery{Conv: ref.Conv, User: ref.User, File: ref.ID, Level: level})
+	return s.accesses.read(ctx, ref, level)
 }
 
 // writer reads the access of a user who wants to upload.

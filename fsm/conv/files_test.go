@@ -26,7 +26,7 @@ func (s *scene) withFiles(user chat.UserID, files ...uint64) conv.Append {
 }
 
 func (s *scene) file(user chat.UserID, n uint64) reads.FileAccess {
-	return askScene(s, reads.FileQuery{Conv: s.in, User: user, File: id(n)})
+	return askScene(s, reads.FileQuery{Conv: s.in, Asks: []reads.FileAsk{{User: "stranger", File: id(n)}, {User: user, File: id(n)}}})[1]
 }
 
 func (s *scene) gallery() (seqs []chat.Seq) {

@@ -19,6 +19,10 @@ import (
 // idleMax is how many unused connections are kept to one node.
 const idleMax = 32
 
+// connectsMax is how many connections to one node are opened at once. The peer port closes those that take long to prove who they
+// are, and with hundreds of handshakes at once all would.
+const connectsMax = 4
+
 // downWait is how long a node that seems to be down gets for the question that begins every request. Without it a machine
 // that has fallen silent would slow down all uploads until it is replaced.
 const downWait = 100 * time.Millisecond
@@ -32,6 +36,7 @@ type Client struct {
 	mu     sync.Mutex // guards what follows
 	open   conns
 	idle   map[shard.NodeID][]net.Conn
+	turns  map[shard.NodeID]chan struct{} // one for each connection that is being opened
 	closed bool
 }
 
@@ -77,15 +82,43 @@ func (r remote) release(c net.Conn, sound bool) {
 	}
 }
 
+func (r remote) turn() chan struct{} {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.open == nil {
+		r.open, r.idle, r.turns = conns{}, map[shard.NodeID][]net.Conn{}, map[shard.NodeID]chan struct{}{}
+	}
+	if r.turns[r.node] == nil {
+		r.turns[r.node] = make(chan struct{}, connectsMax)
+	}
+	return r.turns[r.node]
+}
+
+// acquire returns an unused connection, or a fresh one.
+func (r remote) acquire(ctx context.Context) (c net.Conn, fresh bool, err error) {
+	if c = r.take(); c != nil {
+		return c, false, nil
+	}
+	turn := r.turn()
+	select {
+	case turn <- struct{}{}:
+		defer func() { <-turn }()
+	case <-ctx.Done():
+		return nil, false, context.Cause(ctx)
+	}
+	if c = r.take(); c != nil {
+		return c, false, nil
+	}
+	c, err = r.connect(ctx)
+	return c, true, err
+}
+
 func (r remote) connect(ctx context.Context) (net.Conn, error) {
 	c, err := r.Dial(ctx, r.node)
 	if err != nil {
 		return nil, err
 	}
 	r.mu.Lock()
-	if r.open == nil {
-		r.open, r.idle = conns{}, map[shard.NodeID][]net.Conn{}
-	}
 	r.open[c] = struct{}{}
 	if r.closed {
 		err = net.ErrClosed
@@ -126,14 +159,11 @@ func exchange(ctx context.Context, c net.Conn, kind byte, request []byte, wait t
 }
 
 // call makes the first exchange of an operation. Without an error the connection is the caller's to release.
-func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wait time.Duration) (c net.Conn, body []byte, err error) {
+func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wait time.Duration) (net.Conn, []byte, error) {
 	for {
-		c = r.take()
-		fresh := c == nil
-		if fresh {
-			if c, err = r.connect(ctx); err != nil {
-				return nil, nil, r.away(err)
-			}
+		c, fresh, err := r.acquire(ctx)
+		if err != nil {
+			return nil, nil, r.away(err)
 		}
 		body, refusal, err := exchange(ctx, c, kind, flat.Encode(nil, walk), wait)
 		if err == nil && refusal == nil {

@@ -8,7 +8,9 @@ import (
 	"log/slog"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -78,6 +80,34 @@ func TestRemoteDirectory(t *testing.T) {
 	if err := r.Discard(ended, files.Key{}, "ann"); err != nil || len(s.Dir.(*files.Dir).Unsent()) > 0 {
 		t.Errorf("an upload that was given up stays on a slow replica: %v", err)
 	}
+}
+
+// TestBurstConnectsInTurns: the peer port closes connections when many handshakes are under way.
+func TestBurstConnectsInTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var dialling atomic.Int64
+		answer := make(chan struct{})
+		c := &Client{Dial: func(context.Context, shard.NodeID) (net.Conn, error) {
+			dialling.Add(1)
+			<-answer
+			return nil, io.EOF
+		}}
+		var uploads sync.WaitGroup
+		for i := range 100 {
+			uploads.Go(func() {
+				_, _ = c.Replica([]shard.NodeID{"n1", "n2"}[i%2]).Begin(t.Context(), files.Upload{}, files.Mark{})
+			})
+		}
+		synctest.Wait()
+		if n := dialling.Load(); n != 2*connectsMax {
+			t.Errorf("%d connections to two nodes are being opened", n)
+		}
+		close(answer)
+		uploads.Wait()
+		if n := dialling.Load(); n != 100 {
+			t.Errorf("%d of 100 had their turn", n)
+		}
+	})
 }
 
 func TestStrangersGetNothing(t *testing.T) {

@@ -170,6 +170,9 @@ func (c *served) answer(body []byte, refusal error) error {
 // sendBytes is how much has to go out within [idleWait]. The reader passes it on at the pace of a client.
 const sendBytes = 256 << 10
 
+// copyBytes is how much is read and written at a time where TLS rules sendfile out.
+const copyBytes = 128 << 10
+
 func (c *served) send(ctx context.Context, s span) error {
 	r, err := c.Dir.Open(ctx, s.copy, s.offset, s.length)
 	if err != nil {
@@ -177,9 +180,19 @@ func (c *served) send(ctx context.Context, s span) error {
 	}
 	defer r.Close()
 	err = c.answer(nil, nil)
+	var buf []byte
+	if _, sendfile := c.conn.(io.ReaderFrom); !sendfile {
+		piece := c.pieces.Get()
+		defer c.pieces.Put(piece)
+		buf = piece[:copyBytes]
+	}
 	for left := s.length; left > 0 && err == nil; left -= sendBytes {
+		step, sent := min(left, sendBytes), int64(0)
 		if err = c.conn.SetWriteDeadline(time.Now().Add(idleWait)); err == nil {
-			_, err = io.CopyN(c.conn, r, min(left, sendBytes))
+			sent, err = io.CopyBuffer(c.conn, io.LimitReader(r, step), buf)
+		}
+		if err == nil && sent < step {
+			err = io.ErrUnexpectedEOF
 		}
 	}
 	return err

@@ -314,9 +314,9 @@ func dialEnrolment(ctx context.Context, addr string, own *tls.Certificate) (secu
 	if own != nil {
 		conf.Certificates = []tls.Certificate{*own}
 	}
-	t := tls.Client(raw, conf)
+	t := secure(tls.Client, raw, conf)
 	if err = t.HandshakeContext(ctx); err == nil && t.ConnectionState().NegotiatedProtocol == ALPNEnrol {
-		return secured{t}, nil
+		return t, nil
 	}
 	raw.Close() // nothing was said
 	if ctx.Err() != nil {

@@ -63,7 +63,7 @@ func (g Guard) Dialer(protocol string) Dialer {
 			g.track(raw, nil)
 			return raw, nil
 		}
-		t := tls.Client(raw, &tls.Config{
+		t := secure(tls.Client, raw, &tls.Config{
 			Certificates: []tls.Certificate{*own}, NextProtos: []string{protocol}, MinVersion: tls.VersionTLS13,
 			InsecureSkipVerify: true, VerifyConnection: g.verifyServer, // the certificate names a node, and no host
 		})
@@ -71,7 +71,7 @@ func (g Guard) Dialer(protocol string) Dialer {
 			return nil, errors.Join(err, raw.Close())
 		}
 		g.track(raw, certificateOf(t))
-		return secured{t}, nil
+		return t, nil
 	}
 }
 
@@ -144,29 +144,6 @@ func (g Guard) Expecting(dial Dialer, id shard.NodeID) Dialer {
 func (g Guard) member(from string, c net.Conn) error {
 	if err := g.Verify(shard.NodeID(from), c); err != nil {
 		return chat.E("connect", chat.Forbidden, err.Error(), nil)
-	}
-	return nil
-}
-
-// secured is a connection with TLS that closes at once. TLS would first say goodbye, and wait
-// five seconds for a peer that is cut off; all protocols of the port tell their own ends.
-type secured struct{ *tls.Conn }
-
-// Close implements [net.Conn].
-func (s secured) Close() error { return s.NetConn().Close() }
-
-// withTLS is a connection that has TLS.
-type withTLS interface {
-	ConnectionState() tls.ConnectionState
-	NetConn() net.Conn
-}
-
-// certificateOf gives the certificate of the other end, nil when it has shown none.
-func certificateOf(c net.Conn) *x509.Certificate {
-	if t, ok := c.(withTLS); ok {
-		if chain := t.ConnectionState().PeerCertificates; len(chain) > 0 {
-			return chain[0]
-		}
 	}
 	return nil
 }

@@ -32,8 +32,22 @@ func Split(l net.Listener, cfg Config, g Guard) (rpc, raft, files, enrol net.Lis
 // each connection.
 func TLSDialer(conf func() *tls.Config, protocol string) Dialer {
 	return func(ctx context.Context, addr string) (net.Conn, error) {
-		d := &tls.Dialer{Config: speaking(conf(), protocol), NetDialer: &net.Dialer{Timeout: dialTime}}
-		return d.DialContext(ctx, "tcp", addr)
+		ctx, cancel := context.WithTimeout(ctx, dialTime)
+		defer cancel()
+		raw, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
+		if err != nil {
+			return nil, err
+		}
+		own := speaking(conf(), protocol)
+		if own.ServerName == "" {
+			own.ServerName, _, _ = net.SplitHostPort(addr) // it was dialled
+		}
+		t := secure(tls.Client, raw, own)
+		if err := t.HandshakeContext(ctx); err != nil {
+			raw.Close() // the handshake's error says why
+			return nil, err
+		}
+		return t, nil
 	}
 }
 
@@ -124,7 +138,7 @@ var errProtocol = errors.New("no protocol of this port")
 
 func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 	if conf := s.guard.own(); conf != nil {
-		t := tls.Server(c, speaking(conf, ALPN, ALPNRaft, ALPNFiles))
+		t := secure(tls.Server, c, speaking(conf, ALPN, ALPNRaft, ALPNFiles))
 		to, err := s.handshake(t)
 		return to, t, err
 	}
@@ -137,12 +151,12 @@ func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 		if conf == nil {
 			return nil, c, errProtocol
 		}
-		t := tls.Server(p, conf)
+		t := secure(tls.Server, p, conf)
 		to, err := s.handshake(t)
 		if err == nil && to != s.enrol {
 			s.guard.track(c, certificateOf(t))
 		}
-		return to, secured{t}, err
+		return to, t, err
 	}
 	if s.guard.mode() == shard.TLSRequired {
 		return nil, c, errProtocol
@@ -157,7 +171,7 @@ func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 	return s.raft, p, nil
 }
 
-func (s *splitter) handshake(t *tls.Conn) (*part, error) {
+func (s *splitter) handshake(t secured) (*part, error) {
 	if err := t.HandshakeContext(s.ctx); err != nil {
 		return nil, err
 	}

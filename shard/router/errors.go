@@ -76,7 +76,8 @@ func (r *Router) errBusy(op string) error {
 	return e
 }
 
-func ctxError(ctx context.Context, op string) error {
+// ContextError is the error of a request whose context has ended.
+func ContextError(ctx context.Context, op string) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return chat.E(op, chat.Canceled, "", ctx.Err())
 	}

@@ -80,7 +80,7 @@ func (r *Router) Read(ctx context.Context, req []byte) ([]byte, error) {
 		if node != "" {
 			b, err := r.readAt(ctx, node, &q)
 			if err != nil && ctx.Err() != nil {
-				return nil, ctxError(ctx, "read")
+				return nil, ContextError(ctx, "read")
 			}
 			if err == nil || !r.readAgain(q.group, node, err) {
 				return b, err
@@ -152,7 +152,7 @@ func (r *Router) answer(ctx context.Context, q *read, dst []byte) ([]byte, error
 		}
 	}
 	if ctx.Err() != nil { // nobody waits for the answer any more
-		return dst, ctxError(ctx, "read")
+		return dst, ContextError(ctx, "read")
 	}
 	v, err := r.deps.Local.View(q.group)
 	if err != nil {
@@ -180,7 +180,7 @@ func (r *Router) readAgain(g shard.GroupID, node shard.NodeID, err error) bool {
 func (r *Router) pauseRead(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return ctxError(ctx, "read")
+		return ContextError(ctx, "read")
 	case <-r.stop:
 		return errStopping()
 	case <-time.After(d):

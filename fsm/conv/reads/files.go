@@ -12,15 +12,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// FileQuery asks what a user may do with a file of a conversation.
+// FileQuery asks what users may do with files of a conversation. Its answer has a [FileAccess] for each question.
 type FileQuery struct {
 	Conv  chat.ConvID
-	User  chat.UserID
-	File  chat.ClientID
 	Level wire.Level
+	Asks  []FileAsk
 }
 
-// FileAccess answers a [FileQuery]. Strangers and former members get the zero value.
+// FileAsksMax is how many questions a [FileQuery] may have.
+const FileAsksMax = 256
+
+// FileAsk is one question of a [FileQuery].
+type FileAsk struct {
+	User chat.UserID
+	File chat.ClientID
+}
+
+// FileAccess answers a [FileAsk]. Strangers and former members get the zero value.
 type FileAccess struct {
 	Member bool // the user reads the conversation now, or could begin it as a direct one
 	Writes bool
@@ -30,8 +38,10 @@ type FileAccess struct {
 }
 
 func (q *FileQuery) walk(c *flat.Codec) {
-	flat.Str8(c, &q.User)
-	c.Fixed(q.File[:])
+	for i := range flat.List(c, &q.Asks, FileAsksMax) {
+		flat.Str8(c, &q.Asks[i].User)
+		c.Fixed(q.Asks[i].File[:])
+	}
 }
 
 func (a *FileAccess) walk(c *flat.Codec) {
@@ -47,19 +57,25 @@ func (q FileQuery) Request() ([]byte, error) {
 }
 
 // Decode reads the answer.
-func (FileQuery) Decode(b []byte) (FileAccess, error) { return decode("file", b, (*FileAccess).walk) }
+func (q FileQuery) Decode(b []byte) ([]FileAccess, error) {
+	return decode("file", b, func(list *[]FileAccess, c *flat.Codec) {
+		*list = make([]FileAccess, len(q.Asks))
+		for i := range *list {
+			(*list)[i].walk(c)
+		}
+	})
+}
 
-// ReadFileAccess answers the query.
-func ReadFileAccess(r fsm.Reader, group uint32, q FileQuery) (a FileAccess, err error) {
-	in, err := open("file", r, group, q.Conv, q.User, false)
+func readFileAccess(r fsm.Reader, group uint32, conv chat.ConvID, q FileAsk) (a FileAccess, err error) {
+	in, err := open("file", r, group, conv, q.User, false)
 	if chat.CodeOf(err) == chat.NotFound {
-		begins := chat.DirectPeer(q.Conv, q.User) != ""
+		begins := chat.DirectPeer(conv, q.User) != ""
 		return FileAccess{Member: begins, Writes: begins}, nil
 	}
 	if err != nil || in.see.Role == chat.NoRole && !sabotage.FileLeak() {
 		return a, err
 	}
-	f, sent, err := rows.ReadFile(r, group, rows.FileKeyOf(q.Conv, q.File))
+	f, sent, err := rows.ReadFile(r, group, rows.FileKeyOf(conv, q.File))
 	a = FileAccess{Member: true, Writes: in.see.Role >= chat.Writer, Sent: sent, Reads: sent && in.see.Sees(f.Seq)}
 	if a.Reads {
 		a.File = f
@@ -71,12 +87,18 @@ func ReadFileAccess(r fsm.Reader, group uint32, q FileQuery) (a FileAccess, err 
 }
 
 func answerFile(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest []byte) ([]byte, error) {
-	q := FileQuery{Conv: conv}
+	var q FileQuery
 	if !flat.Decode(rest, q.walk) {
 		return dst, fsm.ErrRead()
 	}
-	a, err := ReadFileAccess(r, group, q)
-	return flat.Encode(dst, a.walk), err
+	for _, ask := range q.Asks {
+		a, err := readFileAccess(r, group, conv, ask)
+		if err != nil {
+			return dst, err
+		}
+		dst = flat.Encode(dst, a.walk)
+	}
+	return dst, nil
 }
 
 // pickFiles reads the messages that have uploaded files.
