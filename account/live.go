@@ -29,6 +29,13 @@ const (
 	unseenAgain    = time.Second // after a failure
 )
 
+// A round of [Service.Watch] pauses. Going through 10,000 connections at once would hold up messages for some milliseconds.
+const (
+	watchAtOnce = 256
+	watchPause  = 5 * time.Millisecond
+	watchSpread = watchEvery / 8 // of all pauses together
+)
+
 // recent remembers which sessions were there a moment ago. It has two generations, and the
 // older one goes when the younger one is full.
 type recent struct {
@@ -132,7 +139,10 @@ func (s *Service) Watch(ctx context.Context, sockets Sockets) {
 	groups := make(map[shard.GroupID][]user.SessionID)
 	for range mono.Ticks(ctx, watchEvery) {
 		all = sockets.SignedIn(all[:0])
-		for _, id := range all {
+		for i, id := range all {
+			if i > 0 && i%watchAtOnce == 0 {
+				mono.Sleep(ctx, min(watchPause, watchSpread*watchAtOnce/time.Duration(len(all))))
+			}
 			if id.Epoch == 0 && !s.strangerDue(sockets, id) {
 				continue
 			}
