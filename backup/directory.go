@@ -20,7 +20,7 @@ const (
 	lostFound   = "lost+found" // what a new file system has
 	draftSuffix = ".new"
 	// syncBytes bounds what waits in the page cache: a node on the same disk would wait for all of it at once.
-	syncBytes = 8 << 20
+	syncBytes = 2 << 20
 )
 
 // directory keeps objects as files.
@@ -69,7 +69,7 @@ func (f *fileDraft) Write(p []byte) (int, error) {
 	for piece := range slices.Chunk(p, syncBytes) {
 		_, err := f.file.Write(piece)
 		if f.unsynced += len(piece); err == nil && f.unsynced >= syncBytes {
-			f.unsynced, err = 0, f.file.Sync()
+			err = f.sync()
 		}
 		if err != nil {
 			return 0, err
@@ -78,8 +78,14 @@ func (f *fileDraft) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+func (f *fileDraft) sync() error {
+	defer uncache(f.file)
+	f.unsynced = 0
+	return f.file.Sync()
+}
+
 func (f *fileDraft) commit(ctx context.Context) error {
-	if err := cmp.Or(ctx.Err(), f.file.Sync(), f.file.Close()); err != nil {
+	if err := cmp.Or(ctx.Err(), f.sync(), f.file.Close()); err != nil {
 		return err
 	}
 	if err := os.Rename(f.file.Name(), f.in.locate(f.name)); err != nil {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
+	"slices"
 )
 
 func hexSum(b []byte) string {
@@ -12,9 +13,9 @@ func hexSum(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// pack compresses, and encrypts what is secret if there are recipients.
-func (p *Place) pack(plain []byte, secret bool) ([]byte, error) {
-	packed := p.zip.EncodeAll(plain, nil)
+// pack compresses, and encrypts what is secret if there are recipients. The result may lie in scratch.
+func (p *Place) pack(scratch, plain []byte, secret bool) ([]byte, error) {
+	packed := p.zip.EncodeAll(plain, scratch[:0])
 	if !secret {
 		return packed, nil
 	}
@@ -87,17 +88,41 @@ type partWriter struct {
 	series string // what the names of the parts begin with
 	secret bool
 
-	filling, spare []byte
-	parts          []Part
-	storing        chan error // of the last part; nil when none is under way
+	filling *partBuffer // nil until the first byte of a part
+	parts   []Part
+	storing chan error // of the last part; nil when none is under way
+}
+
+// partBuffer is the memory for one part. Fresh memory for each would take a third of the time of a backup.
+type partBuffer struct{ plain, packed []byte }
+
+func (p *Place) partBuffer() *partBuffer {
+	select {
+	case b := <-p.spare:
+		return b
+	default:
+		return new(partBuffer)
+	}
+}
+
+func (p *Place) recycle(b *partBuffer) {
+	b.plain = b.plain[:0]
+	select {
+	case p.spare <- b:
+	default:
+	}
 }
 
 // Write implements [io.Writer].
 func (w *partWriter) Write(p []byte) (int, error) {
 	for rest := p; len(rest) > 0; {
-		n := min(len(rest), PartBytes-len(w.filling))
-		w.filling, rest = append(w.filling, rest[:n]...), rest[n:]
-		if len(w.filling) == PartBytes {
+		if w.filling == nil {
+			w.filling = w.place.partBuffer()
+		}
+		b := w.filling
+		n := min(len(rest), PartBytes-len(b.plain))
+		b.plain, rest = append(b.plain, rest[:n]...), rest[n:]
+		if len(b.plain) == PartBytes {
 			if err := w.flush(); err != nil {
 				return 0, err
 			}
@@ -107,18 +132,20 @@ func (w *partWriter) Write(p []byte) (int, error) {
 }
 
 func (w *partWriter) flush() error {
-	if err := w.wait(); err != nil || len(w.filling) == 0 {
+	if err := w.wait(); err != nil || w.filling == nil {
 		return err
 	}
 	w.parts = append(w.parts, Part{Name: partName(w.series, len(w.parts))})
-	plain, part, done := w.filling, &w.parts[len(w.parts)-1], make(chan error, 1)
-	w.filling, w.spare, w.storing = w.spare[:0], plain, done
+	b, part, done := w.filling, &w.parts[len(w.parts)-1], make(chan error, 1)
+	w.filling, w.storing = nil, done
 	go func() {
-		packed, err := w.place.pack(plain, w.secret)
+		b.packed = slices.Grow(b.packed[:0], w.place.zip.MaxEncodedSize(len(b.plain)))
+		packed, err := w.place.pack(b.packed, b.plain, w.secret)
 		if err == nil {
 			part.Bytes, part.SHA256 = int64(len(packed)), hexSum(packed)
 			err = w.place.put(w.ctx, w.dir+part.Name, packed)
 		}
+		w.place.recycle(b)
 		done <- err
 	}()
 	return nil

@@ -58,8 +58,8 @@ type Place struct {
 	zip     *zstd.Encoder
 	unzip   *zstd.Decoder
 	pace    pacer
-	stream  chan struct{} // the turn to take a snapshot: a node gives one at a time
-
+	stream  chan struct{}    // the turn to take a snapshot: a node gives one at a time
+	spare   chan *partBuffer // one is filled while the other is stored
 }
 
 // Open opens a directory, a file whose name ends in .tar, or an address s3://…, none of which has to exist yet.
@@ -68,7 +68,7 @@ func Open(dest string, o Options) (p *Place, err error) {
 	if o.now == nil {
 		o.now = time.Now
 	}
-	p = &Place{o: o, pace: pacer{rate: o.Rate}, stream: make(chan struct{}, 1)}
+	p = &Place{o: o, pace: pacer{rate: o.Rate}, stream: make(chan struct{}, 1), spare: make(chan *partBuffer, 2)}
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":

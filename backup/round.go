@@ -150,7 +150,7 @@ func (r *round) addSegment(s *section, segment *tail.Segment) error {
 			return fault(opTake, chat.UnsupportedVer, "the cluster has level %d, which this version does not know: back it up with its own version", r.Level)
 		}
 		plain := segment.Encode()
-		packed, err := r.pack(plain, true)
+		packed, err := r.pack(nil, plain, true)
 		if err != nil {
 			return err
 		}

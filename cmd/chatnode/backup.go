@@ -46,7 +46,7 @@ type backupFlags struct {
 var backupVerbs = map[string][]string{"list": {"json"}, "verify": {"json", "deep", "identity"}, "prune": {"json", "keep"}}
 
 func (a *app) backupCommand() *cobra.Command {
-	f := backupFlags{rate: 50 << 20, every: longDuration(10 * time.Second), fullEvery: longDuration(24 * time.Hour)}
+	f := backupFlags{rate: 25 << 20, every: longDuration(10 * time.Second), fullEvery: longDuration(24 * time.Hour)}
 	cmd := &cobra.Command{
 		Use:   "backup [list|verify|prune] DEST",
 		Short: "Back up the running cluster to a directory, a tar file or S3",

@@ -82,23 +82,28 @@ func TestTimesOfPrivate(t *testing.T) {
 	command(p, emulation.SetCPUThrottlingRate, emulation.SetCPUThrottlingRateParams{Rate: 4})
 	command(p, slowNetwork, map[string]any{"offline": false, "latency": 50, "downloadThroughput": 1 << 20, "uploadThroughput": 1 << 19})
 	ask(p, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: arrivalJS})
-	times := map[string][]float64{}
-	for range 5 {
-		for kind, conv := range map[string]string{"open": "d~ann~bob", "private": "d~~ann~bob"} {
-			anew := func(path string) {
-				ann.load(url + "/healthz")
-				ann.do("forgetPages")
-				ann.load(url + path)
-			}
-			anew("/c/" + conv)
-			times["by its address, "+kind] = append(times["by its address, "+kind], run[float64](p, `person.until(() => arrival.message)`))
-			anew("/")
-			times["from the list, "+kind] = append(times["from the list, "+kind], call[float64](p, "timeToOpen", conv))
-		}
+	const turns = 21 // single times differ by more than the goal
+	anew := func(path string) {
+		ann.load(url + "/healthz")
+		ann.do("forgetPages")
+		ann.load(url + path)
 	}
-	for _, what := range slices.Sorted(maps.Keys(times)) {
-		slices.Sort(times[what])
-		t.Logf("%-24s %7.0f ms on a phone in the median of %.0f; private at most 100 more", what, times[what][2], times[what])
+	for _, way := range []struct {
+		name string
+		time func(conv string) float64
+	}{
+		{"by its address", func(conv string) float64 { anew("/c/" + conv); return run[float64](p, `person.until(() => arrival.message)`) }},
+		{"from the list", func(conv string) float64 { anew("/"); return call[float64](p, "timeToOpen", conv) }},
+	} {
+		var opens, more []float64
+		for range turns {
+			took := way.time("d~ann~bob")
+			opens, more = append(opens, took), append(more, way.time("d~~ann~bob")-took)
+		}
+		slices.Sort(opens)
+		slices.Sort(more)
+		t.Logf("%-16s open %4.0f ms on a phone, private %+4.0f, at most +100; the middle half of the turns %+.0f to %+.0f",
+			way.name, opens[turns/2], more[turns/2], more[turns/4], more[turns-1-turns/4])
 	}
 }
 
