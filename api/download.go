@@ -149,7 +149,7 @@ func (f *fileAPI) download(c *call) error {
 	})
 }
 
-// stepBytes is about how much of a download a client has to take within [stallWait].
+// stepBytes is how much of a download a client has to take within [stallWait].
 const stepBytes = 256 << 10
 
 // send copies a file to the connection's own writer, which uses sendfile; that of echo does not. If it stops early, net/http
@@ -164,11 +164,11 @@ func (f *fileAPI) send(w http.ResponseWriter, body io.Reader, length int64) {
 		copyN = func(w io.Writer, r io.Reader, n int64) (int64, error) { return relay(w, r, n, buf[:]) }
 	}
 	for length > 0 && interrupted() == nil {
-		step := length
-		if step >= 2*stepBytes { // a photo goes in one step
-			step = stepBytes
+		step, wait := min(length, stepBytes), stallWait
+		if length > stepBytes && length < 2*stepBytes { // a photo goes in one step
+			step, wait = length, 2*stallWait
 		}
-		_ = control.SetWriteDeadline(time.Now().Add(stallWait))
+		_ = control.SetWriteDeadline(time.Now().Add(wait))
 		if _, err := copyN(w, body, step); err != nil {
 			return
 		}

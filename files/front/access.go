@@ -2,7 +2,9 @@ package front
 
 import (
 	"context"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -20,6 +22,12 @@ type accesses struct {
 	mu     sync.Mutex // guards queues, and the batches until they are sent
 	queues map[queueKey][]*batch
 }
+
+// Who waits holds a place among the node's requests, and a conversation without a leader must not take all of them.
+const (
+	accessWait = 10 * time.Second
+	batchesMax = 4 // that wait, of one conversation
+)
 
 type queueKey struct {
 	conv  chat.ConvID
@@ -46,7 +54,12 @@ func newAccesses(backend router.Reader) *accesses {
 
 func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.FileAccess, error) {
 	b, i := a.join(ctx, queueKey{ref.Conv, level}, reads.FileAsk{User: ref.User, File: ref.ID})
+	if b == nil {
+		return reads.FileAccess{}, busy("too many requests for the files of this conversation wait at this node")
+	}
 	defer a.leave(b)
+	ctx, cancel := context.WithTimeout(ctx, accessWait)
+	defer cancel()
 	select {
 	case <-b.done:
 	case <-ctx.Done():
@@ -58,17 +71,21 @@ func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.F
 	return b.answers[i], nil
 }
 
-// join adds a question to a batch that is not sent yet, and returns its place there.
+// join adds a question to a batch that is not sent yet, and returns its place there. The batch is nil if there is no room.
 func (a *accesses) join(ctx context.Context, key queueKey, ask reads.FileAsk) (*batch, int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	queue, served := a.queues[key]
-	if n := len(queue); n == 0 || len(queue[n-1].asks) == reads.FileAsksMax || queue[n-1].waiting == 0 {
+	queue = slices.DeleteFunc(queue, func(b *batch) bool { return b.waiting == 0 })
+	if n := len(queue); n == 0 || len(queue[n-1].asks) == reads.FileAsksMax {
+		if n == batchesMax {
+			return nil, 0
+		}
 		b := &batch{done: make(chan struct{})}
 		b.ctx, b.cancel = context.WithCancel(context.WithoutCancel(ctx))
 		queue = append(queue, b)
-		a.queues[key] = queue
 	}
+	a.queues[key] = queue
 	if !served {
 		a.running.Go(func() { a.serve(key) })
 	}

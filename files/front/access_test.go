@@ -73,6 +73,30 @@ func TestCrowdSharesReads(t *testing.T) {
 	})
 }
 
+func TestWaitingIsBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, a := newGate()
+		const room = 1 + batchesMax*reads.FileAsksMax
+		codes := make(chan chat.Code, room+1)
+		for range cap(codes) {
+			go func() {
+				_, err := a.read(t.Context(), Ref{User: "ann", Conv: "tea"}, wire.Linearizable)
+				codes <- chat.CodeOf(err)
+			}()
+			synctest.Wait()
+		}
+		if code := <-codes; code != chat.Busy {
+			t.Errorf("one too many gets %s", code)
+		}
+		for range room {
+			if code := <-codes; code != chat.Timeout {
+				t.Fatalf("without a leader the answer is %s", code)
+			}
+		}
+		a.running.Wait()
+	})
+}
+
 func TestReadEndsWithItsLastCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, a := newGate()

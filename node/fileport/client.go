@@ -51,6 +51,12 @@ func (c *Client) Close() {
 	c.open.close()
 }
 
+func (c *Client) isClosed() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.closed
+}
+
 type remote struct {
 	*Client
 	node shard.NodeID
@@ -105,9 +111,14 @@ func (r remote) acquire(ctx context.Context) (c net.Conn, fresh bool, err error)
 		defer func() { <-turn }()
 	case <-ctx.Done():
 		return nil, false, context.Cause(ctx)
+	case <-time.After(openWait): // each attempt at a silent node takes seconds
+		return nil, false, os.ErrDeadlineExceeded
 	}
 	if c = r.take(); c != nil {
 		return c, false, nil
+	}
+	if r.isClosed() {
+		return nil, false, net.ErrClosed
 	}
 	c, err = r.connect(ctx)
 	return c, true, err

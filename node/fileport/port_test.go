@@ -110,6 +110,26 @@ func TestBurstConnectsInTurns(t *testing.T) {
 	})
 }
 
+// TestSilentNodeHoldsNoCrowd: however many wait for their turn, each can soon try another replica.
+func TestSilentNodeHoldsNoCrowd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const dialWait = 3 * time.Second
+		c := &Client{Dial: func(context.Context, shard.NodeID) (net.Conn, error) {
+			<-time.After(dialWait)
+			return nil, io.EOF
+		}}
+		var downloads sync.WaitGroup
+		began := time.Now()
+		for range 200 {
+			downloads.Go(func() { _, _ = c.Replica("n1").Open(t.Context(), files.Copy{}, 0, 1) })
+		}
+		downloads.Wait()
+		if took := time.Since(began); took > openWait+dialWait {
+			t.Errorf("the last one has waited for %v", took)
+		}
+	})
+}
+
 func TestStrangersGetNothing(t *testing.T) {
 	if _, err := connect(t, newServer(t.TempDir()), "stranger").Stat(t.Context(), files.Key{}, "ann", false); err == nil {
 		t.Error("a stranger was answered")

@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"net"
@@ -14,7 +15,7 @@ import (
 const (
 	recordBytes    = 16 << 10
 	bulkBytes      = 128 << 10
-	readAheadFrom  = 64 << 10 // above the buffers with which protocols wait on idle connections
+	idleReadBytes  = 64 << 10 // with which gRPC and Raft wait on idle connections: only larger reads get a buffer
 	recordsFraming = 1 << 10  // room for the headers and tags in bulkBytes
 )
 
@@ -40,7 +41,7 @@ func (s secured) Close() error { return s.below.Close() }
 
 // Read implements [net.Conn].
 func (s secured) Read(p []byte) (int, error) {
-	s.below.readAhead.Store(len(p) >= readAheadFrom)
+	s.below.readAhead.Store(len(p) > idleReadBytes)
 	return s.Conn.Read(p)
 }
 
@@ -56,10 +57,7 @@ func (s secured) Write(p []byte) (written int, err error) {
 	for chunk := range slices.Chunk(p, bulkBytes) {
 		s.below.gather(buf[:0])
 		_, err = s.Conn.Write(chunk)
-		if failed := s.below.flush(); err == nil {
-			err = failed
-		}
-		if err != nil {
+		if err = cmp.Or(err, s.below.flush()); err != nil {
 			return written, err
 		}
 		written += len(chunk)

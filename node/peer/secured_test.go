@@ -59,6 +59,14 @@ func TestBulkTakesFewSystemCalls(t *testing.T) {
 	}
 }
 
+func TestIdleConnectionsReadWithoutBuffer(t *testing.T) {
+	sender, receiver, _, _ := securedPipe(t)
+	sender.Close()
+	if _, err := receiver.Read(make([]byte, socketBytes)); err == nil || receiver.below.readAhead.Load() {
+		t.Errorf("gRPC would hold a buffer while it waits; the read gave %v", err)
+	}
+}
+
 // TestWritesStayWhole has two goroutines write runs of their own byte, and reads them with buffers of any size.
 func TestWritesStayWhole(t *testing.T) {
 	sender, receiver, _, _ := securedPipe(t)
@@ -80,7 +88,7 @@ func TestWritesStayWhole(t *testing.T) {
 			t.Fatal(err)
 		}
 		for left := sizes[first[0]/2] - 1; left > 0; {
-			part := make([]byte, min(left, 1+rnd.IntN(2*readAheadFrom)))
+			part := make([]byte, min(left, 1+rnd.IntN(2*idleReadBytes)))
 			if _, err := io.ReadFull(receiver, part); err != nil || bytes.Count(part, first) != len(part) {
 				t.Fatalf("write %d is mixed with another, or cut: %v", first[0], err)
 			}
