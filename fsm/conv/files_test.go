@@ -121,6 +121,23 @@ func TestErasedFilesStayErased(t *testing.T) {
 	s.equal("with their conversation", []bool{erased(1), erased(2)}, "[true true]")
 }
 
+func TestFatesOfFiles(t *testing.T) {
+	s := newScene(t, fsm.Level3)
+	s.ok(s.withFiles("bob", 1, 2, 3))
+	s.ok(s.act("bob", chat.Redact, s.ok(s.withFiles("bob", 4)), ""))
+	for n, to := range map[uint64]rows.Where{2: rows.InBucket, 3: rows.Expired} {
+		f := s.file("bob", n).File
+		s.ok(conv.MoveFile{Key: f.Key, Sum: f.Sum, To: to})
+	}
+	var q reads.FateQuery
+	for n := range uint64(5) {
+		q.Files = append(q.Files, rows.FileKeyOf(s.in, id(n+1)))
+	}
+	q.Files = append(q.Files, rows.FileKeyOf("elsewhere", id(4)))
+	s.equal("on the nodes, in the bucket, expired, erased, unsent, of another group",
+		askScene(s, q), []reads.Fate{{}, {InBucket: true}, {Gone: true}, {Gone: true}, {}, {}})
+}
+
 func TestFilesMove(t *testing.T) {
 	s := newScene(t, fsm.Level3)
 	seq := s.ok(s.withFiles("bob", 1))

@@ -37,6 +37,7 @@ const (
 	readFileUsage  = 32
 	readPicture    = 33
 	readKeys       = 35
+	readFates      = 36
 )
 
 // since is the wire version that each kind needs: older nodes are not asked. A kind without one is refused. A new option of
@@ -46,7 +47,7 @@ var since = [...]uint8{
 	readFeed: 2, readMarks: 2, readMessages: 2, readAccesses: 2, readSharing: 2, readThread: 2, readPins: 2,
 	readInvitation: 3, readMembers: 3, readCommon: 3, readCircle: 3, readHeld: 3,
 	readTimeline: 3, readUnread: 3, readFollowing: 3,
-	readFile: 3, readGallery: 3, readFileUsage: 3,
+	readFile: 3, readGallery: 3, readFileUsage: 3, readFates: 3,
 	readPicture: 3, readSource: 3, readReactors: 3, readKeys: 3,
 }
 
@@ -114,6 +115,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerFile(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readFileUsage:
 		return answerFileUsage(dst, r, group, rest)
+	case h.Kind == readFates:
+		return answerFates(dst, r, group, rest)
 	case h.Kind == readSharing:
 		return answerSharing(dst, r, group, rest)
 	case h.Kind == readInvitation:
