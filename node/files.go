@@ -19,12 +19,14 @@ import (
 	filefront "github.com/chatnode/chatnode/files/front"
 	"github.com/chatnode/chatnode/files/keeper"
 	"github.com/chatnode/chatnode/files/spread"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/duty"
 	"github.com/chatnode/chatnode/node/fileport"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
 )
 
 // Files says how uploaded files are kept.
@@ -80,7 +82,7 @@ func (n *Node) openFiles() (err error) {
 		return err
 	}
 	n.uploads.keeper = keeper.New(n.uploads.dir, keeper.Deps{
-		Map: func() *shard.Map { return n.agent.Map() }, Holds: n.holds, CatchUp: n.catchUp, Logger: n.log, Replicas: n.fileReplicas,
+		Map: func() *shard.Map { return n.agent.Map() }, Holds: n.holds, CatchUp: n.catchUp, Logger: n.log, Replicas: n.fileReplicas, Fates: n.fileFates,
 		View: func(g shard.GroupID) (keeper.View, error) {
 			v, err := n.host.View(g)
 			if err == nil {
@@ -132,6 +134,25 @@ func (n *Node) catchUp(ctx context.Context, g shard.GroupID) (err error) {
 		return err
 	}
 	return n.host.WaitApplied(ctx, g, index)
+}
+
+// fatesWait is how long a group has to say what has become of files. Those who ask have other groups to look after.
+const fatesWait = 2 * time.Second
+
+// fileFates asks the leader of a group what has become of files.
+func (n *Node) fileFates(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) {
+	ctx, cancel := context.WithTimeout(ctx, fatesWait)
+	defer cancel()
+	q := reads.FateQuery{Files: keys}
+	req, err := q.Request()
+	if err != nil {
+		return nil, err
+	}
+	parts := []router.GroupRead{{Group: g, Request: req}}
+	if err := n.router.ReadEach(ctx, parts, fatesWait); err != nil {
+		return nil, err
+	}
+	return q.Decode(parts[0].Answer)
 }
 
 // connectFiles opens the way to the files of other nodes.

@@ -11,6 +11,7 @@
 //	K5  The copies of a slot that moves stay where they are until the move has left the map. It does so when the target's nodes
 //	    have fetched them, which they begin as soon as they have the rows.
 //	K6  An upload that a message took while its slot moved away goes when all replicas of the new group have stored it.
+//	    Any upload of a group that is not here goes when that group says that its file is gone.
 package keeper
 
 import (
@@ -24,6 +25,7 @@ import (
 	"github.com/chatnode/chatnode/files/spread"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
@@ -45,6 +47,9 @@ type Deps struct {
 	Logger  *slog.Logger
 
 	Replicas func(g shard.GroupID) []spread.Replica // Others has further nodes
+
+	// Fates asks the leader of a group about at most [reads.FatesMax] files.
+	Fates func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error)
 }
 
 const (
@@ -189,6 +194,7 @@ func (k *Keeper) Run(ctx context.Context) {
 	helpers.Go(func() { k.fetchAll(ctx) })
 	helpers.Go(func() { k.scrubAll(ctx) })
 	helpers.Go(func() { k.dropLeftBehind(ctx) })
+	helpers.Go(func() { k.dropGoneElsewhere(ctx) })
 	swept := mono.Now() - int64(sweepEvery)
 	for more := true; more; more = k.changed.wait(ctx, idlePause) {
 		m := k.deps.Map()

@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/files"
 	"github.com/chatnode/chatnode/files/spread"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/internal/filescan"
@@ -37,6 +38,7 @@ type rig struct {
 	rows   *fsmtest.Store
 	behind bool // the replica cannot catch up with a leader
 	gone   bool // the group has left the node
+	slow   bool // fetches do not get on
 }
 
 type view struct {
@@ -77,9 +79,19 @@ func withRig(t *testing.T, test func(*rig)) {
 				}
 				return nil
 			},
-			View:   func(shard.GroupID) (View, error) { r.mu.Lock(); return view{r.rows, &r.mu}, nil },
-			Others: func(shard.GroupID) []spread.Replica { return []spread.Replica{r.others[0], r.others[1]} },
-
+			View: func(shard.GroupID) (View, error) { r.mu.Lock(); return view{r.rows, &r.mu}, nil },
+			Others: func(shard.GroupID) []spread.Replica {
+				for r.is(&r.slow) {
+					time.Sleep(time.Second)
+				}
+				return []spread.Replica{r.others[0], r.others[1]}
+			},
+			Fates: func(_ context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) {
+				r.mu.Lock()
+				defer r.mu.Unlock()
+				q := reads.FateQuery{Files: keys}
+				return q.Decode(must(reads.Answer(nil, r.rows, uint32(g), must(q.Request()))))
+			},
 			Replicas: func(shard.GroupID) []spread.Replica { return []spread.Replica{r.others[0], r.others[1]} },
 		})
 		ctx, stop := context.WithCancel(t.Context())
@@ -127,19 +139,23 @@ func (r *rig) upload(content string, to ...*files.Dir) {
 
 // write changes a row as the machine does; a file that is nowhere loses its row.
 func (r *rig) write(content string, where rows.Where, tell bool) {
+	r.writeIn(1, content, where)
+	if tell {
+		r.Watcher(1).FileChanged(fileOf(content).Key)
+	}
+}
+
+func (r *rig) writeIn(group uint32, content string, where rows.Where) {
 	f := fileOf(content)
 	f.Where = where
-	key := f.Key.Row(1)
+	key := f.Key.Row(group)
 	r.mu.Lock()
+	defer r.mu.Unlock()
 	if where == 0 {
 		must(0, r.rows.Delete(key))
-		must(0, r.rows.Set(f.Key.Erased(1), nil))
+		must(0, r.rows.Set(f.Key.Erased(group), nil))
 	} else {
 		must(0, r.rows.Set(key, fsm.Seal(key, rows.Append(nil, f))))
-	}
-	r.mu.Unlock()
-	if tell {
-		r.Watcher(1).FileChanged(f.Key)
 	}
 }
 

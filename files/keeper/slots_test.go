@@ -45,10 +45,7 @@ func TestFilesOfAMovedSlotStayUntilTheMoveEnds(t *testing.T) {
 func TestUploadLeftBehindByAMove(t *testing.T) {
 	withRig(t, func(r *rig) {
 		r.upload("a canary", r.dir, r.others[0], r.others[1])
-		m := *r.m.Load()
-		slots := m.SlotTable()
-		slots[shard.SlotOf("g")], m.Groups = 2, append(m.Groups, shard.Group{ID: 2, Epoch: 1})
-		r.m.Store(must(shard.New(m, slots)))
+		r.moveAway(true)
 		for _, replica := range r.others {
 			r.pass(time.Minute)
 			r.want("while a replica has not stored it", "a canary", "unsent")
@@ -57,4 +54,55 @@ func TestUploadLeftBehindByAMove(t *testing.T) {
 		r.pass(time.Minute)
 		r.want("when all have", "a canary", "")
 	})
+}
+
+// moveAway gives the slot of the files to group 2, which is on other nodes, by a move that has ended or not.
+func (r *rig) moveAway(ended bool) {
+	m, slot := *r.m.Load(), shard.SlotOf("g")
+	slots := m.SlotTable()
+	slots[slot], m.Groups = 2, append(m.Groups, shard.Group{ID: 2, Epoch: 1})
+	if !ended {
+		m.Moves = []shard.Move{{ID: 2, From: 1, To: 2, Slots: shard.SlotSetOf(slot), State: shard.MoveSwitched}}
+	}
+	r.m.Store(must(shard.New(m, slots)))
+}
+
+// TestUploadErasedInAnotherGroup: the new replicas are never seen with a copy, and no row here tells of the erasure.
+func TestUploadErasedInAnotherGroup(t *testing.T) {
+	const content = "a canary"
+	whole := func(r *rig) { r.upload(content, r.dir) }
+	begun := func(preview bool) func(*rig) {
+		return func(r *rig) {
+			key := files.Key{FileKey: fileOf(content).Key, Preview: preview}
+			w := must(r.dir.Begin(r.Context(), files.Upload{Key: key, By: "ann", Length: 100}, files.Mark{}))
+			must(0, w.Write([]byte(content)))
+			w.Close()
+		}
+	}
+	for _, tt := range []struct {
+		name   string
+		upload func(*rig)
+		ended  bool
+		unsent time.Duration
+	}{
+		{"just after the move", whole, true, time.Minute},
+		{"before the move has ended", whole, false, time.Minute},
+		{"long after the upload", whole, true, 2 * behindFor},
+		{"finished on the new nodes", begun(false), true, time.Minute},
+		{"a preview", begun(true), true, time.Minute},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			withRig(t, func(r *rig) {
+				tt.upload(r)
+				r.upload("waiting bird", r.dir)
+				r.moveAway(tt.ended)
+				r.pass(tt.unsent)
+				r.want("before its message", content, "unsent")
+				r.writeIn(2, content, 0)
+				r.pass(time.Minute)
+				r.want("erased in the new group,", content, "")
+				r.want("never sent,", "waiting bird", "unsent")
+			})
+		})
+	}
 }
