@@ -88,6 +88,8 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 	if err == nil {
 		k.fetched.Add(1)
 		k.look(w.group, w.FileKey) // its message may have been erased meanwhile
+		// Or its slot has moved, and the other group has already put the slot's directory in order.
+		k.look(k.deps.Map().GroupOf(shard.Slot(w.Slot())), w.FileKey)
 	} else if !lost {
 		k.deps.Logger.Debug("a file cannot be fetched yet", "file", w.Name().Path(), "err", err)
 	}

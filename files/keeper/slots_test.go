@@ -106,3 +106,24 @@ func TestUploadErasedInAnotherGroup(t *testing.T) {
 		})
 	}
 }
+
+// TestFetchThatEndsAfterAMove: the copy comes when the files of its slot have been cleared away here.
+func TestFetchThatEndsAfterAMove(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.upload("a canary", r.others[0])
+		r.set(&r.slow, true)
+		r.write("a canary", rows.OnNodes, true)
+		r.pass(time.Minute)
+		r.mu.Lock()
+		must(0, r.rows.Delete(fileOf("a canary").Key.Row(1)))
+		r.mu.Unlock()
+		r.moveAway(true)
+		r.pass(time.Minute)
+		r.set(&r.slow, false)
+		r.pass(time.Minute)
+		if got := r.Fetched(); got != 1 {
+			r.Errorf("%d copies were fetched, want 1", got)
+		}
+		r.want("after the fetch", "a canary", "")
+	})
+}
