@@ -39,7 +39,7 @@ func (n *Node) fillBucket() {
 	}
 	move := duty.Bucket{
 		Every: min(bucketEvery, n.cfg.Storage.EraseWithin/4), Store: n.uploads.bucket,
-		Map: n.router.Map, Led: n.host.Led, Propose: n.host.Propose, Logger: n.log,
+		Map: n.router.Map, Led: n.host.Led, Propose: n.host.Propose, Fates: n.fileFates, Logger: n.log,
 		View: func(g shard.GroupID) (duty.View, error) { return n.host.View(g) },
 		Open: func(ctx context.Context, f rows.File) (io.ReadCloser, error) {
 			return n.uploads.service.OpenStored(ctx, f, false, 0, f.Size)

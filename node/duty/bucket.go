@@ -2,6 +2,7 @@ package duty
 
 import (
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
@@ -44,19 +46,21 @@ type Bucket struct {
 	Led     func() []shard.GroupID
 	View    func(g shard.GroupID) (View, error)
 	Propose func(g shard.GroupID, cmd []byte, done func(fsm.Result, error))
+	Fates   func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) // asks its leader, wherever that is
 	Logger  *slog.Logger
 }
 
 // Run works until ctx ends. Deletions have a goroutine of their own, so that they do not wait behind a large file.
 func (b *Bucket) Run(ctx context.Context) {
+	written := &strays{keys: map[rows.FileKey]struct{}{}}
 	var deleter sync.WaitGroup
 	defer deleter.Wait()
 	deleter.Go(func() {
 		b.repeat(ctx, "deleted files stay in the bucket for now; it will be tried again", func(groups []shard.GroupID) (time.Duration, error) {
-			return 0, b.deleteOrphans(ctx, groups)
+			return 0, errors.Join(b.deleteOrphans(ctx, groups), b.deleteStrays(ctx, written))
 		})
 	})
-	m := mover{Bucket: b, cursors: map[shard.GroupID]rows.FileKey{}, audited: map[shard.GroupID]int64{}}
+	m := mover{Bucket: b, strays: written, cursors: map[shard.GroupID]rows.FileKey{}, audited: map[shard.GroupID]int64{}}
 	b.repeat(ctx, "large files stay on the nodes for now; it will be tried again", func(groups []shard.GroupID) (time.Duration, error) {
 		return m.round(ctx, groups)
 	})
@@ -127,6 +131,7 @@ func (b *Bucket) deleteObjects(ctx context.Context, g shard.GroupID, orphans []r
 // mover is the part of [Bucket] that writes objects.
 type mover struct {
 	*Bucket
+	strays    *strays
 	cursors   map[shard.GroupID]rows.FileKey // a scan goes on behind a file that has failed, so that it holds up no other
 	audited   map[shard.GroupID]int64        // as mono.Now
 	auditedBy *shard.Map
@@ -201,6 +206,7 @@ func (m *mover) move(ctx context.Context, g shard.GroupID, f rows.File) error {
 	}
 	if err != nil {
 		delete(m.audited, g) // the object may be there, and its file erased before the next attempt
+		m.strays.add(f.Key)  // and the next attempt may be another node's
 	}
 	return err
 }
