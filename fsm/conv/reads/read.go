@@ -36,8 +36,8 @@ const (
 	readGallery    = 31
 	readFileUsage  = 32
 	readPicture    = 33
+	readFates      = 34
 	readKeys       = 35
-	readFates      = 36
 )
 
 // since is the wire version that each kind needs: older nodes are not asked. A kind without one is refused. A new option of
