@@ -42,6 +42,7 @@
 //	K6  Close waits until every goroutine of the client has ended.
 //	K7  After a restore of the service a subscription goes on only if its history
 //	    is the same up to its cursor. Otherwise it ends with a [RewoundError].
+//	    What waits and names an entry by its seq, such as an answer, fails with conflict.
 //	K8  No text, file, draft or search word for a private conversation leaves in
 //	    clear, whatever the service says.
 //

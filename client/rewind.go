@@ -107,16 +107,19 @@ func (c *Client) isOtherCluster(id string) bool {
 	return c.stats.Connects > 1 && (was != "" || strings.HasSuffix(id, "-r"))
 }
 
+const seqInDoubt = "the service was restored meanwhile, and that seq may be another entry's now"
+
 // doubt is called under the lock when another cluster answers, before anything is written to it. Subscriptions stay closed
 // until their conversations are compared.
 func (c *Client) doubt(ctx context.Context) {
 	c.log.Warn("another cluster answers: the service was restored", "cluster", c.cluster)
 	for _, k := range c.calls {
 		if k.done != nil && namesEntries(k.req) {
-			k.done(nil, fault(k.op, chat.Conflict, "the service was restored meanwhile, and that seq may be another entry's now", nil))
+			k.done(nil, fault(k.op, chat.Conflict, seqInDoubt, nil))
 			k.done = nil
 		}
 	}
+	c.failSendsThatNameEntries()
 	for w := range c.feeds {
 		w.rewound = true // it reads again after each break
 	}
@@ -140,6 +143,30 @@ func (c *Client) doubt(ctx context.Context) {
 				return
 			}
 			c.settle(&RewoundError{Conv: conv, Common: common, Seen: known[conv].seq}, subs[conv], acked)
+		}
+	})
+}
+
+// failSendsThatNameEntries takes answers and forwards out of the outbox. It is called under the lock.
+func (c *Client) failSendsThatNameEntries() {
+	var failed []finished
+	for o := c.box.head; o != nil; {
+		next := o.next
+		if o.msg.Target != 0 || o.msg.Forward != (wire.Source{}) {
+			why := seqInDoubt
+			if o.mayBeAppended() {
+				why += "; it may have been appended before"
+			}
+			failed = append(failed, finished{done: o.done, err: fault("send", chat.Conflict, why, nil)})
+			c.dropOp(o)
+		}
+		o = next
+	}
+	c.working.Go(func() { // no callback runs under the lock
+		c.calling.Lock()
+		defer c.calling.Unlock()
+		for i := range failed {
+			failed[i].run()
 		}
 	})
 }
