@@ -14,7 +14,7 @@ function pageOn(storage) {
     outgoing: ({ batch }) => batch.pieces.filter(({ why }) => why).forEach(stop),
     discarded() {},
   };
-  const client = { now: Date.now, outbox: () => [], welcome: { limits: { file_bytes: 1 } } };
+  const client = { cluster: "old", now: Date.now, outbox: () => [], welcome: { limits: { file_bytes: 1 } } };
   const store = {
     model: { storage, client, room: () => room },
     batches: new Set(),
@@ -49,4 +49,14 @@ test("of the messages that many files become, only the first calls everybody", (
   tray.send({ text: "@all https://example.org", everyone: "all", preview: "https://example.org" });
   const sent = [...store.batches].filter(({ message }) => message).map(({ message }) => [message.everyone, message.preview]);
   assert.deepEqual(sent, [["all", "https://example.org"], [undefined, undefined], [undefined, undefined]]);
+});
+
+test("an answer that waits for its files keeps whose number it names", async () => {
+  const storage = new MemoryStorage();
+  const { store, stopped } = pageOn(storage);
+  const tray = new Batch(store, { conv: "tea", draft: "draft/tea" });
+  tray.add([Object.assign(new Blob(["too large"]), { name: "a.txt" })]);
+  tray.send({ text: "This one", target: 7 });
+  await stopped;
+  assert.deepEqual((await storage.list("batch/")).map(([, { message }]) => [message.target, message.cluster]), [[7, "old"]]);
 });

@@ -15,6 +15,8 @@ export declare class Client<S extends Sealer = Sealer> {
     gaps: number;
     /** Whether every subscription and feed has all that the node knows. */
     current: boolean;
+    /** Whose numbers the client has; "" while the nodes name none. A program that has kept numbers sets their cluster before the first welcome. */
+    cluster: string | undefined;
     /** What seals and opens private conversations, as the option `sealed` gives it. */
     readonly sealed: () => Promise<S>;
     private user;
@@ -29,7 +31,6 @@ export declare class Client<S extends Sealer = Sealer> {
     private readonly presence;
     private readonly link;
     private readonly acked;
-    private cluster;
     private adopting;
     constructor(urls: string[] | Nodes, options: Options<S>);
     /** Another tab may have been closed: what it has left is sent here. */

@@ -21,6 +21,8 @@ export class Client {
     gaps = 0;
     /** Whether every subscription and feed has all that the node knows. */
     current = false;
+    /** Whose numbers the client has; "" while the nodes name none. A program that has kept numbers sets their cluster before the first welcome. */
+    cluster;
     /** What seals and opens private conversations, as the option `sealed` gives it. */
     sealed;
     user; // "" until a node has said it
@@ -35,7 +37,6 @@ export class Client {
     presence;
     link;
     acked = [];
-    cluster; // "" while the nodes name none
     adopting;
     constructor(urls, options) {
         const { session, device, storage, sealed, requestWithin = 60_000, sendWithin = 24 * 3600_000 } = options;
@@ -58,7 +59,7 @@ export class Client {
         };
         const write = (object, answer) => this.link.write(object, answer);
         this.calls = new Calls(write, requestWithin);
-        this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed);
+        this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
         this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
         const told = (users) => this.emit("presence", users);
         this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });

@@ -24,6 +24,8 @@ export interface Message {
     id?: string;
     /** The id of an own message that has to be in the log before this one. */
     after?: string;
+    /** Whose numbers `target` and `forward` are; by default the client's `cluster`. When another one answers, such a message fails with `conflict`. */
+    cluster?: string;
 }
 /** A message on its way, as a page shows it. */
 export interface Outgoing extends Message {

@@ -18,6 +18,7 @@ export declare class Outbox {
     private readonly storage;
     private readonly within;
     private readonly sealer;
+    private readonly cluster;
     private lanes;
     private failed;
     private online;
@@ -26,7 +27,7 @@ export declare class Outbox {
     private readonly owner;
     private readonly release;
     constructor(write: Write, changed: (message: Outgoing) => void, storage: Storage | undefined, within: number, // ms, after which a message counts as not sent
-    sealer: () => Promise<Sealer>);
+    sealer: () => Promise<Sealer>, cluster: () => string | undefined);
     /** Everything that the service does not have, in the order of the calls. */
     list(conv?: string): Outgoing[];
     /** Whether a message waits for its answer. */
@@ -39,7 +40,7 @@ export declare class Outbox {
     /** Takes over what is stored of the user, whose outbox this is from now on. */
     load(user: string): Promise<void>;
     private adopt;
-    /** After a restore, the seq in a forward may be that of another message, which is not for its readers, and that of a key another key's. */
+    /** After a restore, the seq of a key may be another key's. */
     restored(): void;
     connected(): void;
     disconnected(): void;

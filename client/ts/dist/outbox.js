@@ -1,5 +1,5 @@
 import { ChatError, errorOf } from "./errors.js";
-import { newID, serviceTime, timelessID } from "./ids.js";
+import { isOtherCluster, newID, serviceTime, timelessID } from "./ids.js";
 import { checkMessage, conversationOf, isPrivate } from "./message.js";
 import { closedOwners, holdOwner } from "./owner.js";
 import { jitter, mayBeDone, pauseAfter } from "./retry.js";
@@ -20,6 +20,7 @@ export class Outbox {
     storage;
     within;
     sealer;
+    cluster;
     lanes = new Map();
     failed = [];
     online = false;
@@ -28,12 +29,13 @@ export class Outbox {
     owner = newID();
     release;
     constructor(write, changed, storage, within, // ms, after which a message counts as not sent
-    sealer) {
+    sealer, cluster) {
         this.write = write;
         this.changed = changed;
         this.storage = storage;
         this.within = within;
         this.sealer = sealer;
+        this.cluster = cluster;
         this.release = storage ? holdOwner(this.owner) : () => { };
     }
     /** Everything that the service does not have, in the order of the calls. */
@@ -49,8 +51,8 @@ export class Outbox {
         checkMessage(message);
         if (this.waiting().length >= waitingMax)
             throw new ChatError("busy", `at most ${waitingMax} messages may wait to be sent`);
-        const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview } = message;
-        const outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting" };
+        const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster } = message;
+        const outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
         Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
         Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview });
         Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments });
@@ -104,7 +106,7 @@ export class Outbox {
         if (!this.loaded)
             this.regroup(this.waiting().sort((a, b) => (a.key < b.key ? -1 : 1)));
         for (const item of this.waiting())
-            if (!item.stored)
+            if (!item.stored || item.message.cluster === undefined)
                 this.store(item);
         this.loaded = true;
         this.fillAll();
@@ -123,14 +125,10 @@ export class Outbox {
         this.store(item);
         this.changed(item.message);
     }
-    /** After a restore, the seq in a forward may be that of another message, which is not for its readers, and that of a key another key's. */
+    /** After a restore, the seq of a key may be another key's. */
     restored() {
-        const error = new ChatError("conflict", "the service was restored to an earlier state");
-        for (const item of this.waiting()) {
+        for (const item of this.waiting())
             item.sealed = undefined;
-            if (item.message.forward)
-                this.fail(item, error);
-        }
     }
     connected() {
         this.online = true;
@@ -189,6 +187,7 @@ export class Outbox {
             this.push(item);
     }
     store(item) {
+        item.message.cluster ??= this.cluster(); // load comes back to what is written before the first welcome
         const done = () => {
             item.stored = true;
             this.fill(this.lane(item.message));
@@ -216,7 +215,12 @@ export class Outbox {
             const item = lane.items[lane.wired];
             if (!item.stored || item.sealing)
                 return;
-            const { time: _time, state: _state, error: _error, after, ...fields } = item.message;
+            const { time: _time, state: _state, error: _error, after, cluster, ...fields } = item.message;
+            // Its seq may be another message's now. This is checked here, since stored and retried messages come by, too.
+            if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster())) {
+                this.fail(item, new ChatError("conflict", "the service was restored to an earlier state"));
+                continue;
+            }
             if (isPrivate(fields.conv) && item.sealed?.id !== fields.id)
                 return void this.seal(item);
             const before = lane.items[lane.wired - 1]?.message.id ?? after;
@@ -247,7 +251,7 @@ export class Outbox {
         if (frame.type === "ack") {
             lane.refusals = 0;
             const ack = frame;
-            const { error: _, ...message } = item.message;
+            const { error: _, cluster: _cluster, ...message } = item.message; // one that gets lost may be sent again as it is
             item.message = { ...message, conv: message.conv ?? ack.conv ?? "", state: "sent", ack };
             this.remove(item);
             this.unstore(item);

@@ -30,6 +30,8 @@ export class Client<S extends Sealer = Sealer> {
   gaps = 0;
   /** Whether every subscription and feed has all that the node knows. */
   current = false;
+  /** Whose numbers the client has; "" while the nodes name none. A program that has kept numbers sets their cluster before the first welcome. */
+  cluster: string | undefined;
   /** What seals and opens private conversations, as the option `sealed` gives it. */
   readonly sealed: () => Promise<S>;
 
@@ -45,7 +47,6 @@ export class Client<S extends Sealer = Sealer> {
   private readonly presence: Presence;
   private readonly link: Link;
   private readonly acked: Outgoing[] = [];
-  private cluster: string | undefined; // "" while the nodes name none
   private adopting: Timer;
 
   constructor(urls: string[] | Nodes, options: Options<S>) {
@@ -66,7 +67,7 @@ export class Client<S extends Sealer = Sealer> {
     };
     const write: Write = (object, answer) => this.link.write(object, answer);
     this.calls = new Calls(write, requestWithin);
-    this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed);
+    this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
     this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
     const told = (users: string[]) => this.emit("presence", users);
     this.presence = new Presence(write, { presence: told, typing: (typing) => this.emit("typing", typing) });

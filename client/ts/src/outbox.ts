@@ -1,5 +1,5 @@
 import { ChatError, errorOf } from "./errors.js";
-import { newID, serviceTime, timelessID } from "./ids.js";
+import { isOtherCluster, newID, serviceTime, timelessID } from "./ids.js";
 import { checkMessage, conversationOf, isPrivate, type Message, type Outgoing } from "./message.js";
 import { closedOwners, holdOwner } from "./owner.js";
 import type { Ack, Frame } from "./protocol.js";
@@ -66,6 +66,7 @@ export class Outbox {
     private readonly storage: Storage | undefined,
     private readonly within: number, // ms, after which a message counts as not sent
     private readonly sealer: () => Promise<Sealer>,
+    private readonly cluster: () => string | undefined,
   ) {
     this.release = storage ? holdOwner(this.owner) : () => {};
   }
@@ -84,8 +85,8 @@ export class Outbox {
   send(message: Message): Promise<Ack> {
     checkMessage(message);
     if (this.waiting().length >= waitingMax) throw new ChatError("busy", `at most ${waitingMax} messages may wait to be sent`);
-    const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview } = message;
-    const outgoing: Outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting" };
+    const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster } = message;
+    const outgoing: Outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
     Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
     Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview });
     Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments });
@@ -134,7 +135,7 @@ export class Outbox {
     const known = new Set([...this.waiting(), ...this.failed].map((i) => i.key));
     for (const [key, row] of others) if (closed.has(row.owner) && !known.has(key)) this.adopt(key, row.message);
     if (!this.loaded) this.regroup(this.waiting().sort((a, b) => (a.key < b.key ? -1 : 1)));
-    for (const item of this.waiting()) if (!item.stored) this.store(item);
+    for (const item of this.waiting()) if (!item.stored || item.message.cluster === undefined) this.store(item);
     this.loaded = true;
     this.fillAll();
   }
@@ -151,13 +152,9 @@ export class Outbox {
     this.changed(item.message);
   }
 
-  /** After a restore, the seq in a forward may be that of another message, which is not for its readers, and that of a key another key's. */
+  /** After a restore, the seq of a key may be another key's. */
   restored(): void {
-    const error = new ChatError("conflict", "the service was restored to an earlier state");
-    for (const item of this.waiting()) {
-      item.sealed = undefined;
-      if (item.message.forward) this.fail(item, error);
-    }
+    for (const item of this.waiting()) item.sealed = undefined;
   }
 
   connected(): void {
@@ -223,6 +220,7 @@ export class Outbox {
   }
 
   private store(item: Item): void {
+    item.message.cluster ??= this.cluster(); // load comes back to what is written before the first welcome
     const done = () => {
       item.stored = true;
       this.fill(this.lane(item.message));
@@ -248,7 +246,12 @@ export class Outbox {
     while (lane.wired < Math.min(unackedMax, lane.items.length)) {
       const item = lane.items[lane.wired]!;
       if (!item.stored || item.sealing) return;
-      const { time: _time, state: _state, error: _error, after, ...fields } = item.message;
+      const { time: _time, state: _state, error: _error, after, cluster, ...fields } = item.message;
+      // Its seq may be another message's now. This is checked here, since stored and retried messages come by, too.
+      if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster()!)) {
+        this.fail(item, new ChatError("conflict", "the service was restored to an earlier state"));
+        continue;
+      }
       if (isPrivate(fields.conv) && item.sealed?.id !== fields.id) return void this.seal(item);
       const before = lane.items[lane.wired - 1]?.message.id ?? after;
       lane.wired++;
@@ -277,7 +280,7 @@ export class Outbox {
     if (frame.type === "ack") {
       lane.refusals = 0;
       const ack = frame as unknown as Ack;
-      const { error: _, ...message } = item.message;
+      const { error: _, cluster: _cluster, ...message } = item.message; // one that gets lost may be sent again as it is
       item.message = { ...message, conv: message.conv ?? ack.conv ?? "", state: "sent", ack };
       this.remove(item);
       this.unstore(item);

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { test } from "node:test";
 import { ChatError } from "../dist/index.js";
-import { Outbox } from "../dist/outbox.js";
 import { newID, timelessID } from "../dist/ids.js";
 import { isPrefix, rootOfRun, Tree, treeOfLast } from "../dist/merkle.js";
 import { pauseAfter, reconnectPause } from "../dist/retry.js";
@@ -83,13 +82,4 @@ test("codes say whether to try again", () => {
 test("a waiting message shortens the pause before a connection, but not for ever", (t) => {
   t.mock.method(Math, "random", () => 1);
   assert.deepEqual([reconnectPause(9, false), reconnectPause(9, true), reconnectPause(60, true)], [20_000, 2000, 20_000]);
-});
-
-test("a restore fails waiting forwards, and nothing else", async () => {
-  const outbox = new Outbox(() => {}, () => {}, undefined, Infinity);
-  const forward = outbox.send({ conv: "tea", text: "", forward: { conv: "plans", seq: 7 } });
-  void outbox.send({ conv: "tea", text: "stays" });
-  outbox.restored();
-  await assert.rejects(forward, { code: "conflict" });
-  assert.deepEqual(outbox.list().map(({ text }) => text), ["stays"]);
 });

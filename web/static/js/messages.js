@@ -13,6 +13,7 @@ export const failures = {
   timeout: ["Not sent after a day of trying.", true],
   forbidden: ["You can only read here now.", false],
   not_found: ["You are no longer in this conversation.", false],
+  conflict: ["Not sent: the server was restored.", false],
   too_large: ["The message is too long.", false],
 };
 

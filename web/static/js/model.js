@@ -102,6 +102,7 @@ export class Model extends Changing {
       }
     });
     if (saved) this.#cluster = saved.cluster ?? "";
+    this.client.cluster ??= this.#cluster; // for answers that are written before there is a connection
     this.client.on("state", () => this.#checkCluster());
     this.#checkCluster();
   }

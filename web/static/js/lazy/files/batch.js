@@ -125,8 +125,9 @@ export class Batch extends Changing {
     const { store, conv, draft, full, going } = this;
     this.pieces = this.pieces.filter((piece) => !going.includes(piece));
     this.full = false;
+    const { client } = store.model; // a restore may come while the files are uploaded, so a message notes whose numbers it has
     for (let next = message; going.length > 0; next = { ...message, text: "", mentions: [], everyone: undefined, preview: undefined, attachments: [] }) {
-      const batch = new Batch(store, { conv, draft, full, message: { ...next, time: store.model.client.now() } });
+      const batch = new Batch(store, { conv, draft, full, message: { ...next, time: client.now(), cluster: client.cluster } });
       batch.pieces = going.splice(0, filesMax - (next.attachments?.length ?? 0));
       for (const piece of batch.pieces) piece.batch = batch;
       for (const piece of batch.pieces) if (piece.state === "done" && piece.doubtful) piece.start();
