@@ -33,6 +33,7 @@ func TestPagesAfterARestore(t *testing.T) {
 	for _, p := range []*person{ann, mobile} {
 		call[bool](p, "keeps", "and I the jam", `"cluster"`)
 	}
+	call[bool](ann, "choose", "and I the jam", "Reply")
 	call[bool](ann, "type", ".composer textarea", "a draft")
 	n.Restore(t, backup, func() {
 		for i := range 3 {
@@ -51,6 +52,9 @@ func TestPagesAfterARestore(t *testing.T) {
 		t.Errorf("the laptop (-want +got):\n%s", diff)
 	}
 	call[string](ann, "holds", "a draft")
+	if run[bool](ann, `!!document.querySelector(".context:not(.other)")`) {
+		t.Error("the draft still answers a number that is another message's now")
+	}
 
 	call[string](mobile, "says", ".door", "Your sign-in has ended")
 	signIn()

@@ -7,6 +7,7 @@ import { plural, since } from "../format.js";
 import { Icon } from "../icons.js";
 import { isLiving, textOf } from "../notes.js";
 import { Private } from "../private.js";
+import { detachDrafts } from "./detach.js";
 
 const shownMax = 200; // messages of one conversation; the saved file has all
 
@@ -81,6 +82,12 @@ export function Restored({ model, storage, onClose }) {
   const count = lost?.reduce((sum, { messages }) => sum + messages.length, 0);
   const goOn = async (again) => {
     setBusy(true);
+    try {
+      await detachDrafts(model, client);
+    } catch (error) {
+      setBusy(false);
+      return setFailure(error);
+    }
     // One that is refused stays in the outbox, and its conversation shows why.
     await Promise.allSettled(again.map(([conv, entry]) => sendAgain(client, conv, entry)));
     await forget(model, client, lost).catch(() => {}); // a storage that fails has nothing to forget
@@ -91,7 +98,8 @@ export function Restored({ model, storage, onClose }) {
     ? `This device still has ${plural(count, "message")} that the server has lost. When you go on, it forgets ${count === 1 ? "it" : "them"}.`
     : "None of the messages that this device has kept is missing.";
   return html`<main class="restored"><h1>The server was restored to an earlier state</h1>
-    <p>The newest messages, edits and deletions may be undone. Your drafts and unsent messages are kept.</p>
+    <p>The newest messages, edits and deletions may be undone. Your drafts and unsent messages are kept. A draft that answers or edits a
+      lost message becomes that of a new one. Answers and forwards that were waiting are marked as not sent.</p>
     <p class="note ${failure ? "bad" : count ? "warn" : "plain"}" role="status"><${Icon} name=${failure || count ? "alert" : lost ? "check" : "clock"} />
       <span>${failure ? `The messages could not be compared: ${failure.message}` : lost ? summary : "Comparing…"}</span></p>
     ${lost?.length > 0 && html`<div class="missing" role="region" aria-label="Lost messages" tabindex="0">
