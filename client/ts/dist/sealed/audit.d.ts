@@ -32,7 +32,7 @@ export declare class Audit {
     private run;
     /** The leaf of an entry. Keys and members have to be the same here as in the answers to `keys`. */
     private leaf;
-    /** The peaks of the tree before an entry, the smallest first. Its own proof has just these, but is refused once it has expired. */
+    /** The peaks of the tree before an entry, the smallest first. The entry's own proof has them too, but is refused once it has expired. */
     private peaksBefore;
     private proof;
     private lie;

@@ -150,19 +150,12 @@ export class Audit {
             this.lie();
         return leaf;
     }
-    /** The peaks of the tree before an entry, the smallest first. Its own proof has just these, but is refused once it has expired. */
+    /** The peaks of the tree before an entry, the smallest first. The entry's own proof has them too, but is refused once it has expired. */
     async peaksBefore(seq) {
-        try {
-            return (await this.proof({ seq, size: seq })).path;
-        }
-        catch (error) {
-            if (error.code !== "invalid")
-                throw error;
-            if (seq === 1)
-                return [];
-            const { path, from_root = "" } = await this.proof({ from_size: seq - 1, size: seq });
-            return path.length > 1 ? path.filter((_, i) => i !== 1) : [from_root]; // the second is the entry's leaf
-        }
+        if (seq === 1)
+            return [];
+        const { path, from_root = "" } = await this.proof({ from_size: seq - 1, size: seq });
+        return path.length > 1 ? path.filter((_, i) => i !== 1) : [from_root]; // the second is the entry's leaf
     }
     proof(of) {
         return this.client.ask({ type: "proof", conv: this.of.conv, ...of });

@@ -153,16 +153,11 @@ export class Audit {
     return leaf;
   }
 
-  /** The peaks of the tree before an entry, the smallest first. Its own proof has just these, but is refused once it has expired. */
+  /** The peaks of the tree before an entry, the smallest first. The entry's own proof has them too, but is refused once it has expired. */
   private async peaksBefore(seq: number): Promise<string[]> {
-    try {
-      return (await this.proof({ seq, size: seq })).path;
-    } catch (error) {
-      if ((error as ChatError).code !== "invalid") throw error;
-      if (seq === 1) return [];
-      const { path, from_root = "" } = await this.proof({ from_size: seq - 1, size: seq });
-      return path.length > 1 ? path.filter((_, i) => i !== 1) : [from_root]; // the second is the entry's leaf
-    }
+    if (seq === 1) return [];
+    const { path, from_root = "" } = await this.proof({ from_size: seq - 1, size: seq });
+    return path.length > 1 ? path.filter((_, i) => i !== 1) : [from_root]; // the second is the entry's leaf
   }
 
   private proof(of: object): Promise<Proof> {

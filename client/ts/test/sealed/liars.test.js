@@ -20,14 +20,13 @@ function forked(t, { user, store }, conv, entries, options) {
   const leaves = entries.map((entry) => leafOf(conv, entry));
   const root = (from, to) => leaves.slice(from, to).reduce((tree, leaf) => (tree.append(leaf), tree), new Tree()).root();
   const split = (from, to) => from + 2 ** Math.floor(Math.log2(to - from - 1));
-  const lastPath = (from, to) => (to - from === 1 ? [] : [...lastPath(split(from, to), to), root(from, split(from, to))]);
   const growth = (old, from, to) => {
     if (old === to) return from ? [root(from, to)] : [];
     const middle = split(from, to);
     return old <= middle ? [...growth(old, from, middle), root(middle, to)] : [...growth(old, middle, to), root(from, middle)];
   };
-  const request = ({ type, after = entries.length - 1, limit, seq, from_size, size }) => {
-    if (type === "proof") return { type, conv, size, root: root(0, size), path: seq ? lastPath(0, size) : growth(from_size, 0, size) };
+  const request = ({ type, after = entries.length - 1, limit, from_size, size }) => {
+    if (type === "proof") return { type, conv, size, root: root(0, size), from_root: root(0, from_size), path: growth(from_size, 0, size) };
     return type === "history" && { type: "page", conv, head: entries.length, more: !!limit, entries: limit ? entries.slice(after, after + limit) : entries };
   };
   const frame = (one) => void (one.logs && one.logs[0].conv === conv && (one.logs[0].head = entries.length));

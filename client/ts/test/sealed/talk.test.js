@@ -152,4 +152,5 @@ test("entries open that have expired on their way, so that the service refuses t
   const request = ({ type, seq }) => type === "proof" && !!seq && { type: "error", code: "invalid", retry: false };
   const tab = await device(t, ann.user, { store: ann.store, liar: { request } });
   for (const after of [6, 4, 3, 0]) assert.equal((await texts(tab, conv, { after })).at(-1), "7");
+  assert.deepEqual(tab.liar.sent.filter(request), []); // asking for one would cost a round trip
 });
