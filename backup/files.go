@@ -106,13 +106,14 @@ type fileCopier struct {
 	*Place
 	src   Source
 	salt  salt
+	pace  *pacer
 	count FileCount
 	named map[string]bool // the objects that it needs
 	there sync.Map        // the sizes of objects that the place has, by name
 }
 
 func (p *Place) newFileCopier(src Source, s salt) *fileCopier {
-	return &fileCopier{Place: p, src: src, salt: s, named: map[string]bool{}}
+	return &fileCopier{Place: p, src: src, salt: s, pace: &p.pace, named: map[string]bool{}}
 }
 
 // survey finds what need not be copied.

@@ -136,6 +136,18 @@ func TestFileOfARefusedMessage(t *testing.T) {
 	s.wantSound()
 }
 
+// TestNewFilesAreNotPaced: a film would hold up the increment with the messages behind it for minutes.
+func TestNewFilesAreNotPaced(t *testing.T) {
+	s := newScene(t, 1, t.TempDir(), Options{Rate: 1 << 40})
+	s.increment()
+	due := s.pace.next
+	s.share("a film")
+	s.increment()
+	if due.IsZero() || !s.pace.next.Equal(due) {
+		t.Errorf("the bytes were due at %v after the full backup, and at %v after the increment", due, s.pace.next)
+	}
+}
+
 type smallSegments struct{ Source }
 
 func (s smallSegments) Log(ctx context.Context, ask tail.Ask, to io.Writer) error {

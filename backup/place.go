@@ -41,7 +41,7 @@ type Options struct {
 	Getenv       func(string) string // for the keys of a bucket
 	Recipients   Recipients          // for whom backups are encrypted
 	Identities   Identities          // that open them
-	Rate         int64               // bytes per second of snapshots and files taken from the cluster; 0 for no limit
+	Rate         int64               // bytes per second of snapshots and their files; 0 for no limit
 	WithoutFiles bool
 	Note         func(string) // is told what is tried again or left out, by one goroutine at a time
 

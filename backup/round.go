@@ -196,6 +196,7 @@ func filesOf(message *conv.Append) (list []rows.File) {
 // copyUploads copies the files of the new messages, and gives those that no node could give just now.
 func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
 	files := r.newFileCopier(r.src, r.salt)
+	files.pace = new(pacer) // the increment waits for them, and with it all messages that came meanwhile
 	err = inOrder(ctx, filesAhead, r.uploads,
 		func(ctx context.Context, u upload) (struct{}, error) {
 			return struct{}{}, twice(func() error { return files.fetch(ctx, u) })

@@ -46,7 +46,7 @@ type backupFlags struct {
 var backupVerbs = map[string][]string{"list": {"json"}, "verify": {"json", "deep", "identity"}, "prune": {"json", "keep"}}
 
 func (a *app) backupCommand() *cobra.Command {
-	f := backupFlags{rate: 25 << 20, every: longDuration(10 * time.Second), fullEvery: longDuration(24 * time.Hour)}
+	f := backupFlags{rate: 12 << 20, every: longDuration(10 * time.Second), fullEvery: longDuration(24 * time.Hour)}
 	cmd := &cobra.Command{
 		Use:   "backup [list|verify|prune] DEST",
 		Short: "Back up the running cluster to a directory, a tar file or S3",
@@ -69,7 +69,7 @@ func (a *app) backupCommand() *cobra.Command {
 	fs.Var(&f.every, "every", "with --follow: time between increments")
 	fs.Var(&f.fullEvery, "full-every", "with --follow: time between full backups")
 	fs.Var(&f.keep, "keep", "remove what is not needed to restore any moment of this long, such as 14d (default: keep all)")
-	fs.Var(&f.rate, "rate", "bytes per second that snapshots and files are read at; 0 for no limit")
+	fs.Var(&f.rate, "rate", "bytes per second that snapshots and their files are read at; 0 for no limit")
 	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt for this public key of age, or for those in this file (repeatable)")
 	fs.BoolVar(&f.deep, "deep", false, "with verify: also restore the newest moment, and check every conversation in it")
 	identityFlag(fs)
