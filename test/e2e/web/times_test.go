@@ -92,7 +92,10 @@ func TestTimesOfPrivate(t *testing.T) {
 		name string
 		time func(conv string) float64
 	}{
-		{"by its address", func(conv string) float64 { anew("/c/" + conv); return run[float64](p, `person.until(() => arrival.message)`) }},
+		{"by its address", func(conv string) float64 {
+			anew("/c/" + conv)
+			return run[float64](p, `person.until(() => arrival.message)`)
+		}},
 		{"from the list", func(conv string) float64 { anew("/"); return call[float64](p, "timeToOpen", conv) }},
 	} {
 		var opens, more []float64

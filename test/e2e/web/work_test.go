@@ -24,6 +24,7 @@ func TestLongConversation(t *testing.T) {
 	}
 	c, _, ann := withAnn(t)
 	fill(t, c, messages)
+	call[string](ann, "says", ".conv", "999+") // with few unread ones it would open at the first of them
 	call[bool](ann, "open", "Every order")
 	got := call[struct {
 		Worst              float64

@@ -23,7 +23,9 @@ globalThis.checks = (() => {
     const { x, y } = centre(element);
     return element.contains(document.elementFromPoint(x, y));
   };
-  const unreachable = (selector) => all(selector).filter((e) => !reachable(e)).map((e) => `cannot be reached: ${named(e)}`);
+  // What has content-visibility takes no touch until a frame has found it on the screen.
+  const rendered = (element) => element.checkVisibility?.({ contentVisibilityAuto: true }) ?? true;
+  const unreachable = (selector) => all(selector).filter(rendered).filter((e) => !reachable(e)).map((e) => `cannot be reached: ${named(e)}`);
 
   return {
     unreachable,
@@ -42,7 +44,7 @@ globalThis.checks = (() => {
       });
     },
     async menu() {
-      await until(() => find(".menu button"));
+      await until(() => all(".menu button").some(rendered));
       const { left, top, right, bottom } = box(find(".menu"));
       const inside = left >= 0 && top >= 0 && right <= innerWidth && bottom <= innerHeight;
       return inside ? unreachable(".menu button") : ["the menu leaves the window"];
