@@ -170,9 +170,6 @@ func (c *served) answer(body []byte, refusal error) error {
 // sendBytes is how much has to go out within [idleWait]. The reader passes it on at the pace of a client.
 const sendBytes = 256 << 10
 
-// copyBytes is how much is read and written at a time where TLS rules sendfile out.
-const copyBytes = 128 << 10
-
 func (c *served) send(ctx context.Context, s span) error {
 	r, err := c.Dir.Open(ctx, s.copy, s.offset, s.length)
 	if err != nil {
@@ -181,10 +178,10 @@ func (c *served) send(ctx context.Context, s span) error {
 	defer r.Close()
 	err = c.answer(nil, nil)
 	var buf []byte
-	if _, sendfile := c.conn.(io.ReaderFrom); !sendfile {
+	if _, sendfile := c.conn.(io.ReaderFrom); !sendfile { // TLS, for which io.Copy would write 32 KiB at a time
 		piece := c.pieces.Get()
 		defer c.pieces.Put(piece)
-		buf = piece[:copyBytes]
+		buf = piece[:]
 	}
 	for left := s.length; left > 0 && err == nil; left -= sendBytes {
 		step, sent := min(left, sendBytes), int64(0)

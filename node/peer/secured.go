@@ -10,8 +10,7 @@ import (
 	"sync/atomic"
 )
 
-// crypto/tls makes a system call for each record. For files and snapshots these calls, and the wake-ups that they cause at the
-// other end, cost more than the encryption.
+// crypto/tls makes a system call for each record, and each may wake the other end. Files and snapshots go in larger steps.
 const (
 	recordBytes    = 16 << 10
 	bulkBytes      = 128 << 10

@@ -25,7 +25,8 @@ globalThis.checks = (() => {
   };
   // What has content-visibility takes no touch until a frame has found it on the screen.
   const rendered = (element) => element.checkVisibility?.({ contentVisibilityAuto: true }) ?? true;
-  const unreachable = (selector) => all(selector).filter(rendered).filter((e) => !reachable(e)).map((e) => `cannot be reached: ${named(e)}`);
+  const outOfReach = (elements) => elements.filter((e) => !reachable(e)).map((e) => `cannot be reached: ${named(e)}`);
+  const unreachable = (selector) => outOfReach(all(selector));
 
   return {
     unreachable,
@@ -47,7 +48,7 @@ globalThis.checks = (() => {
       await until(() => all(".menu button").some(rendered));
       const { left, top, right, bottom } = box(find(".menu"));
       const inside = left >= 0 && top >= 0 && right <= innerWidth && bottom <= innerHeight;
-      return inside ? unreachable(".menu button") : ["the menu leaves the window"];
+      return inside ? outOfReach(all(".menu button").filter(rendered)) : ["the menu leaves the window"];
     },
     // The newest message stays in view while the box grows.
     async longDraft() {
