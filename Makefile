@@ -9,7 +9,7 @@ GO ?= go
 BIN := bin
 # Packages that are worth the race detector: all but those that look at the tree, or start
 # real processes, whose races happen in the processes.
-RACE_PACKAGES = $(shell $(GO) list ./... | grep -v -e '/test/' -e '/internal/archtest' -e '/internal/platformtest' -e '/bench/chaos' -e '/bench/lab')
+RACE_PACKAGES = $(shell $(GO) list ./... | grep -v -e '/test/' -e '/test/arch' -e '/internal/platformtest' -e '/bench/chaos' -e '/bench/lab')
 TEST_TIMEOUT ?= 15m
 
 .PHONY: build test unit race e2e slow lint fmt fuzz bench check tools deps arch vet clean demo sdk generate
@@ -34,7 +34,7 @@ slow: build ## with the long variants of tests, which CI leaves out
 	CHATNODE_SLOW=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -count=1 -p 1 -timeout 60m ./...
 
 arch: ## the rules of the tree itself
-	$(GO) test -count=1 ./internal/archtest
+	$(GO) test -count=1 ./test/arch
 
 vet:
 	$(GO) vet ./...
@@ -73,4 +73,4 @@ demo: build ## a real run on three nodes, as text
 clean:
 	rm -rf $(BIN)
 
--include mk/*.mk
+-include scripts/mk/*.mk

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
-	"github.com/chatnode/chatnode/account/accounttest"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/origin"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/accounttest"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // newHouse is a server where people sign in.

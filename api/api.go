@@ -9,14 +9,14 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/company"
-	"github.com/chatnode/chatnode/internal/limit"
 	"github.com/chatnode/chatnode/internal/origin"
-	"github.com/chatnode/chatnode/presence"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // read gives the request's body as UTF-8.

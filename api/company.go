@@ -6,7 +6,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"github.com/chatnode/chatnode/company"
+	"github.com/chatnode/chatnode/service/account/sso"
 )
 
 // companyRoutes sign people in by their account at an identity provider. Providers add parameters of their own to what they

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/origin"
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 )
 
 // eventsNode is a server over a cluster in memory, whose tokens are names.

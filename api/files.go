@@ -12,10 +12,10 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files"
-	"github.com/chatnode/chatnode/files/front"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 

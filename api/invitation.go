@@ -3,9 +3,9 @@ package api
 import (
 	"context"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/shard/router"
 )
 

@@ -3,7 +3,7 @@ package api
 import (
 	"cmp"
 
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/limit"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // answerBytesFree is what an answer may have that needs no place to be written:

@@ -9,10 +9,10 @@ import (
 	"net/url"
 	"unicode/utf8"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/presence"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/presence"
 )
 
 // profile is what others see of a user.

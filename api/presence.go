@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/presence"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net/http"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/push"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/push"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // pushTarget tells how a device hears of messages, and with which key a browser subscribes.

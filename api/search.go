@@ -5,8 +5,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/chatnode/chatnode/search"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/search"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/chatnode/chatnode/auth"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files/front"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // Uploads follow tus 1.0 (https://tus.io/protocols/resumable-upload). A POST of the whole file needs none of its headers.

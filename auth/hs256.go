@@ -10,7 +10,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // HS256 is the scheme of tokens signed with a shared secret.

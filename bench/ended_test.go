@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/bench/target"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // TestNodeThatEnded: what a node had used is gone with it, so that the processor time

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // feeds asks for feeds as many users, by plain HTTP over connections that stay open.

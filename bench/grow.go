@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/bench/internal/valid"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Grow adds groups to a cluster under a steady load, then nodes, and measures what the senders notice. Messages are sent

@@ -8,8 +8,8 @@ import (
 
 	"github.com/chatnode/chatnode/bench/target"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // healMax is how long a cluster may take to be whole again after one of its processes has ended. The

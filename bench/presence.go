@@ -8,8 +8,8 @@ import (
 
 	"github.com/chatnode/chatnode/bench/internal/valid"
 	"github.com/chatnode/chatnode/bench/target"
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Presence connects many users, some of whom have others on their screens, and lets users go and come

@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/push/provider"
+	"github.com/chatnode/chatnode/service/push/provider"
 )
 
 func TestReadHook(t *testing.T) {

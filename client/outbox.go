@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
+	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/wire"
 )
 

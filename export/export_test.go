@@ -14,14 +14,14 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/chatnode/chatnode/account"
-	"github.com/chatnode/chatnode/account/accounttest"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/export"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/accounttest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

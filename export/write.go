@@ -8,9 +8,9 @@ import (
 	"io"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/shard/router"
 )
 

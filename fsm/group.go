@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
 	"github.com/chatnode/chatnode/internal/invariant"
+	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
 // Part applies the commands of one kind of thing, and owns their rows: the Machine of

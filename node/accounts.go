@@ -5,13 +5,13 @@ import (
 	"context"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/people"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // startAccounts signs people in, and notices who has signed out.

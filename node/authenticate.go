@@ -14,11 +14,11 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
-	"github.com/chatnode/chatnode/push/provider"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/service/push/provider"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Startable reports what would keep chatnode start from using the configuration: what

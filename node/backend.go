@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/search"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )

@@ -7,11 +7,11 @@ import (
 	"os"
 	"time"
 
-	"github.com/chatnode/chatnode/files/bucket"
-	filefront "github.com/chatnode/chatnode/files/front"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/node/duty"
+	"github.com/chatnode/chatnode/node/jobs"
+	filefront "github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/files/offload"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // TestCheckJudgesAsAStart destroys directories of a stopped node in several ways:

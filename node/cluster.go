@@ -6,7 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/node/member"
+	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/shard"
 )

@@ -12,14 +12,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/company"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/internal/text"
-	"github.com/chatnode/chatnode/push/provider"
+	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/push/provider"
 )
 
 // Time between two checks of a user's sessions. With the time that nodes take to notice an end, the default stays below a minute.

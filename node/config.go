@@ -11,14 +11,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
-	"github.com/chatnode/chatnode/internal/limit"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/origin"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/people"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )

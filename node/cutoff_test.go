@@ -14,7 +14,7 @@ import (
 
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/node/admin"
-	"github.com/chatnode/chatnode/node/directory"
+	"github.com/chatnode/chatnode/node/frontends"
 )
 
 // TestFrontendWithoutNodes: the whole cluster stops, and comes back at an address that the front-end has never heard of.

@@ -11,11 +11,11 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/node/member"
+	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
-	"github.com/chatnode/chatnode/people"
+	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // A damaged table costs one replica, which the agent replaces while the node runs. The log and the

@@ -28,7 +28,7 @@ import (
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // enrolled starts a node that is stopped with the test, unless the test has done so.

@@ -13,13 +13,13 @@ import (
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/origin"
-	"github.com/chatnode/chatnode/internal/seats"
 	"github.com/chatnode/chatnode/node/admin"
-	"github.com/chatnode/chatnode/node/directory"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/web"
 	"github.com/chatnode/chatnode/ws"
 )

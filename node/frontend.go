@@ -9,17 +9,17 @@ import (
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/node/directory"
-	"github.com/chatnode/chatnode/node/member"
+	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Frontend serves clients of a cluster that it is no member of. It keeps nothing that anybody

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/internal/permanent"
+	"github.com/chatnode/chatnode/service/account"
 )
 
 // Issuer is an identity provider whose tokens are taken. With neither a URL nor keys its

@@ -19,7 +19,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/chatnode/chatnode/account"
+	"github.com/chatnode/chatnode/service/account"
 )
 
 func TestIssuersAreChecked(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/limit"
+	"github.com/chatnode/chatnode/internal/ratelimit"
 )
 
 // rates are the limits of users and addresses while the process runs.

@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/internal/seats"
-	"github.com/chatnode/chatnode/node/descriptors"
+	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/node/peer"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/chatnode/chatnode/internal/seats"
-	"github.com/chatnode/chatnode/node/duty"
+	"github.com/chatnode/chatnode/internal/connlimit"
+	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/peer/certs"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/internal/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/presence"
+	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/wire"
 )

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/chatnode/chatnode/preview"
-	"github.com/chatnode/chatnode/push/provider"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/linkpreview"
+	"github.com/chatnode/chatnode/service/push/provider"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // Previews says whether and where this node reads web pages for the previews of links.

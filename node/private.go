@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 // Private says whether users may begin conversations that the service cannot read.

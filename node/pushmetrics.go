@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/chatnode/chatnode/push"
+	"github.com/chatnode/chatnode/service/push"
 )
 
 // notices counts what became of notices, and of requests to hooks.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // TestRefusedDevLeavesNoSecret: dev makes a secret in a directory of its own only,

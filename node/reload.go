@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // lookEvery is how often files are looked at. A change is taken when it was seen twice:

@@ -6,7 +6,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // bare makes a node of a cluster that has a directory, and nothing in it.

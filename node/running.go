@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // The names of files that the node itself keeps in its data directory.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/scim"
+	"github.com/chatnode/chatnode/service/account/scim"
 )
 
 // scimID is the attribute of SCIM that has the value of the issuer's user claim.

@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/search"
+	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 )
 

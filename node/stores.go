@@ -6,7 +6,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 var errDiskFull = chat.E("propose", chat.DiskFull, "the disk of the group's leader is below its reserve; reads go on", nil)

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/node/member"
+	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/wire"
 )

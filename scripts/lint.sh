@@ -11,7 +11,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 module=github.com/golangci/golangci-lint/v2
-version=$(awk -v m=$module '$1 == m && $2 !~ /go.mod$/ {print $2}' tools/go.sum)
+version=$(awk -v m=$module '$1 == m && $2 !~ /go.mod$/ {print $2}' scripts/tools/go.sum)
 cache=${XDG_CACHE_HOME:-${HOME:?is not set: it or XDG_CACHE_HOME says where golangci-lint is kept}/.cache}/chatnode
 lint=$cache/golangci-lint-$version-$(go env GOVERSION)
 
@@ -22,7 +22,7 @@ build() {
 	new=$(mktemp -d "$cache/build.XXXXXX") # not local: the trap runs after this function has ended
 	local log=$new/log
 	trap 'rm -rf "$new"' EXIT
-	if ! (cd tools && go build -o "$new/lint" $module/cmd/golangci-lint) >"$log" 2>&1; then
+	if ! (cd scripts/tools && go build -o "$new/lint" $module/cmd/golangci-lint) >"$log" 2>&1; then
 		echo "lint: golangci-lint $version cannot be built (it needs the network the first time):" >&2
 		tail -n 3 "$log" >&2
 		exit 1

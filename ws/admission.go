@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/limit"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/session"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/service/session"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/session"
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/ws"
 )
 

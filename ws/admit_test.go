@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/session"
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/ws"
 )
 

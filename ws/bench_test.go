@@ -17,8 +17,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/session"
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/ws"
 )

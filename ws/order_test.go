@@ -16,7 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
 

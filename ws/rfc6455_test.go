@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 )
 
 // raw is a WebSocket spoken by hand, to say what no library would.

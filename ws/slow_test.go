@@ -15,8 +15,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/session"
-	"github.com/chatnode/chatnode/session/sessiontest"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 	"github.com/chatnode/chatnode/ws"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/check"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // writtenKept is how many of the newest messages of a conversation are answered and amended.

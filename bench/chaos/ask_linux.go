@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/check"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
 // ask sends a request by plain HTTP to one of the nodes and front-ends that run.

@@ -9,11 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/chatnode/chatnode/internal/fault"
-	"github.com/chatnode/chatnode/internal/fault/disk"
-	"github.com/chatnode/chatnode/internal/fault/faultfs"
-	"github.com/chatnode/chatnode/internal/fault/netlab"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/fault"
+	"github.com/chatnode/chatnode/internal/testkit/fault/disk"
+	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
+	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // diskBytes is the size of a node's disk in runs with power cuts.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/filescan"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 )
 
 // Erased texts leave the files of a node within eraseWithin, a day in production. In this run that

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/check"
-	"github.com/chatnode/chatnode/internal/fault/faultfs"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // TestNoExcuseWithoutAFault: a fault of the file system is set and waits for its

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/fault/atrest"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/fault/atrest"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // repairMax bounds the replacement of a node, which goes on after the load.

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/fault/faultfs"
+	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
 )
 
 // cut takes the power from one node and brings its disk back as it survived.

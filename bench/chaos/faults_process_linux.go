@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/fault/clock"
+	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
 )
 
 const stopGrace = 60 * time.Second

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/fault/atrest"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/fault/atrest"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 const (

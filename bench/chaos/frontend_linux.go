@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/fault/netlab"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // frontendsLeast is how many front-ends a run has that disturbs them: the clients of one go on at

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/check"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
 // step is one entry of the schedule. It follows from the seed alone.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/check"
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Hashing a password takes some 30 ms of a core, so newcomers are rare.

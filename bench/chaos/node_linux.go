@@ -13,10 +13,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/fault/disk"
-	"github.com/chatnode/chatnode/internal/fault/faultfs"
-	"github.com/chatnode/chatnode/internal/fault/netlab"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/fault/disk"
+	"github.com/chatnode/chatnode/internal/testkit/fault/faultfs"
+	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // startMax bounds the time from the start of a process to its ready line.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/check"
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // pairs is how many direct conversations a run has.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/check"
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/wire"
 )
 

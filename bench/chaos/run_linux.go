@@ -13,7 +13,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/chatnode/chatnode/internal/check"
+	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
 // phases beside the load have bounds of their own.

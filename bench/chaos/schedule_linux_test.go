@@ -18,8 +18,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/check"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/check"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/check"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/wire"
 )
 

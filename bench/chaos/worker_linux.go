@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/check"
+	"github.com/chatnode/chatnode/internal/testkit/check"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -23,7 +23,7 @@ import (
 	"github.com/chatnode/chatnode/bench/target"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Config describes a run. Start from [DefaultConfig].

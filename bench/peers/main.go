@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // options is one run: which system, and what work for how long.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 func TestParse(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // growPoll is the time between two looks at a cluster that is being measured: each asks all nodes.

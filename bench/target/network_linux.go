@@ -7,8 +7,8 @@ import (
 	"net"
 	"os"
 
-	"github.com/chatnode/chatnode/internal/fault"
-	"github.com/chatnode/chatnode/internal/fault/netlab"
+	"github.com/chatnode/chatnode/internal/testkit/fault"
+	"github.com/chatnode/chatnode/internal/testkit/fault/netlab"
 )
 
 // network is the hosts of a spawned cluster whose network is to be broken: one

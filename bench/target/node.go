@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Node is one node of a target.

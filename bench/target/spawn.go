@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Config says which cluster to spawn.

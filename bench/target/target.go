@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Target is a cluster to be measured.

@@ -19,7 +19,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/target"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // common are the flags of every workload.

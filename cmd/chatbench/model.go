@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/compare"
 	"github.com/chatnode/chatnode/bench/plan"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 func (a *app) planCommand() *cobra.Command {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/bench"
 	"github.com/chatnode/chatnode/bench/report"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // reportCommand draws what was measured.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 // inConversation connects as the user and runs fn. If the conversation is not found, the error gives the advice, if any.

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/service/backup"
 )
 
 const backupHelp = `backup copies the state of every group and the uploaded files to DEST while the cluster works: a directory on

@@ -11,12 +11,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/backup"
-	"github.com/chatnode/chatnode/backup/tail"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 )
 

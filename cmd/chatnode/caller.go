@@ -18,8 +18,8 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/sentence"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node"
 )
 

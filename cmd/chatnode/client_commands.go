@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 // clientCommands chat: they use the service as any other client does.

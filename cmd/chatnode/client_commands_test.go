@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
+	"github.com/chatnode/chatnode/internal/humanize"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"

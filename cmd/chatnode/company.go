@@ -20,8 +20,8 @@ import (
 	"github.com/chatnode/chatnode/auth/oidc"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/company"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/account/sso"
 )
 
 const browserWait = 15 * time.Minute

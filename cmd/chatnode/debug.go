@@ -21,7 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
 )

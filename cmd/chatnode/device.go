@@ -17,8 +17,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
+	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/sealed"
 )
 

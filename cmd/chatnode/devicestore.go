@@ -15,7 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 )
 
 // deviceDir is the directory that makes this machine a device of a user. It is a [client.KeyStore], and is named once the

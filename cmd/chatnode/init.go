@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/internal/sentence"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/admin"
 )

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // accountCommands are for people with an account.

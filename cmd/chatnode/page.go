@@ -19,8 +19,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/account"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/web"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
+	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 // named is a user with their name, safe to print.

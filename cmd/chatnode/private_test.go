@@ -19,7 +19,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

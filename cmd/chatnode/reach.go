@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/chatnode/chatnode/internal/config"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/node/rebuild"
 	"github.com/chatnode/chatnode/shard"

@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // addressFile, beside the sessions, has the address of the last sign-in. It is a file of its own because released

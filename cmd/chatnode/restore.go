@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/node/rebuild"
+	"github.com/chatnode/chatnode/service/backup"
 )
 
 // restoreFlags is the command line of chatnode restore, besides the settings of the new node.

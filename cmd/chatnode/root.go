@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/node/admin"
 )
 

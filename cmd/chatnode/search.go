@@ -14,8 +14,8 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
-	"github.com/chatnode/chatnode/search"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
+	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/wire"
 )
 

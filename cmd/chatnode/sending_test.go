@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/fault"
-	"github.com/chatnode/chatnode/internal/fault/clock"
+	"github.com/chatnode/chatnode/internal/testkit/fault"
+	"github.com/chatnode/chatnode/internal/testkit/fault/clock"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

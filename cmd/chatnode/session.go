@@ -11,7 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/sentence"
+	"github.com/chatnode/chatnode/internal/humanize"
 )
 
 // sessions are those of this user of the machine, by the address that was signed in at.

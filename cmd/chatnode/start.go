@@ -15,13 +15,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/internal/config"
 	"github.com/chatnode/chatnode/internal/gcpace"
 	"github.com/chatnode/chatnode/internal/hugepage"
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/service/account"
 )
 
 func (a *app) startCommand() *cobra.Command {

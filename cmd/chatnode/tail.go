@@ -13,7 +13,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/cmd/chatnode/screen"
+	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 	"github.com/chatnode/chatnode/wire"
 )
 

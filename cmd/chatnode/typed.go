@@ -8,7 +8,7 @@ import (
 	"io"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // typed is one line of standard input, or why there are no more.

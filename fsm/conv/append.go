@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/ids"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
+	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/wire"
 )
 

@@ -4,8 +4,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
 	"github.com/chatnode/chatnode/internal/invariant"
+	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
 // feedChanges are the rows for feeds that the messages of a batch have changed. They are

@@ -6,7 +6,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
+	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
 // readMarks applies [Marks].

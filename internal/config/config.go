@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/spf13/viper"
 
-	"github.com/chatnode/chatnode/internal/text"
+	"github.com/chatnode/chatnode/internal/textfile"
 )
 
 // Source says where settings come from besides flags.

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/chatnode/chatnode/backup/tail"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 )

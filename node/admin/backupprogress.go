@@ -14,12 +14,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/backup/tail"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/node/peer"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // BackupProgressPath takes a [tail.Progress], and passes it to all nodes.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/backup/tail"
+	"github.com/chatnode/chatnode/service/backup/tail"
 )
 
 func TestWhatANodeRemembersOfBackups(t *testing.T) {

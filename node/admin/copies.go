@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
 	"github.com/chatnode/chatnode/shard/router"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Limits of copies. A copy as a whole has none: how long it takes depends on how much there is.

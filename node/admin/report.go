@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/node/directory"
+	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/node/directory"
+	"github.com/chatnode/chatnode/node/frontends"
 )
 
 func TestSecretsAreCompared(t *testing.T) {

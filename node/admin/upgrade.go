@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/node/directory"
+	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/node/directory"
+	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -5,10 +5,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/chatnode/chatnode/account"
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
 )
 
 // UserRequest says what shall become of an account.

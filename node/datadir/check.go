@@ -15,10 +15,10 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/node/descriptors"
+	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Report is what an offline look at a data directory found.

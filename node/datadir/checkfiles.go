@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 )
 

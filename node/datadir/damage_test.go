@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // eachFlip calls check with one bit of each byte of a file flipped in turn, and then with the file emptied.

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // DamageAdvice is what to do about damage that a node cannot repair.

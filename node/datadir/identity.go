@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // No other node can say whose directory this is, so the two files that do are kept twice.

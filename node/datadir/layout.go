@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // The names of what a node keeps below its data directory.

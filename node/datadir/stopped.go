@@ -8,9 +8,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
-	"github.com/chatnode/chatnode/node/descriptors"
+	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // Stopped is the data directory of a node that does not run, opened to take what it still has. As with [Check], its

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/node/descriptors"
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/boltlog"
-	"github.com/chatnode/chatnode/store/pebblelog"
-	"github.com/chatnode/chatnode/store/seglog"
+	"github.com/chatnode/chatnode/node/fdbudget"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/boltlog"
+	"github.com/chatnode/chatnode/shard/store/pebblelog"
+	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
 // Options say how the stores of a directory are opened.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files"
-	"github.com/chatnode/chatnode/files/spread"
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/quorum"
 	"github.com/chatnode/chatnode/shard"
 )
 

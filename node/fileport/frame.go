@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files"
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/service/files"
 )
 
 // The kinds of frames, with their bodies and those of their answers.

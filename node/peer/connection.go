@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
-	"github.com/chatnode/chatnode/internal/seats"
+	"github.com/chatnode/chatnode/internal/connlimit"
 )
 
 // connections lets the handlers of a server know the connection of their stream. TLS, where

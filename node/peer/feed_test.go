@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/fanout"
 )
 
 // source is a feed whose entries the test makes up.

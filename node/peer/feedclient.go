@@ -10,11 +10,11 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/mono"
-	"github.com/chatnode/chatnode/presence"
+	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/presence"
+	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
 )
 

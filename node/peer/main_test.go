@@ -12,8 +12,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/shard"
 )
 

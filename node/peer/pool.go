@@ -12,10 +12,10 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/fanout"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/trace"
-	"github.com/chatnode/chatnode/presence"
+	"github.com/chatnode/chatnode/service/fanout"
+	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/presence"
+	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -3,10 +3,10 @@ package rebuild
 import (
 	"context"
 
-	"github.com/chatnode/chatnode/backup"
-	"github.com/chatnode/chatnode/backup/tail"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 )
 

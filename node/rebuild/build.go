@@ -10,16 +10,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/node/descriptors"
+	"github.com/chatnode/chatnode/node/fdbudget"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 const op = "restore"

@@ -6,12 +6,12 @@ import (
 	"io"
 	"io/fs"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/files"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // filesAtOnce is how many rows of files are read in one view.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // The groups of a source end at different moments. Where slots have moved, two of them may show a slot, or none: the one that

@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/backup"
-	"github.com/chatnode/chatnode/backup/backuptest"
-	"github.com/chatnode/chatnode/backup/tail"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/backup/backuptest"
+	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 )
 

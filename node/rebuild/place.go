@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // vacant refuses a data directory that has something in it.

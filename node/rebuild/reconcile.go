@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // reconcile mends what groups say of each other, since each ends at a moment of its own. It names an administrator if there is one.

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // ask answers a query about users from a group's rows.

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // loadGroup installs the snapshot of a group and replays its tail. It gives the level that the group has then. held, unless

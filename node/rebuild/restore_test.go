@@ -13,11 +13,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
-	"github.com/chatnode/chatnode/backup"
-	"github.com/chatnode/chatnode/backup/backuptest"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/node/datadir"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/service/backup"
+	"github.com/chatnode/chatnode/service/backup/backuptest"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/chatnode/chatnode/files"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/files"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 var errKilled = errors.New("killed")

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 func (w *world) journalRows(g shard.GroupID) (n int) {

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/move"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // A backup that follows reads the logs, so it counts as one more member that lags, within the same bounds

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 var errKilled = errors.New("killed")

@@ -3,7 +3,7 @@ package raftgroup
 import (
 	"fmt"
 
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // CheckLog verifies the log of a replica that does not run, by the rules of a start:

@@ -22,8 +22,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/seglog"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -3,8 +3,8 @@ package raftgroup
 import (
 	"testing"
 
-	"github.com/chatnode/chatnode/store/seglog"
-	"github.com/chatnode/chatnode/store/storetest"
+	"github.com/chatnode/chatnode/shard/store/seglog"
+	"github.com/chatnode/chatnode/shard/store/storetest"
 )
 
 // TestWhatACutLeaves: of a log with the entries 1 to 10, whatever else is deleted at the

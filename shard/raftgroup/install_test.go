@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // fill puts n commands into g through many proposals at a time.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // sizedLog has the lengths of entries and nothing else.

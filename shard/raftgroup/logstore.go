@@ -11,7 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // logStore is Raft's log and stable store on a store.GroupLog. StoreLogs returns

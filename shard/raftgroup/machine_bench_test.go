@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // threadCPU is the processor time of the calling thread: without the flushes and

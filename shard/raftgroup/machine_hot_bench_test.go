@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // processCPU is the processor time of the process: flushes, compactions and the

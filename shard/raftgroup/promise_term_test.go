@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/seglog"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
 // heldFS is a file system whose writes can be held before they reach it.

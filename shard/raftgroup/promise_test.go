@@ -9,9 +9,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/boltlog"
-	"github.com/chatnode/chatnode/store/pebblelog"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/boltlog"
+	"github.com/chatnode/chatnode/shard/store/pebblelog"
 )
 
 // logKinds are the logs that a node can have, each with its directory.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/store"
+	"github.com/chatnode/chatnode/shard/store"
 )
 
 // cutAll cuts the logs of all nodes behind what is applied, as soon as that is possible.

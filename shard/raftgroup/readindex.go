@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
+	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/shard"
 )
 

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/seglog"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
 // TestVoteIsOneValue stores votes as Raft does, and reads what Raft wrote into a

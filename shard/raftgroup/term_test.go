@@ -10,8 +10,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/seglog"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
 // beatTransport keeps the function by which Raft answers heartbeats.

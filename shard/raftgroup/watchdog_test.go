@@ -11,9 +11,9 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/store"
-	"github.com/chatnode/chatnode/store/seglog"
-	"github.com/chatnode/chatnode/store/storetest"
+	"github.com/chatnode/chatnode/shard/store"
+	"github.com/chatnode/chatnode/shard/store/seglog"
+	"github.com/chatnode/chatnode/shard/store/storetest"
 )
 
 // ageWrite makes the write that waits in group 1, if one does, as old as a limit. A short

@@ -16,7 +16,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/sealed"
 	"github.com/chatnode/chatnode/wire"
 )

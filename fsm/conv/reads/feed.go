@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/internal/sabotage"
 	"github.com/chatnode/chatnode/wire"
 )
 

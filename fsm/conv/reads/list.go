@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/internal/fault/sabotage"
+	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
 // List is all conversations of a user in one group. It never changes, so goroutines may share it.

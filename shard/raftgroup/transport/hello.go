@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/seats"
+	"github.com/chatnode/chatnode/internal/connlimit"
 	"github.com/chatnode/chatnode/shard"
 )
 

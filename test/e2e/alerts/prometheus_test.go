@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

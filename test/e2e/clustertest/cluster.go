@@ -15,7 +15,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/shard"
 )

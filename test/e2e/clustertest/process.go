@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Node is one node of a cluster: its place, and the process while it runs.

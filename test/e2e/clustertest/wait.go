@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
 // Patience is how long a condition may take. A healthy machine needs a fraction of it;

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/chatnode/chatnode/internal/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

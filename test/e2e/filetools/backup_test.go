@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/backup"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/bucket/buckettest"
+	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/service/backup"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

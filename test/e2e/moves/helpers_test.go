@@ -18,9 +18,9 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/bucket/buckettest"
-	"github.com/chatnode/chatnode/internal/filescan"
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )

@@ -11,7 +11,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/internal/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire"
 )

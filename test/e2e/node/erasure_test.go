@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chatnode/chatnode/internal/filescan"
+	"github.com/chatnode/chatnode/internal/testkit/filescan"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )

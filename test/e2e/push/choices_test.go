@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/client"
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 )
 
 // TestHookOfAPerson: bob wants only mentions and answers in groups, and follows a thread. After the node was killed, the first

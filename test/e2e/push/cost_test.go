@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chatnode/chatnode/internal/launch"
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

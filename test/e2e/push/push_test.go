@@ -13,7 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

@@ -21,7 +21,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/chatnode/chatnode/company/companytest"
+	"github.com/chatnode/chatnode/service/account/sso/ssotest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/chromedp/cdproto/browser"
 
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
 
-	"github.com/chatnode/chatnode/push/pushtest"
+	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 

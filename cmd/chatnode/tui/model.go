@@ -1,0 +1,368 @@
+package screen
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"charm.land/bubbles/v2/textarea"
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// pageEntries is how many entries are read at a time.
+const pageEntries = 60
+
+// model is the state of the screen. Only the program's own goroutine has it.
+type model struct {
+	ctx  context.Context //nolint:containedctx // the life of the screen
+	o    Options
+	me   chat.UserID
+	tell func(tea.Msg) // from other goroutines
+
+	names *Names
+
+	width, height int
+	list          list
+	open          *talk
+	close         func()
+	titles        map[chat.ConvID]string // of archived conversations too, whose rows come back without one
+	drafts        map[chat.ConvID]string
+	input         textarea.Model
+	writing       bool   // keys go to the input, else to the list
+	notice        string // the last line, until the next key
+	away          bool   // the terminal is not in front
+}
+
+func newModel(ctx context.Context, o Options) *model {
+	in := textarea.New()
+	in.Prompt, in.ShowLineNumbers, in.Placeholder = "› ", false, "Write a message"
+	in.CharLimit, in.DynamicHeight, in.MinHeight, in.MaxHeight, in.MaxContentHeight = chat.TextRunesMax, true, 1, inputLinesMax, chat.TextRunesMax
+	in.KeyMap.InsertNewline.SetKeys("alt+enter", "shift+enter", "ctrl+j")
+	in.SetVirtualCursor(false)
+	styles := in.Styles()
+	styles.Focused.CursorLine, styles.Focused.Prompt = plain, plain
+	styles.Blurred.CursorLine, styles.Blurred.Prompt, styles.Blurred.Text = plain, dim, plain
+	in.SetStyles(styles)
+	return &model{
+		ctx: ctx, o: o, me: o.Client.Welcome().User, input: in, close: func() {}, names: NewNames(o.Client),
+		drafts: make(map[chat.ConvID]string), titles: make(map[chat.ConvID]string),
+	}
+}
+
+// What other goroutines tell.
+type (
+	feedMsg  []wire.FeedRow
+	entryMsg struct {
+		conv  chat.ConvID
+		entry chat.Entry
+	}
+	endedMsg struct {
+		conv chat.ConvID
+		err  error
+	}
+	pageMsg struct {
+		conv  chat.ConvID
+		page  client.Page
+		older bool
+		err   error
+	}
+	sentMsg struct {
+		conv chat.ConvID
+		id   chat.ClientID
+		err  error
+	}
+	answerMsg struct {
+		conv chat.ConvID
+		text string
+		err  error
+	}
+	tickMsg   struct{}
+	failedMsg struct{ err error }
+)
+
+// Init implements [tea.Model].
+func (m *model) Init() tea.Cmd { return tick() }
+
+// tick has the screen drawn again in a second. Typing and mutes end, days pass and connections break without a message.
+func tick() tea.Cmd { return tea.Tick(time.Second, func(time.Time) tea.Msg { return tickMsg{} }) }
+
+// Update implements [tea.Model].
+func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	switch msg := msg.(type) {
+	case tea.WindowSizeMsg:
+		m.width, m.height = msg.Width, msg.Height
+	case tea.KeyPressMsg:
+		m.notice = ""
+		return m, m.key(msg)
+	case tea.PasteMsg:
+		if m.writing {
+			msg.Content = pasted.Replace(msg.Content)
+			return m, m.edit(msg)
+		}
+	case tea.MouseWheelMsg:
+		return m, m.wheel(msg)
+	case tea.FocusMsg:
+		m.away = false
+		return m, m.read()
+	case tea.BlurMsg:
+		m.away = true
+	case tickMsg:
+		return m, tick()
+	case feedMsg:
+		m.feed(msg)
+	case namesMsg:
+		m.rename()
+	case foundMsg:
+		if msg.text == m.list.filter {
+			m.list.found = msg
+			m.list.search(msg.text)
+		}
+	case *client.RewoundError:
+		return m, m.rewound(msg)
+	case failedMsg:
+		m.notice = told(msg.err)
+	default:
+		return m, m.told(msg)
+	}
+	return m, nil
+}
+
+// told takes what concerns the open conversation, and drops what is about the one before.
+func (m *model) told(msg tea.Msg) tea.Cmd {
+	switch msg := msg.(type) {
+	case pageMsg:
+		if m.isOpen(msg.conv) {
+			return m.page(msg)
+		}
+	case entryMsg:
+		if m.isOpen(msg.conv) {
+			m.open.follow(&msg.entry)
+			delete(m.open.people.typing, msg.entry.Sender)
+			return m.read()
+		}
+	case peopleMsg:
+		if m.isOpen(msg.conv) {
+			m.open.people.learn(msg.Presence)
+		}
+	case endedMsg:
+		if m.isOpen(msg.conv) && msg.err != nil {
+			m.open.note(told(msg.err))
+		}
+	case answerMsg:
+		if m.isOpen(msg.conv) {
+			m.open.note(cmp.Or(told(msg.err), msg.text))
+		} else if msg.err != nil { // a file may fail long after the user has gone elsewhere
+			m.notice = told(msg.err)
+		}
+	case sentMsg:
+		if m.isOpen(msg.conv) {
+			return m.sent(msg)
+		}
+		if msg.err != nil {
+			m.notice = "not sent: " + told(msg.err)
+		}
+	default:
+		return m.edit(msg) // the input's own
+	}
+	return nil
+}
+
+func (m *model) isOpen(conv chat.ConvID) bool { return m.open != nil && m.open.conv == conv }
+
+// show opens a conversation. to is set for a direct one that may have no entry yet.
+func (m *model) show(conv chat.ConvID, to chat.UserID, title string) tea.Cmd {
+	if !m.isOpen(conv) {
+		m.leave()
+		m.open = &talk{conv: conv, to: to, title: m.titleOf(conv, title), loading: true, me: m.me, made: make(map[chat.Seq]*chat.Note), names: m.names}
+		m.open.people.names = m.names
+		m.input.SetValue(m.drafts[conv])
+		m.list.chosen, m.list.filter = conv, ""
+	}
+	m.writing = true
+	return tea.Batch(m.input.Focus(), m.load(0))
+}
+
+// leave keeps what was typed and not sent.
+func (m *model) leave() {
+	m.close()
+	m.close = func() {}
+	if m.open != nil {
+		m.drafts[m.open.conv] = m.input.Value()
+	}
+	m.input.Reset()
+	m.open = nil
+}
+
+// load reads the newest entries, or those before a seq.
+func (m *model) load(before chat.Seq) tea.Cmd {
+	q := client.Query{Conv: m.open.conv, Limit: pageEntries, Messages: true}
+	if before > 0 {
+		q.Page, q.At = wire.Before, before
+	}
+	return func() tea.Msg {
+		page, err := m.o.Client.History(m.ctx, q)
+		if err == nil && before == 0 {
+			m.o.Opened(m.ctx, q.Conv)
+		}
+		return pageMsg{q.Conv, page, before > 0, err}
+	}
+}
+
+func (m *model) page(msg pageMsg) tea.Cmd {
+	t := m.open
+	if msg.older {
+		if msg.err == nil {
+			t.learn(msg.page.Notes)
+			t.addOlder(msg.page.Entries, msg.page.More)
+		}
+		t.loading = false
+		return nil
+	}
+	t.loading = false
+	switch {
+	case chat.CodeOf(msg.err) == chat.NotFound && t.to != "":
+		t.note(fmt.Sprintf("Nothing was written yet. Say hello to %s.", m.names.Of(t.to)))
+		return nil
+	case msg.err != nil:
+		t.note(told(msg.err))
+		return nil
+	}
+	if r, ok := m.list.find(t.conv); ok && r.unread > 0 && len(t.entries) == 0 {
+		t.unread = firstUnread(msg.page.Entries, r.unread)
+	}
+	t.older = msg.page.More
+	t.addPage(&msg.page)
+	m.follow(t.conv, msg.page.Head+1)
+	if chat.IsPrivate(t.conv) && m.o.Notes != nil {
+		return tea.Batch(m.read(), func() tea.Msg { return answerMsg{t.conv, m.o.Notes(m.ctx, t.conv), nil} })
+	}
+	return m.read()
+}
+
+// firstUnread gives the message from which on n are left.
+func firstUnread(entries []chat.Entry, n uint64) (seq chat.Seq) {
+	for i := len(entries) - 1; i >= 0 && n > 0; i-- {
+		if entries[i].Type == chat.Message && !entries[i].Erased() {
+			seq = entries[i].Seq
+			n--
+		}
+	}
+	return seq
+}
+
+// follow tells of the entries from a seq on, until another conversation is opened.
+func (m *model) follow(conv chat.ConvID, from chat.Seq) {
+	m.close()
+	sub, err := m.o.Client.Subscribe(conv, from)
+	if err != nil {
+		m.close = func() {}
+		m.open.note(told(err))
+		return
+	}
+	ctx, cancel := context.WithCancel(m.ctx)
+	m.close = func() {
+		cancel()
+		sub.Close()
+	}
+	go m.watchPeople(ctx, conv)
+	go func() {
+		for e, err := range sub.All(ctx) {
+			if ctx.Err() != nil {
+				return
+			}
+			if err != nil {
+				m.tell(endedMsg{conv, err})
+				return
+			}
+			m.tell(entryMsg{conv, e})
+		}
+	}()
+}
+
+// say sends what was typed, or does the command that it is.
+func (m *model) say() tea.Cmd {
+	t, line := m.open, strings.ReplaceAll(m.input.Value(), tabSign, "\t")
+	if strings.TrimSpace(line) == "" {
+		return nil
+	}
+	if strings.HasPrefix(line, "/") && !strings.HasPrefix(line, "//") {
+		m.input.Reset()
+		if line == "/quit" {
+			return tea.Quit
+		}
+		return func() tea.Msg {
+			answer, err := m.o.Command(m.ctx, t.conv, line)
+			return answerMsg{t.conv, answer, err}
+		}
+	}
+	line = strings.TrimPrefix(line, "/")
+	msg := client.Message{Conv: t.conv, Text: line, ID: client.NewID(), NoWait: true}
+	if t.to != "" && !chat.IsPrivate(t.conv) {
+		msg.Conv, msg.To = "", t.to
+	}
+	err := m.o.Client.SendAsync(m.ctx, m.o.Mention(m.ctx, msg), func(_ chat.Ack, err error) { m.tell(sentMsg{t.conv, msg.ID, err}) })
+	if err != nil {
+		m.notice = told(err) // the text stays in the input
+		return nil
+	}
+	t.sending = append(t.sending, outgoing{id: msg.ID, text: line})
+	t.lines, t.up = nil, 0
+	m.input.Reset()
+	return nil
+}
+
+func (m *model) sent(msg sentMsg) tea.Cmd {
+	t := m.open
+	for i := range t.sending {
+		if t.sending[i].id == msg.id {
+			t.sending[i].err, t.lines = msg.err, nil
+		}
+	}
+	if msg.err == nil && len(t.entries) == 0 {
+		return m.load(0) // the first message has made the conversation
+	}
+	return nil
+}
+
+// isReading reports whether the user has the end of a conversation before him.
+func (m *model) isReading(conv chat.ConvID) bool { return m.isOpen(conv) && m.open.up == 0 && !m.away }
+
+// read says how far the user has read.
+func (m *model) read() tea.Cmd {
+	if m.open == nil || !m.isReading(m.open.conv) || m.open.last <= m.open.read {
+		return nil
+	}
+	mark := wire.Mark{Conv: m.open.conv, Read: m.open.last}
+	// This screen shows thread-only answers among all others, so the user has read them, too.
+	r, listed := m.list.find(mark.Conv)
+	threads := r.threads || slices.ContainsFunc(m.open.entries, func(e chat.Entry) bool { return e.ThreadOnly && e.Seq > m.open.read })
+	m.open.read = mark.Read
+	if listed && r.unread > 0 {
+		r.unread = 0
+		m.list.put(r)
+	}
+	return func() tea.Msg {
+		if threads {
+			_ = m.o.Client.MarkThread(m.ctx, mark.Conv, 0, mark.Read) // a reader who is no member has no mark
+		}
+		if err := m.o.Client.Mark(m.ctx, mark); err != nil {
+			return failedMsg{err}
+		}
+		return nil
+	}
+}
+
+func told(err error) string {
+	if err == nil {
+		return ""
+	}
+	return sentence.Printable(Advise(err).Error())
+}

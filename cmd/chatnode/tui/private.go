@@ -1,0 +1,76 @@
+package screen
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/humanize"
+)
+
+const (
+	lock       = "🔒 "
+	unreadable = "this message can't be read here"
+)
+
+// Advice is an error that says all there is to say, whatever it is wrapped in.
+type Advice string
+
+func (a Advice) Error() string { return string(a) }
+
+// ErrLocked tells the user of a device that is not let in what to do.
+var ErrLocked = errors.New("this device does not read your private conversations yet: run chatnode device join, or chatnode device recover")
+
+// Advise words an error of a private conversation for people, with the command that helps. Others stay as they are.
+func Advise(err error) error {
+	if advice, ok := errors.AsType[Advice](err); ok {
+		return advice
+	}
+	switch {
+	case errors.Is(err, client.ErrLocked):
+		return ErrLocked
+	case errors.Is(err, client.ErrOutside):
+		return errors.New("another member has to let you in first, by /letin")
+	case errors.Is(err, client.ErrRolledBack):
+		return errors.New("the service has forgotten changes of members or devices that this device has seen. " +
+			"If its operator confirms that it was restored from a backup: chatnode device accept-restore")
+	case chat.CodeOf(err) == chat.StaleLogin:
+		return errors.New("this takes a fresh sign-in: run chatnode login, and then this again within 10 minutes")
+	}
+	if e, ok := errors.AsType[*chat.Error](err); ok && (e.Op == "key" || e.Op == "keys") { // which are no words for people
+		return errors.New(sentence.Of(err))
+	}
+	return err
+}
+
+// IsSilent reports whether an entry means nothing to people.
+func IsSilent(e *chat.Entry) bool { return e.Type == chat.Key }
+
+// IsUnreadable reports whether an entry of a private conversation does not open here, or does not count.
+func IsUnreadable(e *chat.Entry) bool { return e.Opened != nil && e.Opened.Err != nil }
+
+func describeUnreadable(e *chat.Entry) string {
+	if e.Type == chat.Message {
+		return fmt.Sprintf("* %s: %s", e.Sender, unreadable)
+	}
+	return fmt.Sprintf("* %s: a change of #%d that can't be read here", e.Sender, e.Target)
+}
+
+// marked puts a lock before the title of a private conversation. Open ones lose it, so that no name can pretend.
+func marked(conv chat.ConvID, title string) string {
+	title = strings.TrimLeft(title, lock+"🔐🔏")
+	if chat.IsPrivate(conv) {
+		return lock + title
+	}
+	return title
+}
+
+// direct is the conversation that the user begins with somebody.
+func (m *model) direct(to chat.UserID) chat.ConvID {
+	if m.o.Private {
+		return chat.PrivateDirectID(m.me, to)
+	}
+	return chat.DirectID(m.me, to)
+}

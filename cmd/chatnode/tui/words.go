@@ -1,0 +1,143 @@
+package screen
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// continued begins the further lines of a text, which would else pass for entries of
+// whomever their writer likes.
+const continued = "                | "
+
+// Describe says in words what an entry does.
+func Describe(e *chat.Entry) string {
+	if e.Erased() && e.Type == chat.Edit { // an old version; the message may still be there
+		return fmt.Sprintf("* %s changed #%d", e.Sender, e.Target)
+	}
+	if e.Erased() {
+		return fmt.Sprintf("* %s: deleted", e.Sender)
+	}
+	if IsUnreadable(e) {
+		return describeUnreadable(e)
+	}
+	switch e.Type {
+	case chat.Message:
+		who := string(e.Sender)
+		if e.ThreadOnly {
+			who += fmt.Sprintf(" (in the thread of #%d)", e.Thread())
+		} else if e.Target != 0 {
+			who += fmt.Sprintf(" (to #%d)", e.Target)
+		}
+		if from := origin(e, nil); from != "" {
+			who += " (" + from + ")"
+		}
+		lines := append(Files(e), previewLines(e.Preview(nil))...)
+		if e.Body.Text != "" {
+			lines = slices.Insert(lines, 0, e.Body.Text)
+		}
+		return who + ": " + strings.ReplaceAll(sentence.Printable(strings.Join(lines, "\n")), "\n", "\n"+continued)
+	case chat.Created:
+		return strings.TrimSuffix(fmt.Sprintf(`* %s created the conversation "%s"`, e.Sender, Name(e.Body.Title)), ` ""`)
+	case chat.Redact:
+		return fmt.Sprintf("* %s deleted #%d", e.Sender, e.Target)
+	case chat.React:
+		if e.Body.Text == "" {
+			return fmt.Sprintf("* %s took back the reaction to #%d", e.Sender, e.Target)
+		}
+		return fmt.Sprintf("* %s reacted to #%d: %s", e.Sender, e.Target, sentence.Printable(e.Body.Text))
+	case chat.Edit:
+		return fmt.Sprintf("* %s %s", e.Sender, cmp.Or(sentence.Printable(previewChange(e)), altered(e)))
+	case chat.MemberAdded, chat.MemberRemoved, chat.RoleChanged:
+		if ch := e.Body.Changes; len(ch) == 1 && ch[0].User == e.Sender && e.Type != chat.RoleChanged {
+			return fmt.Sprintf("* %s %s", e.Sender, ownChange(e))
+		}
+		what := map[chat.EntryType]string{chat.MemberAdded: "added", chat.MemberRemoved: "removed", chat.RoleChanged: "changed"}[e.Type]
+		var who []string
+		for _, ch := range e.Body.Changes {
+			if ch.Role == chat.NoRole {
+				who = append(who, string(ch.User))
+			} else {
+				who = append(who, fmt.Sprintf("%s (%s)", ch.User, wire.RoleName(ch.Role)))
+			}
+		}
+		return fmt.Sprintf("* %s %s %s", e.Sender, what, strings.Join(who, ", "))
+	default:
+		return fmt.Sprintf("* %s: an entry of a type that this program does not know", e.Sender)
+	}
+}
+
+// ownChange words an entry by which its sender comes or goes. The service writes one without a device when a name is registered.
+func ownChange(e *chat.Entry) string {
+	switch added := e.Type == chat.MemberAdded; {
+	case e.Device == "" && added:
+		return "has registered, and can read from here on"
+	case e.Device == "":
+		return "has registered, and needs an invitation link to join"
+	case added:
+		return "joined"
+	}
+	return "left"
+}
+
+// Files names the attachments of a message, one a line, and where they are.
+func Files(e *chat.Entry) (lines []string) {
+	for _, a := range e.Structure().Attachments {
+		what := Name(a.Name)
+		if a.Alt != "" {
+			what += ": " + strings.ReplaceAll(a.Alt, "\n", " ")
+		}
+		where := a.URL + a.Reference
+		if a.File != "" {
+			where = fmt.Sprintf("%s, /save %d", sentence.Bytes(int64(a.Size)), e.Seq)
+		}
+		lines = append(lines, fmt.Sprintf("[%s] %s", what, where))
+	}
+	return lines
+}
+
+// altered says in words what an entry has changed of its conversation.
+func altered(e *chat.Entry) string {
+	if seq, pinned := client.PinOf(e); seq != 0 {
+		return fmt.Sprintf("%s #%d", map[bool]string{true: "pinned", false: "unpinned"}[pinned], seq)
+	}
+	var changes map[string]any
+	if e.Target != 1 || json.Unmarshal([]byte(e.Body.Text), &changes) != nil {
+		return fmt.Sprintf("changed #%d: %s", e.Target, strings.ReplaceAll(sentence.Printable(e.Body.Text), "\n", "\n"+continued))
+	}
+	var done []string
+	for _, s := range chat.SettingFields {
+		if to := changes[s.Name]; to != nil {
+			done = append(done, describeSetting(strings.TrimSuffix(s.Name, "_ms"), to))
+		}
+	}
+	return strings.Join(done, ", ")
+}
+
+// describeSetting words the change of a setting. Those without a sentence of their own get a general one.
+func describeSetting(name string, to any) string {
+	ms, _ := to.(float64)
+	switch d := time.Duration(ms) * time.Millisecond; {
+	case name == "open" && to == true:
+		return "opened the channel to everybody"
+	case name == "open":
+		return "closed the channel to others than members"
+	case name == "retention" && d == 0:
+		return "set messages to be kept for good"
+	case name == "retention":
+		return "set messages to be kept for " + d.String()
+	case name == "slow" && d == 0:
+		return "ended the slow mode"
+	case name == "slow":
+		return "lets writers send one message every " + d.String()
+	}
+	return fmt.Sprintf(`set the %s to "%s"`, name, Name(fmt.Sprint(to)))
+}

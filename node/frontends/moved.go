@@ -1,0 +1,150 @@
+package directory
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"maps"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// MovedPath is where a front-end is told that a node has another address.
+const MovedPath = "/v1/frontends/moved"
+
+// Moved is what it is told there. It is no secret, and all that a replay does is to make the front-end ask at
+// an address where a node once was.
+type Moved struct {
+	Peer  string `json:"peer"`
+	Proof []byte `json:"proof"` // of [MovedText], by the token secret
+}
+
+// MovedText is what a node proves.
+func MovedText(cluster, peer string) []byte {
+	return []byte("chatnode moved 1\x00" + cluster + "\x00" + peer)
+}
+
+// KeptFile lies in a node's data directory, and has the front-ends that it knew.
+const KeptFile = "frontends"
+
+// Limits of a [Herald].
+const (
+	keptMax     = 1024
+	forgetAfter = 10 * time.Minute // that a front-end is missing while others report
+	callFor     = 15 * time.Minute // after the start
+	callTimeout = 2 * time.Second
+	callsMax    = 16 // at once
+)
+
+// Herald remembers the front-ends of a node over a restart, and tells them when it has come back at another address.
+// When all nodes move at once, nobody else is left whom a front-end could ask.
+type Herald struct {
+	Dir    string
+	Fronts *Directory
+	Moved  func() Moved // the node's present address
+	Every  time.Duration
+	Logger *slog.Logger
+}
+
+type kept struct {
+	Peer    string   `json:"peer"`    // at which they know this node
+	Sockets []string `json:"sockets"` // their URLs, sorted
+}
+
+// Run works until ctx ends.
+func (h *Herald) Run(ctx context.Context) {
+	was, peer, began := h.read(), h.Moved().Peer, mono.Now()
+	seen := make(map[string]int64)
+	for _, url := range was.Sockets {
+		seen[url] = began
+	}
+	var missing []string
+	if was.Peer != peer {
+		missing = slices.Clone(was.Sockets)
+	}
+	for range mono.Ticks(ctx, h.Every) {
+		listed := h.Fronts.List()
+		for _, f := range listed {
+			if _, known := seen[f.URL]; known || len(seen) < keptMax {
+				seen[f.URL] = mono.Now()
+			}
+			missing = slices.DeleteFunc(missing, func(url string) bool { return url == f.URL })
+		}
+		if len(listed) > 0 {
+			maps.DeleteFunc(seen, func(_ string, at int64) bool { return mono.Since(at) > forgetAfter })
+		}
+		now := kept{peer, slices.Sorted(maps.Keys(seen))}
+		if len(missing) > 0 && mono.Since(began) < callFor {
+			h.tellAll(ctx, missing)
+			now.Peer = was.Peer // another start has to call them, too
+		}
+		if len(now.Sockets) > 0 && (now.Peer != was.Peer || !slices.Equal(now.Sockets, was.Sockets)) {
+			h.write(now)
+			was = now
+		}
+	}
+}
+
+func (h *Herald) read() (k kept) {
+	b, err := os.ReadFile(filepath.Join(h.Dir, KeptFile))
+	if err == nil {
+		err = json.Unmarshal(b, &k)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		h.Logger.Info("the list of earlier front-ends cannot be read and is made anew", "err", err)
+	}
+	k.Sockets = k.Sockets[:min(len(k.Sockets), keptMax)]
+	return k
+}
+
+func (h *Herald) write(k kept) {
+	b, _ := json.Marshal(k) // it has nothing that JSON lacks
+	if err := store.ReplaceFile(h.Dir, KeptFile, b); err != nil {
+		h.Logger.Warn("the list of front-ends cannot be kept: they are not told if this node moves", "err", err)
+	}
+}
+
+func (h *Herald) tellAll(ctx context.Context, sockets []string) {
+	body, _ := json.Marshal(h.Moved()) // it has nothing that JSON lacks
+	// Who listens need not be verified: it learns nothing secret, and its answer is not read.
+	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	places := make(chan struct{}, callsMax)
+	var wg sync.WaitGroup
+	for _, socket := range sockets {
+		places <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-places }()
+			if err := tell(ctx, transport, socket, body); err != nil {
+				h.Logger.Debug("a front-end was not told of this node's address", "frontend", socket, "err", err)
+			}
+		})
+	}
+	wg.Wait()
+}
+
+func tell(ctx context.Context, transport http.RoundTripper, socket string, body []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	url := "http" + strings.TrimPrefix(strings.TrimSuffix(socket, "/v1/ws"), "ws") + MovedPath
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	res, err := transport.RoundTrip(r)
+	if err != nil {
+		return err
+	}
+	return res.Body.Close()
+}

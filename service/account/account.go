@@ -1,0 +1,363 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/user"
+	lately "github.com/chatnode/chatnode/internal/lru"
+	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// Who may register.
+const (
+	Open   = "open"   // everybody
+	Invite = "invite" // who has an invitation
+	Closed = "closed" // nobody; administrators add users
+)
+
+// Registrations are the values of the setting.
+func Registrations() []string { return []string{Open, Invite, Closed} }
+
+// accessTTL is how long an access token holds; its session is looked at all the same.
+const accessTTL = 10 * time.Minute
+
+// proposeWait is how long a change of an account may take, leader changes included.
+const proposeWait = 10 * time.Second
+
+// Store is the replicated state. The router of a node is one.
+type Store interface {
+	router.Reader
+	Propose(key string, cmd []byte, deadline time.Time, done func(fsm.Result, error))
+	ReadEach(ctx context.Context, reads []router.GroupRead, wait time.Duration) error
+	GroupOf(key string) (shard.GroupID, error)
+	Map() *shard.Map
+	Level() fsm.Level
+}
+
+// Deps is what the service stands on.
+type Deps struct {
+	Store        Store
+	Secret       func() *auth.HS256 // it may be replaced
+	Cluster      string
+	Registration string
+	Inviters     string       // [Members] when empty
+	Findable     people.Reach // by whom users may be found at most
+	NoPasswords  bool         // people sign in at identity providers, or by an operator's link
+	// First makes a user the first administrator, unless there is one already.
+	First func(ctx context.Context, u chat.UserID) (bool, error)
+	// SignedOut, unless it is nil, is told when sessions of a user were ended here.
+	SignedOut func(chat.UserID)
+	Now       func() time.Time
+	Log       *slog.Logger
+}
+
+// Service serves accounts. It may be used from many goroutines.
+type Service struct {
+	deps        Deps
+	passwords   *auth.Passwords
+	failures    auth.Failures
+	recent      recent
+	names       nameCache
+	circles     *lately.Cache[reads.CircleQuery, circle]
+	invitations invitationLimits
+	unseen      chan chat.UserID // who come by tokens of others, and are to be looked at
+}
+
+// New makes the service.
+func New(deps Deps) *Service {
+	return &Service{
+		deps: deps, passwords: auth.NewPasswords(), invitations: newInvitationLimits(), unseen: make(chan chat.UserID, unseenMax),
+		circles: lately.New[reads.CircleQuery, circle](circlesBytesMax),
+	}
+}
+
+// Device is what signs in.
+type Device struct {
+	ID      chat.DeviceID // "" for a new one
+	Name    string        // for the user to know it by
+	Address string        // where the request came from
+}
+
+// Grant is what a device gets that has signed in.
+type Grant struct {
+	User    chat.UserID
+	Device  chat.DeviceID
+	Token   string      // for requests
+	EndsMS  int64       // when the token ends
+	Refresh string      // for the next token, once
+	Joined  chat.ConvID // the conversation that a registration has joined
+}
+
+// askAll asks all groups that have users and conversations the same, and has each of these in one answer.
+func (s *Service) askAll(ctx context.Context, op string, request func() ([]byte, error)) ([]router.GroupRead, error) {
+	return router.Steady(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) { return s.askGroups(ctx, op, m.Holders(), request) })
+}
+
+// askGroups asks groups the same, which all have to answer.
+func (s *Service) askGroups(ctx context.Context, op string, groups []shard.GroupID, request func() ([]byte, error)) ([]router.GroupRead, error) {
+	req, err := request()
+	if err != nil || len(groups) == 0 {
+		return nil, err
+	}
+	reads := router.ToEach(groups, req)
+	if err := s.readAll(ctx, op, reads); err != nil {
+		return nil, err
+	}
+	return reads, nil
+}
+
+// readAll fills in the answers, and fails if one is missing.
+func (s *Service) readAll(ctx context.Context, op string, reads []router.GroupRead) error {
+	if err := s.deps.Store.ReadEach(ctx, reads, proposeWait); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(reads, func(r router.GroupRead) bool { return !r.Answered }) {
+		return chat.E(op, chat.Unavailable, "a part of the cluster does not answer: try again later", nil)
+	}
+	return nil
+}
+
+// do proposes a command about a key, and gives its result when it was accepted.
+func (s *Service) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.Result, error) {
+	type answer struct {
+		r   fsm.Result
+		err error
+	}
+	done := make(chan answer, 1)
+	s.deps.Store.Propose(key, fsm.Encode(nil, cmd), s.deps.Now().Add(proposeWait), func(r fsm.Result, err error) { done <- answer{r, err} })
+	select {
+	case a := <-done:
+		if a.err != nil {
+			return a.r, a.err
+		}
+		return a.r, a.r.Err(op)
+	case <-ctx.Done():
+		return fsm.Result{}, chat.E(op, chat.Canceled, "the caller went away; the change may have been made", ctx.Err())
+	}
+}
+
+func (s *Service) account(ctx context.Context, u chat.UserID) (user.Known, error) {
+	return ask(ctx, s, user.AccountQuery{User: u, Level: wire.Linearizable})
+}
+
+// ask reads, once all nodes know what is asked.
+func ask[T any](ctx context.Context, s *Service, q router.Query[T]) (answer T, err error) {
+	if err := s.deps.Store.Level().Allow(fsm.Encode(nil, user.EndSession{})); err != nil {
+		return answer, err
+	}
+	return router.Ask(ctx, s.deps.Store, q)
+}
+
+// open begins a session of a device and gives its tokens.
+func (s *Service) open(ctx context.Context, a *user.Account, d Device) (Grant, error) {
+	opened, err := s.begin(ctx, d, user.OpenSession{User: a.User, Was: a.Password})
+	if err != nil {
+		return Grant{}, err
+	}
+	return s.grant(a, opened)
+}
+
+// begin begins a session of a device.
+func (s *Service) begin(ctx context.Context, d Device, c user.OpenSession) (user.Session, error) {
+	if d.ID == "" {
+		d.ID = chat.DeviceID("d-" + randomHex(8))
+	}
+	if !chat.ValidID(d.ID) {
+		return user.Session{}, chat.E("sign in", chat.Invalid, "device is 1 to 64 of A-Z a-z 0-9 - _ . : @ ~ +", nil)
+	}
+	name, err := s.label("device", d.Name, chat.TooLarge)
+	if err != nil {
+		return user.Session{}, err
+	}
+	c.Device, c.Name = d.ID, name
+	r, err := s.do(ctx, "sign in", string(c.User), c)
+	if err != nil {
+		return user.Session{}, err
+	}
+	return user.ReadResult(d.ID, r.Data)
+}
+
+// grant gives the tokens of a session.
+func (s *Service) grant(a *user.Account, opened user.Session) (Grant, error) {
+	own, now := s.deps.Secret(), s.deps.Now()
+	who := auth.Principal{User: a.User, Device: opened.Device, Admin: a.Flags&user.Admin != 0, Roles: RolesOf(a), Epoch: opened.Epoch}
+	token, err := own.Mint(who, now, accessTTL)
+	return Grant{
+		User: a.User, Device: opened.Device, Token: token, EndsMS: now.Add(accessTTL).UnixMilli(),
+		Refresh: own.SealSession(s.deps.Cluster, auth.SessionToken{User: a.User, Device: opened.Device, Epoch: opened.Epoch, Generation: opened.Generation}),
+	}, err
+}
+
+// Login signs a device in by a password. The name may be an e-mail address of the user.
+func (s *Service) Login(ctx context.Context, name, password string, d Device) (Grant, error) {
+	u, err := s.named(ctx, name, wire.Linearizable)
+	if err != nil {
+		return Grant{}, err
+	}
+	a, err := s.attempt(ctx, u, password, d.Address, wire.Linearizable)
+	if err != nil {
+		return Grant{}, err
+	}
+	return s.open(ctx, a, d)
+}
+
+// attempt checks a password, and counts a wrong one against the user and the address.
+func (s *Service) attempt(ctx context.Context, u chat.UserID, password, address string, level wire.Level) (*user.Account, error) {
+	if s.deps.NoPasswords {
+		return nil, errNoPasswords
+	}
+	done, err := s.beginGuess(ctx, u, address, level)
+	if err != nil {
+		return nil, err
+	}
+	outcome := auth.Undecided
+	defer func() { done(outcome) }()
+	a, err := s.matching(ctx, u, password, level)
+	switch {
+	case err == nil:
+		outcome = auth.Right
+	case chat.CodeOf(err) == chat.Unauthenticated:
+		outcome = auth.Wrong
+	}
+	return a, err
+}
+
+// candidate reads the account of a name that somebody has typed.
+func (s *Service) candidate(ctx context.Context, u chat.UserID, level wire.Level) (user.Known, error) {
+	if !user.ValidName(u) {
+		_, err := ask(ctx, s, user.AccountQuery{User: "nobody", Level: level}) // a read takes time, too
+		return user.Known{}, err
+	}
+	return ask(ctx, s, user.AccountQuery{User: u, Level: level})
+}
+
+// matching gives the account that has the name and the password.
+func (s *Service) matching(ctx context.Context, u chat.UserID, password string, level wire.Level) (*user.Account, error) {
+	known, err := s.candidate(ctx, u, level)
+	if err != nil {
+		return nil, err
+	}
+	ok, err := s.passwords.Matches(ctx, password, known.Password)
+	if err != nil {
+		return nil, err
+	}
+	if !ok {
+		return nil, chat.E("sign in", chat.Unauthenticated, "the name or the password is wrong", nil)
+	}
+	return &known.Account, nil
+}
+
+// Refresh exchanges a refresh token.
+func (s *Service) Refresh(ctx context.Context, token string) (Grant, error) {
+	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, token)
+	if !ok || t.Generation == 0 {
+		return Grant{}, chat.E("refresh", chat.Unauthenticated, "the refresh token does not hold: sign in again", nil)
+	}
+	r, err := s.do(ctx, "refresh", string(t.User), user.RenewSession{User: t.User, Device: t.Device, Epoch: t.Epoch, Generation: t.Generation})
+	if err != nil {
+		return Grant{}, err
+	}
+	renewed, err := user.ReadResult(t.Device, r.Data)
+	if err != nil {
+		return Grant{}, err
+	}
+	a, err := s.account(ctx, t.User)
+	if err != nil {
+		return Grant{}, err
+	}
+	return s.grant(&a.Account, renewed)
+}
+
+// End ends the session of a device, or all of a user when the device is "".
+func (s *Service) End(ctx context.Context, u chat.UserID, device chat.DeviceID, epoch uint64) error {
+	_, err := s.do(ctx, "sign out", string(u), user.EndSession{User: u, Device: device, Epoch: epoch})
+	s.ended(u, err)
+	return err
+}
+
+// ended follows an attempt to end sessions of a user, which may have worked even if it gave an error.
+func (s *Service) ended(u chat.UserID, err error) {
+	s.recent.forget(u)
+	if err == nil && s.deps.SignedOut != nil {
+		s.deps.SignedOut(u)
+	}
+}
+
+// EndByToken ends the session of a refresh token.
+func (s *Service) EndByToken(ctx context.Context, token string) error {
+	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, token)
+	if !ok {
+		return chat.E("sign out", chat.Unauthenticated, "the refresh token does not hold", nil)
+	}
+	return s.End(ctx, t.User, t.Device, t.Epoch)
+}
+
+// Sessions lists where a user is signed in.
+func (s *Service) Sessions(ctx context.Context, u chat.UserID) ([]user.Session, error) {
+	k, err := s.account(ctx, u)
+	return k.Sessions, err
+}
+
+// HasPassword is false for users who have only come by links or by tokens.
+func (s *Service) HasPassword(ctx context.Context, u chat.UserID) (bool, error) {
+	known, err := s.account(ctx, u)
+	return known.Password != "", err
+}
+
+// ChangePassword sets another password, and ends the sessions of all other devices. A user who was signed in by a link and
+// has no password yet need not give one. A token of another service is not enough for that: the password would outlive it.
+func (s *Service) ChangePassword(ctx context.Context, who auth.Principal, was, password, address string) error {
+	if may, err := s.MayHavePassword(ctx, who.User); !may {
+		return cmp.Or[error](err, errNoPasswords)
+	}
+	known, err := s.account(ctx, who.User)
+	a := &known.Account
+	if first := known.Password == "" && who.Epoch != 0 && known.Flags&user.Bot == 0; err == nil && !first {
+		a, err = s.confirm(ctx, who, was, address)
+	}
+	if err != nil {
+		return err
+	}
+	hash, err := s.passwords.Hash(ctx, password)
+	if err != nil {
+		return err
+	}
+	_, err = s.do(ctx, "password", string(who.User), user.ChangeAccount{User: who.User, Was: a.Password, Password: hash, Keep: who.Device})
+	s.recent.forget(who.User)
+	return err
+}
+
+// confirm checks the password of who is signed in: his device may be in the hands of others.
+func (s *Service) confirm(ctx context.Context, who auth.Principal, password, address string) (*user.Account, error) {
+	a, err := s.attempt(ctx, who.User, password, address, wire.Linearizable)
+	if chat.CodeOf(err) == chat.Unauthenticated {
+		err = chat.E("password", chat.Forbidden, "the present password is wrong", nil)
+	}
+	return a, err
+}
+
+// randomID returns a UUID of version 4, which tells no age.
+func randomID() (id chat.ClientID) {
+	_, _ = rand.Read(id[:]) // never fails
+	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80
+	return id
+}
+
+func randomHex(n int) string {
+	b := make([]byte, n)
+	_, _ = rand.Read(b) // never fails
+	return hex.EncodeToString(b)
+}

@@ -1,0 +1,179 @@
+// Package accounttest has the replicated state of accounts in memory, without Raft.
+package accounttest
+
+import (
+	"context"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/verify"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// group holds everything.
+const group = 1
+
+// Store is a cluster of one group.
+type Store struct {
+	m       *shard.Map
+	now     func() time.Time
+	guesses account.Guesses
+	people  people.Directory
+
+	mu   sync.Mutex // guards what follows
+	log  fsmtest.Log
+	rows *fsmtest.Store
+	down bool
+	lost fsm.Tag // of commands that never arrive
+}
+
+var _ account.Store = (*Store)(nil)
+
+// New makes an empty store at the newest level.
+func New(tb testing.TB) *Store {
+	tb.Helper()
+	rows := fsmtest.NewStore()
+	s := &Store{rows: rows}
+	s.log = fsmtest.Log{Machine: fsm.New(group, conv.New(), user.New().Watch(s.people.Watcher(group))), Store: rows}
+	s.log.Must(tb, fsmtest.Epoch, fsm.RaiseLevel{To: fsm.LevelMax})
+	m, err := shard.New(shard.Map{
+		Cluster: "c1", Epoch: 1, Level: uint32(fsm.LevelMax), Nodes: []shard.Node{{ID: "n1", Client: "a:1", Peer: "a:2", State: shard.Active, Level: 2}},
+		Groups: []shard.Group{{ID: 0, Epoch: 1, Replicas: []shard.NodeID{"n1"}}, {ID: group, Epoch: 1, Replicas: []shard.NodeID{"n1"}}},
+	}, shard.Spread(1))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	begun := time.Now()
+	s.m, s.now = m, func() time.Time { return begun }
+	return s
+}
+
+// Fail takes the quorum away, so that only stale reads are answered, or gives it back.
+func (s *Store) Fail(down bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.down = down
+}
+
+// Lose has the commands with a tag never arrive, or with 0 all of them again.
+func (s *Store) Lose(tag fsm.Tag) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lost = tag
+}
+
+// Verify checks the rows of the conversations against their entries.
+func (s *Store) Verify() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, err := verify.Group(s.rows, group)
+	return err
+}
+
+func errDown() error { return chat.E("store", chat.Unavailable, "no quorum", nil) }
+
+// Propose implements [account.Store].
+func (s *Store) Propose(_ string, cmd []byte, _ time.Time, done func(fsm.Result, error)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.down {
+		done(fsm.Result{}, errDown())
+		return
+	}
+	if err := fsm.CheckCommand(fsm.LevelMax, cmd, conv.Check, user.Check); err != nil {
+		done(fsm.Result{}, err)
+		return
+	}
+	c, err := user.Decode(cmd)
+	if chat.CodeOf(err) == chat.UnknownType {
+		c, err = conv.Decode(cmd)
+	}
+	if err != nil {
+		done(fsm.Result{}, err)
+		return
+	}
+	if c.Tag() == s.lost {
+		done(fsm.Result{}, errDown())
+		return
+	}
+	res, err := s.log.Apply(time.Now().UnixMilli(), c)
+	if err != nil {
+		done(fsm.Result{}, err)
+		return
+	}
+	done(res[0], nil)
+}
+
+// Read implements [account.Store].
+func (s *Store) Read(_ context.Context, req []byte) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if h, _, _ := fsm.CutReadHeader(req); s.down && h.Level != wire.Stale {
+		return nil, errDown()
+	}
+	return s.answer(req)
+}
+
+// view is the rows with their index, as feeds want it.
+type view struct {
+	fsm.Reader
+	index uint64
+}
+
+// Index implements [reads.FeedView].
+func (v view) Index() uint64 { return v.index }
+
+// Index counts the entries of the log.
+func (s *Store) Index() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.log.Index
+}
+
+// SetClock gives the time by which wrong passwords are counted. Without it time stands still for them.
+func (s *Store) SetClock(now func() time.Time) { s.now = now }
+
+func (s *Store) answer(req []byte) ([]byte, error) {
+	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == account.GuessKind {
+		return s.guesses.Answer(nil, req, s.now())
+	}
+	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == user.ReadKind {
+		return user.Answer(nil, s.rows, group, req)
+	}
+	if people.IsRead(req) {
+		return s.people.Answer(nil, view{s.rows, s.log.Index}, group, req)
+	}
+	return reads.Answer(nil, view{s.rows, s.log.Index}, group, req)
+}
+
+// ReadEach implements [account.Store].
+func (s *Store) ReadEach(ctx context.Context, parts []router.GroupRead, _ time.Duration) error {
+	for i := range parts {
+		b, err := s.Read(ctx, parts[i].Request)
+		if err != nil {
+			return err
+		}
+		parts[i].Answer, parts[i].Answered = b, true
+	}
+	return nil
+}
+
+// GroupOf implements [account.Store].
+func (s *Store) GroupOf(string) (shard.GroupID, error) { return group, nil }
+
+// Level implements [account.Store].
+func (s *Store) Level() fsm.Level { return fsm.Level(s.m.Level) }
+
+// Map implements [account.Store].
+func (s *Store) Map() *shard.Map { return s.m }

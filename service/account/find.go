@@ -1,0 +1,179 @@
+package account
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+const (
+	opFind = "find people"
+
+	findWait = 3 * time.Second // for the groups; longer than an election
+
+	// With whom somebody shares conversations is remembered for a moment, so that only the first letter of a search reads it.
+	circleLife      = 10 * time.Second
+	circlesBytesMax = 32 << 20
+)
+
+// Search is a search for people.
+type Search struct {
+	Asker chat.UserID
+	Text  string
+	Conv  chat.ConvID // to search among its members; "" for all whom the asker may find
+	Limit int         // at most [people.FoundMax]
+}
+
+// FindPeople returns the best matches. partial says that a Raft group has not answered, so that some may be missing.
+func (s *Service) FindPeople(ctx context.Context, search Search) (found []people.Person, partial bool, err error) {
+	if err := s.needLevel3(opFind); err != nil {
+		return nil, false, err
+	}
+	q := people.Query{Text: search.Text, Limit: search.Limit, Reach: s.deps.Findable, Within: search.Conv != ""}
+	if q.Reach == people.Nobody && !q.Within {
+		return nil, false, nil
+	}
+	c, err := s.circleOf(ctx, reads.CircleQuery{User: search.Asker, Conv: search.Conv})
+	if err != nil {
+		return nil, false, err
+	}
+	q.Circle, q.Blockers = c.Members, c.Blockers
+	found, partial, err = s.askDirectories(ctx, q)
+	return found, partial || c.partial, err
+}
+
+// Addresses returns the addresses that identity providers have given for some users, of those whom everyone may find.
+// They only help to tell people apart, so what cannot be read now is left out.
+func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.UserID]string {
+	if s.deps.Findable != people.Everyone || s.needLevel3(opFind) != nil {
+		return nil
+	}
+	q := people.Query{Limit: people.FoundMax, Within: true}
+	for _, u := range users {
+		if chat.OpaqueID(u) {
+			q.Circle = append(q.Circle, fsm.KeyOfUser(u))
+		}
+	}
+	q.Circle = ascending(q.Circle)
+	found, _, _ := s.askDirectories(ctx, q)
+	all := make(map[chat.UserID]string)
+	for _, p := range found {
+		if p.Reach == people.Everyone {
+			all[p.User] = p.Address
+		}
+	}
+	return all
+}
+
+// askDirectories sends each group its own part of the lists of a query, and merges the answers.
+func (s *Service) askDirectories(ctx context.Context, q people.Query) (found []people.Person, partial bool, err error) {
+	partial, err = s.readSome(ctx, func(m *shard.Map) ([]router.GroupRead, error) { return directoryParts(m, q) }, func(answer []byte) error {
+		some, err := q.Decode(answer)
+		found = append(found, some...)
+		return err
+	})
+	slices.SortFunc(found, people.Compare)
+	return found[:min(len(found), q.Limit)], partial, err
+}
+
+func directoryParts(m *shard.Map, q people.Query) (parts []router.GroupRead, err error) {
+	circle, blockers := byGroup(m, q.Circle), byGroup(m, q.Blockers)
+	for _, g := range m.Holders() {
+		q.Circle, q.Blockers = circle[g], blockers[g]
+		if len(q.Circle) == 0 && (q.Within || q.Reach != people.Everyone) {
+			continue
+		}
+		req, err := q.Request()
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, router.GroupRead{Group: g, Request: req})
+	}
+	return parts, nil
+}
+
+func byGroup(m *shard.Map, keys []fsm.UserKey) map[shard.GroupID][]fsm.UserKey {
+	all := make(map[shard.GroupID][]fsm.UserKey)
+	for _, k := range keys {
+		g := m.GroupOf(shard.Slot(k.Slot()))
+		all[g] = append(all[g], k)
+	}
+	return all
+}
+
+// readSome sends the requests that ask makes by the map, and calls take with the answers that come in time.
+func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.GroupRead, error), take func(answer []byte) error) (partial bool, err error) {
+	parts, err := router.Steady(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) {
+		parts, err := ask(m)
+		if err != nil {
+			return nil, err
+		}
+		return parts, s.deps.Store.ReadEach(ctx, parts, findWait)
+	})
+	if err != nil {
+		return false, err
+	}
+	for _, part := range parts {
+		if !part.Answered {
+			partial = true
+		} else if err := take(part.Answer); err != nil {
+			return false, err
+		}
+	}
+	return partial, nil
+}
+
+// circle is a [reads.Circle] of all groups, in ascending order.
+type circle struct {
+	reads.Circle
+	partial bool
+	read    time.Time
+}
+
+// Bytes implements recent.Sized.
+func (c circle) Bytes() int { return 512 + 8*(cap(c.Members)+cap(c.Blockers)) }
+
+func (s *Service) circleOf(ctx context.Context, q reads.CircleQuery) (c circle, err error) {
+	if c, ok := s.circles.Get(q); ok && s.deps.Now().Sub(c.read) < circleLife {
+		return c, nil
+	}
+	c.read = s.deps.Now()
+	if q.Conv != "" {
+		c.Circle, err = router.Ask(ctx, s.deps.Store, q)
+	} else {
+		err = s.readCircle(ctx, q, &c)
+	}
+	c.Members, c.Blockers = ascending(c.Members), ascending(c.Blockers)
+	if err == nil && !c.partial {
+		s.circles.Put(q, c)
+	}
+	return c, err
+}
+
+func (s *Service) readCircle(ctx context.Context, q reads.CircleQuery, c *circle) error {
+	req, err := q.Request()
+	if err != nil {
+		return err
+	}
+	ask := func(m *shard.Map) ([]router.GroupRead, error) { return router.ToEach(m.Holders(), req), nil }
+	c.partial, err = s.readSome(ctx, ask, func(answer []byte) error {
+		some, err := q.Decode(answer)
+		c.Members, c.Blockers = append(c.Members, some.Members...), append(c.Blockers, some.Blockers...)
+		return err
+	})
+	return err
+}
+
+// ascending sorts keys, and keeps each once and no more than a query takes.
+func ascending(keys []fsm.UserKey) []fsm.UserKey {
+	slices.Sort(keys)
+	keys = slices.Compact(keys)
+	return keys[:min(len(keys), people.KeysMax)]
+}

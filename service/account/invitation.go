@@ -1,0 +1,156 @@
+package account
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+// Whose invitations to conversations also make accounts, where registration takes an invitation.
+const (
+	Members = "members" // of everybody who may invite to a conversation
+	Admins  = "admins"  // of the administrators of the service
+)
+
+const (
+	opInvitation = "invitation"
+
+	// What one address may ask about invitations. A whole office may open the same link at once.
+	previewsPerSecond, previewsAtOnce = 10, 200
+	wrongCodesPerMinute               = 30
+
+	seatTriesMax = 64 // as many password hashes as may wait
+)
+
+// invitationLimits bound what callers without a sign-in can make the cluster read.
+type invitationLimits struct{ all, wrong *limit.Rate }
+
+func newInvitationLimits() invitationLimits {
+	return invitationLimits{
+		all: limit.New(previewsPerSecond, time.Second, previewsAtOnce), wrong: limit.New(wrongCodesPerMinute, time.Minute, wrongCodesPerMinute),
+	}
+}
+
+// Link names an invitation to a conversation.
+type Link struct {
+	Conv chat.ConvID
+	Code string
+}
+
+// ParseLink reads CONVERSATION/CODE.
+func ParseLink(text string) (Link, error) {
+	id, code, _ := strings.Cut(strings.TrimSpace(text), "/")
+	if !chat.ValidConvID(id) || code == "" {
+		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation to a conversation is CONVERSATION/CODE, as at the end of its link", nil)
+	}
+	return Link{chat.ConvID(id), code}, nil
+}
+
+func (l Link) hash() chat.Hash { return sha256.Sum256([]byte(l.Code)) }
+
+// Offer is what an invitation offers now.
+type Offer struct {
+	reads.Invitation
+	Ended     bool // it has expired, is used up or was taken back
+	Registers bool // somebody without an account can make one with it
+}
+
+// Offer looks an invitation up for a caller from an address, who need not be signed in.
+func (s *Service) Offer(ctx context.Context, link Link, address string) (Offer, error) {
+	if err := s.needLevel3(opInvitation); err != nil {
+		return Offer{}, err
+	}
+	if wait := max(s.invitations.wrong.Wait(address), s.invitations.all.Take(address)); wait > 0 {
+		msg := "too many invitations were opened from this address: try again in a minute"
+		return Offer{}, &chat.Error{Op: opInvitation, Code: chat.RateLimited, Msg: msg, RetryAfter: wait}
+	}
+	i, err := router.Ask(ctx, s.deps.Store, reads.InvitationQuery{Conv: link.Conv, Hash: link.hash()})
+	if chat.CodeOf(err) == chat.NotFound {
+		s.invitations.wrong.Take(address)
+	}
+	if err != nil {
+		return Offer{}, err
+	}
+	o := Offer{Invitation: i, Ended: i.Left == 0 || i.ExpiresMS <= s.deps.Now().UnixMilli() || !i.ByManages}
+	if !o.Ended {
+		o.Registers, err = s.registers(ctx, &i)
+	}
+	return o, err
+}
+
+// registers reports whether an invitation that holds also makes accounts.
+func (s *Service) registers(ctx context.Context, i *reads.Invitation) (bool, error) {
+	if s.deps.Registration == Open || s.deps.Registration == Closed {
+		return s.deps.Registration == Open, nil
+	}
+	if i.After == 0 { // made below level 3, when its maker could count on it admitting existing users only
+		return false, nil
+	}
+	maker, err := s.account(ctx, i.By)
+	if err != nil || maker.Flags&(user.Disabled|user.Deleted) != 0 {
+		return false, err
+	}
+	return s.deps.Inviters != Admins || maker.Flags&user.Admin != 0, nil
+}
+
+// admitByLink checks that a link lets somebody register and join now.
+func (s *Service) admitByLink(ctx context.Context, link Link, address string) (admission, error) {
+	refuse := func(code chat.Code, msg string) (admission, error) { return nil, chat.E("register", code, msg, nil) }
+	switch o, err := s.Offer(ctx, link, address); {
+	case err != nil:
+		return nil, err
+	case o.Ended:
+		return refuse(chat.NotFound, "the invitation has ended: ask for another one")
+	case !o.Registers:
+		return refuse(chat.Forbidden, "this invitation is for people who have an account: ask an administrator for one")
+	case o.Full:
+		return refuse(chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members))
+	default:
+		return func(ctx context.Context, u chat.UserID) (string, error) { return s.takeSeat(ctx, link, o.Left, u) }, nil
+	}
+}
+
+// takeSeat reserves one use of a link for a new account, and returns the handle that says so. The conversation counts a use
+// only when the account joins, so without this any number of people could register at once by a link for one. Seats are
+// numbered down from the uses that are left, and each is given once.
+func (s *Service) takeSeat(ctx context.Context, link Link, left uint32, u chat.UserID) (string, error) {
+	sum := sha256.Sum256([]byte(string(link.Conv) + "/" + link.Code))
+	for seat := left; left-seat < seatTriesMax; seat-- {
+		handle := fmt.Sprintf("join:%x:%d", sum[:16], seat)
+		if seat == 1 { // the last one is worth taking over from an attempt that has failed
+			return handle, s.claim(ctx, handle, u)
+		}
+		if _, err := s.do(ctx, "register", handle, user.ClaimHandle{Handle: handle, User: u}); chat.CodeOf(err) != chat.Exists {
+			return handle, err
+		}
+	}
+	return "", &chat.Error{Op: "register", Code: chat.Busy, Msg: "many people use this invitation right now: try again", RetryAfter: time.Second}
+}
+
+// join makes a new user a member, and returns the conversation, or "" if that has failed. The account stays in any case.
+func (s *Service) join(ctx context.Context, link Link, u chat.UserID, device chat.DeviceID) chat.ConvID {
+	_, err := s.do(ctx, "join", string(link.Conv), conv.Accept{Conv: link.Conv, User: u, Device: device, ClientID: randomID(), Hash: link.hash()})
+	if err != nil && chat.CodeOf(err) != chat.AlreadyMember {
+		s.deps.Log.Info("a new user has not joined the conversation of their invitation", "user", u, "err", err)
+		return ""
+	}
+	return link.Conv
+}
+
+// needLevel3 refuses what nodes of older versions could not answer.
+func (s *Service) needLevel3(op string) error {
+	if s.deps.Store.Level() >= fsm.Level3 {
+		return nil
+	}
+	return chat.E(op, chat.Invalid, "this needs level 3, which this cluster does not use yet (an operator turns it on: chatnode upgrade --finalize)", nil)
+}

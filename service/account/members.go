@@ -1,0 +1,152 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/search"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+const (
+	// Names are stored with their users, in all Raft groups. Those of a large channel are remembered for a moment, so that only
+	// the first letter of a search has to read them.
+	namesLife = 30 * time.Second
+	namesMax  = 1 << 16
+
+	namesAtOnce    = 4000 // the longest ids still fit into one request to a node
+	memberPagesMax = 25   // the rows of former members count, too
+)
+
+// Member is a member of a conversation, with the name of their profile.
+type Member struct {
+	User chat.UserID
+	Role chat.Role
+	Name string
+	// Invited says that nobody has the name yet. Whoever registers it does not become a member by that.
+	Invited bool
+
+	key string // what is searched and sorted
+}
+
+// FindMembers returns the members whose name or id contains every word of a text, and how many members there are. Owners
+// and admins come first, then all by name. Case and accents do not matter.
+func (s *Service) FindMembers(ctx context.Context, conv chat.ConvID, asker chat.UserID, text string) (found []Member, count int, err error) {
+	if err := s.needLevel3("members"); err != nil {
+		return nil, 0, err
+	}
+	all, err := s.members(ctx, conv, asker)
+	if err == nil {
+		err = s.fillNames(ctx, all)
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	count = len(all)
+	words := strings.Fields(search.Fold(text))
+	found = slices.DeleteFunc(all, func(m Member) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(m.key, strings.TrimPrefix(word, "@")) })
+	})
+	slices.SortFunc(found, func(a, b Member) int {
+		return cmp.Or(cmp.Compare(max(b.Role, chat.Writer), max(a.Role, chat.Writer)), cmp.Compare(a.key, b.key), cmp.Compare(a.User, b.User))
+	})
+	return found, count, nil
+}
+
+func (s *Service) members(ctx context.Context, conv chat.ConvID, asker chat.UserID) (all []Member, err error) {
+	q := reads.MembersQuery{Conv: conv, User: asker}
+	for range memberPagesMax {
+		page, err := router.Ask(ctx, s.deps.Store, q)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range page.List {
+			all = append(all, Member{User: m.User, Role: m.Role})
+		}
+		if q.After = page.Next; q.After == "" || len(all) >= page.Count {
+			break
+		}
+	}
+	return all, nil
+}
+
+func (s *Service) fillNames(ctx context.Context, members []Member) error {
+	large := len(members) > chat.GroupMembersMax
+	if large {
+		s.names.fill(members, s.deps.Now())
+	}
+	var missing []chat.UserID
+	for _, m := range members {
+		if m.key == "" {
+			missing = append(missing, m.User)
+		}
+	}
+	profiles := make(map[chat.UserID][]byte, len(missing))
+	for some := range slices.Chunk(missing, namesAtOnce) {
+		read, err := s.Profiles(ctx, some)
+		if err != nil {
+			return err
+		}
+		maps.Copy(profiles, read)
+	}
+	for i := range members {
+		if m := &members[i]; m.key == "" {
+			var profile struct{ Name string }
+			stored, known := profiles[m.User]
+			m.Invited = !known && s.registrable(m.User)
+			_ = json.Unmarshal(stored, &profile) // without a profile the id is the name
+			m.Name = chat.CleanName(profile.Name)
+			m.key = search.Fold(strings.TrimSpace(m.Name + " " + string(m.User)))
+		}
+	}
+	if large && len(missing) > 0 {
+		s.names.keep(members, s.deps.Now())
+	}
+	return nil
+}
+
+// nameCache remembers names for up to namesLife. The zero value is ready.
+type nameCache struct {
+	mu    sync.Mutex // guards what follows
+	known map[chat.UserID]Member
+	since time.Time
+}
+
+func (c *nameCache) expire(now time.Time) {
+	if c.known == nil || now.Sub(c.since) > namesLife || len(c.known) > namesMax {
+		c.known, c.since = make(map[chat.UserID]Member), now
+	}
+}
+
+func (c *nameCache) fill(members []Member, now time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.expire(now)
+	for i := range members {
+		known := c.known[members[i].User]
+		members[i].Name, members[i].Invited, members[i].key = known.Name, known.Invited, known.key
+	}
+}
+
+func (c *nameCache) keep(members []Member, now time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.expire(now)
+	for _, m := range members {
+		c.known[m.User] = m
+	}
+}
+
+func (c *nameCache) forget(u chat.UserID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.known, u)
+}

@@ -1,0 +1,214 @@
+package scim
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/json"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+)
+
+// changeTries bounds how often a change begins anew because another one came between its read and its write.
+const changeTries = 8
+
+func (c *call) create() (object, error) {
+	given, err := c.body()
+	if err != nil {
+		return nil, err
+	}
+	l := user.Record{Standing: user.Standing{Active: true}}
+	_, _ = rand.Read(l.ID[:]) // never fails
+	l.ID[6], l.ID[8] = l.ID[6]&0x0f|0x40, l.ID[8]&0x3f|0x80
+	if err := c.fill(&l, given); err != nil {
+		return nil, err
+	}
+	if err := c.roster.Set(c.r.Context(), &l); err != nil {
+		return nil, err
+	}
+	c.log.Info("an identity provider has added a person", "user", l.User, "active", l.Active)
+	c.status = http.StatusCreated
+	c.header.Set("Location", c.location("/Users/"+l.ID.String()))
+	return c.shown(&l)
+}
+
+// person is a call about one record.
+type person struct {
+	*call
+	id string
+}
+
+func (p *person) find() (user.Record, error) {
+	page, err := p.roster.Read(p.r.Context(), user.RosterQuery{Term: termOf(indexID, p.id), Limit: 1})
+	if err != nil {
+		return user.Record{}, err
+	}
+	if len(page.Records) == 0 {
+		return user.Record{}, refuse(http.StatusNotFound, "there is no user with this id")
+	}
+	return page.Records[0], nil
+}
+
+func (p *person) get() (object, error) {
+	l, err := p.find()
+	if err != nil {
+		return nil, err
+	}
+	return p.shown(&l)
+}
+
+func (p *person) replace() (object, error) {
+	return p.change(func(_, request object) (object, error) { return request, nil })
+}
+
+func (p *person) patch() (object, error) {
+	return p.change(func(resource, request object) (object, error) { return resource, patch(p.root, resource, request) })
+}
+
+// change replaces the resource by what edit makes of it and of the request.
+func (p *person) change(edit func(resource, request object) (object, error)) (object, error) {
+	request, err := p.body()
+	if err != nil {
+		return nil, err
+	}
+	for try := 1; ; try++ {
+		l, err := p.find()
+		if err != nil {
+			return nil, err
+		}
+		was := l.Standing
+		resource, err := resourceOf(&l)
+		if err == nil {
+			resource, err = edit(resource, request)
+		}
+		if err == nil {
+			err = p.fill(&l, resource)
+		}
+		if err == nil {
+			err = p.roster.Set(p.r.Context(), &l)
+		}
+		if err == nil {
+			p.tell(was, l.Standing)
+			return p.shown(&l)
+		}
+		if chat.CodeOf(err) != chat.Conflict || try == changeTries {
+			return nil, err
+		}
+	}
+}
+
+func (p *person) tell(was, is user.Standing) {
+	switch {
+	case was.User != is.User:
+		p.log.Warn("an identity provider has changed what a person's id is made of: the former account is disabled", "user", is.User, "former", was.User)
+	case was.Active != is.Active:
+		p.log.Info("an identity provider has switched a person", "user", is.User, "active", is.Active)
+	}
+}
+
+func (p *person) remove() (object, error) {
+	l, err := p.find()
+	if err == nil {
+		err = p.roster.Remove(p.r.Context(), l.ID)
+	}
+	if err == nil {
+		p.log.Info("an identity provider has removed a person: the account is disabled", "user", l.User)
+		p.status = http.StatusNoContent
+	}
+	return nil, err
+}
+
+// fill makes a record that of a resource. Whether somebody is active stays as it was unless the resource says so.
+func (c *call) fill(l *user.Record, given object) error {
+	cleaned, err := c.root.clean(given)
+	if err != nil {
+		return err
+	}
+	resource, _ := cleaned.(object)
+	userName, external := textOf(resource["userName"]), textOf(resource["externalId"])
+	if strings.TrimSpace(userName) == "" {
+		return invalid(invalidValue, "userName is missing")
+	}
+	if active, ok := resource["active"].(bool); ok {
+		l.Active = active
+	}
+	resource["active"] = l.Active
+	l.Key, l.Name, l.Address, l.Terms = strings.ToLower(userName), nameOf(resource), "", nil
+	if external != "" {
+		l.Terms = append(l.Terms, termOf(indexExternal, external))
+	}
+	emails, _ := resource["emails"].([]any)
+	for _, v := range emails {
+		email := v.(object)
+		if address := textOf(email["value"]); address != "" {
+			l.Terms = append(l.Terms, termOf(indexEmail, address))
+			if l.Address == "" || email["primary"] == true {
+				l.Address = address
+			}
+		}
+	}
+	if err := c.identify(l, map[string]string{ByExternalID: external, ByUserName: userName, ByEmail: l.Address}[c.provider.IDFrom]); err != nil {
+		return err
+	}
+	l.Resource, err = json.Marshal(resource)
+	return err
+}
+
+// identify sets the user whom a record is about (S1). An existing one keeps its user when the attribute is left out or
+// repeats the id of this service, and while it is inactive: Entra puts a number before the userName of who was deleted.
+func (c *call) identify(l *user.Record, value string) error {
+	id := c.provider.Prefix + value
+	switch {
+	case l.User != "" && (value == "" || value == l.ID.String() || !l.Active):
+	case value == "":
+		return invalid(invalidValue, "%s is missing, and user ids are made of it here: map it to what the sign-in names people by", c.provider.IDFrom)
+	case !chat.ValidUserID(id):
+		return invalid(invalidValue, "%s gives the user id %.200q, which is not %s", c.provider.IDFrom, id, chat.UserIDRule)
+	default:
+		l.User = chat.UserID(id)
+	}
+	return nil
+}
+
+// nameOf is what others call the person, "" if the provider does not say.
+func nameOf(resource object) string {
+	name, _ := resource["name"].(object)
+	return cmp.Or(
+		account.FitName(textOf(resource["displayName"])), account.FitName(textOf(name["formatted"])),
+		account.FitName(textOf(name["givenName"])+" "+textOf(name["familyName"])),
+	)
+}
+
+func resourceOf(l *user.Record) (resource object, err error) {
+	if err := json.Unmarshal(l.Resource, &resource); err != nil {
+		return nil, chat.E("scim", chat.Corrupt, "a stored resource cannot be read", err)
+	}
+	return resource, nil
+}
+
+// whole is the resource of a record with what the service adds to it.
+func (c *call) whole(l *user.Record) (object, error) {
+	resource, err := resourceOf(l)
+	if err != nil {
+		return nil, err
+	}
+	const layout = "2006-01-02T15:04:05.000Z"
+	meta := c.meta("User", "/Users/"+l.ID.String())
+	meta["created"], meta["lastModified"] = time.UnixMilli(l.CreatedMS).UTC().Format(layout), time.UnixMilli(int64(l.Stamp)).UTC().Format(layout)
+	resource["id"], resource["meta"] = l.ID.String(), meta
+	return resource, nil
+}
+
+// shown is as much of it as the request's query asks for.
+func (c *call) shown(l *user.Record) (object, error) {
+	resource, err := c.whole(l)
+	if err != nil {
+		return nil, err
+	}
+	query := c.r.URL.Query()
+	return c.selection(query.Get("attributes"), query.Get("excludedAttributes")).of(resource), nil
+}

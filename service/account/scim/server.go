@@ -1,0 +1,214 @@
+package scim
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/service/account"
+)
+
+// Path is where the service begins: the base URL that a provider is given ends with it.
+const Path = "/scim/v2"
+
+// Limits of requests.
+const (
+	TokenBytesMin = 32
+
+	bodyBytesMax   = 256 << 10
+	filterBytesMax = 1 << 10
+	operationsMax  = 200
+	valuesMax      = 100 // of one attribute
+	pageMax        = 1000
+	pageUsual      = 100
+	requestsMax    = 64 // at once
+	retrySeconds   = "2"
+)
+
+// The attributes that a user id can be made of.
+const (
+	ByExternalID = "externalId"
+	ByUserName   = "userName"
+	ByEmail      = "email" // the primary address
+)
+
+// Provider is an identity provider that pushes people. Its token says that a request is its own.
+type Provider struct {
+	Prefix string // of the ids of its users
+	IDFrom string // the attribute that follows the prefix
+
+	tokens atomic.Pointer[[][sha256.Size]byte]
+}
+
+// UseTokens replaces the tokens by those of a file, one in each line. An empty file shuts the provider out.
+func (p *Provider) UseTokens(file []byte) error {
+	if doubt := text.Doubt(file); doubt != "" {
+		return errors.New(doubt)
+	}
+	var sums [][sha256.Size]byte
+	for token := range strings.FieldsSeq(text.Word(file)) {
+		if len(token) < TokenBytesMin || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+			return fmt.Errorf("a token is at least %d characters of ASCII without spaces (head -c 32 /dev/urandom | base64 > FILE)", TokenBytesMin)
+		}
+		sums = append(sums, sha256.Sum256([]byte(token)))
+	}
+	p.tokens.Store(&sums)
+	return nil
+}
+
+// Server answers the requests below [Path].
+type Server struct {
+	accounts  *account.Service
+	providers []*Provider
+	log       *slog.Logger
+	root      *attribute
+	places    chan struct{} // one for each request in work
+	refusals  obs.Rarely
+}
+
+// New makes a server. Without providers it tells callers how to set one up.
+func New(accounts *account.Service, providers []*Provider, log *slog.Logger) *Server {
+	return &Server{accounts: accounts, providers: providers, log: log, root: userAttribute(), places: make(chan struct{}, requestsMax)}
+}
+
+// call is one request of a provider.
+type call struct {
+	*Server
+	r        *http.Request
+	provider *Provider
+	roster   *account.Roster
+	header   http.Header // of the answer
+	status   int
+}
+
+// ServeHTTP implements [http.Handler].
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	c := &call{Server: s, r: r, header: w.Header(), status: http.StatusOK}
+	r.Body = http.MaxBytesReader(w, r.Body, bodyBytesMax)
+	answer, err := c.serve()
+	if err != nil {
+		answer = c.fail(err)
+	}
+	c.header.Set("Content-Type", "application/scim+json")
+	c.header.Set("Cache-Control", "no-store")
+	w.WriteHeader(c.status)
+	if answer != nil {
+		_ = json.NewEncoder(w).Encode(answer) // fails only when the client is gone
+	}
+}
+
+func (c *call) fail(err error) object {
+	f := faultOf(err)
+	c.status = f.status
+	switch f.status {
+	case http.StatusUnauthorized:
+		c.header.Set("WWW-Authenticate", "Bearer")
+	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
+		c.header.Set("Retry-After", retrySeconds)
+	case http.StatusNotFound: // providers ask for people who are not there all the time
+		return f.body()
+	}
+	if held, ok := c.refusals.Now(time.Now()); ok {
+		c.log.Warn("a SCIM request was refused", "method", c.r.Method, "status", f.status, "reason", err.Error(), "not_logged", held)
+	}
+	return f.body()
+}
+
+func (c *call) serve() (object, error) {
+	if err := c.authenticate(); err != nil {
+		return nil, err
+	}
+	if c.accounts.AllowsProviders() != nil {
+		return nil, refuse(http.StatusServiceUnavailable, "SCIM needs level 3, which this cluster does not use yet (chatnode upgrade --finalize)")
+	}
+	select {
+	case c.places <- struct{}{}:
+		defer func() { <-c.places }()
+	default:
+		return nil, refuse(http.StatusTooManyRequests, "this node takes at most %d SCIM requests at once", requestsMax)
+	}
+	// A base URL may have been given with a slash at its end.
+	kind, id, _ := strings.Cut(strings.Trim(strings.TrimPrefix(c.r.URL.Path, Path), "/"), "/")
+	var methods map[string]func() (object, error)
+	switch kind = strings.ToLower(kind); {
+	case kind == ".search" && id == "", kind == "users" && id == ".search":
+		methods = map[string]func() (object, error){http.MethodPost: c.search}
+	case kind == "users" && id == "":
+		methods = map[string]func() (object, error){http.MethodGet: c.list, http.MethodPost: c.create}
+	case kind == "users":
+		person := &person{c, id}
+		methods = map[string]func() (object, error){
+			http.MethodGet: person.get, http.MethodPut: person.replace, http.MethodPatch: person.patch, http.MethodDelete: person.remove,
+		}
+	case kind == "groups" && id == "" && c.r.Method == http.MethodGet: // providers ask when they test the connection
+		return listOf(nil, 0, 1), nil
+	case kind == "groups", kind == "bulk", kind == "me":
+		return nil, refuse(http.StatusNotImplemented, "this service takes users only, one by one: turn the provisioning of groups off")
+	default:
+		methods = map[string]func() (object, error){http.MethodGet: func() (object, error) { return c.describe(kind, id) }}
+	}
+	if serve := methods[c.r.Method]; serve != nil {
+		return serve()
+	}
+	for method := range methods {
+		c.header.Add("Allow", method)
+	}
+	return nil, refuse(http.StatusMethodNotAllowed, "this path does not take %s", c.r.Method)
+}
+
+// authenticate finds the provider. It compares hashes, so its time tells nothing about a token.
+func (c *call) authenticate() error {
+	if len(c.providers) == 0 {
+		return refuse(http.StatusNotFound, "SCIM is not set up here: an operator gives an issuer a scim_token_file")
+	}
+	sum := sha256.Sum256([]byte(auth.Bearer(c.r.Header.Get("Authorization"))))
+	for _, p := range c.providers {
+		if tokens := p.tokens.Load(); tokens == nil || !slices.Contains(*tokens, sum) {
+			continue
+		}
+		if c.provider != nil {
+			return refuse(http.StatusUnauthorized, "two issuers have this token: give each its own")
+		}
+		c.provider, c.roster = p, c.accounts.Roster(p.Prefix)
+	}
+	if c.provider == nil {
+		return refuse(http.StatusUnauthorized, "want Authorization: Bearer and a token from the issuer's scim_token_file")
+	}
+	return nil
+}
+
+// body reads the request's object.
+func (c *call) body() (o object, err error) {
+	b, err := io.ReadAll(c.r.Body)
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return nil, refuse(http.StatusRequestEntityTooLarge, "a request has at most %d bytes", bodyBytesMax)
+	}
+	b = bytes.TrimPrefix(b, []byte("\ufeff"))
+	d := json.NewDecoder(bytes.NewReader(b))
+	d.UseNumber()
+	if err != nil || !json.Valid(b) || d.Decode(&o) != nil || o == nil {
+		return nil, invalid(invalidSyntax, "the body is no object of JSON")
+	}
+	return o, nil
+}
+
+// location is the URL of a path below [Path], as the caller has reached it.
+func (c *call) location(path string) string {
+	scheme := "http://"
+	if c.r.TLS != nil || c.r.Header.Get("X-Forwarded-Proto") == "https" {
+		scheme = "https://"
+	}
+	return scheme + c.r.Host + Path + path
+}

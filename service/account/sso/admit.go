@@ -1,0 +1,106 @@
+package company
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/chatnode/chatnode/auth/oidc"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/account"
+)
+
+const ticketFor = 5 * time.Minute
+
+// admit turns a provider's tokens into a ticket. name is for a provider that gives it beside them.
+func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, nonce, name string) (ticket string, err error) {
+	id, err := p.client.VerifyID(tokens.ID, nonce, s.deps.Now())
+	if err != nil {
+		return "", err
+	}
+	claims, incomplete := p.client.WithUserInfo(ctx, id, tokens.Access)
+	if incomplete != nil {
+		s.lacks(p, "only the ID token is used: "+incomplete.Error())
+	}
+	u, err := p.userOf(claims)
+	if err != nil {
+		return "", err
+	}
+	if err := p.Require.Admit(claims); err != nil {
+		return "", because{Denied, fmt.Errorf("%s: %w", u, err)}
+	}
+	if known, err := s.deps.Accounts.Known(ctx, u); err == nil && known.Flags&(user.Disabled|user.Deleted) != 0 {
+		return "", because{Disabled, fmt.Errorf("%s is disabled or deleted here", u)}
+	}
+	who := account.Colleague{Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access)}
+	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
+		who.Admin = &admin
+	}
+	if len(p.AdminGroups) > 0 && claims.Withheld(p.GroupsClaim) {
+		s.lacks(p, fmt.Sprintf("%s is in too many groups for a token, and so is no administrator: use roles (groups_claim: roles)", u))
+	}
+	if err := s.deps.Accounts.Provision(ctx, u, who); err != nil {
+		return "", fmt.Errorf("%s: %w", u, err)
+	}
+	link := user.Link{Subject: p.linkName("sub", id), SID: p.linkName("sid", id), IssuedS: id.IssuedS()}
+	if link.Token = s.sealToken(u, tokens.Refresh); link.Token == nil {
+		s.lacks(p, "there is no refresh token, so sessions cannot be checked and end after a day: allow this client refresh tokens and the scope offline_access")
+	}
+	if ticket, err = s.deps.Accounts.LinkedTicket(ctx, u, link, ticketFor, p.CheckEvery); err != nil {
+		return "", fmt.Errorf("%s: %w", u, err)
+	}
+	s.deps.Count(p.ID, "signed_in")
+	s.deps.Log.InfoContext(ctx, "a user has signed in with a company's account", "user", u, "issuer", p.Issuer)
+	return ticket, nil
+}
+
+// userOf forms the id as [auth.Issuer] does for bearer tokens, so that both name the same user.
+func (p *provider) userOf(c oidc.Claims) (chat.UserID, error) {
+	name := c.Text(p.UserClaim)
+	switch {
+	case name == "":
+		return "", fmt.Errorf("the provider does not give the claim %s, which user_claim names", p.UserClaim)
+	case p.UserClaim == "email" && !c.HasAny("email_verified", "true"):
+		return "", because{Denied, fmt.Errorf("user_claim is email, and the provider has not verified %.160q (email_verified)", name)}
+	case !chat.ValidUserID(p.Prefix + name):
+		return "", fmt.Errorf("%.160q cannot be a user id (%s): choose another user_claim", p.Prefix+name, chat.UserIDRule)
+	}
+	return chat.UserID(p.Prefix + name), nil
+}
+
+// sealToken gives nil for a token that cannot be stored.
+func (s *Service) sealToken(u chat.UserID, token string) []byte {
+	sealed := s.deps.Secret().Encrypt(s.purpose("token of "+string(u)), []byte(token))
+	if token == "" || len(sealed) > user.LinkTokenBytesMax {
+		return nil
+	}
+	return sealed
+}
+
+func (s *Service) openToken(u chat.UserID, sealed []byte) (string, bool) {
+	token, ok := s.deps.Secret().Decrypt(s.purpose("token of "+string(u)), sealed)
+	return string(token), ok
+}
+
+// lacks tells of something that keeps nobody from signing in.
+func (s *Service) lacks(p *provider, what string) {
+	if held, ok := p.lacking.Now(s.deps.Now()); ok {
+		s.deps.Log.Warn("an identity provider gives less than is needed", "issuer", p.Issuer, "reason", what, "not_logged", held)
+	}
+}
+
+// appleName reads the field user, which Apple sends along with the first sign-in only. Nobody has signed it, but users may
+// choose their name anyway.
+func appleName(field string) string {
+	var u struct {
+		Name struct{ FirstName, LastName string }
+	}
+	if json.Unmarshal([]byte(field), &u) != nil {
+		return ""
+	}
+	return strings.TrimSpace(u.Name.FirstName + " " + u.Name.LastName)
+}

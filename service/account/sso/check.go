@@ -1,0 +1,224 @@
+package company
+
+import (
+	"context"
+	"errors"
+	"math"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/auth/oidc"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const (
+	lookEvery    = 2 * time.Second
+	checksAtOnce = 16
+	pauseLeast   = 5 * time.Second // after an outage was noticed
+	pauseMost    = 5 * time.Minute
+	lateAfter    = time.Minute
+	stopWait     = 3 * time.Second // for the checks under way when the node stops
+	storeAgain   = time.Second
+	storeFor     = time.Hour
+	orphanEvery  = time.Minute // between checks of a user whose provider this node does not have, or not yet
+)
+
+// checker asks the providers about the users of the groups that this node leads.
+type checker struct {
+	*Service
+	slots chan struct{} // one for each check that talks to a provider
+	busy  sync.Map      // the users whose check is under way
+	wg    sync.WaitGroup
+}
+
+// KeepChecking ends the sessions that their provider no longer vouches for, until ctx ends. It checks devices that are away,
+// too: they are still sent notifications.
+func (s *Service) KeepChecking(ctx context.Context, led func() []shard.GroupID) {
+	// A provider that has answered has replaced the token, so a check that has begun gets a moment to finish.
+	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	c, every := &checker{Service: s, slots: make(chan struct{}, checksAtOnce)}, lookEvery
+	if len(s.providers) == 0 {
+		every = orphanEvery
+	}
+	for range mono.Ticks(ctx, every) {
+		c.round(ctx, work, led())
+	}
+	defer time.AfterFunc(stopWait, cancel).Stop()
+	c.wg.Wait()
+}
+
+// Check does so once.
+func (s *Service) Check(ctx context.Context, led []shard.GroupID) {
+	c := &checker{Service: s, slots: make(chan struct{}, checksAtOnce)}
+	c.round(ctx, ctx, led)
+	c.wg.Wait()
+}
+
+// round begins the checks that are due, as long as ctx lasts. They run under work.
+func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
+	for _, g := range led {
+		for due := range c.deps.Accounts.DueChecks(ctx, g) {
+			select {
+			case c.slots <- struct{}{}:
+			case <-ctx.Done():
+				return
+			}
+			release, p := sync.OnceFunc(func() { <-c.slots }), c.providerOf(due.User)
+			if _, busy := c.busy.LoadOrStore(due.User, true); busy {
+				release()
+				continue
+			}
+			if p != nil && mono.Now() < p.pausedUntil.Load() { // only now: the user's last check may just have begun a pause
+				c.busy.Delete(due.User)
+				release()
+				continue
+			}
+			c.tellLate(p, due)
+			c.wg.Go(func() {
+				defer c.busy.Delete(due.User)
+				defer release()
+				// After a refusal the user's other devices are due, and all of them may be refused.
+				for range user.SessionsMax + 1 {
+					if !c.check(work, p, due.User, release) {
+						return
+					}
+				}
+			})
+		}
+	}
+}
+
+// providerOf is nil for a user whose provider is no longer configured.
+func (s *Service) providerOf(u chat.UserID) *provider {
+	for _, p := range s.providers {
+		if strings.HasPrefix(string(u), p.Prefix) {
+			return p
+		}
+	}
+	return nil
+}
+
+func (s *Service) tellLate(p *provider, due user.DueCheck) {
+	late := s.deps.Now().Sub(time.UnixMilli(due.DueMS))
+	if p == nil || late < lateAfter || p.failing.Load() {
+		return
+	}
+	if _, ok := p.late.Now(s.deps.Now()); ok {
+		s.deps.Log.Warn("sessions are checked late; if this goes on, raise check_every", "issuer", p.Issuer, "late_ms", late.Milliseconds())
+	}
+}
+
+// check asks about one session of a user, and reports whether it was refused. release gives up its slot.
+func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release func()) (refused bool) {
+	every := orphanEvery
+	if p != nil {
+		every = p.CheckEvery
+	}
+	link, ok, err := s.deps.Accounts.BeginCheck(ctx, u, every)
+	if err != nil || !ok {
+		return false // it is still due, or there is nothing to ask
+	}
+	outcome := user.EndCheck{User: u, Device: link.Device, AskedMS: link.AskedMS}
+	tokens, ended := s.ask(ctx, p, u, link)
+	answered := tokens.Access != ""
+	if answered {
+		outcome.Token = s.sealToken(u, tokens.Refresh)
+	}
+	outcome.Refused = ended != nil
+	// Nobody else has the new token, so it is kept until the group takes it.
+	for begun := mono.Now(); ; {
+		err := s.deps.Accounts.EndCheck(ctx, outcome)
+		if err == nil {
+			break
+		}
+		release()
+		if deleted := chat.CodeOf(err) == chat.NotFound; deleted || !answered || mono.Since(begun) > storeFor || !mono.Sleep(ctx, storeAgain) {
+			return false
+		}
+	}
+	if ended != nil {
+		s.deps.Log.InfoContext(ctx, "a session has ended at its identity provider", "user", u, "device", link.Device, "reason", ended.Error())
+	}
+	if answered {
+		s.review(ctx, p, u, link, tokens)
+	}
+	return ended != nil
+}
+
+// ask gives new tokens, or why the session ends, or neither.
+func (s *Service) ask(ctx context.Context, p *provider, u chat.UserID, link user.Link) (tokens oidc.Tokens, ended error) {
+	token, ok := s.openToken(u, link.Token)
+	if !ok {
+		return tokens, errors.New("its refresh token was encrypted by a secret or for a cluster that is gone")
+	}
+	if p == nil {
+		if held, ok := s.orphaned.Now(s.deps.Now()); ok {
+			s.deps.Log.Warn("a session came from an identity provider that this node does not have in auth.issuers; it ends in a week", "user", u, "not_logged", held)
+		}
+		return oidc.Tokens{}, nil
+	}
+	tokens, err := p.client.Refresh(ctx, token)
+	refusal, isRefusal := errors.AsType[*oidc.Refusal](err)
+	if err != nil && (!isRefusal || !refusal.Ends()) {
+		s.unanswered(p, err)
+		return oidc.Tokens{}, nil
+	}
+	if p.failing.Swap(false) {
+		s.deps.Log.Info("an identity provider answers again", "issuer", p.Issuer)
+	}
+	if err != nil {
+		s.deps.Count(p.ID, "check_refused")
+		return oidc.Tokens{}, err
+	}
+	s.deps.Count(p.ID, "check_passed")
+	return tokens, nil
+}
+
+func (s *Service) unanswered(p *provider, err error) {
+	s.deps.Count(p.ID, "check_unanswered")
+	p.failing.Store(true)
+	if outage, ok := errors.AsType[*oidc.Outage](err); ok {
+		p.pausedUntil.Store(mono.Now() + int64(min(max(outage.RetryAfter, min(pauseLeast, p.CheckEvery)), pauseMost)))
+	}
+	if held, ok := p.unanswered.Now(s.deps.Now()); ok {
+		s.deps.Log.Warn("sessions cannot be checked with their identity provider; they stay for up to a week",
+			"issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
+	}
+}
+
+// review takes back what a user's groups no longer justify. It acts only on a complete answer, and gives nothing.
+func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link user.Link, tokens oidc.Tokens) {
+	if len(p.Require)+len(p.AdminGroups) == 0 {
+		return
+	}
+	if tokens.ID == "" {
+		s.lacks(p, "a refresh gives no ID token, so admin_groups and require count only at a sign-in")
+		return
+	}
+	claims, err := p.client.VerifyID(tokens.ID, "", s.deps.Now())
+	var was user.Identity
+	if err == nil && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
+		was, err = s.deps.Accounts.Identity(ctx, u)
+	}
+	if err == nil && (was.Admin || p.Require.Admit(claims) != nil) {
+		claims, err = p.client.WithUserInfo(ctx, claims, tokens.Access)
+	}
+	if err != nil {
+		s.lacks(p, "the groups of a user could not be checked: "+err.Error())
+		return
+	}
+	if was.Admin && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
+		err = s.deps.Accounts.Provision(ctx, u, account.Colleague{Admin: new(false)})
+		s.deps.Log.InfoContext(ctx, "an administrator has left admin_groups, and has to sign in again", "user", u, "err", err)
+	}
+	if unfit := p.Require.Admit(claims); unfit != nil {
+		_, err = s.deps.Accounts.EndLinked(ctx, link.Subject, math.MaxInt64)
+		s.deps.Log.InfoContext(ctx, "a user may no longer sign in", "user", u, "reason", unfit.Error(), "err", err)
+	}
+}

@@ -1,0 +1,226 @@
+// Package company signs people in by their account at an identity provider, and signs them out when that provider no longer
+// vouches for them. A sign-in ends in a ticket, so the session is the same as after a password.
+//
+// Invariants:
+//
+//	C1  No node remembers a sign-in that is under way. What its end needs is encrypted, in a cookie of the browser or in the
+//	    hands of the terminal, so any node or front-end finishes what another began.
+//	C2  A provider's refresh token never leaves the cluster, is stored encrypted, and is used by one node at a time.
+//	C3  A session ends when its provider refuses it or logs it out. It outlives a provider that does not answer, or that refuses
+//	    this service, by [user.UnconfirmedMS].
+//	C4  The user learns only a [Reason]. What was wrong is in the log, at a bounded rate.
+package company
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/auth/oidc"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/service/account"
+)
+
+// Path begins the routes of a provider, whose id follows.
+const Path = "/v1/sign-in/"
+
+// Provider is an issuer that people sign in at.
+type Provider struct {
+	oidc.Config
+	ID          string // in paths
+	Name        string // on the button
+	Prefix      string // of the ids of its users
+	UserClaim   string
+	GroupsClaim string
+	AdminGroups []string
+	Require     oidc.Required
+	PublicURL   string // the origin of the page; "" for that of each request
+	CheckEvery  time.Duration
+}
+
+// provider is one at work.
+type provider struct {
+	Provider
+	client *oidc.Provider
+
+	pausedUntil atomic.Int64 // by package mono: no session is checked before
+	failing     atomic.Bool  // the last check got no answer
+
+	redirect atomic.Pointer[string] // the last URL that the provider was asked to answer at
+
+	refused, unanswered, late, lacking, redirects obs.Rarely
+}
+
+// Deps is what the service stands on.
+type Deps struct {
+	Accounts    *account.Service
+	Secret      func() *auth.HS256 // it may be replaced
+	Cluster     string
+	Internet    http.RoundTripper // reaches public addresses only: users may choose where their picture is
+	PictureWait time.Duration     // how long a sign-in waits for it
+	Count       func(provider, event string)
+	Now         func() time.Time
+	Log         *slog.Logger
+}
+
+// Service may be used from many goroutines.
+type Service struct {
+	deps      Deps
+	providers []*provider
+	calls     *limit.Rate   // that an address causes at providers
+	decoding  chan struct{} // one for each picture that is being made smaller
+	orphaned  obs.Rarely
+}
+
+// New makes the service, also without providers: sessions may be left of one that was removed.
+func New(deps Deps, providers []Provider) *Service {
+	s := &Service{deps: deps, calls: limit.New(10, time.Second, 200), decoding: make(chan struct{}, picturesAtOnce)}
+	for _, p := range providers {
+		s.providers = append(s.providers, &provider{Provider: p, client: oidc.New(p.Config)})
+	}
+	return s
+}
+
+// Button is what everybody may know of a provider.
+type Button struct {
+	ID   string `json:"id"`
+	Name string `json:"name"`
+}
+
+// Ways says how people sign in here.
+type Ways struct {
+	Passwords bool     `json:"passwords"`
+	Providers []Button `json:"providers"`
+}
+
+// Ways lists the providers in the order of the configuration.
+func (s *Service) Ways() Ways {
+	w := Ways{Passwords: s.deps.Accounts.TakesPasswords(), Providers: []Button{}}
+	for _, p := range s.providers {
+		w.Providers = append(w.Providers, Button{p.ID, p.Name})
+	}
+	return w
+}
+
+func (s *Service) find(id string) (*provider, error) {
+	for _, p := range s.providers {
+		if p.ID == id {
+			return p, nil
+		}
+	}
+	return nil, chat.E(op, chat.NotFound, "this node knows no such identity provider: GET /v1/sign-in lists them", nil)
+}
+
+// linkName is what a logout finds sessions by: the value of the claim sub or sid.
+func (p *provider) linkName(claim string, c oidc.Claims) []byte {
+	if c.Text(claim) == "" {
+		return nil
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", p.Issuer, claim, c.Text(claim)))
+	return sum[:user.LinkNameBytes]
+}
+
+// purpose keeps what is encrypted to one use in one cluster.
+func (s *Service) purpose(use string) string { return "company " + s.deps.Cluster + " " + use }
+
+// wrap gives a text that a client keeps for the next step, and can neither read nor change.
+func (s *Service) wrap(use string, v any) string {
+	b, _ := json.Marshal(v) // of this package's own structs
+	return base64.RawURLEncoding.EncodeToString(s.deps.Secret().Encrypt(s.purpose(use), b))
+}
+
+func (s *Service) unwrap(use, text string, into any) bool {
+	encrypted, err := base64.RawURLEncoding.DecodeString(text)
+	b, ok := s.deps.Secret().Decrypt(s.purpose(use), encrypted)
+	return err == nil && ok && json.Unmarshal(b, into) == nil
+}
+
+const op = "sign in"
+
+// Reason is what a user learns about a sign-in that has failed.
+type Reason string
+
+// The reasons.
+const (
+	Denied      Reason = "denied"      // by the provider, or by the setting require
+	Disabled    Reason = "disabled"    // here
+	Expired     Reason = "expired"     // it took too long, or this browser did not begin it
+	Unavailable Reason = "unavailable" // the provider or the cluster
+	Failed      Reason = "failed"      // for an administrator to look into
+)
+
+// Err is the error that a program gets.
+func (r Reason) Err(providerName string) error {
+	switch r {
+	case Denied:
+		return chat.E(op, chat.Forbidden, providerName+" did not let you in: try again, or ask who looks after your account there", nil)
+	case Disabled:
+		return chat.E(op, chat.Forbidden, "your account here is disabled: ask an administrator", nil)
+	case Expired:
+		return chat.E(op, chat.Unauthenticated, "this sign-in took too long: begin it again", nil)
+	case Unavailable:
+		return chat.E(op, chat.Unavailable, "signing in with "+providerName+" is not possible now: try again in a moment", nil)
+	}
+	return chat.E(op, chat.Forbidden, "signing in with "+providerName+" has failed: an administrator finds the reason in the log", nil)
+}
+
+// because is an error that knows its reason.
+type because struct {
+	reason Reason
+	error
+}
+
+func reasonOf(err error) Reason {
+	if b, ok := errors.AsType[because](err); ok {
+		return b.reason
+	}
+	if r, ok := errors.AsType[*oidc.Refusal](err); ok {
+		switch r.Code {
+		case "access_denied", "user_cancelled_authorize", "authorization_declined": // the standard's, Apple's, Microsoft's
+			return Denied
+		case "expired_token":
+			return Expired
+		case "temporarily_unavailable":
+			return Unavailable
+		}
+	}
+	if _, ok := errors.AsType[*oidc.Outage](err); ok {
+		return Unavailable
+	}
+	switch chat.CodeOf(err) {
+	case chat.Unavailable, chat.Timeout, chat.Busy, chat.RateLimited, chat.Canceled:
+		return Unavailable
+	}
+	return Failed
+}
+
+// refuse logs why a sign-in has failed, and gives what its user is told.
+func (s *Service) refuse(ctx context.Context, p *provider, err error) Reason {
+	s.deps.Count(p.ID, "sign_in_failed")
+	if held, ok := p.refused.Now(s.deps.Now()); ok {
+		s.deps.Log.WarnContext(ctx, "a sign-in with a company's account has failed", "issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
+	}
+	return reasonOf(err)
+}
+
+// mayCall keeps one address from using up what a provider allows this service.
+func (s *Service) mayCall(address string) error {
+	wait := s.calls.Take(address)
+	if wait == 0 {
+		return nil
+	}
+	err := chat.E(op, chat.RateLimited, "too many sign-ins come from "+address+"; the limit is "+s.calls.String(), nil)
+	err.RetryAfter = wait
+	return err
+}

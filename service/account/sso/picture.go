@@ -1,0 +1,133 @@
+package company
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"image"
+	_ "image/gif" // for image.Decode
+	"image/jpeg"
+	_ "image/png" // for image.Decode
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"golang.org/x/image/draw"
+	_ "golang.org/x/image/webp" // for image.Decode
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/files/sniff"
+)
+
+const (
+	pictureBytesMax  = 4 << 20
+	picturePixelsMax = 4 << 20 // decoded, at most 32 MiB
+	pictureSide      = 320     // of one that had to be made smaller
+	picturesAtOnce   = 4
+)
+
+// picture fetches the picture that a provider names, nil if there is none to be had. Pages load nothing from other hosts.
+func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, address, accessToken string) []byte {
+	if !strings.HasPrefix(address, "http") { // none, or initials drawn into a data URL
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.deps.PictureWait)
+	defer cancel()
+	b, err := fetch(ctx, pictureRoute{p, s.deps.Internet, accessToken}, address)
+	if err == nil && b != nil {
+		b, err = s.fit(ctx, b)
+	}
+	if err != nil {
+		if failed, ok := errors.AsType[*url.Error](err); ok { // the address may have a secret
+			err = failed.Err
+		}
+		s.deps.Log.InfoContext(ctx, "the picture that an identity provider names is not used", "user", u, "reason", err)
+		return nil
+	}
+	return b
+}
+
+// pictureRoute decides for each request, and so for each redirect, how it may go. The operator trusts the provider's own
+// site, wherever it is. Any other address may be a user's choice.
+type pictureRoute struct {
+	p           *provider
+	internet    http.RoundTripper
+	accessToken string
+}
+
+// RoundTrip implements [http.RoundTripper].
+func (route pictureRoute) RoundTrip(r *http.Request) (*http.Response, error) {
+	own, withToken := route.p.client.Serves(r.Context(), r.URL)
+	switch {
+	case withToken:
+		r = r.Clone(r.Context())
+		r.Header.Set("Authorization", "Bearer "+route.accessToken)
+	case !own && (r.URL.Scheme != "https" || r.URL.Port() != "" && r.URL.Port() != "443"):
+		return nil, errors.New("it is neither on the provider's site nor on the usual port of https")
+	case !own:
+		return route.internet.RoundTrip(r)
+	}
+	return route.p.Transport.RoundTrip(r)
+}
+
+func fetch(ctx context.Context, route pictureRoute, address string) ([]byte, error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := (&http.Client{Transport: route}).Do(r)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode == http.StatusNotFound { // Microsoft names a picture for everybody
+		return nil, nil
+	}
+	if resp.StatusCode != http.StatusOK {
+		return nil, errors.New("its host answers " + resp.Status)
+	}
+	b, err := io.ReadAll(io.LimitReader(resp.Body, pictureBytesMax+1))
+	if err == nil && len(b) > pictureBytesMax {
+		err = fmt.Errorf("it has more than %d bytes", pictureBytesMax)
+	}
+	return b, err
+}
+
+// fit gives a picture within the limits of those that users upload: as it is, or its middle square made smaller.
+func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
+	found := look.At(bytes.NewReader(b))
+	switch {
+	case !strings.HasPrefix(found.Type, "image/") || min(found.Width, found.Height) <= 0:
+		return nil, errors.New("it is no JPEG, PNG, GIF or WebP")
+	case len(b) <= chat.PictureBytesMax && max(found.Width, found.Height) <= chat.PictureSideMax:
+		return b, nil
+	}
+	// The decoder's own reading of the size is the one that it allocates by.
+	if c, _, err := image.DecodeConfig(bytes.NewReader(b)); err != nil || c.Width > picturePixelsMax/max(c.Height, 1) {
+		return nil, errors.Join(fmt.Errorf("it is damaged or has more than %d pixels", picturePixelsMax), err)
+	}
+	select {
+	case s.decoding <- struct{}{}:
+		defer func() { <-s.decoding }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	from, _, err := image.Decode(bytes.NewReader(b))
+	if err != nil {
+		return nil, err
+	}
+	size := from.Bounds().Size()
+	side := min(size.X, size.Y)
+	square := image.Rect(0, 0, side, side).Add(from.Bounds().Min).Add(image.Pt(size.X-side, size.Y-side).Div(2))
+	to := image.NewRGBA(image.Rect(0, 0, pictureSide, pictureSide))
+	draw.Draw(to, to.Bounds(), image.White, image.Point{}, draw.Src)
+	draw.BiLinear.Scale(to, to.Bounds(), from, square, draw.Over, nil)
+	var out bytes.Buffer
+	err = jpeg.Encode(&out, to, &jpeg.Options{Quality: 80})
+	if err == nil && out.Len() > chat.PictureBytesMax {
+		err = errors.New("it cannot be made small enough")
+	}
+	return out.Bytes(), err
+}

@@ -1,0 +1,187 @@
+package backup
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/s3"
+)
+
+// bucketTriesMax lets a request outlast half a minute of errors.
+const bucketTriesMax = 10
+
+// inBucket keeps objects in a store that speaks the S3 protocol.
+type inBucket struct {
+	bucket *bucket.Bucket
+	url    string // without its options
+	pause  time.Duration
+	note   func(string)
+}
+
+func openBucket(dest string, o *Options) (*inBucket, error) {
+	at, unknown, err := bucket.ParseAddress(dest)
+	if err != nil {
+		return nil, err
+	}
+	if len(unknown) > 0 {
+		return nil, errors.New("the options of an S3 address are endpoint, region and credentials")
+	}
+	b, err := bucket.Open(bucket.Config{Address: at, Getenv: o.Getenv, Patience: o.patience})
+	if err != nil {
+		return nil, err
+	}
+	return &inBucket{bucket: b, url: "s3://" + at.Bucket + "/" + at.Prefix, pause: o.pause, note: o.Note}, nil
+}
+
+func (b *inBucket) locate(name string) string { return b.url + name }
+
+func (b *inBucket) close() { b.bucket.Close() }
+
+// again waits after a request has failed for the try-th time, and says whether to repeat it.
+func (b *inBucket) again(ctx context.Context, try int, err error) bool {
+	if err == nil || errors.Is(err, bucket.ErrRefused) || try >= bucketTriesMax || ctx.Err() != nil {
+		return false
+	}
+	if try == 2 { // single errors are normal
+		b.note("a request is repeated: " + err.Error())
+	}
+	return mono.Sleep(ctx, min(b.pause<<(try-1), 20*b.pause))
+}
+
+func (b *inBucket) repeat(ctx context.Context, request func() error) error {
+	for try := 1; ; try++ {
+		if err := request(); !b.again(ctx, try, err) {
+			return gaveUp(ctx, err)
+		}
+	}
+}
+
+// gaveUp keeps a connection that has ended from being taken for the end of an object.
+func gaveUp(ctx context.Context, err error) error {
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return context.Cause(ctx)
+	case errors.Is(err, io.EOF):
+		return chat.Plain(opTake, chat.Unavailable, sentence.Reason(err), nil)
+	}
+	return err
+}
+
+func (b *inBucket) create(name string) (draft, error) {
+	return &bucketDraft{newSpool(""), b, name}, nil
+}
+
+type bucketDraft struct {
+	spool
+	in   *inBucket
+	name string
+}
+
+func (d *bucketDraft) commit(ctx context.Context) error {
+	return d.in.repeat(ctx, func() error {
+		return d.in.bucket.Put(ctx, d.name, d.content(), d.size, [sha256.Size]byte(d.sum.Sum(nil)))
+	})
+}
+
+func (b *inBucket) open(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	r := &resuming{ctx: ctx, in: b, name: name, offset: offset, left: length}
+	if err := r.connect(); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// resuming reads a range of an object, and asks for the rest when the answer breaks off.
+type resuming struct {
+	ctx          context.Context //nolint:containedctx // Read has no parameter for it
+	in           *inBucket
+	name         string
+	offset, left int64
+	body         io.ReadCloser
+}
+
+func (r *resuming) connect() error {
+	err := r.in.repeat(r.ctx, func() error {
+		body, err := r.in.bucket.Get(r.ctx, r.name, r.offset, r.left)
+		if err == nil {
+			r.body = body
+		}
+		return err
+	})
+	if chat.CodeOf(err) == chat.NotFound {
+		return fmt.Errorf("%s: %w", r.name, os.ErrNotExist)
+	}
+	return err
+}
+
+// Read implements [io.Reader].
+func (r *resuming) Read(p []byte) (int, error) {
+	for try := 1; r.left > 0; try++ {
+		n, err := r.body.Read(p)
+		r.offset, r.left = r.offset+int64(n), r.left-int64(n)
+		if n > 0 || err == nil { // an error comes again
+			return n, nil
+		}
+		if !r.in.again(r.ctx, try, err) {
+			return 0, gaveUp(r.ctx, err)
+		}
+		_ = r.body.Close()
+		if err := r.connect(); err != nil {
+			return 0, err
+		}
+	}
+	return 0, io.EOF
+}
+
+// Close implements [io.Closer].
+func (r *resuming) Close() error { return r.body.Close() }
+
+func (b *inBucket) list(ctx context.Context, prefix string) (all []object, err error) {
+	err = b.repeat(ctx, func() error {
+		all = all[:0]
+		return b.bucket.ListBelow(ctx, prefix, func(o bucket.Object) error {
+			all = append(all, object{o.Key, o.Size, o.Modified})
+			return nil
+		})
+	})
+	return all, err
+}
+
+func (b *inBucket) top(ctx context.Context) (place *object, others bool, err error) {
+	found, err := b.list(ctx, placeFile)
+	if err != nil || len(found) > 0 && found[0].name == placeFile {
+		return first(found), false, err
+	}
+	err = b.repeat(ctx, func() error {
+		err := b.bucket.List(ctx, func(o bucket.Object) error {
+			if others = o.Key != ""; others { // consoles make an object for an empty folder
+				return io.EOF
+			}
+			return nil
+		})
+		if others {
+			return nil
+		}
+		return err
+	})
+	return nil, others, err
+}
+
+func first(list []object) *object {
+	if len(list) == 0 {
+		return nil
+	}
+	return &list[0]
+}
+
+func (b *inBucket) remove(ctx context.Context, name string) error {
+	return b.repeat(ctx, func() error { return b.bucket.Delete(ctx, name) })
+}

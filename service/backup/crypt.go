@@ -1,0 +1,177 @@
+package backup
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"filippo.io/age"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/textfile"
+)
+
+// Recipients are the public keys for which a backup is encrypted. Each of their secret keys opens it.
+type Recipients []age.Recipient
+
+// Identities are secret keys.
+type Identities []age.Identity
+
+// recipientsMax bounds the header of each encrypted object.
+const recipientsMax = 16
+
+// Add adds a public key, or those in a file. Its errors do not repeat what was given, which may be a secret key by mistake.
+func (r *Recipients) Add(keyOrFile string) error {
+	content := []byte(keyOrFile)
+	if strings.Contains(strings.ToUpper(keyOrFile), "AGE-SECRET-KEY-") {
+		return errors.New("this is a secret key: give the public one, which begins with age1")
+	}
+	if !strings.HasPrefix(keyOrFile, "age1") || strings.ContainsAny(keyOrFile, "./") {
+		var err error
+		if content, err = readText(keyOrFile); err != nil {
+			return fmt.Errorf("it is neither a public key (age1…) nor a file with some: %w", err)
+		}
+	}
+	more, err := age.ParseRecipients(bytes.NewReader(trimLines(content)))
+	if err != nil {
+		return errors.New("a public key begins with age1, and a file has one on each line: age-keygen -y prints that of a secret key")
+	}
+	if *r = append(*r, more...); len(*r) > recipientsMax {
+		return fmt.Errorf("a backup has at most %d recipients", recipientsMax)
+	}
+	_, err = age.Encrypt(io.Discard, *r...) // some kinds of keys do not go together
+	return err
+}
+
+// Add adds the secret keys of a file, as age-keygen writes it.
+func (i *Identities) Add(file string) error {
+	if strings.Contains(strings.ToUpper(file), "AGE-SECRET-KEY-") {
+		return errors.New("give the file that has the key, and not the key itself, which others could see")
+	}
+	content, err := readText(file)
+	if err != nil {
+		return err
+	}
+	more, err := age.ParseIdentities(bytes.NewReader(trimLines(content)))
+	if err != nil {
+		return fmt.Errorf("%s must have lines that begin with AGE-SECRET-KEY-, as age-keygen writes them", file)
+	}
+	*i = append(*i, more...)
+	return nil
+}
+
+func readText(file string) ([]byte, error) {
+	content, err := text.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return text.Decode(content)
+}
+
+func trimLines(content []byte) (out []byte) {
+	for line := range bytes.Lines(text.Lines(content)) {
+		out = append(append(out, bytes.TrimSpace(line)...), '\n')
+	}
+	return out
+}
+
+// Key stands for one set of recipients. It hides the hashes of uploaded files, which would tell who has a file that
+// it was sent here, and gives files new names when the recipients change, so that they are encrypted anew.
+type Key struct {
+	ID     string `json:"id"`     // the beginning of the salt's hash
+	Sealed []byte `json:"sealed"` // the salt, encrypted
+}
+
+// salt makes the names of uploaded files. It is nil where they are not encrypted.
+type salt []byte
+
+func (s salt) id() string {
+	sum := sha256.Sum256(s)
+	return hex.EncodeToString(sum[:8])
+}
+
+func (s salt) hide(sum []byte) []byte {
+	if s == nil {
+		return sum
+	}
+	mac := hmac.New(sha256.New, s)
+	mac.Write(sum) // a hash never fails
+	return mac.Sum(nil)
+}
+
+// newKey derives the salt from the public keys, which the place does not have, so that every run finds it again.
+func (p *Place) newKey(cluster string) (*Key, salt, error) {
+	if len(p.o.Recipients) == 0 {
+		return nil, nil, nil
+	}
+	var keys []string
+	for _, r := range p.o.Recipients {
+		keys = append(keys, fmt.Sprint(r))
+	}
+	slices.Sort(keys)
+	sum := sha256.Sum256([]byte("chatnode backup files\n" + cluster + "\n" + strings.Join(slices.Compact(keys), "\n")))
+	s := salt(sum[:])
+	sealed, err := p.encrypt(s)
+	return &Key{ID: s.id(), Sealed: sealed}, s, err
+}
+
+// openKey gives the salt of a key, which may be nil. It thus shows that the identities open what has that key.
+func (p *Place) openKey(k *Key) (salt, error) {
+	if k == nil {
+		return nil, nil
+	}
+	if len(p.o.Identities) == 0 {
+		return nil, fault(opRead, chat.Invalid, "the backups in %s are encrypted: give the file with a secret key as --identity", p)
+	}
+	s, err := p.decrypt(k.Sealed)
+	if err != nil || salt(s).id() != k.ID {
+		return nil, fault(opRead, chat.Forbidden, "a backup in %s was encrypted for other keys: give --identity for each key that was in use", p)
+	}
+	return s, nil
+}
+
+// encrypting encrypts what is written to it, if there are recipients.
+func (p *Place) encrypting(to io.Writer) (io.WriteCloser, error) {
+	if len(p.o.Recipients) == 0 {
+		return nopCloser{to}, nil
+	}
+	return age.Encrypt(to, p.o.Recipients...)
+}
+
+type nopCloser struct{ io.Writer }
+
+func (nopCloser) Close() error { return nil }
+
+func (p *Place) encrypt(plain []byte) ([]byte, error) {
+	if len(p.o.Recipients) == 0 {
+		return plain, nil
+	}
+	out := bytes.NewBuffer(make([]byte, 0, len(plain)+len(plain)/1024+4096))
+	w, err := p.encrypting(out)
+	if err != nil {
+		return nil, err
+	}
+	_, err = w.Write(plain)
+	err = errors.Join(err, w.Close())
+	return out.Bytes(), err
+}
+
+func (p *Place) decrypting(from io.Reader) (io.Reader, error) {
+	return age.Decrypt(from, p.o.Identities...)
+}
+
+func (p *Place) decrypt(stored []byte) ([]byte, error) {
+	r, err := p.decrypting(bytes.NewReader(stored))
+	if err != nil {
+		return nil, err
+	}
+	out := bytes.NewBuffer(make([]byte, 0, len(stored)+bytes.MinRead))
+	_, err = out.ReadFrom(r)
+	return out.Bytes(), err
+}

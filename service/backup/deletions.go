@@ -1,0 +1,368 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/move"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/service/backup/tail"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// restoreDevice is the device of the entries that repeat a deletion.
+const restoreDevice chat.DeviceID = "restore"
+
+// Deletions repeats in a restored state what people have deleted after its moment. It compares that state with the
+// newest that the place has: the log does not say which commands were refused, and may have gaps (docs/adr/0065).
+type Deletions struct {
+	Messages      int `json:"messages"`
+	Conversations int `json:"conversations"`
+	Users         int `json:"users"`
+
+	newest *Point    // nil when the restored point is the newest
+	since  time.Time // the restored point has all that came before
+}
+
+// LaterDeletions prepares the repetition of deletions. Those behind damage in the place are left out, with a note.
+func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
+	p := pt.place
+	newest, err := p.plan(ctx, pt.catalog, time.Time{})
+	if end, is := errors.AsType[endsEarly](err); is {
+		p.o.Note("what was deleted after " + Moment(end.before) + " comes back, for " + end.why.Error())
+		newest, err = p.plan(ctx, pt.catalog, end.before)
+	}
+	if err == nil {
+		err = newest.unlock()
+	}
+	if err != nil {
+		return nil, cannotCompare(err)
+	}
+	if newest.Base == pt.Base && newest.Increments == 0 {
+		newest = nil
+	}
+	return &Deletions{newest: newest, since: pt.Until}, nil
+}
+
+func cannotCompare(err error) error {
+	if code := chat.CodeOf(err); code == chat.Corrupt || code == chat.Forbidden {
+		return chat.Plain(opRead, code, "what was deleted after that moment is not known, and --undo-deletions restores it, too; "+sentence.Reason(err), err)
+	}
+	return err
+}
+
+func newMachine(g shard.GroupID) fsm.Machine {
+	return fsm.New(uint32(g), conv.New(), user.New(), move.New())
+}
+
+// Repeat changes the restored groups, which are all from 1 on and have the slots as [shard.Spread] gives them. The newest
+// state of one group of the backup after the other lies meanwhile in a directory below scratch.
+func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, scratch string) error {
+	if d.newest == nil {
+		return nil
+	}
+	all, spread := make([]*repeating, len(restored)), shard.Spread(len(restored))
+	for i, state := range restored {
+		then, err := state.View()
+		if err != nil {
+			return err
+		}
+		defer then.Close() //nolint:errcheck // a view holds nothing that could be lost
+		all[i] = &repeating{Deletions: d, group: uint32(state.ID()), state: state, machine: newMachine(state.ID()), then: then, tried: map[string]bool{}}
+	}
+	for g := range shard.GroupID(d.newest.Groups()) {
+		if !d.newest.Has(g + 1) {
+			continue
+		}
+		if err := d.repeatFrom(ctx, g+1, scratch, func(s shard.Slot) *repeating { return all[spread[s]-1] }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// repeatFrom repeats the deletions that the newest state of a group shows. Its slots may have been in any group before.
+// Those that it has given away count as they were frozen: the log of the group that has got them may end too early.
+func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, of func(shard.Slot) *repeating) (err error) {
+	dir, err := os.MkdirTemp(scratch, "newest-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	state, err := store.OpenState(dir, store.StateOptions{Number: rows.EntryNumber})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, state.Close()) }()
+	newest, err := state.Group(g)
+	if err != nil {
+		return err
+	}
+	var seen uint64 // the last move whose frozen slots were looked at
+	err = d.newest.build(ctx, newest, func(h *fsm.Holding, timeMS int64) error {
+		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < d.since.UnixMilli() {
+			return nil
+		}
+		seen = h.Move
+		return repeatSlots(ctx, newest, h.Slots, of)
+	})
+	if err != nil {
+		return cannotCompare(err)
+	}
+	var all shard.SlotSet
+	for s := range shard.Slot(shard.Slots) {
+		all.Add(s)
+	}
+	return repeatSlots(ctx, newest, all, of)
+}
+
+// repeatSlots repeats the deletions that a group shows in some slots.
+func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotSet, of func(shard.Slot) *repeating) error {
+	later, err := state.View()
+	if err != nil {
+		return err
+	}
+	defer later.Close() //nolint:errcheck // a view holds nothing that could be lost
+	g := uint32(state.ID())
+	for first, last := range slots.Runs() {
+		for next := binary.BigEndian.AppendUint16(fsm.AppendPrefix(nil, g, fsm.AreaConv), uint16(first)<<4); ; {
+			place, err := rows.NextConv(later, next)
+			if err = cmp.Or(err, context.Cause(ctx)); err != nil {
+				return err
+			}
+			if place == nil || slotAt(place) > last {
+				break
+			}
+			c, r := laterConv{later, rows.PrefixAt(g, place)}, of(slotAt(place))
+			if err := r.conversation(rows.PrefixAt(r.group, place), c); err != nil {
+				return err
+			}
+			next = c.prefix.Key(nil, 0xff)
+		}
+	}
+	deleted, err := user.AllDeleted(later, g)
+	for i := 0; err == nil && i < len(deleted); i++ {
+		if s := shard.SlotOf(string(deleted[i])); slots.Has(s) {
+			err = of(s).user(deleted[i])
+		}
+	}
+	return err
+}
+
+func slotAt(place []byte) shard.Slot { return shard.Slot(binary.BigEndian.Uint16(place) >> 4) }
+
+// laterConv is a conversation in the newest state.
+type laterConv struct {
+	view   fsm.Reader
+	prefix *rows.Prefix
+}
+
+// build brings an empty state to the point, and calls passed with each state on the way.
+func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func(h *fsm.Holding, timeMS int64) error) error {
+	in, err := state.NewInstall()
+	if err != nil {
+		return err
+	}
+	if err := pt.Snapshot(ctx, state.ID(), in); err != nil {
+		in.Abort()
+		return err
+	}
+	if err := in.Commit(); err != nil {
+		return err
+	}
+	if err := passed(state.Holding(), pt.groups[state.ID()-1].snapshot.TimeMS); err != nil {
+		return err
+	}
+	machine := newMachine(state.ID())
+	after, _ := state.Applied()
+	return pt.Tail(ctx, state.ID(), after, func(e tail.Entry) error {
+		b := state.Begin()
+		if err := machine.Replay(b, e.Index, e.Batch); err != nil {
+			b.Close()
+			return err
+		}
+		if err := b.Commit(e.Index, e.Term); err != nil {
+			return err
+		}
+		return passed(state.Holding(), e.TimeMS())
+	})
+}
+
+// repeating is the work on one group.
+type repeating struct {
+	*Deletions
+	group   uint32
+	state   *store.GroupState
+	machine fsm.Machine
+	then    fsm.Reader
+	tried   map[string]bool
+}
+
+// apply applies a command as the next entry, and reports whether it was accepted. A refusal leaves no trace.
+func (r *repeating) apply(c fsm.Command) (bool, error) {
+	var w fsm.BatchWriter
+	var salt chat.Salt
+	_, _ = rand.Read(salt[:]) // never fails
+	w.Add(salt, fsm.Encode(nil, c))
+	index, term := r.state.Applied()
+	b := r.state.Begin()
+	results, err := r.machine.Apply(b, index+1, w.Finish(fsm.Stamp{TimeMS: r.newest.place.now().UnixMilli()}), nil)
+	if err != nil || results[0].Refused() {
+		b.Close()
+		r.machine.Reset()
+		return false, err
+	}
+	return true, b.Commit(index+1, term)
+}
+
+// applyAs applies a command in the name of the first user who may: who has deleted something may not have had the
+// right at the restored moment. The members of then come last.
+func (r *repeating) applyAs(p *rows.Prefix, what string, command func(chat.UserID, chat.ClientID) fsm.Command, users ...chat.UserID) (bool, error) {
+	if !r.first(what) {
+		return false, nil
+	}
+	try := func(users []chat.UserID) (ok bool, err error) {
+		for i := 0; i < len(users) && !ok && err == nil; i++ {
+			ok, err = r.apply(command(users[i], chat.ClientID(uuid.New())))
+		}
+		return ok, err
+	}
+	if ok, err := try(users); ok || err != nil {
+		return ok, err
+	}
+	users = nil
+	lower := p.Key(nil, rows.KindMember)
+	err := rows.Scan(r.then, lower, p.Key(nil, rows.KindMember+1), func(key []byte, m rows.Member) bool {
+		if m.Role >= chat.Admin {
+			users = append(users, chat.UserID(key[len(lower):]))
+		}
+		return true
+	})
+	if err != nil {
+		return false, err
+	}
+	ok, err := try(users)
+	if !ok && err == nil {
+		r.newest.place.o.Note(what + " comes back, for nobody had the right to delete it at that moment")
+	}
+	return ok, err
+}
+
+func (r *repeating) conversation(p *rows.Prefix, c laterConv) error {
+	var then rows.Conv
+	if was, err := rows.Get(r.then, p.Numbered(rows.KindConv), &then); err != nil || !was || then.Deleted {
+		return err
+	}
+	later, err := rows.ConvAt(c.view, c.prefix)
+	if err != nil {
+		return err
+	}
+	head, _, err := lastEntry(r.then, p)
+	if err != nil {
+		return err
+	}
+	if later.Deleted {
+		return r.deleteConversation(p, c, &then, head)
+	}
+	if err := r.eraseMessages(p, c, &then, head); err != nil || later.Trimmed.Seq <= then.Trimmed.Seq {
+		return err
+	}
+	if later.RetentionMS > 0 && later.RetentionMS != then.RetentionMS {
+		_, err := r.applyAs(p, "what had expired in "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+			return conv.Alter{
+				Conv: then.ID, Actor: by, Device: restoreDevice, ClientID: id, Fields: chat.AlterRetention, Settings: chat.Settings{RetentionMS: later.RetentionMS},
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return r.trim(&then, then.Trimmed.Seq, min(later.Trimmed.Seq, head))
+}
+
+func lastEntry(view fsm.Reader, p *rows.Prefix) (seq chat.Seq, sender chat.UserID, err error) {
+	err = rows.ScanEntries(view, p, 1, math.MaxInt64, true, func(e *rows.Stored) (bool, error) {
+		seq, sender = e.Seq, chat.UserID(e.Sender)
+		return false, nil
+	})
+	return seq, sender, err
+}
+
+func (r *repeating) deleteConversation(p *rows.Prefix, later laterConv, then *rows.Conv, head chat.Seq) error {
+	_, deleter, err := lastEntry(later.view, later.prefix)
+	if err != nil {
+		return err
+	}
+	ok, err := r.applyAs(p, "the conversation "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+		c := conv.Delete{Conv: then.ID, Actor: by, Device: restoreDevice, ClientID: id}
+		if then.ID == chat.SavedID(by) { // which goes with its user only
+			c.Device = ""
+		}
+		return c
+	}, deleter)
+	if err != nil || !ok {
+		return err
+	}
+	r.Conversations++
+	return r.trim(then, 0, head+1) // at once, so that its files are not restored
+}
+
+// trim takes the texts of the entries behind after away, as far as they have expired.
+func (r *repeating) trim(c *rows.Conv, after, last chat.Seq) (err error) {
+	for ok := true; ok && err == nil && after < last; {
+		after = min(after+conv.TrimMax, last)
+		ok, err = r.apply(conv.Trim{Conv: c.ID, UpTo: after})
+	}
+	return err
+}
+
+func (r *repeating) eraseMessages(p *rows.Prefix, later laterConv, then *rows.Conv, head chat.Seq) error {
+	return rows.ScanEntries(later.view, later.prefix, head+1, math.MaxInt64, false, func(e *rows.Stored) (bool, error) {
+		if e.Type != chat.Redact || e.Target > head || e.Target <= then.Trimmed.Seq {
+			return true, nil
+		}
+		message, err := rows.ReadEntry(r.then, p, e.Target)
+		if err != nil {
+			return false, err
+		}
+		ok, err := r.applyAs(p, fmt.Sprintf("message %d in %s", e.Target, then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+			return conv.Act{Conv: then.ID, Sender: by, Device: restoreDevice, ClientID: id, Type: chat.Redact, Target: e.Target}
+		}, chat.UserID(e.Sender), chat.UserID(message.Sender))
+		if ok {
+			r.Messages++
+		}
+		return true, err
+	})
+}
+
+// user deletes an account. The new cluster takes its user out of all conversations, as after any deletion.
+func (r *repeating) user(u chat.UserID) error {
+	if has, err := user.HasAccount(r.then, r.group, u); err != nil || !has || !r.first("the user "+string(u)) {
+		return err
+	}
+	r.Users++
+	_, err := r.apply(user.DeleteUser{User: u})
+	return err
+}
+
+// first reports whether a deletion is met for the first time: a slot that was moving may be in two groups of the backup.
+func (r *repeating) first(what string) bool {
+	was := r.tried[what]
+	r.tried[what] = true
+	return !was
+}

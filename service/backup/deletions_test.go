@@ -1,0 +1,88 @@
+package backup
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// TestLaterDeletions: what was deleted after the moment stays deleted and nothing else goes, whether increments or only
+// a later full backup tell of it.
+func TestLaterDeletions(t *testing.T) {
+	for _, increments := range []bool{true, false} {
+		t.Run(fmt.Sprint("increments: ", increments), func(t *testing.T) {
+			s := newScene(t, 1, t.TempDir(), Options{Note: func(text string) { t.Errorf("note: %s", text) }})
+			tea := s.convs[0]
+			say := func(in chat.ConvID, text string) chat.Seq { return s.accept(fsmtest.Send(in, "bob", newID(), text)) }
+			for _, in := range []chat.ConvID{"deleted", "expiring"} {
+				s.accept(fsmtest.Group(in, "ann", newID(), chat.Change{User: "bob", Role: chat.Writer}))
+				say(in, "in "+string(in))
+			}
+			s.accept(fsmtest.Change(tea, "ann", newID(), chat.Admin, "ida"))
+			s.accept(fsmtest.Change(tea, "ann", newID(), chat.Writer, "max"))
+			own, byNewAdmin, refused := say(tea, "taken back"), say(tea, "deleted by a later admin"), say(tea, "stays")
+			s.accept(user.Register{User: "bob"})
+			s.accept(user.Register{User: "joe"})
+			s.full()
+			moment := s.Now()
+
+			s.pass(48 * time.Hour)
+			s.accept(fsmtest.Change(tea, "ann", newID(), chat.Writer, "ida"))
+			if res := s.Do(t, redact(tea, "ida", refused)); !res.Refused() { // which she could have done at the moment
+				t.Fatal("a writer has deleted another's message")
+			}
+			s.accept(redact(tea, "bob", own))
+			s.accept(redact(tea, "bob", say(tea, "never there")))
+			s.accept(fsmtest.Change(tea, "ann", newID(), chat.Admin, "max"))
+			s.accept(redact(tea, "max", byNewAdmin))
+			s.accept(fsmtest.Change("deleted", "ann", newID(), chat.Owner, "bob"))
+			s.accept(conv.Delete{Conv: "deleted", Actor: "bob", Device: "phone", ClientID: newID()})
+			day := chat.Settings{RetentionMS: 24 * time.Hour.Milliseconds()}
+			s.accept(conv.Alter{Conv: "expiring", Actor: "ann", Device: "phone", ClientID: newID(), Fields: chat.AlterRetention, Settings: day})
+			s.accept(conv.Trim{Conv: "expiring", UpTo: 2})
+			s.accept(user.DeleteUser{User: "joe"})
+			if increments {
+				s.increment()
+			} else {
+				s.full()
+			}
+
+			pt, state := s.restore(moment)
+			group := must(state.Group(1))
+			texts := func() (all []string) {
+				v := must(group.View())
+				defer v.Close()
+				for _, in := range []chat.ConvID{tea, "deleted", "expiring"} {
+					p := rows.PrefixOf(1, string(in))
+					rows.ScanEntries(v, &p, 1, 100, false, func(e *rows.Stored) (bool, error) {
+						if e.Type == chat.Message && !e.Erased() {
+							all = append(all, string(e.Text))
+						}
+						return true, nil
+					})
+				}
+				return all
+			}
+			if got := texts(); len(got) != 5 {
+				t.Errorf("at the moment there were %q", got)
+			}
+			later := must(pt.LaterDeletions(t.Context()))
+			if err := later.Repeat(t.Context(), []*store.GroupState{group}, t.TempDir()); err != nil {
+				t.Fatal(err)
+			}
+			if got := texts(); !cmp.Equal(got, []string{"stays"}) || later.Messages != 2 || later.Conversations != 1 || later.Users != 1 {
+				t.Errorf("%q are left after %+v", got, later)
+			}
+			s.content(state)
+		})
+	}
+}

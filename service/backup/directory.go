@@ -1,0 +1,204 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+const (
+	lostFound   = "lost+found" // what a new file system has
+	draftSuffix = ".new"
+	// syncBytes bounds what waits in the page cache: a node on the same disk would wait for all of it at once.
+	syncBytes = 2 << 20
+)
+
+// directory keeps objects as files.
+type directory struct {
+	root string
+
+	mu   sync.Mutex // held while directories are made or removed; guards made
+	made []string   // the root and those above it, if they were not there; the innermost first
+}
+
+func (d *directory) locate(name string) string {
+	return filepath.Join(d.root, filepath.FromSlash(name))
+}
+
+func (d *directory) close() {}
+
+func (d *directory) create(name string) (draft, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	made, err := MakeDir(d.root)
+	d.made = append(made, d.made...)
+	target := d.locate(name)
+	if err == nil {
+		_, err = MakeDir(filepath.Dir(target))
+	}
+	if err != nil {
+		return nil, err
+	}
+	f, err := os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".*"+draftSuffix)
+	if err != nil {
+		return nil, err
+	}
+	return &fileDraft{in: d, name: name, file: f}, nil
+}
+
+type fileDraft struct {
+	in        *directory
+	name      string
+	file      *os.File
+	unsynced  int
+	committed bool
+}
+
+// Write implements [io.Writer].
+func (f *fileDraft) Write(p []byte) (int, error) {
+	for piece := range slices.Chunk(p, syncBytes) {
+		_, err := f.file.Write(piece)
+		if f.unsynced += len(piece); err == nil && f.unsynced >= syncBytes {
+			err = f.sync()
+		}
+		if err != nil {
+			return 0, err
+		}
+	}
+	return len(p), nil
+}
+
+func (f *fileDraft) sync() error {
+	defer uncache(f.file)
+	f.unsynced = 0
+	return f.file.Sync()
+}
+
+func (f *fileDraft) commit(ctx context.Context) error {
+	if err := cmp.Or(ctx.Err(), f.sync(), f.file.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(f.file.Name(), f.in.locate(f.name)); err != nil {
+		return err
+	}
+	f.committed = true
+	return store.SyncDir(filepath.Dir(f.file.Name()))
+}
+
+func (f *fileDraft) discard() {
+	if !f.committed {
+		_ = f.file.Close()
+		_ = f.in.remove(context.Background(), path.Join(path.Dir(f.name), filepath.Base(f.file.Name()))) // else pruning does
+	}
+}
+
+func (d *directory) open(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	f, err := os.Open(d.locate(name))
+	if err != nil {
+		return nil, err
+	}
+	return readCloser{io.NewSectionReader(f, offset, length), f}, nil
+}
+
+type readCloser struct {
+	io.Reader
+	io.Closer
+}
+
+// list follows symbolic links, with which operators put a part of a place on another disk.
+func (d *directory) list(ctx context.Context, prefix string) (all []object, err error) {
+	entries, err := os.ReadDir(d.locate(prefix))
+	if err = cmp.Or(ctx.Err(), err); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for _, e := range entries {
+		name := prefix + e.Name()
+		switch info, err := os.Stat(d.locate(name)); {
+		case errors.Is(err, fs.ErrNotExist), e.Name() == lostFound:
+		case err != nil:
+			return nil, err
+		case info.IsDir():
+			below, err := d.list(ctx, name+"/")
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, below...)
+		default:
+			all = append(all, object{name, info.Size(), info.ModTime()})
+		}
+	}
+	return all, nil
+}
+
+func (d *directory) top(context.Context) (place *object, others bool, err error) {
+	if info, err := os.Stat(d.locate(placeFile)); err == nil {
+		return &object{placeFile, info.Size(), info.ModTime()}, false, nil
+	}
+	entries, err := os.ReadDir(d.root)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, false, nil
+	}
+	return nil, slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != lostFound && !strings.HasPrefix(e.Name(), placeFile) }), err
+}
+
+// remove also takes away the directories that it leaves empty: of the root and above, those that this process has made.
+func (d *directory) remove(_ context.Context, name string) error {
+	if err := os.Remove(d.locate(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var above []string
+	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+		above = append(above, d.locate(dir))
+	}
+	for _, dir := range append(above, d.made...) {
+		if info, err := os.Lstat(dir); err == nil && (!info.IsDir() || os.Remove(dir) != nil) {
+			break
+		}
+	}
+	return nil // a directory that stays is not empty
+}
+
+// Empty reports whether a directory has nothing in it but what a new file system has.
+func Empty(dir string) (bool, error) {
+	names, err := os.ReadDir(dir)
+	return !slices.ContainsFunc(names, func(e fs.DirEntry) bool { return e.Name() != lostFound }), err
+}
+
+// MakeDir makes a directory with those above it, durably, and lists the new ones, the
+// innermost first: the order to remove them in.
+func MakeDir(path string) (made []string, err error) {
+	path, err = filepath.Abs(path)
+	if err != nil {
+		return nil, err
+	}
+	for dir := path; ; dir = filepath.Dir(dir) {
+		if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+			break
+		}
+		made = append(made, dir)
+	}
+	if err := os.MkdirAll(path, 0o700); err != nil {
+		return made, err
+	}
+	for _, dir := range made {
+		if err := store.SyncDir(filepath.Dir(dir)); err != nil {
+			return made, err
+		}
+	}
+	return made, nil
+}

@@ -1,0 +1,311 @@
+package backup
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+const (
+	damagedTriesMax = 3  // each at another node, which has another copy
+	missingNotesMax = 10 // files that are named to the operator
+	previewSuffix   = ".preview"
+)
+
+// FileCount counts the files that messages name. Previews count in Bytes only.
+type FileCount struct {
+	Files   int64 `json:"files"`
+	Bytes   int64 `json:"bytes"`
+	Missing int64 `json:"missing"` // files that are not counted above, since no copy could be had
+}
+
+func (n *FileCount) add(more FileCount) {
+	n.Files, n.Bytes, n.Missing = n.Files+more.Files, n.Bytes+more.Bytes, n.Missing+more.Missing
+}
+
+// CopiesOf lists what a backup keeps of a file, wherever the cluster had it.
+func CopiesOf(f *rows.File) []files.Copy {
+	onNodes := *f
+	if f.Where == rows.InBucket {
+		onNodes.Where = rows.OnNodes
+	}
+	return files.Wanted(&onNodes)
+}
+
+// nameOf is the object of a copy. Senders make previews, so equal files do not share theirs.
+func (s salt) nameOf(c files.Copy) string {
+	if !c.Preview {
+		return s.nameOfSum(c.Sum[:])
+	}
+	sum := sha256.Sum256(slices.Concat(c.Sum[:], c.Place[:], c.ID[:]))
+	return s.nameOfSum(sum[:]) + previewSuffix
+}
+
+func (s salt) nameOfSum(sum []byte) string {
+	name := hex.EncodeToString(s.hide(sum))
+	return filesDir + name[:2] + "/" + name
+}
+
+// surveyRows checks the stream of a group, tells of the files that its rows name, and sets holding if it has one.
+func surveyRows(g shard.GroupID, visit func(rows.File), holding **fsm.Holding) *store.Survey {
+	want := fsm.HoldingKey(uint32(g))
+	return store.NewSurvey().Visit(func(key, val []byte) error {
+		if bytes.Equal(key, want[fsm.GroupBytes:]) {
+			h, err := fsm.DecodeHolding(want, val)
+			*holding = h
+			return err
+		}
+		if key[0] != fsm.AreaFile {
+			return nil
+		}
+		f, err := rows.DecodeFile(append(fsm.AppendPrefix(nil, uint32(g), key[0]), key[1:]...), val)
+		if err == nil {
+			visit(f)
+		}
+		return err
+	})
+}
+
+// upload is a file or a preview to be copied.
+type upload struct {
+	row *rows.File
+	files.Copy
+}
+
+func (u upload) String() string { return fmt.Sprintf("a file of a message in %s", u.row.Conv) }
+
+func uploadsOf(list []rows.File) (all []upload) {
+	for i := range list {
+		for _, c := range CopiesOf(&list[i]) {
+			all = append(all, upload{&list[i], c})
+		}
+	}
+	return all
+}
+
+// fileCopier copies the files of one full backup, snapshot or increment.
+type fileCopier struct {
+	*Place
+	src   Source
+	salt  salt
+	pace  *pacer
+	count FileCount
+	named map[string]bool // the objects that it needs
+	there sync.Map        // the sizes of objects that the place has, by name
+}
+
+func (p *Place) newFileCopier(src Source, s salt) *fileCopier {
+	return &fileCopier{Place: p, src: src, salt: s, pace: &p.pace, named: map[string]bool{}}
+}
+
+// survey finds what need not be copied.
+func (c *fileCopier) survey(ctx context.Context) error {
+	all, err := c.objects.list(ctx, filesDir)
+	for _, o := range all {
+		c.there.Store(o.name, o.size)
+	}
+	return ofPlace(err)
+}
+
+// copyAll copies those of the files that the place lacks.
+func (c *fileCopier) copyAll(ctx context.Context, list []rows.File) error {
+	if c.o.WithoutFiles {
+		return nil
+	}
+	return inOrder(ctx, filesAhead, uploadsOf(list), func(ctx context.Context, u upload) (_ struct{}, err error) {
+		return struct{}{}, c.patiently(ctx, u.String(), func() error { return c.fetch(ctx, u) })
+	}, func(u upload, _ struct{}, err error) error { return c.done(u, err) })
+}
+
+// done notes what became of a copy. One that is lost does not fail the backup, or there would never be another.
+func (c *fileCopier) done(u upload, err error) error {
+	switch code := chat.CodeOf(err); {
+	case err == nil:
+		c.named[c.salt.nameOf(u.Copy)] = true
+		c.count.Bytes += u.Size
+		if !u.Preview {
+			c.count.Files++
+		}
+	case code != chat.Expired && code != chat.Corrupt:
+		return err
+	case !u.Preview:
+		if c.count.Missing++; c.count.Missing <= missingNotesMax {
+			c.o.Note(fmt.Sprintf("%s is left out, since it was deleted just now or is lost: %s", u, sentence.Reason(err)))
+		}
+	}
+	return nil
+}
+
+// fetch copies a file unless the place has it.
+func (c *fileCopier) fetch(ctx context.Context, u upload) (err error) {
+	name := c.salt.nameOf(u.Copy)
+	if size, ok := c.there.Load(name); ok && size.(int64) >= u.Size {
+		return nil
+	}
+	for range damagedTriesMax {
+		if err = c.write(ctx, name, u); chat.CodeOf(err) != chat.Corrupt {
+			break
+		}
+	}
+	if err == nil {
+		c.there.Store(name, u.Size)
+	}
+	return err
+}
+
+// write gives a copy its name once it is checked. No row has the hash of a preview, so that follows its bytes.
+func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
+	d, err := c.objects.create(name)
+	if err != nil {
+		return ofPlace(err)
+	}
+	defer d.discard()
+	to, err := c.encrypting(d)
+	if err != nil {
+		return ofPlace(err)
+	}
+	w := &checkedWriter{to: to, want: u.Copy, sum: sha256.New()}
+	if err := c.src.CopyFile(ctx, *u.row, u.Preview, c.pace.writer(ctx, w)); err != nil {
+		return err
+	}
+	if w.written != u.Size {
+		return store.ErrIncomplete
+	}
+	if u.Preview {
+		_, err = to.Write(w.sum.Sum(nil))
+	}
+	if err = cmp.Or(err, to.Close()); err == nil {
+		err = d.commit(ctx)
+	}
+	return ofPlace(err)
+}
+
+// checkedWriter fails with the last byte of a damaged copy, so that the source turns to another node.
+type checkedWriter struct {
+	to      io.Writer
+	want    files.Copy
+	sum     hash.Hash
+	written int64
+}
+
+// Write implements [io.Writer].
+func (w *checkedWriter) Write(p []byte) (int, error) {
+	if _, err := io.MultiWriter(w.to, w.sum).Write(p); err != nil {
+		return 0, ofPlace(err)
+	}
+	w.written += int64(len(p))
+	if w.written > w.want.Size || w.written == w.want.Size && !w.want.Preview && chat.Hash(w.sum.Sum(nil)) != w.want.Sum {
+		return 0, chat.E(opTake, chat.Corrupt, "the copies do not have the hash that the message names", nil)
+	}
+	return len(p), nil
+}
+
+func (c *fileCopier) names() []string { return slices.Sorted(maps.Keys(c.named)) }
+
+// writeNames lists the objects that a backup needs, so that pruning needs neither its rows nor a key.
+func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error) {
+	w := &partWriter{ctx: ctx, place: c.Place, dir: dir, series: namesSeries}
+	for _, name := range c.names() {
+		if _, err := io.WriteString(w, name+"\n"); err != nil {
+			return nil, err
+		}
+	}
+	return w.finish()
+}
+
+func (p *Place) readNames(ctx context.Context, dir string, parts []Part) ([]string, error) {
+	var text strings.Builder
+	err := p.copyStream(ctx, stream{dir: dir, parts: parts}, &text)
+	return strings.Fields(text.String()), err
+}
+
+// previewBytesMax is far above what a node takes.
+const previewBytesMax = 16 << 20
+
+// openFile reads an uploaded file. What is damaged fails with the code corrupt, at the latest where it should end.
+func (p *Place) openFile(ctx context.Context, o object, s salt) (io.ReadCloser, error) {
+	raw, err := p.objects.open(ctx, o.name, 0, o.size)
+	if err != nil {
+		return nil, err
+	}
+	r := &fileReader{raw: raw, name: o.name, salt: s, sum: sha256.New()}
+	r.plain = readerFunc(r.readRaw)
+	if s != nil {
+		r.plain, err = p.decrypting(r.plain)
+	}
+	if err == nil && !strings.HasSuffix(o.name, previewSuffix) {
+		return r, nil
+	}
+	defer raw.Close()
+	var preview []byte
+	if err == nil {
+		preview, err = io.ReadAll(io.LimitReader(r.plain, previewBytesMax))
+	}
+	end := max(0, len(preview)-sha256.Size)
+	if sum := sha256.Sum256(preview[:end]); err != nil || !bytes.Equal(sum[:], preview[end:]) {
+		return nil, r.fail()
+	}
+	return io.NopCloser(bytes.NewReader(preview[:end])), nil
+}
+
+// fileReader compares a file with its name.
+type fileReader struct {
+	raw    io.ReadCloser
+	failed error // of raw, which is no sign of damage
+	plain  io.Reader
+	name   string
+	salt   salt
+	sum    hash.Hash
+}
+
+func (r *fileReader) readRaw(p []byte) (int, error) {
+	n, err := r.raw.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		r.failed = err
+	}
+	return n, err
+}
+
+func (r *fileReader) fail() error {
+	if r.failed != nil {
+		return r.failed
+	}
+	why := damagef("%s is damaged", r.name)
+	return chat.Plain(opRead, chat.Corrupt, why.Error(), why)
+}
+
+// Read implements [io.Reader].
+func (r *fileReader) Read(p []byte) (int, error) {
+	n, err := r.plain.Read(p)
+	r.sum.Write(p[:n]) // a hash never fails
+	if err == nil || err == io.EOF && r.salt.nameOfSum(r.sum.Sum(nil)) == r.name {
+		return n, err
+	}
+	return n, r.fail()
+}
+
+// Close implements [io.Closer].
+func (r *fileReader) Close() error { return r.raw.Close() }
+
+type readerFunc func(p []byte) (int, error)
+
+// Read implements [io.Reader].
+func (r readerFunc) Read(p []byte) (int, error) { return r(p) }

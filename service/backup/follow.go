@@ -1,0 +1,275 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/backup/tail"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const (
+	holdEvery      = 30 * time.Second // the nodes hear of the backup at least so often, also during a long snapshot
+	lastRoundLimit = 20 * time.Second
+	fullRetryMax   = 10 * time.Minute
+	remindEvery    = time.Minute // of a failure that goes on
+)
+
+// Schedule says what a backup that follows does when.
+type Schedule struct {
+	Every     time.Duration // an increment
+	FullEvery time.Duration
+	Keep      time.Duration // pruning after each full backup; 0 for none
+	Took      func(*Full)   // is told of each full backup
+	Began     func()        // is told when increments begin
+}
+
+// follower adds increments to a place. One goroutine makes rounds.
+type follower struct {
+	*Place
+	src     Source
+	label   label
+	archive string // its name to the nodes
+	key     *Key
+	salt    salt
+
+	level   uint32
+	written time.Time // the name of the newest increment
+	full    time.Time // when the newest full backup began
+	owed    []upload
+	held    map[shard.GroupID]held
+	retaken int          // snapshots that were held in vain
+	groups  atomic.Int64 // that the cluster is known to have
+
+	mu sync.Mutex // guards changes of at, and reading it beside the rounds
+	at []section  // how far each group is saved
+}
+
+// Increment saves what was acknowledged since the last backup, and says up to which moment all is saved then. A place
+// without a full backup gets one first.
+func (p *Place) Increment(ctx context.Context, src Source, took func(*Full)) (until time.Time, err error) {
+	err = p.following(ctx, src, took, func(f *follower) error {
+		return p.patiently(ctx, "the log", func() error {
+			r, err := f.catchUp(ctx)
+			if err == nil {
+				until = r.Started
+			}
+			return err
+		})
+	})
+	return until, p.explain(opTake, err)
+}
+
+// Follow makes increments and full backups until ctx ends, and then a last increment. It outlasts failures of the
+// cluster and of the place, and ends before only with an error that an operator has to mend.
+func (p *Place) Follow(ctx context.Context, src Source, s Schedule) error {
+	return p.explain(opTake, p.following(ctx, src, s.Took, func(f *follower) error {
+		var fulls sync.WaitGroup
+		defer fulls.Wait()
+		beside, stop := context.WithCancel(ctx)
+		defer stop()
+		s.Began()
+		fulls.Go(func() { f.takeFulls(beside, s) })
+		if err := f.makeRounds(ctx, s.Every); err != nil {
+			return err
+		}
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastRoundLimit)
+		defer cancel()
+		if _, err := f.catchUp(last); err != nil {
+			p.o.Note("the last increment is not whole: " + sentence.Of(err))
+		}
+		return nil
+	}))
+}
+
+// following finds where the place is, and has the nodes keep their logs from there on while run runs.
+func (p *Place) following(ctx context.Context, src Source, took func(*Full), run func(*follower) error) error {
+	if err := p.Prunable(); err != nil { // what follows has to be pruned some day
+		return err
+	}
+	m, err := p.askMap(ctx, src)
+	if err != nil {
+		return err
+	}
+	host, _ := os.Hostname() // equal paths on two machines are two places
+	f := &follower{Place: p, src: src, archive: hexSum([]byte(host + " " + p.String()))[:16], level: m.Level, at: make([]section, len(m.Groups)-1)}
+	f.held = make(map[shard.GroupID]held)
+	f.saw(m)
+	if f.label, _, err = p.admit(ctx, m.Cluster); err != nil {
+		return err
+	}
+	if f.key, f.salt, err = p.newKey(m.Cluster); err != nil {
+		return err
+	}
+	resumed, err := f.resume(ctx)
+	if err != nil {
+		return err
+	}
+	if err := p.patiently(ctx, "keeping the logs", func() error { return src.Report(ctx, f.progress()) }); err != nil {
+		return err
+	}
+	var holding sync.WaitGroup
+	defer holding.Wait()
+	beside, stop := context.WithCancel(ctx)
+	defer stop()
+	holding.Go(func() { f.hold(beside) })
+	if !resumed {
+		full, err := p.Take(ctx, src)
+		if err != nil {
+			return err
+		}
+		took(full)
+		f.startAt(full)
+	}
+	return run(f)
+}
+
+// resume goes on behind the newest increment, or behind the newest full backup if that is newer.
+func (f *follower) resume(ctx context.Context) (ok bool, err error) {
+	c, err := f.catalog(ctx, f.label)
+	if err != nil {
+		return false, err
+	}
+	if n := len(c.Increments); n > 0 {
+		f.written = c.Increments[n-1].Time
+	}
+	full := c.newest()
+	if full == nil {
+		return false, nil
+	}
+	if f.written.Before(full.Started) {
+		f.startAt(full)
+		return true, nil
+	}
+	h, err := f.readHeader(ctx, f.label, c.Increments[len(c.Increments)-1])
+	if isDamage(err) {
+		f.o.Note("a full backup comes first, for " + err.Error())
+		return false, nil
+	}
+	if err == nil {
+		f.full = full.Started
+		f.advance(h.Groups)
+	}
+	return true, err
+}
+
+func (f *follower) startAt(full *Full) {
+	var at []section
+	for _, g := range full.Groups {
+		at = append(at, section{Group: g.Group, Last: g.Index, Term: g.Term})
+	}
+	f.full, f.level = full.Started, max(f.level, full.Level)
+	f.advance(at)
+}
+
+func (f *follower) advance(to []section) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.at = to
+}
+
+func (f *follower) progress() tail.Progress {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	p := tail.Progress{Cluster: f.label.Cluster, Archive: f.archive}
+	for _, s := range f.at {
+		p.Indexes = append(p.Indexes, s.Last)
+	}
+	return p
+}
+
+// hold keeps the backup in the nodes' minds, and learns of nodes and groups that have come. The rounds tell of failures.
+func (f *follower) hold(ctx context.Context) {
+	for mono.Sleep(ctx, holdEvery) {
+		_ = report(ctx, f.src, f.progress())
+		if m, err := f.src.Map(ctx); err == nil {
+			f.saw(m)
+		}
+	}
+}
+
+// catchUp makes rounds until one has left nothing out for its size, and gives that one.
+func (f *follower) catchUp(ctx context.Context) (*round, error) {
+	for {
+		r, err := f.round(ctx)
+		if err != nil {
+			return nil, err
+		}
+		p := f.progress()
+		p.Saved, p.AgeMS = !r.behind && r.failed == nil, max(0, f.now().Sub(r.Started).Milliseconds())
+		if err := report(ctx, f.src, p); r.failed == nil && err != nil {
+			r.failed = fmt.Errorf("the nodes were not told of it: %s", sentence.Reason(err))
+		}
+		if !r.behind {
+			return r, r.failed
+		}
+	}
+}
+
+// makeRounds returns nil when ctx ends.
+func (f *follower) makeRounds(ctx context.Context, every time.Duration) error {
+	var failures int
+	var told time.Time
+	for {
+		began := time.Now()
+		_, err := f.catchUp(ctx)
+		pause := every - time.Since(began)
+		switch {
+		case ctx.Err() != nil:
+			return nil //nolint:nilerr // it is the end that was asked for
+		case final(err):
+			return err
+		case err != nil:
+			failures++
+			if time.Since(told) >= remindEvery {
+				told = time.Now()
+				f.o.Note("the backup is behind, and tries again: " + sentence.Of(f.explain(opTake, err)))
+			}
+			pause = min(every, f.backOff(failures))
+		case failures > 0:
+			failures, told = 0, time.Time{}
+			f.o.Note("the backup is up to date again")
+		}
+		mono.Sleep(ctx, pause)
+	}
+}
+
+// takeFulls makes a full backup whenever the newest is too old, whoever has made that, and prunes.
+func (f *follower) takeFulls(ctx context.Context, s Schedule) {
+	for due := f.full.Add(s.FullEvery); mono.Sleep(ctx, min(due.Sub(f.now()), s.FullEvery)); {
+		newest, err := f.takeFull(ctx, s)
+		due = newest.Add(s.FullEvery)
+		if err != nil && ctx.Err() == nil {
+			due = f.now().Add(min(s.FullEvery, fullRetryMax))
+			f.o.Note("a full backup has failed, and is tried again later: " + sentence.Of(err))
+		}
+	}
+}
+
+func (f *follower) takeFull(ctx context.Context, s Schedule) (started time.Time, err error) {
+	c, err := f.catalog(ctx, f.label)
+	if err != nil {
+		return started, err
+	}
+	full := c.newest()
+	if full == nil || f.now().Sub(full.Started).Abs() >= s.FullEvery {
+		if full, err = f.Take(ctx, f.src); err != nil {
+			return started, err
+		}
+		s.Took(full)
+	}
+	if s.Keep > 0 {
+		if _, err := f.Prune(ctx, s.Keep); err != nil && !errors.Is(err, context.Canceled) && chat.CodeOf(err) != chat.Busy {
+			f.o.Note("old backups are not all removed: " + sentence.Of(err))
+		}
+	}
+	return full.Started, nil
+}

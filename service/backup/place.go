@@ -1,0 +1,205 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// The names within a place.
+const (
+	placeFile    = "chatnode-backup.json"
+	fullDir      = "full/"
+	logDir       = "log/"
+	snapshotsDir = "snapshots/"
+	filesDir     = "files/"
+	manifestFile = "manifest.json"
+	stampLayout  = "20060102T150405Z"
+)
+
+const (
+	opTake  = "backup"
+	opRead  = "restore"
+	opPrune = "prune"
+)
+
+// Options say how a place is used. The zero value suits a directory without encryption.
+type Options struct {
+	Getenv       func(string) string // for the keys of a bucket
+	Recipients   Recipients          // for whom backups are encrypted
+	Identities   Identities          // that open them
+	Rate         int64               // bytes per second of snapshots and their files; 0 for no limit
+	WithoutFiles bool
+	Note         func(string) // is told what is tried again or left out, by one goroutine at a time
+
+	// Tests replace these.
+	now      func() time.Time
+	pause    time.Duration // before the first repetition of anything
+	patience time.Duration // with a bucket that says nothing
+}
+
+// Place is where the backups of one cluster lie.
+type Place struct {
+	o       Options
+	objects objects
+	zip     *zstd.Encoder
+	unzip   *zstd.Decoder
+	pace    pacer
+	stream  chan struct{}    // the turn to take a snapshot: a node gives one at a time
+	spare   chan *partBuffer // one is filled while the other is stored
+}
+
+// Open opens a directory, a file whose name ends in .tar, or an address s3://…, none of which has to exist yet.
+func Open(dest string, o Options) (p *Place, err error) {
+	o.Note, o.pause = serial(o.Note), cmp.Or(o.pause, 250*time.Millisecond)
+	if o.now == nil {
+		o.now = time.Now
+	}
+	p = &Place{o: o, pace: pacer{rate: o.Rate}, stream: make(chan struct{}, 1), spare: make(chan *partBuffer, 2)}
+	info, absent := os.Stat(dest)
+	switch scheme, _, isURL := strings.Cut(dest, "://"); {
+	case isURL && scheme == "s3":
+		p.objects, err = openBucket(dest, &o)
+	case dest == "", isURL && absent != nil:
+		err = errors.New("backups lie in a directory, in FILE.tar, or at s3://BUCKET/PREFIX")
+	case strings.HasSuffix(dest, ".tar") && (absent != nil || !info.IsDir()):
+		p.objects, err = openTar(dest)
+	default:
+		p.objects = &directory{root: dest}
+	}
+	if err != nil {
+		return nil, chat.Plain(opTake, chat.Invalid, err.Error(), err)
+	}
+	if p.zip, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(2)); err != nil {
+		return nil, err
+	}
+	p.unzip, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(partsAhead), zstd.WithDecoderMaxMemory(storedBytesMax))
+	return p, err
+}
+
+// Close frees connections and files.
+func (p *Place) Close() {
+	p.objects.close()
+	p.unzip.Close()
+}
+
+// String names the place for a person.
+func (p *Place) String() string { return p.objects.locate("") }
+
+func (p *Place) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
+
+// label is the content of placeFile: whose backups lie in the place.
+type label struct {
+	Format  int    `json:"format"`
+	Cluster string `json:"cluster"`
+}
+
+func (l label) encode() []byte {
+	return fmt.Appendf(nil, "{\"format\": %d, \"cluster\": %q}\n", l.Format, l.Cluster)
+}
+
+func (l label) encrypted() bool { return l.Format == formatEncrypted }
+
+const labelBytesMax = 4 << 10
+
+// readLabel says whose backups the place has. text is nil when nothing is there, or nothing yet.
+func (p *Place) readLabel(ctx context.Context, op string) (l label, text []byte, err error) {
+	found, others, err := p.objects.top(ctx)
+	switch {
+	case err != nil:
+		return l, nil, p.explain(op, err)
+	case others && op == opTake:
+		return l, nil, fault(op, chat.Invalid, "%s has other things in it than backups: give a place that is empty or that chatnode backup has made", p)
+	case others:
+		return l, nil, fault(op, chat.Invalid, "%s has other things in it than backups: give the place that chatnode backup was given", p)
+	case found == nil:
+		return l, nil, nil
+	}
+	if text, err = p.get(ctx, placeFile, 0, min(found.size, labelBytesMax)); err != nil {
+		return l, nil, p.explain(op, err)
+	}
+	switch err := json.Unmarshal(text, &l); {
+	case err == nil && l.Format > Format:
+		return l, nil, fault(op, chat.UnsupportedVer, "the backups in %s were made by a newer version: use that one", p)
+	case err != nil || l.Format < 1 || !shard.ValidCluster(l.Cluster):
+		return l, nil, fault(op, chat.Corrupt, "%s is damaged: take another place for backups, and restore from a copy of this one", p.objects.locate(placeFile))
+	}
+	return l, text, nil
+}
+
+// openLabel is the first step of all that reads a place.
+func (p *Place) openLabel(ctx context.Context, op string) (label, error) {
+	l, text, err := p.readLabel(ctx, op)
+	if err == nil && text == nil {
+		err = fault(op, chat.NotFound, "there is no backup in %s: give the place that chatnode backup was given", p)
+	}
+	return l, err
+}
+
+// admit refuses a place that has backups of another kind than those of this cluster and these recipients would be.
+func (p *Place) admit(ctx context.Context, cluster string) (want label, labelled bool, err error) {
+	want = label{formatPlain, cluster}
+	if len(p.o.Recipients) > 0 {
+		want.Format = formatEncrypted
+	}
+	l, text, err := p.readLabel(ctx, opTake)
+	switch {
+	case err != nil || text == nil || l == want:
+	case l.Cluster != cluster:
+		err = fault(opTake, chat.WrongClust, "%s has backups of cluster %s, and this is cluster %s: give each cluster a place of its own", p, l.Cluster, cluster)
+	case l.encrypted():
+		err = fault(opTake, chat.Invalid, "the backups in %s are encrypted: give --recipient", p)
+	default:
+		err = fault(opTake, chat.Invalid, "the backups in %s are not encrypted: give encrypted ones a place of their own", p)
+	}
+	return want, text != nil, err
+}
+
+// claim says in the place whose backups it has, where nothing says so yet.
+func (p *Place) claim(ctx context.Context, cluster string) (l label, made bool, err error) {
+	l, labelled, err := p.admit(ctx, cluster)
+	if err != nil || labelled {
+		return l, false, err
+	}
+	return l, true, p.put(ctx, placeFile, l.encode())
+}
+
+func fault(op string, code chat.Code, format string, args ...any) *chat.Error {
+	return chat.Plain(op, code, fmt.Sprintf(format, args...), nil)
+}
+
+// damage says what is wrong with the bytes in a place. Other errors only say that they could not be read.
+type damage string
+
+func (d damage) Error() string { return string(d) }
+
+func damagef(format string, args ...any) error { return damage(fmt.Sprintf(format, args...)) }
+
+func isDamage(err error) bool {
+	_, is := errors.AsType[damage](err)
+	return is
+}
+
+// explain says what to do about an error.
+func (p *Place) explain(op string, err error) error {
+	switch {
+	case store.IsNoSpace(err):
+		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("there is no room for the backup in %s: free some space, or give a place on a larger disk", p), err)
+	case errors.Is(err, fs.ErrPermission), errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR), errors.Is(err, syscall.EROFS):
+		return chat.Plain(op, chat.Invalid, "the place cannot be used, check its path and its owner: "+err.Error(), err)
+	}
+	return err
+}

@@ -1,0 +1,262 @@
+package backup
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/service/backup/tail"
+)
+
+// Limits of an increment.
+const (
+	roundBytes   = 64 << 20 // of logs, about; what is left comes with the next one, at once
+	groupsAtOnce = 4
+	owedMax      = 10_000           // files that could not be had yet; the next full backup has any further ones
+	idleEvery    = 10 * time.Minute // an increment without news shows that the backup lives
+)
+
+// round makes one increment.
+type round struct {
+	*follower
+	header
+	packed   [][]byte
+	uploads  []upload
+	news     bool
+	moves    bool  // slots may have gone to a group that the backup does not know
+	copied   bool  // a group that has taken part in moves has got a snapshot, perhaps after others were asked
+	released bool  // the increment has the snapshots that were held
+	behind   bool  // a group has more than fits
+	failed   error // the first reason why a group or a file was left for the next round
+}
+
+// round brings the place up to date as far as it can. A group that does not answer does not keep the others from being
+// saved. After an error nothing has changed.
+func (f *follower) round(ctx context.Context) (*round, error) {
+	r := &round{follower: f, uploads: slices.Clone(f.owed), header: header{
+		Format: incrementFormat, Cluster: f.label.Cluster, Level: f.level, Started: f.now(), Key: f.key,
+	}}
+	var asks []tail.Ask
+	for _, s := range f.at {
+		r.news = r.news || s.Snapshot != nil && !s.Current // an increment has to say that the group is up to date
+		asks = append(asks, tail.Ask{Group: s.Group, After: s.Last, Term: s.Term, Bytes: min(roundBytes/len(f.at), tail.AskBytesMax)})
+	}
+	err := inOrder(ctx, groupsAtOnce, asks, f.askLog, func(ask tail.Ask, segment tail.Segment, err error) error { return r.add(ctx, ask, segment, err) })
+	if err == nil {
+		err = r.addGroups(ctx)
+	}
+	if err == nil {
+		err = r.release(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	owed, err := r.copyUploads(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if r.Ended = f.now(); r.news || len(r.Names) > 0 || r.Ended.Sub(f.written).Abs() >= idleEvery {
+		if !r.Ended.After(f.written) { // names keep their order when the clock is set back
+			r.Ended = f.written.Add(time.Millisecond)
+		}
+		name, content, err := encodeIncrement(&r.header, r.packed)
+		if err == nil {
+			err = f.put(ctx, name, content)
+		}
+		if err != nil {
+			return nil, err
+		}
+		f.written = r.Ended
+		f.advance(r.Groups)
+	}
+	if r.released {
+		f.retaken = 0
+		clear(f.held)
+	}
+	f.level, f.owed = r.Level, owed
+	return r, nil
+}
+
+// twice gives the source the chance to turn to another node.
+func twice(do func() error) error {
+	err := do()
+	if _, here := errors.AsType[placeError](err); err != nil && !here && passing(err) {
+		return do()
+	}
+	return err
+}
+
+func (f *follower) askLog(ctx context.Context, ask tail.Ask) (s tail.Segment, err error) {
+	if ask.After == 0 {
+		return s, errNoSnapshot
+	}
+	var answer bytes.Buffer
+	err = twice(func() error {
+		answer.Reset()
+		return f.src.Log(ctx, ask, writerFunc(func(p []byte) (int, error) {
+			if answer.Len()+len(p) > tail.SegmentBytesMax {
+				return 0, chat.E(opTake, chat.TooLarge, "a piece of a log is larger than any that a node sends", nil)
+			}
+			return answer.Write(p)
+		}))
+	})
+	if err == nil {
+		s, err = tail.Decode(answer.Bytes())
+	}
+	if err == nil && (s.Group != ask.Group || s.After != ask.After) {
+		err = chat.E(opTake, chat.Corrupt, "a node has sent another piece of a log than it was asked for", nil)
+	}
+	return s, err
+}
+
+// add takes the answer for a group.
+func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err error) error {
+	s := section{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term}
+	switch _, isHeld := r.held[ask.Group]; {
+	case isHeld:
+		err = nil
+	case chat.CodeOf(err) == chat.Expired:
+		err = r.addSnapshot(ctx, &s)
+	case err == nil:
+		err = r.addSegment(&s, &segment)
+	}
+	if _, here := errors.AsType[placeError](err); here || final(err) {
+		return err
+	}
+	if err != nil {
+		r.failed = cmp.Or(r.failed, fmt.Errorf("group %d: %s", ask.Group, sentence.Reason(err)))
+	}
+	r.Groups, r.news = append(r.Groups, s), r.news || s.Last != ask.After
+	return nil
+}
+
+func (r *round) addSegment(s *section, segment *tail.Segment) error {
+	if len(segment.Entries) > 0 {
+		for _, e := range segment.Entries {
+			r.scan(e.Batch)
+		}
+		if fsm.Level(r.Level) > fsm.LevelMax {
+			return fault(opTake, chat.UnsupportedVer, "the cluster has level %d, which this version does not know: back it up with its own version", r.Level)
+		}
+		plain := segment.Encode()
+		packed, err := r.pack(nil, plain, true)
+		if err != nil {
+			return err
+		}
+		s.Plain, s.Bytes, s.SHA256, r.packed = int64(len(plain)), int64(len(packed)), hexSum(packed), append(r.packed, packed)
+	}
+	s.Last, s.Term, s.Current, r.behind = segment.Last, segment.Term, segment.Current, r.behind || !segment.Current
+	return nil
+}
+
+// scan finds in a batch the level that it raises the group to, and the files that its messages name. Whether a
+// message was accepted the log does not say.
+func (r *round) scan(payload []byte) {
+	batch, _ := fsm.ReadBatch(payload) // as tail.Decode did
+	for _, cmd, ok := batch.Next(); ok; _, cmd, ok = batch.Next() {
+		cmd = conv.Unwrap(cmd)
+		switch tag, body, _ := fsm.Split(cmd); tag {
+		case fsm.TagRaiseLevel:
+			raise, _ := fsm.Read[fsm.RaiseLevel](body)
+			r.Level = max(r.Level, uint32(raise.To))
+		case fsm.TagBeginSlots, fsm.TagAdvanceSlots:
+			r.moves = true
+		case fsm.TagCompose:
+			decoded, _ := conv.Decode(cmd)
+			if message, ok := decoded.(conv.Append); ok && !r.o.WithoutFiles {
+				r.uploads = append(r.uploads, uploadsOf(filesOf(&message))...)
+			}
+		}
+	}
+}
+
+// filesOf gives the rows that the files of a message get, as far as they say where the bytes are.
+func filesOf(message *conv.Append) (list []rows.File) {
+	for _, a := range rows.Uploads(message.Attachments) {
+		f := rows.File{Key: rows.FileOf(message.Conv, &a), Where: rows.OnNodes, Size: int64(a.Size), Preview: int64(a.Preview), Conv: message.Conv}
+		if code, _ := a.Check(); code == chat.OK && len(a.SHA256) == 2*len(f.Sum) {
+			_, _ = hex.Decode(f.Sum[:], []byte(a.SHA256)) // it was checked
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+// copyUploads copies the files of the new messages, and gives those that no node could give just now.
+func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
+	files := r.newFileCopier(r.src, r.salt)
+	files.pace = new(pacer) // the increment waits for them, and with it all messages that came meanwhile
+	err = inOrder(ctx, filesAhead, r.uploads,
+		func(ctx context.Context, u upload) (struct{}, error) {
+			return struct{}{}, twice(func() error { return files.fetch(ctx, u) })
+		},
+		func(u upload, _ struct{}, err error) error {
+			err = files.done(u, err)
+			if _, here := errors.AsType[placeError](err); err == nil || here || final(err) {
+				return err
+			}
+			r.failed = cmp.Or(r.failed, fmt.Errorf("%s: %s", u, sentence.Reason(err)))
+			if len(owed) < owedMax {
+				owed = append(owed, u)
+			}
+			return nil
+		})
+	r.Files, r.Names = files.count, files.names()
+	return owed, err
+}
+
+// addSnapshot begins a group anew.
+func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
+	if s.After > 0 {
+		r.o.Note(fmt.Sprintf("the log of group %d was cut behind entry %d, so it gets a new snapshot", s.Group, s.After))
+	}
+	snap := &snapshot{Dir: r.Started.Format(stampLayout) + "-" + rand.Text()[:8]}
+	defer func() {
+		if err != nil {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTimeout)
+			defer cancel()
+			_ = r.removeBelow(ctx, snap.dir()) // else pruning does
+		}
+	}()
+	files := r.newFileCopier(r.src, r.salt)
+	if err := files.survey(ctx); err != nil {
+		return err
+	}
+	var h *fsm.Holding
+	if snap.Group, h, err = r.snapshot(ctx, r.src, snap.dir(), s.Group, files); err != nil {
+		return err
+	}
+	if snap.Names, err = files.writeNames(ctx, snap.dir()); err != nil {
+		return err
+	}
+	m, err := r.askMap(ctx, r.src)
+	if err != nil {
+		return err
+	}
+	r.saw(m)
+	snap.Files, r.Level = files.count, max(r.Level, m.Level)
+	taken := section{Group: s.Group, After: snap.Index, Last: snap.Index, Term: snap.Term, Current: h == nil, Snapshot: snap}
+	r.copied, r.behind = r.copied || h != nil, r.behind || h != nil
+	if h != nil && s.After > 0 {
+		r.holdBack(taken, h, m)
+	} else {
+		*s = taken
+	}
+	return nil
+}
+
+// final reports whether an error will come again until an operator does something.
+func final(err error) bool {
+	return slices.Contains([]chat.Code{chat.Unauthenticated, chat.Forbidden, chat.WrongClust, chat.Conflict, chat.UnsupportedVer}, chat.CodeOf(err))
+}

@@ -1,0 +1,91 @@
+package backup
+
+import (
+	"context"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/backup/tail"
+	"github.com/chatnode/chatnode/shard"
+)
+
+// copyRoundsMax bounds how often a full backup goes back to groups that slots have moved to behind it.
+const copyRoundsMax = 8
+
+// copyGroups copies all groups, and returns the map as it is afterwards. Each is copied at a moment of its own, so a slot that
+// moves meanwhile may be in two copies, of which a restore takes the newer, or in none: then its group is copied again (B8).
+func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
+	var shown []shard.SlotSet // by each copy
+	due := m.ConvGroups()
+	for range copyRoundsMax {
+		for _, g := range due {
+			one, h, err := t.snapshot(ctx, t.src, t.dir, g, files)
+			if err != nil {
+				return nil, err
+			}
+			if int(g) > len(shown) {
+				shown, out.Groups = append(shown, shard.SlotSet{}), append(out.Groups, Group{})
+			}
+			out.Groups[g-1], shown[g-1] = one, m.SlotsOf(g) // a group without a holding has had the same slots all along
+			if h != nil {
+				shown[g-1] = h.Shown()
+			}
+		}
+		var err error
+		if m, err = t.askMap(ctx, t.src); err != nil {
+			return nil, err
+		}
+		if m.Cluster != out.Cluster {
+			return nil, fault(opTake, chat.WrongClust, "another cluster answers now than at the beginning: give the address of a node of the right one")
+		}
+		if due = lacking(m, shown); len(due) == 0 {
+			return m, nil
+		}
+	}
+	return nil, errSlotsTooFast
+}
+
+var errSlotsTooFast = fault(opTake, chat.Busy,
+	"slots move between groups faster than these are copied: run chatnode groups pause, and then the backup again")
+
+// lacking returns the groups that are new, and those that have a slot which no copy shows.
+func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
+	var all shard.SlotSet
+	for _, slots := range shown {
+		all = all.Union(slots)
+	}
+	return slices.DeleteFunc(m.ConvGroups(), func(g shard.GroupID) bool { return int(g) <= len(shown) && m.SlotsOf(g).Minus(all).Len() == 0 })
+}
+
+// addGroups gives the groups that the cluster has got since the last increment their first snapshots. The map is asked for only
+// after a sign of them: increments go on while group 0 has no leader.
+func (r *round) addGroups(ctx context.Context) error {
+	if r.moves {
+		var m *shard.Map
+		err := twice(func() (err error) {
+			m, err = r.src.Map(ctx)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		r.saw(m)
+	}
+	for g := len(r.Groups) + 1; g <= int(r.groups.Load()); g++ {
+		if err := r.add(ctx, tail.Ask{Group: shard.GroupID(g)}, tail.Segment{}, errNoSnapshot); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var errNoSnapshot = chat.E(opTake, chat.Expired, "the group is not in the backup yet", nil)
+
+// saw notes how many groups a map has.
+func (f *follower) saw(m *shard.Map) {
+	for n := int64(len(m.Groups) - 1); ; {
+		if was := f.groups.Load(); was >= n || f.groups.CompareAndSwap(was, n) {
+			return
+		}
+	}
+}

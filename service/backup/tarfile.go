@@ -1,0 +1,235 @@
+package backup
+
+import (
+	"archive/tar"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+const (
+	tarBlock   = 512
+	tarTrailer = 2 * tarBlock
+	tarSumEnd  = 156 // within a header
+)
+
+// tarFile keeps objects as the members of a tar file, which unpacks to a directory of backups. Members are only
+// appended, so it takes full backups and no more.
+type tarFile struct {
+	path string
+
+	mu      sync.Mutex // guards what follows
+	file    *os.File   // nil while there is none
+	members map[string]member
+	end     int64 // behind the last whole member
+	began   int64 // end, when the run began that writes
+	flaw    error // what is wrong outside the members' contents
+	broken  bool  // there may be members behind the flaw
+}
+
+type member struct {
+	object
+	offset int64
+}
+
+func openTar(path string) (*tarFile, error) {
+	t := &tarFile{path: path}
+	f, err := os.Open(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return t, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return t, t.index(f)
+}
+
+// index finds the members of a file, and keeps it open. One that is cut off is left out.
+func (t *tarFile) index(f *os.File) error {
+	t.close()
+	t.file, t.members, t.end, t.flaw, t.broken = f, map[string]member{}, 0, nil, false
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	whole := io.NewSectionReader(f, 0, info.Size())
+	for r := tar.NewReader(whole); ; {
+		h, err := r.Next()
+		offset, _ := whole.Seek(0, io.SeekCurrent) // cannot fail
+		switch {
+		case errors.Is(err, io.EOF) && offset-t.end == tarTrailer:
+			return nil
+		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), err == nil && offset+h.Size > info.Size():
+			t.flaw = damagef("it is cut short")
+			return nil
+		case errors.Is(err, tar.ErrHeader):
+			t.flaw, t.broken = damagef("it is damaged behind byte %d, or no tar file", t.end), true
+			return nil
+		case err != nil:
+			return err
+		}
+		name := path.Clean(h.Name)
+		if h.Typeflag == tar.TypeReg {
+			t.members[name] = member{object{name, h.Size, h.ModTime}, offset}
+		}
+		t.end = offset + h.Size + -h.Size&(tarBlock-1)
+	}
+}
+
+// check reports what is wrong besides the contents of members.
+func (t *tarFile) check() error {
+	if t.flaw != nil {
+		return t.flaw
+	}
+	for _, m := range t.members {
+		var last [1]byte // of the header's checksum field, which the sum does not cover and the reader skips
+		if _, err := t.file.ReadAt(last[:], m.offset-tarBlock+tarSumEnd-1); err != nil {
+			return err
+		}
+		if last[0] != ' ' && last[0] != 0 {
+			return damagef("it is damaged before %s", m.name)
+		}
+		padding := make([]byte, -m.size&(tarBlock-1))
+		if _, err := t.file.ReadAt(padding, m.offset+m.size); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(padding, func(b byte) bool { return b != 0 }) {
+			return damagef("it is damaged behind %s", m.name)
+		}
+	}
+	return nil
+}
+
+// begin takes the file for one run.
+func (t *tarFile) begin() error {
+	if _, err := MakeDir(filepath.Dir(t.path)); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(t.path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	if err := lockFile(f); err != nil {
+		_ = f.Close()
+		return chat.Plain(opTake, chat.Busy, "another backup is being written to "+t.path+": wait for its end", err)
+	}
+	if err := cmp.Or(t.index(f), store.SyncDir(filepath.Dir(t.path))); err != nil {
+		return err
+	}
+	t.began = t.end
+	if t.broken {
+		return fault(opTake, chat.Corrupt, "nothing is added to %s, for %v: give another file", t.path, t.flaw)
+	}
+	return nil
+}
+
+func (t *tarFile) unlock() {
+	if t.file != nil {
+		_ = unlockFile(t.file) // else it ends with the file
+	}
+}
+
+// undo takes away what the run has appended.
+func (t *tarFile) undo() error {
+	if t.began == 0 {
+		return os.Remove(t.path)
+	}
+	return cmp.Or(t.file.Truncate(t.began), t.file.Truncate(t.began+tarTrailer), t.file.Sync())
+}
+
+func (t *tarFile) locate(name string) string { return strings.TrimSuffix(t.path+":"+name, ":") }
+
+func (t *tarFile) close() {
+	if t.file != nil {
+		_ = t.file.Close() // what was written is synced
+	}
+}
+
+func (t *tarFile) create(name string) (draft, error) {
+	return &tarDraft{newSpool(filepath.Dir(t.path)), t, name}, nil
+}
+
+type tarDraft struct {
+	spool
+	in   *tarFile
+	name string
+}
+
+func (d *tarDraft) commit(ctx context.Context) error {
+	t := d.in
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	// A crash must leave a file that ends within this member, and not one with older bytes behind its beginning.
+	if err := cmp.Or(ctx.Err(), t.file.Truncate(t.end)); err != nil {
+		return err
+	}
+	to := io.NewOffsetWriter(t.file, t.end)
+	w, now := tar.NewWriter(to), time.Now().Truncate(time.Second)
+	if err := w.WriteHeader(&tar.Header{Name: d.name, Size: d.size, Mode: 0o600, ModTime: now}); err != nil {
+		return err
+	}
+	header, _ := to.Seek(0, io.SeekCurrent) // cannot fail
+	if _, err := io.Copy(w, d.content()); err != nil {
+		return err
+	}
+	if err := cmp.Or(w.Close(), t.file.Sync()); err != nil {
+		return err
+	}
+	written, _ := to.Seek(0, io.SeekCurrent)
+	t.members[d.name] = member{object{d.name, d.size, now}, t.end + header}
+	t.end, t.flaw = t.end+written-tarTrailer, nil
+	return nil
+}
+
+func (t *tarFile) open(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	m, ok := t.members[name]
+	if !ok {
+		return nil, &fs.PathError{Op: "open", Path: t.locate(name), Err: fs.ErrNotExist}
+	}
+	return io.NopCloser(io.NewSectionReader(t.file, m.offset+offset, max(0, min(length, m.size-offset)))), ctx.Err()
+}
+
+func (t *tarFile) list(_ context.Context, prefix string) (all []object, _ error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for name, m := range t.members {
+		if strings.HasPrefix(name, prefix) {
+			all = append(all, m.object)
+		}
+	}
+	slices.SortFunc(all, func(a, b object) int { return strings.Compare(a.name, b.name) })
+	return all, nil
+}
+
+func (t *tarFile) top(context.Context) (place *object, others bool, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if m, ok := t.members[placeFile]; ok {
+		return &m.object, false, nil
+	}
+	if t.file == nil {
+		return nil, false, nil
+	}
+	info, err := t.file.Stat()
+	return nil, err == nil && info.Size() > 0, err
+}
+
+func (t *tarFile) remove(context.Context, string) error { return errOnlyFull(t.path) }
+
+func errOnlyFull(path string) error {
+	return fault(opTake, chat.Invalid, "%s is a tar file, which only grows by full backups: to follow and to prune, give a directory or a bucket", path)
+}

@@ -1,0 +1,221 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// faultsMax bounds the faults that are named.
+const faultsMax = 100
+
+// Verified is what [Place.Verify] has found.
+type Verified struct {
+	Backups    int       `json:"backups"` // full ones with a manifest
+	Increments int       `json:"increments"`
+	Files      int       `json:"files"`          // previews included
+	Until      time.Time `json:"until,omitzero"` // of the newest point
+	Locked     bool      `json:"locked"`         // it is encrypted and there is no key: of uploaded files, only the presence was checked
+	Cut        []string  `json:"interrupted"`    // full backups that are being made, or were interrupted
+	Faults     []string  `json:"faults"`         // none if all is sound
+}
+
+type verifying struct {
+	*Place
+	*Catalog
+	out   Verified
+	named map[string]salt
+	salts map[string]salt // by the id of the key
+}
+
+// Verify reads all that the backups of a place name. Damage is no error of it.
+func (p *Place) Verify(ctx context.Context) (Verified, error) {
+	c, err := p.List(ctx)
+	if err != nil {
+		return Verified{}, err
+	}
+	v := &verifying{Place: p, Catalog: c, named: map[string]salt{}, salts: map[string]salt{}}
+	v.out = Verified{Increments: len(c.Increments), Locked: c.Encrypted && len(p.o.Identities) == 0, Cut: []string{}, Faults: []string{}}
+	for _, step := range []func(context.Context) error{v.frame, v.fulls, v.increments, v.files, v.newestPoint} {
+		if err := v.found(step(ctx)); err != nil {
+			return Verified{}, p.explain(opRead, err)
+		}
+	}
+	return v.out, nil
+}
+
+// found notes damage, and returns other errors.
+func (v *verifying) found(err error) error {
+	if !isDamage(err) {
+		return err
+	}
+	if len(v.out.Faults) < faultsMax {
+		v.out.Faults = append(v.out.Faults, err.Error())
+	}
+	return nil
+}
+
+// frame checks what is no part of a backup.
+func (v *verifying) frame(ctx context.Context) error {
+	if _, text, err := v.readLabel(ctx, opRead); err != nil {
+		return err
+	} else if !bytes.Equal(text, v.label.encode()) {
+		return damagef("%s was changed", placeFile)
+	}
+	if t, is := v.objects.(*tarFile); is {
+		return t.check()
+	}
+	return nil
+}
+
+func (v *verifying) saltOf(k *Key) (s salt, err error) {
+	if k == nil || v.out.Locked {
+		return nil, nil
+	}
+	if v.salts[k.ID] == nil {
+		v.salts[k.ID], err = v.openKey(k)
+	}
+	return v.salts[k.ID], err
+}
+
+func (v *verifying) name(names []string, s salt) {
+	for _, name := range names {
+		v.named[name] = s
+	}
+}
+
+func (v *verifying) fulls(ctx context.Context) error {
+	for _, f := range v.Fulls {
+		if f.Cut {
+			v.out.Cut = append(v.out.Cut, f.Name)
+			continue
+		}
+		v.out.Backups++
+		if f.Fault != nil {
+			_ = v.found(damagef("%s: %v", fullDir+f.Name, f.Fault))
+			continue
+		}
+		if err := v.snapshots(ctx, f.dir(), f.Key, f.Names, f.Groups...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// snapshots checks the streams of groups in a directory, and notes the files that they need.
+func (v *verifying) snapshots(ctx context.Context, dir string, k *Key, names []Part, groups ...Group) error {
+	s, err := v.saltOf(k)
+	if err != nil {
+		return err
+	}
+	for _, g := range groups {
+		if err := v.found(v.group(ctx, stream{dir, g.Parts, k != nil}, g)); err != nil {
+			return err
+		}
+	}
+	list, err := v.readNames(ctx, dir, names)
+	v.name(list, s)
+	return v.found(err)
+}
+
+func (v *verifying) group(ctx context.Context, s stream, want Group) error {
+	if v.out.Locked {
+		return inOrder(ctx, partsAhead, s.parts,
+			func(ctx context.Context, part Part) ([]byte, error) { return v.check(ctx, s.stored(part)) },
+			func(_ Part, _ []byte, err error) error { return err })
+	}
+	survey := store.NewSurvey()
+	if err := v.copyStream(ctx, s, survey); err != nil && chat.CodeOf(err) != chat.Corrupt {
+		return err
+	}
+	if got, err := survey.Result(); err != nil || got.Group != want.Group || got.Index != want.Index || got.Term != want.Term || got.Rows != want.Rows {
+		return damagef("%s%s is not what its manifest says", s.dir, groupName(want.Group))
+	}
+	return nil
+}
+
+func (v *verifying) increments(ctx context.Context) error {
+	var reached []uint64 // by the increments so far; nil when that is not known
+	return v.eachHeader(ctx, v.label, v.Increments, func(inc Increment, h *header, err error) error {
+		if err != nil {
+			reached = nil
+			return v.found(err)
+		}
+		for len(reached) < len(h.Groups) {
+			reached = append(reached, 0)
+		}
+		s, err := v.saltOf(h.Key)
+		if err != nil {
+			return err
+		}
+		v.name(h.Names, s)
+		for i := range h.Groups {
+			if err := v.found(v.section(ctx, inc, h, &h.Groups[i], reached[i])); err != nil {
+				return err
+			}
+			reached[i] = max(reached[i], h.Groups[i].Last)
+		}
+		return nil
+	})
+}
+
+// section checks a section, and that it follows an earlier one or begins at a full backup.
+func (v *verifying) section(ctx context.Context, inc Increment, h *header, s *section, reached uint64) (err error) {
+	begins := func(f *Full) bool { return int(s.Group) <= len(f.Groups) && f.Groups[s.Group-1].Index == s.After }
+	switch {
+	case s.Snapshot != nil:
+		return v.snapshots(ctx, s.Snapshot.dir(), h.Key, s.Snapshot.Names, s.Snapshot.Group)
+	case reached > 0 && s.After > reached && !slices.ContainsFunc(v.Fulls, begins):
+		return damagef("the entries %d to %d of group %d are missing before %s", reached+1, s.After, s.Group, inc.name)
+	case s.Bytes == 0:
+	case v.out.Locked:
+		_, err = v.check(ctx, s.at)
+	default:
+		_, err = v.readSegment(ctx, s)
+	}
+	return err
+}
+
+func (v *verifying) files(ctx context.Context) error {
+	list, err := v.objects.list(ctx, filesDir)
+	if err != nil {
+		return err
+	}
+	sizes := sizesOf(list)
+	v.out.Files = len(v.named)
+	return inOrder(ctx, filesAhead, slices.Sorted(maps.Keys(v.named)), func(ctx context.Context, name string) (int64, error) {
+		size, ok := sizes[name]
+		if !ok {
+			return 0, damagef("%s is missing", name)
+		}
+		if v.out.Locked {
+			return 0, nil
+		}
+		r, err := v.openFile(ctx, object{name: name, size: size}, v.named[name])
+		if err != nil {
+			return 0, err
+		}
+		defer r.Close()
+		return io.Copy(io.Discard, r)
+	}, func(_ string, _ int64, err error) error { return v.found(err) })
+}
+
+// newestPoint sees that there is something to restore.
+func (v *verifying) newestPoint(ctx context.Context) error {
+	pt, err := v.plan(ctx, v.Catalog, time.Time{})
+	switch {
+	case err == nil:
+		v.out.Until = pt.Until
+	case len(v.out.Faults) > 0 && isDamage(err): // it was named
+		return nil
+	case chat.CodeOf(err) == chat.NotFound:
+		return damage(err.Error())
+	}
+	return err
+}

@@ -1,0 +1,196 @@
+package feedcache_test
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
+	"github.com/chatnode/chatnode/service/feedcache"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+const group = 1
+
+type replica struct {
+	*store.GroupState
+	t     *testing.T
+	log   fsmtest.Log
+	cache *feedcache.Cache
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func newReplica(t *testing.T) *replica {
+	t.Helper()
+	s, err := store.OpenState(t.TempDir(), store.StateOptions{CacheBytes: 1 << 20})
+	check(t, err)
+	t.Cleanup(func() { s.Close() })
+	g, err := s.Group(group)
+	check(t, err)
+	return &replica{g, t, fsmtest.Log{Machine: fsm.New(group, conv.New())}, feedcache.New()}
+}
+
+func (r *replica) apply(ms int64, c fsm.Command) fsm.Result {
+	b := r.Begin()
+	r.log.Store = b
+	res, err := r.log.Apply(ms, c)
+	check(r.t, err)
+	check(r.t, b.Commit(r.log.Index, 1))
+	return res[0]
+}
+
+// fill makes the lists of some users long.
+func (r *replica) fill(users ...chat.UserID) {
+	r.apply(fsmtest.Epoch, fsm.RaiseLevel{To: fsm.Level3})
+	var members []chat.Change
+	for _, u := range users {
+		members = append(members, chat.Change{User: u, Role: chat.Writer})
+	}
+	for i := range rooms {
+		r.apply(fsmtest.Epoch, fsmtest.Group(room(i), "host", fsmtest.ID(fsmtest.Epoch, 0), members...))
+	}
+}
+
+const rooms = 70
+
+func room(i int) chat.ConvID { return chat.ConvID(fmt.Sprint("room", i)) }
+
+func (r *replica) install(from *replica) {
+	snap, err := from.Snapshot()
+	check(r.t, err)
+	defer snap.Close()
+	in, err := r.NewInstall()
+	check(r.t, err)
+	_, err = io.Copy(in, snap)
+	check(r.t, err)
+	check(r.t, in.Commit())
+	r.log.Machine.Reset()
+	r.log.Index, r.log.Salts = from.log.Index, from.log.Salts
+}
+
+func (r *replica) view() *store.View {
+	v, err := r.View()
+	check(r.t, err)
+	return v
+}
+
+// compare reads a feed with the cache and without, and closes the view.
+func (r *replica) compare(v *store.View, q reads.FeedQuery) {
+	defer v.Close()
+	want, wantErr := reads.ReadFeed(v, group, q)
+	got, err := reads.ReadFeed(r.cache.Over(v).(reads.FeedView), group, q)
+	if chat.CodeOf(err) != chat.CodeOf(wantErr) || !reflect.DeepEqual(got, want) {
+		r.t.Errorf("%+v at index %d: got %v, want %v (-plain +cached):\n%s", q, v.Index(), err, wantErr, cmp.Diff(want, got))
+	}
+}
+
+// Two replicas take turns at being read, as leaders do. They flush, fall behind, lose their rows and install snapshots.
+func TestCachedEqualsPlain(t *testing.T) {
+	seeds := uint64(4)
+	if testing.Short() { // as with the race detector
+		seeds = 1
+	}
+	for seed := range seeds {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			t.Parallel()
+			g, model := fsmtest.NewGenerator(seed), fsmtest.NewModel()
+			leader, follower, behind := newReplica(t), newReplica(t), true
+			leader.fill(g.Users...)
+			check(t, model.Check(fsmtest.Epoch, fsmtest.Salt(0), fsm.RaiseLevel{To: fsm.Level3}, fsm.Result{}))
+			apply := func(ms int64, c fsm.Command) fsm.Result {
+				if !behind {
+					follower.apply(ms, c)
+				}
+				return leader.apply(ms, c)
+			}
+			for n := uint64(1); n < 1000 && !t.Failed(); n++ {
+				ms, c, old := g.Tick(), g.NextWithMarks(), leader.view()
+				if g.Intn(3) == 0 {
+					c = g.NextAbout(model)
+				}
+				res := apply(ms, c)
+				check(t, model.Check(ms, fsmtest.Salt(leader.log.Salts), c, res))
+				if g.Intn(4) == 0 {
+					send := fsmtest.Send(room(g.Intn(rooms)), "host", fsmtest.ID(ms, n), "hello")
+					send.Mentions = []chat.UserID{g.User()}
+					apply(ms, send)
+				}
+				if g.Intn(8) == 0 {
+					first := chat.Seq(2)
+					apply(ms, conv.Act{
+						Conv: room(g.Intn(rooms)), Sender: "host", Device: "phone", ClientID: fsmtest.ID(ms, n), Type: chat.Redact, Target: first,
+					})
+				}
+				q := reads.FeedQuery{User: g.User(), After: uint64(g.Intn(2) * g.Intn(int(old.Index())))}
+				leader.compare(leader.view(), q)
+				if g.Intn(20) == 0 {
+					leader.compare(old, q) // a reader that was overtaken
+				} else {
+					old.Close()
+				}
+				switch k := g.Intn(200); {
+				case k == 0:
+					check(t, leader.Barrier())
+				case k == 1:
+					check(t, follower.Drop())
+					follower.compare(follower.view(), q)
+					behind = true
+				case k == 2:
+					behind = true
+				case k < 10:
+					if behind {
+						follower.install(leader)
+					}
+					leader, follower, behind = follower, leader, false
+				}
+			}
+		})
+	}
+}
+
+func TestReadersBesideTheWriter(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t)
+	r.fill("ann")
+	var wg sync.WaitGroup
+	for n := range 200 {
+		v := r.view()
+		wg.Go(func() { r.compare(v, reads.FeedQuery{User: "ann"}) })
+		r.apply(fsmtest.Epoch+int64(n), fsmtest.Send(room(n%rooms), "host", fsmtest.ID(fsmtest.Epoch, uint64(n+1)), "hello"))
+	}
+	wg.Wait()
+}
+
+func TestOnlyWhatChangedIsReadAgain(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t)
+	r.fill("ann")
+	read := make(map[*reads.Listed]bool)
+	for n := range 3 {
+		r.apply(fsmtest.Epoch+1, fsmtest.Send(room(n), "host", fsmtest.ID(fsmtest.Epoch, 1), "hello"))
+		v := r.view()
+		l, err := reads.ListOf(r.cache.Over(v), group, "ann")
+		v.Close()
+		check(t, err)
+		for _, c := range l.Items() {
+			read[c] = true
+		}
+		if len(read) != rooms+n {
+			t.Errorf("%d conversations were read, want %d", len(read), rooms+n)
+		}
+	}
+}

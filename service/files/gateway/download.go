@@ -1,0 +1,140 @@
+package front
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/quorum"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// Found is a file, or its preview, that a user may read.
+type Found struct {
+	Size int64
+	Sum  chat.Hash // of the file, also for its preview
+	Type string    // likewise
+
+	s       *Service
+	row     rows.File // of an unsent file, what it will be
+	preview bool
+}
+
+// leaderWait is how long a reader waits for the group's leader before any replica's word is taken.
+const leaderWait = 2 * time.Second
+
+// reader reads the access of a user who wants to download. Without a leader nobody can be removed, so a replica's answer will do.
+func (s *Service) reader(ctx context.Context, ref Ref) (reads.FileAccess, error) {
+	short, cancel := context.WithTimeout(ctx, leaderWait)
+	defer cancel()
+	a, err := s.access(short, ref, wire.Linearizable)
+	if err == nil || short.Err() == nil {
+		return a, err
+	}
+	if a, err := s.access(ctx, ref, wire.Stale); err == nil && a.Reads {
+		return a, nil
+	}
+	return s.access(ctx, ref, wire.Linearizable) // a replica that is behind must not say that there is no such file
+}
+
+// Find checks that a user may read a file or its preview.
+func (s *Service) Find(ctx context.Context, ref Ref, preview bool) (*Found, error) {
+	a, err := s.reader(ctx, ref)
+	if err == nil && a.Writes && !a.Sent {
+		if a.File, a.Reads, err = s.unsent(ctx, ref, s.state); err == nil && !a.Reads {
+			a, err = s.reader(ctx, ref) // its message may have come just now
+		}
+	}
+	f := &Found{Size: a.File.Size, Sum: a.File.Sum, Type: a.File.Type, s: s, row: a.File, preview: preview}
+	switch {
+	case err != nil:
+		return nil, err
+	case !a.Reads, preview && a.File.Preview == 0:
+		return nil, errNotFound()
+	case a.File.Where == rows.Expired:
+		return nil, errExpired()
+	case preview:
+		f.Size = a.File.Preview
+	}
+	return f, nil
+}
+
+func errExpired() error {
+	return chat.E(op, chat.Expired, "this file is older than the service keeps files (files.keep)", nil)
+}
+
+type stateFunc func(ctx context.Context, set []spread.Replica, key files.Key, by chat.UserID) (files.State, error)
+
+// state is the [stateFunc] that claims nothing.
+func (s *Service) state(ctx context.Context, set []spread.Replica, key files.Key, by chat.UserID) (files.State, error) {
+	u, err := s.spread.Find(ctx, set, key, by)
+	return u.State, err
+}
+
+// unsent describes a finished upload of the user as its row will.
+func (s *Service) unsent(ctx context.Context, ref Ref, state stateFunc) (f rows.File, ok bool, err error) {
+	set, key := s.replicas(ref.Conv), ref.key()
+	file, err := state(ctx, set, files.Key{FileKey: key}, ref.User)
+	if err == nil && !file.Done {
+		var brought bool
+		if brought, err = s.bring(ctx, ref); brought {
+			set = s.replicas(ref.Conv)
+			file, err = state(ctx, set, files.Key{FileKey: key}, ref.User)
+		}
+	}
+	if err != nil || !file.Done {
+		return f, false, err
+	}
+	f = rows.File{Key: key, Where: rows.OnNodes, Size: file.Length, Sum: file.Mark.Sum(), Type: file.Info.Type, Conv: ref.Conv, By: ref.User}
+	preview, err := state(ctx, set, files.Key{FileKey: key, Preview: true}, ref.User)
+	if preview.Done {
+		f.Preview = preview.Length
+	}
+	return f, err == nil, err
+}
+
+// Open reads from an offset on. The caller stops after length bytes.
+func (f *Found) Open(ctx context.Context, offset, length int64) (io.ReadCloser, error) {
+	return f.s.OpenStored(ctx, f.row, f.preview, offset, length)
+}
+
+// ReadAll reads a preview.
+func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
+	r, err := f.Open(ctx, 0, f.Size)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	b := make([]byte, f.Size)
+	if _, err := io.ReadFull(r, b); err != nil {
+		return nil, chat.E(op, chat.Unavailable, "the node that has the file stopped sending it", err)
+	}
+	return b, nil
+}
+
+// OpenStored reads the file of a row, or its preview, from wherever it is. It checks nobody's access.
+func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, offset, length int64) (io.ReadCloser, error) {
+	nodes := func() []spread.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) } // replicas fetch files after a move
+	switch {
+	case f.Where == rows.Expired:
+		return nil, errExpired()
+	case preview:
+		return spread.Open(ctx, nodes(), files.PreviewOf(&f), offset, length)
+	case f.Where == rows.OnNodes:
+		r, err := spread.Open(ctx, nodes(), files.CopyOf(&f), offset, length)
+		if chat.CodeOf(err) != chat.Expired || s.deps.Bucket == nil {
+			return r, err
+		}
+		if r, err := s.deps.Bucket.Open(ctx, f, offset, length); chat.CodeOf(err) != chat.Expired { // it may have moved since the row was read
+			return r, err
+		}
+		return nil, err
+	case s.deps.Bucket == nil:
+		return nil, chat.E(op, chat.Unavailable, "this file is in a bucket, and this node has no setting files.s3", nil)
+	}
+	return s.deps.Bucket.Open(ctx, f, offset, length)
+}

@@ -1,0 +1,264 @@
+package front
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/quorum"
+	"github.com/chatnode/chatnode/service/files/sniff"
+)
+
+// Progress is how far an upload is.
+type Progress struct {
+	File   string `json:"file"`
+	Size   int64  `json:"size"`
+	Offset int64  `json:"offset"`
+
+	// Once it is finished.
+	SHA256 string `json:"sha256,omitempty"`
+	Type   string `json:"type,omitempty"`
+	Width  int    `json:"width,omitempty"`
+	Height int    `json:"height,omitempty"`
+}
+
+func progressOf(s *files.State) Progress {
+	if !s.Exists() {
+		return Progress{}
+	}
+	p := Progress{File: s.ID.String(), Size: s.Length, Offset: s.Mark.Offset}
+	if s.Done {
+		sum := s.Mark.Sum()
+		p.SHA256, p.Type, p.Width, p.Height = hex.EncodeToString(sum[:]), s.Info.Type, s.Info.Width, s.Info.Height
+	}
+	return p
+}
+
+// Body is the bytes of one request.
+type Body struct {
+	io.Reader
+	Bytes  int64      // -1 if unknown
+	Digest *chat.Hash // of the whole file, if the client gives it
+}
+
+// find returns how far the user's upload is; its File is "" if there is none. The upload is nil once a message has named the file.
+func (s *Service) find(ctx context.Context, ref Ref) (*spread.Upload, Progress, error) {
+	a, err := s.writer(ctx, ref)
+	if err != nil {
+		return nil, Progress{}, err
+	}
+	if a.Sent {
+		return nil, sentProgress(&a, ref), nil
+	}
+	u, err := s.spread.Find(ctx, s.replicas(ref.Conv), files.Key{FileKey: ref.key()}, ref.User)
+	if err != nil {
+		return nil, Progress{}, err
+	}
+	return u, progressOf(&u.State), nil
+}
+
+// findBegun is find for an upload that is said to have begun, perhaps on the replicas of another group.
+func (s *Service) findBegun(ctx context.Context, ref Ref) (*spread.Upload, Progress, error) {
+	u, p, err := s.find(ctx, ref)
+	if err != nil || u == nil || p.File != "" {
+		return u, p, err
+	}
+	if brought, err := s.bring(ctx, ref); !brought {
+		return u, p, err
+	}
+	return s.find(ctx, ref)
+}
+
+func sentProgress(a *reads.FileAccess, ref Ref) Progress {
+	f := &a.File
+	if f.By != ref.User {
+		return Progress{}
+	}
+	return Progress{File: ref.ID.String(), Size: f.Size, Offset: f.Size, SHA256: hex.EncodeToString(f.Sum[:]), Type: f.Type}
+}
+
+// Status tells how far an upload is.
+func (s *Service) Status(ctx context.Context, ref Ref) (Progress, error) {
+	_, p, err := s.findBegun(ctx, ref)
+	if err == nil && p.File == "" {
+		err = errNotFound()
+	}
+	return p, err
+}
+
+// Create begins an upload of length bytes with its first ones. If it has begun before, only its progress is told, unless
+// body is the whole file: then an unfinished upload begins again, and a finished one has to have the same bytes.
+func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) (Progress, error) {
+	if length > s.cfg.MaxBytes {
+		return Progress{}, chat.E(op, chat.TooLarge, fmt.Sprintf("a file has at most %d bytes here (files.max_bytes)", s.cfg.MaxBytes), nil)
+	}
+	u, p, err := s.find(ctx, ref)
+	whole := body.Bytes == length
+	switch {
+	case err != nil:
+		return p, err
+	case p.File == "" && u == nil, p.File != "" && p.Size != length:
+		return Progress{}, files.ErrTaken()
+	case p.SHA256 != "" && whole:
+		return p, sameBytes(body, p)
+	case p.File == "":
+		if err := s.checkQuota(ctx, ref.User, length); err != nil {
+			return p, err
+		}
+		u.Upload = files.Upload{Key: files.Key{FileKey: ref.key()}, By: ref.User, Length: length}
+	case whole:
+		u.Restart()
+	case p.Offset > 0 || p.SHA256 != "" || body.Bytes == 0:
+		return p, nil
+	}
+	return s.append(ctx, u, body)
+}
+
+func sameBytes(body io.Reader, p Progress) error {
+	h := sha256.New()
+	if _, err := io.Copy(h, body); err != nil {
+		return err
+	}
+	if hex.EncodeToString(h.Sum(nil)) != p.SHA256 {
+		return errOtherBytes()
+	}
+	return nil
+}
+
+func errOtherBytes() error {
+	return chat.E(op, chat.Conflict, "a file with other bytes was uploaded under this id: choose a new one", nil)
+}
+
+// Append goes on with an upload at an offset. With conflict it returns the right one.
+func (s *Service) Append(ctx context.Context, ref Ref, offset int64, body Body) (Progress, error) {
+	u, p, err := s.findBegun(ctx, ref)
+	switch {
+	case err != nil:
+		return p, err
+	case p.File == "":
+		return p, errNotFound()
+	case p.Offset != offset:
+		return p, chat.E(op, chat.Conflict, fmt.Sprintf("the upload is at offset %d: go on from there", p.Offset), nil)
+	case p.SHA256 == "":
+		return s.append(ctx, u, body)
+	case body.Bytes > 0:
+		return p, spread.ErrTooLong()
+	case body.Digest != nil && hex.EncodeToString(body.Digest[:]) != p.SHA256:
+		return p, errOtherBytes()
+	}
+	return p, nil
+}
+
+func (s *Service) append(ctx context.Context, u *spread.Upload, body Body) (Progress, error) {
+	if body.Bytes > u.Length-u.Mark.Offset {
+		return Progress{}, spread.ErrTooLong()
+	}
+	if body.Bytes != 0 {
+		leave, err := s.active.enter(u.By, u.FileKey)
+		if err != nil {
+			return Progress{}, err
+		}
+		defer leave()
+	}
+	if err := u.Append(ctx, body, body.Digest); err != nil {
+		return Progress{}, err
+	}
+	return progressOf(&u.State), nil
+}
+
+// Discard gives up an upload with its preview.
+func (s *Service) Discard(ctx context.Context, ref Ref) error {
+	u, p, err := s.findBegun(ctx, ref)
+	switch {
+	case err != nil:
+		return err
+	case u == nil && p.File != "":
+		return chat.E(op, chat.Conflict, "a message names this file: delete the message", nil)
+	}
+	for _, preview := range [...]bool{false, true} {
+		if err := s.spread.Discard(ctx, s.replicas(ref.Conv), files.Key{FileKey: ref.key(), Preview: preview}, ref.User); err != nil {
+			return err
+		}
+	}
+	if p.File == "" {
+		return errNotFound()
+	}
+	return nil
+}
+
+// SetPreview stores the preview of an upload. The first one stays, so the call can be repeated, also after the message.
+func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error {
+	info := look.At(bytes.NewReader(picture))
+	switch {
+	case len(picture) > chat.PreviewBytesMax, max(info.Width, info.Height) > chat.PreviewPixelsMax:
+		return chat.E(op, chat.TooLarge, "a preview has at most 128 KiB, and 1280 pixels on its longer side", nil)
+	case info.Width == 0:
+		return chat.E(op, chat.Invalid, "a preview is a JPEG, PNG, GIF or WebP picture", nil)
+	}
+	a, err := s.writer(ctx, ref)
+	switch {
+	case err != nil, a.File.By == ref.User && a.File.Preview > 0:
+		return err
+	case a.Sent:
+		return chat.E(op, chat.Conflict, "a message names this file already: the preview has to come before it", nil)
+	}
+	key, set := files.Key{FileKey: ref.key(), Preview: true}, s.replicas(ref.Conv)
+	u, err := s.spread.Find(ctx, set, key, ref.User)
+	if err != nil || u.Done {
+		return err
+	}
+	if u.Exists() && u.Length != int64(len(picture)) {
+		if err := s.spread.Discard(ctx, set, key, ref.User); err != nil {
+			return err
+		}
+	}
+	u.State = files.State{Upload: files.Upload{Key: key, By: ref.User, Length: int64(len(picture))}}
+	return u.Append(ctx, bytes.NewReader(picture), nil)
+}
+
+// Copy uploads a file that the user may read, with its preview, to a conversation. It goes on where an earlier call has stopped.
+func (s *Service) Copy(ctx context.Context, from, to Ref) (Progress, error) {
+	source, err := s.Find(ctx, from, false)
+	if err != nil {
+		return Progress{}, err
+	}
+	p, err := s.Create(ctx, to, source.Size, Body{Reader: bytes.NewReader(nil)})
+	if err != nil {
+		return p, err
+	}
+	if p.SHA256 == "" {
+		r, err := source.Open(ctx, p.Offset, p.Size-p.Offset)
+		if err != nil {
+			return p, err
+		}
+		defer r.Close()
+		if p, err = s.Append(ctx, to, p.Offset, Body{io.LimitReader(r, p.Size-p.Offset), p.Size - p.Offset, &source.Sum}); err != nil {
+			return p, err
+		}
+	}
+	if p.SHA256 != hex.EncodeToString(source.Sum[:]) {
+		return p, errOtherBytes()
+	}
+	return p, s.copyPreview(ctx, from, to)
+}
+
+func (s *Service) copyPreview(ctx context.Context, from, to Ref) error {
+	source, err := s.Find(ctx, from, true)
+	if chat.CodeOf(err) == chat.NotFound {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	picture, err := source.ReadAll(ctx)
+	if err != nil {
+		return err
+	}
+	return s.SetPreview(ctx, to, picture)
+}

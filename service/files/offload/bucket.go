@@ -1,0 +1,152 @@
+// Package bucket keeps large files in an object store: it owns the setting files.s3, the names of the objects, and
+// whose they are. Package duty decides when a file moves.
+//
+//	PREFIX/chatnode-cluster    the id of the cluster that may write and delete here
+//	PREFIX/SLOT/PLACE-FILE     the bytes of a file
+//
+// Invariants:
+//
+//	S1  Only the cluster that the prefix names changes it. One that was restored from its backup only reads, until
+//	    an operator removes that name.
+//	S2  Objects with other names are left alone.
+package bucket
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	s3 "github.com/chatnode/chatnode/internal/s3"
+)
+
+const (
+	defaultFromBytes = 8 << 20
+	ownerKey         = "chatnode-cluster"
+	ownerBytesMax    = 256
+)
+
+// Setting is the value of files.s3.
+type Setting struct {
+	s3.Address
+	FromBytes int64 // smaller files stay on the nodes
+}
+
+// ParseSetting reads s3://BUCKET/PREFIX?endpoint=URL&region=NAME&credentials=FILE&from=SIZE.
+func ParseSetting(text string) (Setting, error) {
+	at, options, err := s3.ParseAddress(text)
+	s := Setting{Address: at, FromBytes: defaultFromBytes}
+	for name := range options {
+		if name != "from" {
+			return s, fmt.Errorf("%q is no option: there are endpoint, region, credentials and from", name)
+		}
+		var ok bool
+		if s.FromBytes, ok = parseSize(options.Get(name)); !ok {
+			return s, errors.New("from is a size, such as 8MiB, 500KiB or 0")
+		}
+	}
+	return s, err
+}
+
+func parseSize(text string) (bytes int64, ok bool) {
+	digits := strings.TrimRight(text, "KMGiB")
+	unit := map[string]int64{"": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}[text[len(digits):]]
+	n, err := strconv.ParseUint(digits, 10, 32)
+	return int64(n) * unit, err == nil && unit > 0
+}
+
+// Store is the files in one bucket.
+type Store struct {
+	objects   *s3.Bucket
+	fromBytes int64
+}
+
+// Open makes no request, so that a node starts while the store is down.
+func Open(setting string, getenv func(string) string) (*Store, error) {
+	s, err := ParseSetting(setting)
+	if err != nil {
+		return nil, err
+	}
+	objects, err := s3.Open(s3.Config{Address: s.Address, Getenv: getenv})
+	if err != nil {
+		return nil, err
+	}
+	return &Store{objects: objects, fromBytes: s.FromBytes}, nil
+}
+
+// Close ends idle connections.
+func (s *Store) Close() { s.objects.Close() }
+
+// Takes reports whether a file of this size belongs into the bucket.
+func (s *Store) Takes(size int64) bool { return size >= s.fromBytes && size <= s3.ObjectBytesMax }
+
+// Claim fails unless the cluster may write and delete. A prefix that names no cluster becomes this one's.
+func (s *Store) Claim(ctx context.Context, cluster string) error {
+	r, err := s.objects.Get(ctx, ownerKey, 0, -1)
+	if chat.CodeOf(err) == chat.NotFound {
+		return s.objects.Put(ctx, ownerKey, strings.NewReader(cluster), int64(len(cluster)), sha256.Sum256([]byte(cluster)))
+	}
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	text, err := io.ReadAll(io.LimitReader(r, ownerBytesMax))
+	if owner := strings.TrimSpace(string(text)); err == nil && owner != cluster {
+		return chat.Plain("bucket", chat.WrongClust, fmt.Sprintf("%s belongs to cluster %q, so this one only reads there: "+
+			"give it another prefix, or delete the object %s if that cluster is gone for good", s.objects, owner, ownerKey), nil)
+	}
+	return err
+}
+
+// Put writes a file. The store refuses bytes that do not have the hash of the row.
+func (s *Store) Put(ctx context.Context, f rows.File, data io.Reader) error {
+	return s.objects.Put(ctx, objectKey(f.Key), io.LimitReader(data, f.Size), f.Size, f.Sum)
+}
+
+// Open reads a part of a file for a user, who is not told where the bucket is.
+func (s *Store) Open(ctx context.Context, f rows.File, offset, length int64) (io.ReadCloser, error) {
+	r, err := s.objects.Get(ctx, objectKey(f.Key), offset, length)
+	switch chat.CodeOf(err) {
+	case chat.OK:
+		return r, nil
+	case chat.NotFound:
+		return nil, chat.E("read file", chat.Expired, "the file is no longer in the service's bucket", err)
+	default:
+		return nil, chat.E("read file", chat.Unavailable, "the bucket that keeps this file is not available: try again later", err)
+	}
+}
+
+// Delete removes a file. It is no error if there is none.
+func (s *Store) Delete(ctx context.Context, key rows.FileKey) error {
+	return s.objects.Delete(ctx, objectKey(key))
+}
+
+// List calls visit for each file, until it fails.
+func (s *Store) List(ctx context.Context, visit func(rows.FileKey) error) error {
+	return s.objects.List(ctx, func(o s3.Object) error {
+		if key, ok := parseKey(o.Key); ok {
+			return visit(key)
+		}
+		return nil
+	})
+}
+
+func objectKey(k rows.FileKey) string {
+	return fmt.Sprintf("%03x/%x-%x", k.Slot(), k.Place[:], k.ID[:])
+}
+
+func parseKey(name string) (k rows.FileKey, ok bool) {
+	_, base, _ := strings.Cut(name, "/")
+	b, err := hex.DecodeString(strings.Replace(base, "-", "", 1))
+	if err != nil || len(b) != len(k.Place)+len(k.ID) {
+		return k, false
+	}
+	copy(k.ID[:], b[copy(k.Place[:], b):])
+	return k, objectKey(k) == name
+}

@@ -1,0 +1,281 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/files/sniff"
+)
+
+// Writer goes on with an upload on one node. It is for one goroutine.
+type Writer interface {
+	// Write appends a piece of at most [PieceBytes]. It is lost unless a Sync follows.
+	Write(piece []byte) error
+	// Sync makes all pieces durable. The caller has hashed them, and gives the mark at their end. At the upload's length
+	// that finishes it.
+	Sync(m Mark) (State, error)
+	Close()
+}
+
+// Sizes of writes.
+const (
+	PieceBytes = 256 << 10
+	blockBytes = 4096     // to which O_DIRECT wants memory, offsets and lengths aligned
+	directFrom = 1 << 20  // smaller files are about to be read, so they go through the page cache
+	aheadBytes = 64 << 20 // allocated at a time, so that a direct write changes little metadata
+)
+
+// Pieces is a pool of buffers of [PieceBytes] that suit O_DIRECT. The zero value is ready.
+type Pieces struct{ pool sync.Pool }
+
+// Get returns a buffer.
+func (p *Pieces) Get() *[PieceBytes]byte {
+	if b, ok := p.pool.Get().(*[PieceBytes]byte); ok {
+		return b
+	}
+	return new([PieceBytes]byte) // Go aligns large objects to its pages; an unaligned one would only be written more slowly
+}
+
+// Put takes a buffer back.
+func (p *Pieces) Put(b *[PieceBytes]byte) { p.pool.Put(b) }
+
+// Begin makes the caller the one writer of an upload, which is created if it is new. from is this node's own last mark, or
+// zero to begin again.
+func (d *Dir) Begin(_ context.Context, want Upload, from Mark) (Writer, error) {
+	u, isNew, err := d.lockOrAdd(want)
+	if err != nil {
+		return nil, err
+	}
+	defer u.mu.Unlock()
+	switch {
+	case u.Upload != want:
+		return nil, ErrTaken()
+	case u.Done:
+		return nil, errOvertaken()
+	case from != u.Mark && from != (Mark{}):
+		err = errOvertaken()
+	default:
+		err = d.checkRoom(want.Length - from.Offset)
+	}
+	p := &part{dir: d, u: u, offset: from.Offset, ahead: from.Offset}
+	if err == nil {
+		err = p.open(from, isNew)
+	}
+	if err != nil {
+		p.closeFiles()
+		if isNew {
+			err = errors.Join(err, d.remove(u))
+		}
+		return nil, diskError(err)
+	}
+	u.writer, u.touched = p, time.Now()
+	return p, nil
+}
+
+// ErrTaken refuses an upload whose id another upload has.
+func ErrTaken() error {
+	return chat.E(opUpload, chat.Exists, "this id is taken, by an upload of another user or length, or by a file that was erased: choose a new one", nil)
+}
+
+func errOvertaken() error {
+	return chat.E(opUpload, chat.Conflict, "a newer request has taken this upload over: ask for its offset", nil)
+}
+
+// lockOrAdd returns the upload of a key with its lock held.
+func (d *Dir) lockOrAdd(want Upload) (u *upload, isNew bool, err error) {
+	for {
+		if u := d.lock(want.Key); u != nil {
+			return u, false, nil
+		}
+		u := &upload{State: State{Upload: want}}
+		u.mu.Lock()
+		added, err := d.add(u)
+		if added {
+			return u, true, nil
+		}
+		u.mu.Unlock()
+		if err != nil {
+			return nil, false, err
+		}
+	}
+}
+
+func (d *Dir) add(u *upload) (bool, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	switch n := d.unsent[u.By]; {
+	case d.uploads[u.Key] != nil:
+		return false, nil
+	case u.By == "" || len(u.By) > chat.UserIDBytesMax:
+		return false, chat.E(opUpload, chat.Invalid, "an upload needs a user", nil)
+	case n.count >= UnsentMax:
+		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf("at most %d uploads of a user wait for their messages: send or delete some", UnsentMax), nil)
+	case d.opts.UserBytes > 0 && n.bytes+u.Length > d.opts.UserBytes:
+		return false, chat.E(opUpload, chat.TooLarge, "your unsent uploads would take more than files.user_bytes: send or delete some", nil)
+	}
+	d.uploads[u.Key] = u
+	d.count(&u.Upload, +1)
+	return true, nil
+}
+
+// part is the [Writer] of a directory.
+type part struct {
+	dir    *Dir
+	u      *upload
+	file   *os.File
+	direct *os.File // the same file opened with O_DIRECT, or nil
+	offset int64
+	ahead  int64 // space is allocated up to here
+}
+
+func (p *part) open(from Mark, isNew bool) (err error) {
+	if _, err := p.dir.makeSlot(p.u.Slot()); err != nil {
+		return err
+	}
+	path := p.dir.uploadPath(p.u.Key, partSuffix)
+	if p.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600); err != nil {
+		return err
+	}
+	if isNew || from != p.u.Mark {
+		// An old mark has to be off the disk before the bytes behind it change.
+		if err := p.setState(State{Upload: p.u.Upload}, !isNew); err != nil {
+			return err
+		}
+	}
+	if p.u.Length >= directFrom && !p.dir.buffered.Load() {
+		if p.direct, err = openDirect(path); err != nil {
+			p.refuseDirect(err)
+		}
+	}
+	return nil
+}
+
+// refuseDirect falls back to the page cache, and for good if the file system does not know O_DIRECT. The syncs at every
+// mark keep its dirty pages few.
+func (p *part) refuseDirect(err error) {
+	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
+		p.dir.buffered.Store(true)
+	}
+	if p.direct != nil {
+		p.direct.Close() // the other descriptor syncs the file
+		p.direct = nil
+	}
+}
+
+func (p *part) setState(s State, durable bool) error {
+	f, err := os.OpenFile(p.dir.uploadPath(s.Key, stateSuffix), os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	if _, err = f.Write(s.encode()); err == nil && durable {
+		err = f.Sync()
+	}
+	if err = cmp.Or(err, f.Close()); err == nil && s.Done {
+		err = syncDir(filepath.Dir(f.Name()))
+	}
+	if err == nil {
+		p.u.State = s
+	}
+	return err
+}
+
+// step runs fn if the part is still the upload's writer. After a failure it is not: nobody knows what a failed write has left.
+func (p *part) step(fn func() error) error {
+	p.u.mu.Lock()
+	defer p.u.mu.Unlock()
+	if p.u.writer != p {
+		return errOvertaken()
+	}
+	p.u.touched = time.Now()
+	err := fn()
+	if err != nil || p.u.Done {
+		p.u.writer = nil
+	}
+	return diskError(err)
+}
+
+// Write implements [Writer].
+func (p *part) Write(piece []byte) error {
+	return p.step(func() error {
+		end := p.offset + int64(len(piece))
+		if end > p.u.Length {
+			return chat.E(opUpload, chat.TooLarge, "the upload has more bytes than its length", nil)
+		}
+		if end > p.ahead && p.u.Length >= directFrom {
+			n := min(aheadBytes, p.u.Length-p.offset)
+			if err := p.dir.checkRoom(n); err != nil {
+				return err
+			}
+			if err := allocate(p.file, p.offset, n); err != nil {
+				return err
+			}
+			p.ahead = p.offset + n
+		}
+		err := p.writeAt(piece)
+		p.offset = end
+		return err
+	})
+}
+
+func (p *part) writeAt(piece []byte) error {
+	address := uintptr(unsafe.Pointer(unsafe.SliceData(piece)))
+	if p.direct != nil && address%blockBytes == 0 && p.offset%blockBytes == 0 && len(piece)%blockBytes == 0 {
+		_, err := p.direct.WriteAt(piece, p.offset)
+		if !errors.Is(err, syscall.EINVAL) {
+			return err
+		}
+		p.refuseDirect(err)
+	}
+	_, err := p.file.WriteAt(piece, p.offset)
+	return err
+}
+
+// Sync implements [Writer].
+func (p *part) Sync(m Mark) (s State, err error) {
+	err = p.step(func() error {
+		s = State{Upload: p.u.Upload, Mark: m, Done: m.Offset == p.u.Length}
+		if m.Offset != p.offset {
+			return chat.E(opUpload, chat.Invalid, "the mark is not at the end of the pieces", nil)
+		}
+		if m == p.u.Mark && !s.Done {
+			return nil
+		}
+		if err := syncData(p.file); err != nil {
+			return err
+		}
+		if s.Done {
+			s.Info = look.At(p.file)
+		}
+		// If a power cut takes an unfinished state, the one before it still holds.
+		return p.setState(s, s.Done)
+	})
+	return s, err
+}
+
+// Close implements [Writer].
+func (p *part) Close() {
+	p.u.mu.Lock()
+	defer p.u.mu.Unlock()
+	if p.u.writer == p {
+		p.u.writer = nil
+	}
+	p.closeFiles()
+}
+
+// closeFiles ignores errors: only what was synced counts.
+func (p *part) closeFiles() {
+	for _, f := range [...]*os.File{p.file, p.direct} {
+		if f != nil {
+			f.Close()
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package spread
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/files"
+)
+
+// bringWait is how long nodes that are no replicas have to say whether they have an upload.
+const bringWait = 2 * time.Second
+
+// Bring copies a user's upload to a group's replicas if other nodes have more of it, and reports whether it did. They have
+// when its conversation has moved to this group since the upload began. The others then give theirs up.
+func (s *Spread) Bring(ctx context.Context, set, others []Replica, key files.Key, by chat.UserID) (bool, error) {
+	have := statAll(ctx, others, key, by)
+	if len(have) == 0 {
+		return false, nil
+	}
+	best := slices.MaxFunc(have, func(a, b held) int { return compareProgress(&a.value, &b.value) })
+	u, err := s.survey(ctx, set, key, by, false)
+	if err != nil || u.Exists() && (u.Upload != best.value.Upload || compareProgress(&u.State, &best.value) >= 0) {
+		return false, err
+	}
+	u.State = best.value
+	if _, err := u.spreadFrom(ctx, best.of, u.peers(u.have, &u.State)); err != nil {
+		return false, err
+	}
+	for _, h := range have {
+		_ = h.of.Discard(ctx, key, by) // else it goes by its age
+	}
+	return true, nil
+}
+
+func compareProgress(a, b *files.State) int {
+	switch {
+	case a.Done == b.Done:
+		return cmp.Compare(a.Mark.Offset, b.Mark.Offset)
+	case a.Done:
+		return 1
+	}
+	return -1
+}
+
+// statAll returns the nodes that say in time that they have an upload of a user.
+func statAll(ctx context.Context, nodes []Replica, key files.Key, by chat.UserID) []held {
+	ctx, cancel := context.WithTimeout(ctx, bringWait)
+	defer cancel()
+	all := make([]held, len(nodes))
+	var asking sync.WaitGroup
+	for i, r := range nodes {
+		asking.Go(func() {
+			if state, err := r.Stat(ctx, key, by, false); err == nil {
+				all[i].of, all[i].value = r, state
+			}
+		})
+	}
+	asking.Wait()
+	return slices.DeleteFunc(all, func(h held) bool { return !h.value.Exists() || h.value.By != by })
+}

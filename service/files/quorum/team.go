@@ -1,0 +1,139 @@
+package spread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"sync/atomic"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/files"
+)
+
+// team is the replicas that still follow one request.
+type team struct {
+	s       *Spread
+	need    int
+	writers []files.Writer
+	pending *round[files.Writer, files.State] // while the next piece is read
+	state   files.State                       // that need of them have on disk
+}
+
+func closeWriter(w files.Writer, _ files.State) { w.Close() }
+
+func (s *Spread) begin(ctx context.Context, set []Replica, need int, u files.Upload, from files.Mark) (*team, error) {
+	t := &team{s: s, need: need, state: files.State{Upload: u, Mark: from}}
+	r := ask(s, set, func(r Replica) (files.Writer, error) { return r.Begin(ctx, u, from) }, func(_ Replica, w files.Writer) {
+		if w != nil {
+			w.Close()
+		}
+	})
+	good, err := r.collect(ctx, need, nil)
+	for _, a := range good {
+		t.writers = append(t.writers, a.value)
+	}
+	if err != nil {
+		t.close()
+	}
+	return t, err
+}
+
+func (t *team) close() {
+	for _, w := range t.writers {
+		w.Close()
+	}
+}
+
+// await ends the pending round, and leaves out who has failed or is slow. It does not end with the request: what came
+// before a client's line broke is worth keeping.
+func (t *team) await(ctx context.Context) (last files.State, err error) {
+	if t.pending == nil {
+		return last, nil
+	}
+	good, err := t.pending.collect(context.WithoutCancel(ctx), t.need, nil)
+	t.pending, t.writers = nil, nil
+	for _, a := range good {
+		t.writers, last = append(t.writers, a.of), a.value
+	}
+	return last, err
+}
+
+// write starts to send a piece, and gives its buffer back when the last replica is done with it.
+func (t *team) write(buf []byte, n int) {
+	var users atomic.Int64
+	users.Store(int64(len(t.writers)))
+	t.pending = ask(t.s, t.writers, func(w files.Writer) (files.State, error) {
+		err := w.Write(buf[:n])
+		if users.Add(-1) == 0 {
+			t.s.buffers.put(buf)
+		}
+		return files.State{}, err
+	}, closeWriter)
+}
+
+func (t *team) sync(ctx context.Context, m files.Mark) error {
+	if _, err := t.await(ctx); err != nil {
+		return err
+	}
+	t.pending = ask(t.s, t.writers, func(w files.Writer) (files.State, error) { return w.Sync(m) }, closeWriter)
+	state, err := t.await(ctx)
+	if err == nil {
+		t.state = state
+	}
+	return err
+}
+
+// pump sends body until it ends or the offset end is reached. There check has to accept the mark before it is written.
+func (t *team) pump(ctx context.Context, body io.Reader, end int64, check func(files.Mark) error) (err error) {
+	hash, offset, marked := t.state.Mark.Resume(), t.state.Mark.Offset, mono.Now()
+	t.s.buffers.users.Add(1)
+	defer t.s.buffers.users.Add(-1)
+	var broken error
+	for offset < end && broken == nil {
+		buf := t.s.buffers.get()
+		var n int
+		size := int64(len(buf))
+		n, broken = fill(ctx, body, buf[:min(size-offset%size, end-offset)]) // aligned again after any offset
+		hash.Write(buf[:n])
+		if _, err := t.await(ctx); err != nil {
+			return err
+		}
+		t.write(buf, n)
+		offset += int64(n)
+		if offset < end && broken == nil && (offset-t.state.Mark.Offset >= markBytes || mono.Since(marked) >= markEvery) {
+			if err := t.sync(ctx, files.MarkOf(hash, offset)); err != nil {
+				return err
+			}
+			marked = mono.Now()
+		}
+	}
+	mark := files.MarkOf(hash, offset)
+	if offset == end {
+		_, err := t.await(ctx)
+		if err == nil {
+			err = check(mark)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if offset == end || errors.Is(broken, io.EOF) {
+		broken = nil
+	}
+	return cmp.Or(t.sync(ctx, mark), broken)
+}
+
+// fill reads until buf is full, or [pieceWait] has passed.
+func fill(ctx context.Context, r io.Reader, buf []byte) (n int, err error) {
+	for begun := mono.Now(); n < len(buf) && err == nil && mono.Since(begun) < pieceWait; {
+		var more int
+		more, err = r.Read(buf[n:])
+		n += more
+	}
+	if err == nil && ctx.Err() != nil {
+		err = chat.E("upload", chat.Canceled, "", context.Cause(ctx))
+	}
+	return n, err
+}

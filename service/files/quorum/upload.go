@@ -1,0 +1,182 @@
+package spread
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/files"
+)
+
+// Upload is an upload as one request has found it on the replicas.
+type Upload struct {
+	files.State // the furthest; if there is none, the caller sets its Upload
+
+	s    *Spread
+	set  []Replica
+	have []held // of those that have answered
+}
+
+type held = answer[Replica, files.State]
+
+// Find asks the replicas how far a user's upload is.
+func (s *Spread) Find(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (*Upload, error) {
+	u, err := s.survey(ctx, set, key, by, false)
+	if err == nil && u.Done {
+		_, err = u.level(ctx)
+	}
+	return u, err
+}
+
+// Claim is [Spread.Find] for a message. If the upload is finished, a majority has promised to keep it.
+func (s *Spread) Claim(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (files.State, error) {
+	for range 2 {
+		u, err := s.survey(ctx, set, key, by, true)
+		if err != nil || !u.Done || len(u.peers(u.have, &u.State)) >= u.need() {
+			return u.State, err
+		}
+		if _, err := u.level(ctx); err != nil {
+			return u.State, err
+		}
+	}
+	return files.State{}, tooFew(nil)
+}
+
+func (u *Upload) need() int { return u.s.quorum(len(u.set)) }
+
+// peers returns the replicas that are exactly at a state.
+func (u *Upload) peers(have []held, at *files.State) (list []Replica) {
+	for _, h := range have {
+		if h.value.Upload == at.Upload && h.value.Done == at.Done && u.s.same(h.value.Mark, at.Mark) {
+			list = append(list, h.of)
+		}
+	}
+	return list
+}
+
+func (s *Spread) survey(ctx context.Context, set []Replica, key files.Key, by chat.UserID, claim bool) (u *Upload, err error) {
+	u = &Upload{s: s, set: set}
+	agreed := func(have []held) int {
+		return slices.IndexFunc(have, func(h held) bool { return h.value.Done && h.value.By == by && len(u.peers(have, &h.value)) >= u.need() })
+	}
+	r := ask(s, set, func(r Replica) (files.State, error) { return r.Stat(ctx, key, by, claim) }, nil)
+	if u.have, err = r.collect(ctx, u.need(), func(have []held) bool { return agreed(have) >= 0 }); err != nil {
+		return u, err
+	}
+	if i := agreed(u.have); i >= 0 {
+		u.State = u.have[i].value
+		return u, nil
+	}
+	absent := 0
+	for _, h := range u.have {
+		if !h.value.Exists() {
+			absent++
+		}
+		if h.value.By == by && (!u.Exists() || h.value.Mark.Offset > u.Mark.Offset || h.value.Done && !u.Done) {
+			u.State = h.value
+		}
+	}
+	if u.Done && absent >= u.need() { // S4
+		u.State = files.State{}
+	}
+	return u, nil
+}
+
+// level returns the replicas that are at the upload's mark, and first brings as many there as a majority needs.
+func (u *Upload) level(ctx context.Context) (there []Replica, err error) {
+	if u.Mark.Offset == 0 && !u.Done {
+		for _, h := range u.have {
+			there = append(there, h.of)
+		}
+		return there, nil
+	}
+	there = u.peers(u.have, &u.State)
+	return u.spreadFrom(ctx, there[0], there)
+}
+
+// spreadFrom copies the upload to replicas besides those that are there already, until a majority has it, and returns these.
+func (u *Upload) spreadFrom(ctx context.Context, source Replica, there []Replica) ([]Replica, error) {
+	var faults []error
+	for _, h := range u.have {
+		if len(there) >= u.need() || slices.Contains(there, h.of) {
+			continue
+		}
+		var from files.Mark
+		if h.value.Upload == u.Upload && h.value.Mark.Offset < u.Mark.Offset {
+			from = h.value.Mark
+		}
+		err := u.catchUp(ctx, source, h.of, from)
+		if chat.CodeOf(err) == chat.Corrupt && from.Offset > 0 { // it had the beginning of other bytes
+			err = u.catchUp(ctx, source, h.of, files.Mark{})
+		}
+		faults = append(faults, err)
+		if err == nil {
+			there = append(there, h.of)
+		}
+	}
+	if len(there) < u.need() {
+		return nil, tooFew(faults)
+	}
+	return there, nil
+}
+
+// catchUp copies the bytes between two marks from one replica to another. What it has copied stays if it is interrupted.
+func (u *Upload) catchUp(ctx context.Context, source, to Replica, from files.Mark) error {
+	n := u.Mark.Offset - from.Offset
+	body, err := source.Open(ctx, files.Copy{Key: u.Key}, from.Offset, n)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	t, err := u.s.begin(ctx, []Replica{to}, 1, u.Upload, from)
+	if err != nil {
+		return err
+	}
+	defer t.close()
+	err = t.pump(ctx, io.LimitReader(body, n), u.Mark.Offset, func(m files.Mark) error {
+		if !u.s.same(m, u.Mark) {
+			return chat.E("upload", chat.Corrupt, "a replica has other bytes", nil)
+		}
+		return nil
+	})
+	if err == nil && t.state.Mark.Offset < u.Mark.Offset {
+		return io.ErrUnexpectedEOF
+	}
+	return err
+}
+
+// Restart makes the next [Upload.Append] begin at the first byte.
+func (u *Upload) Restart() { u.Mark = files.Mark{} }
+
+// Append goes on with an unfinished upload. What it has read of body is kept even if reading fails. digest, if given, is the
+// SHA-256 that the finished file must have; if it has another, the upload is given up.
+func (u *Upload) Append(ctx context.Context, body io.Reader, digest *chat.Hash) error {
+	there, err := u.level(ctx)
+	if err != nil {
+		return err
+	}
+	t, err := u.s.begin(ctx, there, u.need(), u.Upload, u.Mark)
+	if err != nil {
+		return err
+	}
+	defer t.close()
+	err = t.pump(ctx, body, u.Length, func(m files.Mark) error {
+		if n, _ := io.ReadFull(body, make([]byte, 1)); n > 0 {
+			return ErrTooLong()
+		}
+		if digest != nil && *digest != m.Sum() {
+			refusal := chat.E("upload", chat.Invalid, "the bytes that came do not have the SHA-256 in Repr-Digest: upload the file again", nil)
+			return errors.Join(refusal, u.s.Discard(ctx, u.set, u.Key, u.By))
+		}
+		return nil
+	})
+	u.State = t.state
+	return err
+}
+
+// ErrTooLong refuses bytes beyond the length of an upload.
+func ErrTooLong() error {
+	return chat.E("upload", chat.TooLarge, "the body goes beyond the length of the upload", nil)
+}

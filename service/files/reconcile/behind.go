@@ -1,0 +1,104 @@
+package keeper
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/service/files/quorum"
+	"github.com/chatnode/chatnode/shard"
+)
+
+// behindFor is how long after its last byte or claim an upload is looked for at another group. Later it goes by its age, or with its file.
+const behindFor = 10 * time.Minute
+
+// dropLeftBehind ends the uploads whose rows this node will never see, once other nodes keep their bytes (K6).
+func (k *Keeper) dropLeftBehind(ctx context.Context) {
+	for mono.Sleep(ctx, idlePause) {
+		m := k.deps.Map()
+		if m == nil {
+			continue
+		}
+		uploads := k.dir.Finished(time.Now().Add(-behindFor))
+		for key, u := range uploads {
+			slot := shard.Slot(key.Slot())
+			g := m.GroupOf(slot)
+			if key.Preview || !settled(m, g, slot) || k.deps.Holds(g) {
+				continue
+			}
+			set, sum := k.deps.Replicas(g), u.Mark.Sum()
+			if !storedAt(ctx, set, files.Copy{Key: key, Size: u.Length, Sum: sum}, u.By) {
+				continue
+			}
+			if p, ok := uploads[files.Key{FileKey: key.FileKey, Preview: true}]; ok {
+				if !storedAt(ctx, set, files.Copy{Key: p.Key, Size: p.Length, Sum: sum}, p.By) {
+					continue
+				}
+				k.report(k.dir.Drop(p.Key))
+			}
+			k.report(k.dir.Drop(key))
+		}
+	}
+}
+
+// dropGoneElsewhere ends the uploads whose files were erased in a group that is not here (K6). The directories of its replicas cannot
+// tell: one that has erased a file looks like one that waits for the upload to be brought.
+func (k *Keeper) dropGoneElsewhere(ctx context.Context) {
+	for mono.Sleep(ctx, idlePause) {
+		m := k.deps.Map()
+		if m == nil {
+			continue
+		}
+		uploads := map[shard.GroupID][]rows.FileKey{}
+		for _, key := range k.dir.Unsent() {
+			g := m.GroupOf(shard.Slot(key.Slot()))
+			uploads[g] = append(uploads[g], key.FileKey)
+		}
+		var groups sync.WaitGroup // side by side: one without a leader must not hold up the others
+		for g, keys := range uploads {
+			if !k.deps.Holds(g) {
+				groups.Go(func() { k.dropGone(ctx, g, keys) })
+			}
+		}
+		groups.Wait()
+	}
+}
+
+func (k *Keeper) dropGone(ctx context.Context, g shard.GroupID, all []rows.FileKey) {
+	for keys := range slices.Chunk(all, reads.FatesMax) {
+		fates, err := k.deps.Fates(ctx, g, keys)
+		if err != nil {
+			k.deps.Logger.Debug("the uploads of a group that is elsewhere have to wait", "group", g, "err", err)
+			return
+		}
+		for i, fate := range fates {
+			if fate.Gone {
+				k.report(k.dir.Drop(files.Key{FileKey: keys[i]}))
+				k.report(k.dir.Drop(files.Key{FileKey: keys[i], Preview: true}))
+			}
+		}
+	}
+}
+
+// storedAt reports whether each of some replicas has a copy that is no upload, and so one that a row names.
+func storedAt(ctx context.Context, set []spread.Replica, c files.Copy, by chat.UserID) bool {
+	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
+	defer cancel()
+	for _, r := range set {
+		if state, err := r.Stat(ctx, c.Key, by, false); err != nil || state.Exists() {
+			return false
+		}
+		body, err := r.Open(ctx, c, 0, 0)
+		if err != nil {
+			return false
+		}
+		body.Close()
+	}
+	return len(set) > 0
+}

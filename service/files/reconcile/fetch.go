@@ -1,0 +1,129 @@
+package keeper
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/internal/sabotage"
+	"github.com/chatnode/chatnode/service/files"
+	"github.com/chatnode/chatnode/shard"
+)
+
+const (
+	fetchers     = 4
+	fetchBatch   = 1000 // then the newest are chosen again
+	retryFirst   = time.Second
+	retryLongest = time.Minute
+)
+
+// wanted is a copy that the node has to fetch.
+type wanted struct {
+	files.Copy
+	group   shard.GroupID
+	timeMS  int64 // of its message
+	damaged bool  // the node has a copy with other bytes
+
+	lost  bool // at the last attempt all other replicas said that they have no good copy
+	pause time.Duration
+	next  int64 // when to try again, as mono.Now
+}
+
+func (k *Keeper) want(id shard.GroupID, c files.Copy, timeMS int64, damaged bool) {
+	k.with(id, func(g *group) {
+		if w := g.missing[c.Key]; w == nil || w.Copy != c {
+			g.missing[c.Key] = &wanted{Copy: c, group: id, timeMS: timeMS, damaged: damaged}
+		}
+	})
+	k.wanted.send()
+}
+
+// due returns the next copies to fetch, the newest first: people are looking at those.
+func (k *Keeper) due() (list []*wanted) {
+	k.mu.Lock()
+	now := mono.Now()
+	for _, g := range k.groups {
+		for _, w := range g.missing {
+			if w.pause == 0 || w.next <= now {
+				list = append(list, w)
+			}
+		}
+	}
+	k.mu.Unlock()
+	slices.SortFunc(list, func(a, b *wanted) int { return cmp.Compare(b.timeMS, a.timeMS) })
+	return list[:min(len(list), fetchBatch)]
+}
+
+func (k *Keeper) fetchAll(ctx context.Context) {
+	var running sync.WaitGroup
+	places := make(chan struct{}, fetchers)
+	for k.wanted.wait(ctx, retryFirst) {
+		list := k.due()
+		for _, w := range list {
+			places <- struct{}{}
+			running.Go(func() {
+				defer func() { <-places }()
+				k.fetch(ctx, w)
+			})
+		}
+		running.Wait()
+		if len(list) == fetchBatch {
+			k.wanted.send()
+		}
+	}
+}
+
+func (k *Keeper) fetch(ctx context.Context, w *wanted) {
+	var current bool
+	k.with(w.group, func(g *group) { current = g.missing[w.Key] == w })
+	if !current || ctx.Err() != nil || sabotage.FileLost() {
+		return
+	}
+	lost, err := k.copy(ctx, w)
+	if err == nil {
+		k.fetched.Add(1)
+		k.look(w.group, w.FileKey) // its message may have been erased meanwhile
+		// Or its slot has moved, and the other group has already put the slot's directory in order.
+		k.look(k.deps.Map().GroupOf(shard.Slot(w.Slot())), w.FileKey)
+	} else if !lost {
+		k.deps.Logger.Debug("a file cannot be fetched yet", "file", w.Name().Path(), "err", err)
+	}
+	k.with(w.group, func(g *group) {
+		switch {
+		case g.missing[w.Key] != w:
+		case err == nil:
+			delete(g.missing, w.Key)
+		default:
+			// The first such answer may only mean that the others have applied an erasure before this replica.
+			lost = lost && w.pause > 0
+			if lost && !w.lost {
+				k.deps.Logger.Warn("no replica has a good copy of a file", "file", w.Name().Path(), "group", w.group)
+			}
+			w.lost, w.pause = lost, min(max(2*w.pause, retryFirst), retryLongest)
+			w.next = mono.Now() + int64(w.pause)
+		}
+	})
+}
+
+// copy stores a copy from the first replica that has a good one.
+func (k *Keeper) copy(ctx context.Context, w *wanted) (lost bool, faults error) {
+	lost, faults = true, files.ErrAbsent()
+	for _, r := range k.deps.Others(w.group) {
+		body, err := r.Open(ctx, w.Copy, 0, w.Size)
+		if err == nil {
+			err = k.dir.Put(w.Copy, body)
+			body.Close()
+		}
+		if err == nil {
+			return false, nil
+		}
+		lost = lost && (chat.CodeOf(err) == chat.NotFound || chat.CodeOf(err) == chat.Corrupt)
+		faults = errors.Join(faults, err)
+	}
+	return lost, faults
+}

@@ -1,0 +1,83 @@
+package preview
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/http/cookiejar"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/push/provider"
+)
+
+const (
+	fetchTime      = 5 * time.Second // with all redirects
+	pageBytesMax   = 1 << 20         // video sites have more than 600 KB of scripts before their title
+	headerBytesMax = 64 << 10
+	redirectsMax   = 5
+
+	// Many sites give their metadata only to programs that call themselves a bot.
+	userAgent = "chatnode-bot (previews of links)"
+)
+
+var errPort = errors.New("previews are read from the ports 80, 443, 8080 and 8443")
+
+// mayDial keeps users from probing other services of public hosts, such as those of this cluster. In networks that the operator
+// has allowed, any port will do.
+func mayDial(allowed []netip.Prefix, to netip.AddrPort) bool {
+	return slices.Contains([]uint16{80, 443, 8080, 8443}, to.Port()) ||
+		slices.ContainsFunc(allowed, func(p netip.Prefix) bool { return p.Contains(to.Addr()) })
+}
+
+// newTransport makes a transport that connects only where the guard lets it.
+func newTransport(guard provider.Guard) *http.Transport {
+	dial := guard.Dial
+	guard.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if to, err := netip.ParseAddrPort(address); err != nil || !mayDial(guard.Allow, to) {
+			return nil, errPort
+		}
+		return dial(ctx, network, address)
+	}
+	return &http.Transport{
+		DialContext: guard.DialContext, DisableKeepAlives: true, ForceAttemptHTTP2: true,
+		TLSHandshakeTimeout: fetchTime, MaxResponseHeaderBytes: headerBytesMax,
+	}
+}
+
+func checkRedirect(next *http.Request, before []*http.Request) error {
+	next.Header.Del("Referer") // the link may have a secret
+	if len(before) > redirectsMax || next.URL.User != nil {
+		return http.ErrUseLastResponse
+	}
+	return nil
+}
+
+// fetch returns the preview of a link, the zero one if there is none.
+func fetch(ctx context.Context, transport http.RoundTripper, link string) chat.LinkPreview {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, link, nil)
+	if err != nil {
+		return chat.LinkPreview{}
+	}
+	req.Header.Set("User-Agent", userAgent)
+	req.Header.Set("Accept", "text/html,application/xhtml+xml;q=0.9,*/*;q=0.1")
+	jar, _ := cookiejar.New(nil) // never fails; some sites redirect until their cookie comes back
+	res, err := (&http.Client{Transport: transport, CheckRedirect: checkRedirect, Jar: jar}).Do(req)
+	if err != nil {
+		return chat.LinkPreview{}
+	}
+	defer func() { _ = res.Body.Close() }() // nothing more is wanted of it
+	if res.StatusCode != http.StatusOK {    // the title of an error page says nothing about the link
+		return chat.LinkPreview{}
+	}
+	p := readPage(io.LimitReader(res.Body, pageBytesMax), res.Header.Get("Content-Type"))
+	p.URL = link
+	if !p.Valid() {
+		return chat.LinkPreview{}
+	}
+	return p
+}

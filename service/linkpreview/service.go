@@ -1,0 +1,133 @@
+package preview
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/service/push/provider"
+)
+
+const (
+	fetchesMax = 64 // of a node, at once
+	waitersMax = 64 // for one fetch
+	keptMax    = 4096
+	keepTime   = 10 * time.Minute // from the paste of a link until its message is sent
+	missTime   = time.Minute      // for a link without a preview, whose site may have been down
+	userBurst  = 10
+)
+
+// Service makes the previews of one node.
+type Service struct {
+	transport *http.Transport
+	fetchTime time.Duration
+	perUser   *limit.Rate
+	life      context.Context
+	end       context.CancelFunc
+	work      sync.WaitGroup
+
+	mu      sync.Mutex // guards what follows; no callback runs under it
+	waiting map[request][]func(chat.LinkPreview)
+	kept    map[request]result
+}
+
+// request names the user too: a quick answer would otherwise tell that somebody else has sent the link.
+type request struct {
+	user chat.UserID
+	link string
+}
+
+type result struct {
+	preview chat.LinkPreview
+	until   time.Time
+}
+
+// New makes a service that reads at most perMinute pages for each user. ctx bounds its life.
+func New(ctx context.Context, guard *provider.Guard, perMinute int) *Service {
+	s := &Service{
+		transport: newTransport(*guard), fetchTime: fetchTime, perUser: limit.New(perMinute, time.Minute, min(perMinute, userBurst)),
+		waiting: make(map[request][]func(chat.LinkPreview)), kept: make(map[request]result),
+	}
+	s.life, s.end = context.WithCancel(ctx)
+	return s
+}
+
+// Close ends all fetches and waits for them.
+func (s *Service) Close() {
+	s.mu.Lock()
+	s.end()
+	s.mu.Unlock()
+	s.work.Wait()
+}
+
+// Lookup returns the preview of a link that was fetched for the user a short while ago. It is the zero one if the link has none.
+func (s *Service) Lookup(user chat.UserID, link string) (p chat.LinkPreview, known bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	r, ok := s.kept[request{user, link}]
+	if !ok || time.Now().After(r.until) {
+		return p, false
+	}
+	return r.preview, true
+}
+
+// Fetch calls done once with the preview of a link, the zero one if it has none, unless it returns an error. It does not block,
+// and done must not either.
+func (s *Service) Fetch(user chat.UserID, link string, done func(chat.LinkPreview)) error {
+	if p, known := s.Lookup(user, link); known {
+		done(p)
+		return nil
+	}
+	r := request{chat.UserID(strings.Clone(string(user))), strings.Clone(link)} // they may be parts of a large frame
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	waiters, begun := s.waiting[r]
+	switch {
+	case s.life.Err() != nil:
+		return chat.E("preview", chat.ShuttingDn, "", nil)
+	case len(waiters) == waitersMax, !begun && len(s.waiting) == fetchesMax:
+		return &chat.Error{Code: chat.Busy, Msg: fmt.Sprintf("this node reads at most %d pages at once", fetchesMax), RetryAfter: time.Second}
+	case !begun:
+		if wait := s.perUser.Take(string(user)); wait > 0 {
+			msg := "this user asks for more previews than the setting previews.per_minute allows: " + s.perUser.String()
+			return &chat.Error{Code: chat.RateLimited, Msg: msg, RetryAfter: wait}
+		}
+		s.work.Go(func() { s.run(r) })
+	}
+	s.waiting[r] = append(waiters, done)
+	return nil
+}
+
+func (s *Service) run(r request) {
+	ctx, cancel := context.WithTimeout(s.life, s.fetchTime)
+	defer cancel()
+	p := fetch(ctx, s.transport, r.link)
+	s.mu.Lock()
+	waiters := s.waiting[r]
+	delete(s.waiting, r)
+	s.keep(r, p)
+	s.mu.Unlock()
+	for _, done := range waiters {
+		done(p)
+	}
+}
+
+// keep remembers a result, and forgets those that have expired. When there is no room, any other one gives way. The lock is held.
+func (s *Service) keep(r request, p chat.LinkPreview) {
+	now := time.Now()
+	for other, kept := range s.kept {
+		if now.After(kept.until) || len(s.kept) >= keptMax {
+			delete(s.kept, other)
+		}
+	}
+	life := keepTime
+	if p.URL == "" {
+		life = missTime
+	}
+	s.kept[r] = result{p, now.Add(life)}
+}

@@ -1,0 +1,49 @@
+package pushtest
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/chatnode/chatnode/service/push"
+)
+
+// The vendors' limits. For browsers the server applies the strictest of all services.
+const (
+	// Mozilla's autopush-rs, autoendpoint/src/routers: max_data in fcm/settings.rs limits the JSON object that
+	// build_message_data in common.rs makes of the body in base64, the id of the channel and the encoding.
+	bridgeBytesMax = 4096
+	bridgeEnvelope = len(`{"chid":"00000000-0000-0000-0000-000000000000","body":"","con":"aes128gcm"}`)
+
+	// firebase.google.com/docs/reference/fcm/rest/v1/ErrorCode. Secondary sources give the same number for APNs.
+	appBytesMax = 4096
+
+	// As APNs client libraries quote them from Apple's documentation.
+	appleTokenLife    = time.Hour
+	appleTokenRenewal = 20 * time.Minute
+)
+
+// throttle answers as a vendor does when it gets too much. Only Apple says that this is about one device.
+func throttle(kind string) (int, error) {
+	switch kind {
+	case push.APNS: // Apple, "Handling notification responses from APNs"
+		return http.StatusTooManyRequests, answer(`{"reason":"TooManyRequests"}`)
+	case push.FCM: // firebase.google.com/docs/cloud-messaging/throttling-and-quotas
+		return http.StatusTooManyRequests, answer(`{"error":{"details":[{"errorCode":"QUOTA_EXCEEDED"}]}}`)
+	default: // Microsoft, "Push notification service request and response headers"
+		return http.StatusNotAcceptable, nil
+	}
+}
+
+// Throttle refuses what comes for one device, given by its token or the name of its subscription.
+func (s *Server) Throttle(device string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.apps.throttled[device] = true
+}
+
+// Skew sets how far Apple's clock is ahead of the sender's.
+func (s *Server) Skew(d time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.apps.skew = d
+}

@@ -1,0 +1,222 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// blockEntries is how many entries are indexed together. The newest ones are in a row of their own, the
+// tail, until there are as many as tailEntries says.
+const (
+	blockEntries = 1 << entryBits
+	tailEntries  = blockEntries / 4
+)
+
+// Blocks and tails with more, of very long texts, are always read.
+const (
+	postingsMax     = 1 << 20
+	tailPostingsMax = 32 << 10
+)
+
+// update is one batch of changes to the index of a conversation.
+type update struct {
+	*Index
+	standing // as the batch leaves it
+	view     View
+	group    shard.GroupID
+	place    reads.Place
+	batch    *store.Batch
+	idle     bool // there was nothing to write
+}
+
+// change runs fn with a view and a batch, and commits the batch with the new standing.
+func (u *update) change(ctx context.Context, s *store.GroupState, fn func() error) error {
+	return u.work(ctx, u.group, func(v View) error {
+		if err := checkShown(v, u.group, u.place); err != nil {
+			return err
+		}
+		u.view, u.batch, u.idle = v, s.Begin(), false
+		defer u.batch.Close()
+		if err := fn(); err != nil || u.idle {
+			return err
+		}
+		if err := u.write(u.batch, u.group, u.place); err != nil {
+			return err
+		}
+		index, _ := s.Applied() // the position in the log stays
+		return u.batch.Commit(index, format)
+	})
+}
+
+// forget rewrites the oldest blocks if retention has removed texts from them. more says that there may be others.
+func (u *update) forget() (more bool, err error) {
+	in := rows.Interval{From: u.first, To: min(u.seen, u.first+partEntries)}
+	last, err := reads.FirstText(u.view, uint32(u.group), u.place, in)
+	if err != nil || last == u.first {
+		u.idle = true
+		return false, err
+	}
+	u.first = last
+	if last == 0 { // no text is left in this part
+		last, more = in.To, in.To < u.seen
+	}
+	if more {
+		u.first = last + 1
+	}
+	for block := blockOf(in.From); chat.Seq(block*blockEntries) < min(last, u.high); block++ {
+		if err := u.rewriteBlock(block); err != nil {
+			return false, err
+		}
+	}
+	if last <= u.high {
+		return more, nil
+	}
+	if err := u.dropTail(u.high, true); err != nil {
+		return false, err
+	}
+	return more, u.writeTail(u.high + 1)
+}
+
+// writeNewer indexes the entries up to a seq, and again the messages that they edit or delete.
+func (u *update) writeNewer(to chat.Seq) error {
+	blocks, tailStale, err := u.stale(to)
+	if err != nil {
+		return err
+	}
+	old := u.standing
+	u.seen, u.high = to, max(u.high, to/blockEntries*blockEntries)
+	if to >= u.high+tailEntries { // too many for a tail: they make a partial block
+		u.high = to
+	}
+	grown := u.high > old.high
+	for block := blockOf(old.high + 1); grown && block <= blockOf(u.high); block++ {
+		if !blocks[block] {
+			err = cmp.Or(err, u.writeBlock(block))
+		}
+	}
+	for block := range blocks {
+		err = cmp.Or(err, u.rewriteBlock(block))
+	}
+	u.entries.Add(int64(to - old.seen))
+	if !grown && !tailStale {
+		return cmp.Or(err, u.writeTail(old.seen+1))
+	}
+	if old.high < old.seen {
+		err = cmp.Or(err, u.dropTail(old.high, tailStale))
+	}
+	return cmp.Or(err, u.writeTail(u.high+1))
+}
+
+// stale finds the parts of the index that the entries up to a seq make out of date.
+func (u *update) stale(to chat.Seq) (blocks map[uint64]bool, tail bool, err error) {
+	blocks = make(map[uint64]bool)
+	err = reads.ScanChanged(u.view, uint32(u.group), u.place, rows.Interval{From: u.seen + 1, To: to}, func(seq chat.Seq) {
+		switch {
+		case u.low < seq && seq <= u.high:
+			blocks[blockOf(seq)] = true
+		case u.high < seq && seq <= u.seen:
+			tail = true
+		}
+	})
+	return blocks, tail, err
+}
+
+// writeOlder indexes the newest part of the history that is not indexed yet.
+func (u *update) writeOlder() error {
+	last := u.low
+	u.low -= min(u.low, partEntries)
+	for block := blockOf(u.low + 1); block <= blockOf(last); block++ {
+		if err := u.writeBlock(block); err != nil {
+			return err
+		}
+	}
+	u.entries.Add(int64(last - u.low))
+	return nil
+}
+
+// rewriteBlock replaces a block in which something was changed. What the old one knew may have been
+// erased, so it has to leave the files, with the tails that there were before the block was full.
+func (u *update) rewriteBlock(block uint64) error {
+	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), time.Now().UnixMilli())
+	for part := range byte(partCount) {
+		if err := u.batch.Delete(partKey(u.group, u.place, part, block)); err != nil {
+			return err
+		}
+	}
+	return u.writeBlock(block)
+}
+
+// writeBlock writes the index of a block from what the rows have now.
+func (u *update) writeBlock(block uint64) error {
+	if err := u.collect(u.rangeOf(block)); err != nil {
+		return err
+	}
+	write := func(part byte, postings []posting) error {
+		key := partKey(u.group, u.place, part, block)
+		u.value = fsm.Seal(key, u.packer.appendRow(u.value[:0], partScope(part), postings))
+		return u.batch.Set(key, u.value)
+	}
+	if len(u.postings) <= postingsMax {
+		return eachPart(u.postings, write)
+	}
+	for part := range byte(partCount) { // it may have every word
+		if err := write(part, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// collect makes the postings of some entries of a block.
+func (u *update) collect(in rows.Interval) error {
+	u.postings = u.postings[:0]
+	return reads.ScanWritten(u.view, uint32(u.group), u.place, in, func(m *reads.Text) {
+		if u.first == 0 || m.Seq < u.first {
+			u.first = m.Seq
+		}
+		if len(u.postings) <= postingsMax {
+			u.postings = appendPostings(u.postings, int((m.Seq-1)%blockEntries), senderOf(m.Sender), u.split.split(m.Text))
+		}
+	})
+}
+
+// dropTail deletes the tail behind an entry. Where it knew of what was erased, that leaves the files.
+func (u *update) dropTail(high chat.Seq, erased bool) error {
+	key := tailKey(u.group, u.place, high)
+	if erased {
+		u.batch.Erase(key, key, time.Now().UnixMilli())
+	}
+	return u.batch.Delete(key)
+}
+
+// writeTail adds the entries from one on to the tail: those that are in no block yet.
+func (u *update) writeTail(from chat.Seq) error {
+	key := tailKey(u.group, u.place, u.high)
+	if from > u.seen {
+		return nil
+	}
+	if err := u.collect(rows.Interval{From: from, To: u.seen}); err != nil || len(u.postings) == 0 {
+		return err
+	}
+	if from > u.high+1 {
+		old, ok, err := readTail(u.batch, key)
+		if err != nil || ok && len(old) == 0 { // it may have every word
+			return err
+		}
+		u.postings = appendTail(u.postings, old)
+	}
+	u.value = u.value[:0]
+	if len(u.postings) <= tailPostingsMax {
+		u.value = u.packer.appendRow(u.value, tailScope, sorted(u.postings))
+	}
+	u.value = fsm.Seal(key, u.value)
+	return u.batch.Set(key, u.value)
+}

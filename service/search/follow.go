@@ -1,0 +1,179 @@
+package search
+
+import (
+	"context"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// One view of a group is used for a part of the work.
+const (
+	movedMax    = 256              // conversations
+	partEntries = 4 * blockEntries // of one conversation
+)
+
+// follower writes the index. One goroutine uses it.
+type follower struct {
+	pace     pace
+	split    splitter
+	postings []posting
+	packer   packer
+	value    []byte
+	whole    map[shard.GroupID]bool    // nothing older is left to index
+	kept     map[shard.GroupID]holding // the index has no other slots than these
+}
+
+// moved is a conversation with new entries.
+type moved struct {
+	place reads.Place
+	head  chat.Seq
+}
+
+// Follow indexes what is new in a group, and then a part of what is old in each conversation, the
+// newest messages first. more says that there are others.
+func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err error) {
+	s, err := x.state.Group(g)
+	if err != nil {
+		return false, err
+	}
+	if !current(s) {
+		if err := s.Drop(); err != nil {
+			return false, err
+		}
+	}
+	if err := x.forgetLeft(g, s); err != nil {
+		return false, err
+	}
+	if err := x.newer(ctx, g, s); err != nil {
+		return false, err
+	}
+	return x.older(ctx, g, s)
+}
+
+// newer indexes what has changed since the last time.
+func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState) error {
+	after, _ := s.Applied()
+	var index uint64
+	var list []moved
+	for from, more := (reads.Place{}), true; more; {
+		list = list[:0]
+		more = false
+		err := x.work(ctx, g, func(v View) error {
+			if index == 0 { // what comes later is of the next time
+				index = v.Index()
+			}
+			if index <= after {
+				return nil
+			}
+			return reads.ScanHeads(v, uint32(g), from, after, func(p reads.Place, head chat.Seq) bool {
+				if len(list) == movedMax {
+					from, more = p, true
+					return false
+				}
+				list = append(list, moved{p, head})
+				return true
+			})
+		})
+		for _, c := range list {
+			if err == nil {
+				err = unlessLeft(x.followConversation(ctx, g, s, c))
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if index <= after {
+		return nil
+	}
+	return s.Begin().Commit(index, format)
+}
+
+// work does something with a view of a group, and then lets others have the processor.
+func (x *Index) work(ctx context.Context, g shard.GroupID, fn func(v View) error) error {
+	begun := mono.Now()
+	if err := x.look(g, fn); err != nil || x.Hurry {
+		return err
+	}
+	return x.pace.pause(ctx, mono.Since(begun))
+}
+
+func (x *Index) look(g shard.GroupID, fn func(v View) error) error {
+	v, err := x.View(g)
+	if err != nil {
+		return err
+	}
+	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	return fn(v)
+}
+
+// followConversation indexes what is new in a conversation, and again the blocks in which
+// something was changed.
+func (x *Index) followConversation(ctx context.Context, g shard.GroupID, s *store.GroupState, c moved) error {
+	st, err := readStanding(s, g, c.place)
+	if st.seen == 0 && c.head > partEntries { // the rest is for older
+		st.seen = (c.head - partEntries) / blockEntries * blockEntries
+		st.low, st.high = st.seen, st.seen
+		x.whole[g] = false
+	}
+	u := update{Index: x, standing: st, group: g, place: c.place}
+	for more := u.first != 0; more && err == nil; {
+		err = u.change(ctx, s, func() (err error) {
+			more, err = u.forget()
+			return err
+		})
+	}
+	for u.seen < c.head && err == nil {
+		err = u.change(ctx, s, func() error { return u.writeNewer(min(c.head, u.seen/blockEntries*blockEntries+partEntries)) })
+	}
+	return err
+}
+
+// older indexes a part of each conversation whose oldest messages are not indexed yet.
+func (x *Index) older(ctx context.Context, g shard.GroupID, s *store.GroupState) (more bool, err error) {
+	if x.whole[g] {
+		return false, nil
+	}
+	for from, next := (reads.Place{}), true; next && err == nil; {
+		var list []reads.Place
+		if list, next, err = unfinished(s, g, from); err != nil {
+			return more, err
+		}
+		for _, p := range list {
+			from = p
+			u := update{Index: x, group: g, place: p}
+			if u.standing, err = readStanding(s, g, p); err == nil {
+				err = unlessLeft(u.change(ctx, s, u.writeOlder))
+			}
+			more = more || u.low > 0
+			if err != nil {
+				return more, err
+			}
+		}
+	}
+	x.whole[g] = !more
+	return more, err
+}
+
+// unfinished lists conversations behind a place whose oldest messages are not indexed yet.
+func unfinished(s *store.GroupState, g shard.GroupID, behind reads.Place) (list []reads.Place, more bool, err error) {
+	v, err := s.View()
+	if err != nil {
+		return nil, false, err
+	}
+	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	err = v.Scan(append(standingKey(g, behind), 0), fsm.AppendPrefix(nil, uint32(g), fsm.AreaFeed+1), false, func(k, val []byte) (bool, error) {
+		st, err := openStanding(k, val)
+		if st.low > 0 {
+			list = append(list, reads.Place(k[fsm.GroupBytes+1:]))
+		}
+		more = len(list) == movedMax
+		return !more, err
+	})
+	return list, more, err
+}

@@ -1,0 +1,111 @@
+package search
+
+import (
+	"encoding/binary"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// The rows of the index. Those of a part lie together, so that a search reads few of them.
+//
+//	AreaFeed ‖ place of a conversation                        see standing
+//	AreaConv ‖ place of a conversation ‖ part ‖ block u64     postings
+//	AreaConv ‖ place of a conversation ‖ 32 ‖ block u64       the tail: postings of all parts
+
+// format is that of all rows, and stored as the term of a group. Rows of others are dropped, so it
+// has another number, too, when texts are taken apart into other words.
+const format = 6
+
+// current reports whether a group has rows of this format.
+func current(s *store.GroupState) bool {
+	_, has := s.Applied()
+	return has == format
+}
+
+func standingKey(g shard.GroupID, p reads.Place) []byte {
+	return append(fsm.AppendPrefix(make([]byte, 0, 32), uint32(g), fsm.AreaFeed), p[:]...)
+}
+
+func partKey(g shard.GroupID, p reads.Place, part byte, block uint64) []byte {
+	key := append(fsm.AppendPrefix(make([]byte, 0, 32), uint32(g), fsm.AreaConv), p[:]...)
+	return binary.BigEndian.AppendUint64(append(key, part), block)
+}
+
+// tailKey gives that of the entries behind one.
+func tailKey(g shard.GroupID, p reads.Place, high chat.Seq) []byte {
+	return partKey(g, p, partCount, blockOf(high+1))
+}
+
+func readTail(r fsm.Reader, key []byte) (tail []byte, ok bool, err error) {
+	val, ok, err := r.Get(key)
+	if err != nil || !ok {
+		return nil, false, err
+	}
+	tail, err = fsm.Open(key, val)
+	return tail, true, err
+}
+
+func blockOf(seq chat.Seq) uint64 { return uint64(seq-1) / blockEntries }
+
+// standing is how far a conversation is indexed. It is stored as these numbers, as uvarints.
+type standing struct {
+	seen  chat.Seq // the index knows of all changes up to this entry
+	low   chat.Seq // the entries behind this one, where a block ends,
+	high  chat.Seq // up to this one are in blocks, and the others up to seen in the tail
+	first chat.Seq // the first that is indexed and has a text; 0 for none
+}
+
+// rangeOf gives the entries of a block that are indexed.
+func (st *standing) rangeOf(block uint64) rows.Interval {
+	from := chat.Seq(block * blockEntries)
+	return rows.Interval{From: from + 1, To: min(from+blockEntries, st.high)}
+}
+
+func (st *standing) write(b *store.Batch, g shard.GroupID, p reads.Place) error {
+	key := standingKey(g, p)
+	var row []byte
+	for _, v := range [...]chat.Seq{st.seen, st.low, st.high, st.first} {
+		row = binary.AppendUvarint(row, uint64(v))
+	}
+	return b.Set(key, fsm.Seal(key, row))
+}
+
+func readStanding(s *store.GroupState, g shard.GroupID, p reads.Place) (st standing, err error) {
+	v, err := s.View()
+	if err != nil {
+		return st, err
+	}
+	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	return standingOf(v, g, p)
+}
+
+func standingOf(r fsm.Reader, g shard.GroupID, p reads.Place) (st standing, err error) {
+	key := standingKey(g, p)
+	val, ok, err := r.Get(key)
+	if err != nil || !ok {
+		return st, err
+	}
+	return openStanding(key, val)
+}
+
+func openStanding(key, val []byte) (st standing, err error) {
+	body, err := fsm.Open(key, val)
+	if err != nil {
+		return st, err
+	}
+	for _, v := range [...]*chat.Seq{&st.seen, &st.low, &st.high, &st.first} {
+		number, n := binary.Uvarint(body)
+		if n <= 0 {
+			return st, errRow
+		}
+		*v, body = chat.Seq(number), body[n:]
+	}
+	return st, nil
+}
+
+var errRow = chat.E("search", chat.Corrupt, "a row of the search index is malformed", nil)

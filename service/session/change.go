@@ -1,0 +1,191 @@
+package session
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/service/presence"
+	"github.com/chatnode/chatnode/wire"
+)
+
+func (s *Session) change(req wire.Request, now time.Time) {
+	ref := req.Head().Ref
+	if !s.reserve(&s.writes.inflight, s.cfg.SendsMax) {
+		s.refuse(ref, busy(s.cfg.SendsMax, "writes of one connection"))
+		return
+	}
+	span := s.beginSpan(req.Type())
+	changes := Changes{Backend: Traced(s.deps.Backend, span), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
+	changes.Propose(req, s.who.User, s.device, now, func(rep *wire.Reply, err error) {
+		s.deps.Registry.Meter.Wrote(time.Since(now))
+		span.End(err)
+		s.mu.Lock()
+		s.writes.inflight--
+		s.answerLocked(ref, rep, err)
+		s.unlockAndWake()
+	})
+}
+
+// Changes carries out the requests that write and are not messages or marks, for the WebSocket and for HTTP.
+type Changes struct {
+	Backend  Backend
+	Presence *presence.Front
+	Wait     time.Duration // for a quorum
+}
+
+// Propose proposes the command of a checked request and calls done with the answer. It may wait up to a
+// second each for the accounts and the blocks of new members.
+func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
+	deleted, err := deletedMember(c.Backend, req, user)
+	if err != nil {
+		done(nil, err)
+		return
+	}
+	blocker := blockingNewcomer(c.Backend, req, user)
+	rep := &wire.Reply{Type: wire.Ack}
+	var cmd fsm.Command
+	blocks := false
+	switch req := req.(type) {
+	case *wire.CreateRequest:
+		if err := CheckPeer(c.Backend, user, req.To); err != nil {
+			done(nil, err)
+			return
+		}
+		cmd, rep.Conv = creation(req, user, device)
+	case *wire.DraftRequest:
+		c.saveDraft(req, user, now, done)
+		return
+	case *wire.InviteRequest:
+		rep.Type, rep.Conv = wire.Invited, req.Conv
+		cmd, rep.Invited = inviteCommand(req, user, now)
+	case *wire.SetRequest:
+		cmd, rep.Type, blocks = setCommand(req, user, device), wire.Marked, req.Blocked != nil
+	case *wire.FollowRequest:
+		cmd, rep.Type = conv.Follow{Conv: req.Conv, User: user, Target: req.Target}, wire.Marked
+	case *wire.UnfollowRequest:
+		cmd, rep.Type = conv.Follow{Conv: req.Conv, User: user, Target: req.Target, Stop: true}, wire.Marked
+	case *wire.MarkThreadRequest:
+		cmd, rep.Type = conv.MarkThread{Conv: req.Conv, User: user, Target: req.Target, Read: req.Read}, wire.Marked
+	default:
+		cmd = command(req, user, device, c.Backend.Level())
+	}
+	if cmd == nil {
+		done(nil, chat.E(req.Type().String(), chat.UnknownType, "", nil))
+		return
+	}
+	if deleted != "" || blocker != "" {
+		cmd = retryOnly(cmd)
+	}
+	id := cmp.Or(rep.Conv, req.Head().Conv)
+	twinID, twin := twinBlock(c.Backend, req, user, device)
+	encoded := withCapitals(c.Backend, id, req.Head().Capitals, fsm.Encode(nil, cmd))
+	c.Backend.Propose(id, encoded, now.Add(c.Wait), func(r fsm.Result, err error) {
+		if err == nil {
+			r = blameDeleted(blameBlock(r, blocker), deleted)
+			err = r.Err(req.Type().String())
+		}
+		if err == nil && blocks {
+			c.Presence.Blocked(user)
+		}
+		rep.Ack = r.Ack
+		if err != nil || twin == nil {
+			done(rep, err)
+			return
+		}
+		c.Backend.Propose(twinID, fsm.Encode(nil, twin), now.Add(c.Wait), func(r fsm.Result, err error) {
+			if err == nil && r.Code != chat.NotFound {
+				err = r.Err("set")
+			}
+			done(rep, err)
+		})
+	})
+}
+
+// command makes the command of a request that a plain ack answers.
+func command(req wire.Request, user chat.UserID, device chat.DeviceID, level fsm.Level) fsm.Command {
+	c, id := req.Head().Conv, req.Head().ID
+	act := func(t chat.EntryType, target chat.Seq, text string) conv.Act {
+		return conv.Act{Conv: c, Sender: user, Device: device, ClientID: id, Type: t, Target: target, Text: text}
+	}
+	switch req := req.(type) {
+	case *wire.EditRequest:
+		edit := act(chat.Edit, req.Target, req.Text)
+		if req.Mentions == nil || level < fsm.LevelOf(fsm.TagRevise) {
+			return edit
+		}
+		return conv.Revise{Act: edit, Mentions: req.Mentions}
+	case *wire.EraseRequest:
+		if chat.IsPrivate(c) {
+			return act(chat.Redact, req.Target, req.Text)
+		}
+		return act(chat.Redact, req.Target, "")
+	case *wire.KeyRequest:
+		statement := conv.Statement{Text: req.Text, Boxes: req.Boxes}
+		return conv.Key{Conv: c, Sender: user, Device: device, ClientID: id, Seen: req.Seen, Changes: req.Changes, Statement: statement}
+	case *wire.ReactRequest:
+		return act(chat.React, req.Target, req.Text)
+	case *wire.DropPreviewRequest:
+		return conv.SetPreview{Conv: c, Sender: user, Device: device, ClientID: id, Target: req.Target}
+	case *wire.PinRequest:
+		return conv.Pin{Conv: c, Actor: user, Device: device, ClientID: id, Target: req.Target}
+	case *wire.UnpinRequest:
+		return conv.Pin{Conv: c, Actor: user, Device: device, ClientID: id, Target: req.Target, Unpin: true}
+	case *wire.MembersRequest:
+		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes}
+	case *wire.AlterRequest:
+		return conv.Alter{Conv: c, Actor: user, Device: device, ClientID: id, Fields: req.Fields, Settings: req.Settings}
+	case *wire.AcceptRequest:
+		return conv.Accept{Conv: c, User: user, Device: device, ClientID: id, Hash: sha256.Sum256([]byte(req.Code))}
+	case *wire.DeleteRequest:
+		return conv.Delete{Conv: c, Actor: user, Device: device, ClientID: id}
+	}
+	return nil
+}
+
+func createCommand(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) conv.Create {
+	c := conv.Create{
+		Conv: req.Conv, Kind: req.Kind, Title: req.Title, Policy: req.Policy, Creator: user, Device: device,
+		ClientID: req.ID, Members: req.Members, MembersMax: uint32(req.MembersMax),
+	}
+	if req.Kind == chat.Direct {
+		c.Conv, c.Members = chat.DirectID(user, req.To), []chat.Change{{User: req.To, Role: chat.Writer}}
+	}
+	return c
+}
+
+// invitationLife is how long an invitation holds that does not say it.
+const invitationLife = 7 * 24 * time.Hour
+
+// inviteCommand also returns what the inviter gets. It draws a code if the request has none.
+func inviteCommand(req *wire.InviteRequest, user chat.UserID, now time.Time) (conv.Invite, wire.Invitation) {
+	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, now.Add(invitationLife).UnixMilli())
+	c := conv.Invite{Conv: req.Conv, Actor: user, Hash: sha256.Sum256([]byte(code)), Role: req.Role, ExpiresMS: ends, Uses: uint32(*req.Uses)}
+	return c, wire.Invitation{Code: code, Role: req.Role, Uses: *req.Uses, ExpiresMS: ends}
+}
+
+func setCommand(req *wire.SetRequest, user chat.UserID, device chat.DeviceID) fsm.Command {
+	c := conv.SetMark{Conv: req.Conv, User: user, Device: device}
+	if req.MutedUntilMS != nil {
+		c.Mute, c.MutedUntilMS = true, *req.MutedUntilMS
+	}
+	for flag, on := range map[rows.MarkFlags]*bool{
+		rows.Pinned: req.Pinned, rows.Archived: req.Archived, rows.Unread: req.MarkedUnread, rows.Hidden: req.Hidden, rows.Blocks: req.Blocked,
+	} {
+		if on != nil {
+			c.Mask |= flag
+		}
+		if on != nil && *on {
+			c.Flags |= flag
+		}
+	}
+	if req.Notify != nil {
+		return conv.SetNotify{SetMark: c, Notify: *req.Notify}
+	}
+	return c
+}

@@ -1,0 +1,35 @@
+package session_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/wire"
+)
+
+func TestDraftsNeedLevel3(t *testing.T) {
+	t.Parallel()
+	_, ask := annAt(t, fsm.Level2)
+	for _, frame := range []string{`"type":"draft","conv":"r","text":"Gr"`, `"type":"drafts","follow":true`} {
+		if r := ask(1, frame); r.Code != chat.Invalid || !strings.Contains(r.Message, "upgrade --finalize") {
+			t.Errorf("%s: %+v, want invalid, and what to do", frame, r)
+		}
+	}
+}
+
+// Below level 3 a group may be led by a node of 0.2.0, which would not answer a query with prefixes.
+func TestPrefixesAreWholeWordsBelowLevel3(t *testing.T) {
+	for _, tt := range []struct {
+		level           fsm.Level
+		asked, prefixes bool
+	}{{fsm.Level2, true, false}, {fsm.Level3, true, true}, {fsm.Level3, false, false}} {
+		q, err := session.SearchQuery(&wire.SearchRequest{Text: "kett", Prefix: tt.asked}, "ann", tt.level)
+		if err != nil || slices.Contains(q.Prefixes, "kett") != tt.prefixes || slices.Contains(q.Phrases, "kett") == tt.prefixes {
+			t.Errorf("%+v: %+v, %v", tt, q.Terms, err)
+		}
+	}
+}

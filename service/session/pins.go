@@ -1,0 +1,101 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/lru"
+	"github.com/chatnode/chatnode/sealed"
+	"github.com/chatnode/chatnode/wire"
+)
+
+const (
+	statesBytesMax = 16 << 20
+	logsPerRead    = 100
+)
+
+// logStates are the states that a user's log of keys has had up to an entry. Finding them takes a signature check for each statement.
+type logStates struct {
+	seen   chat.Seq
+	states []chat.Hash
+}
+
+// Bytes implements [recent.Sized].
+func (l logStates) Bytes() int { return 256 + len(l.states)*len(chat.Hash{}) }
+
+func (l logStates) has(p sealed.Pin) bool {
+	return int(p.Number) <= len(l.states) && l.states[p.Number-1] == p.State
+}
+
+// checkPins refuses a statement that names a state which a user's log does not have. Clients cannot tell that from a service that holds
+// the log back, so they would wait for it: one member could stop a conversation for good. The log cannot decide it, since the users'
+// logs are in other groups; it need not, since they only grow.
+func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) error {
+	var pins []sealed.Pin
+	switch req := req.(type) {
+	case *wire.CreateRequest:
+		pins = sealed.Named(req.Text)
+	case *wire.KeyRequest:
+		pins = sealed.Named(req.Text)
+	default:
+		return nil
+	}
+	p.once.Do(func() { p.states = recent.New[chat.UserID, logStates](statesBytesMax) })
+	known := func(pin sealed.Pin) bool {
+		l, _ := p.states.Get(pin.User)
+		return l.has(pin)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 2*keysWait)
+	defer cancel()
+	for some := range slices.Chunk(slices.DeleteFunc(pins, known), logsPerRead) {
+		of := make([]wire.KeysOf, len(some))
+		for i, pin := range some {
+			of[i].Conv = chat.KeyLogID(pin.User)
+		}
+		logs, err := readKeys(ctx, b, caller, &wire.KeysRequest{Of: of})
+		if err != nil {
+			return err
+		}
+		for i, pin := range some {
+			l, err := p.statesOf(ctx, b, caller, pin.User, logs[i])
+			if err != nil {
+				return err
+			}
+			if !l.has(pin) {
+				return chat.E(req.Type().String(), chat.Invalid, "the statement names a state that the keys of "+string(pin.User)+" never had", nil)
+			}
+		}
+	}
+	return nil
+}
+
+// statesOf reads a user's log on from its first page.
+func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.UserID, page wire.KeyLog) (logStates, error) {
+	if l, ok := p.states.Get(user); ok && l.seen == page.Head {
+		return l, nil
+	}
+	log := sealed.NewUserLog(user)
+	for {
+		if page.Code == chat.Unavailable || ctx.Err() != nil {
+			return logStates{}, &chat.Error{Op: "key", Code: chat.Unavailable, Msg: "the keys of " + string(user) + " cannot be read now", NoEffect: true}
+		}
+		for i := range page.Entries {
+			_ = log.Add(&page.Entries[i], nil) // what does not count has no state
+		}
+		if !page.More {
+			break
+		}
+		next, err := readKeys(ctx, b, caller, &wire.KeysRequest{Of: []wire.KeysOf{{Conv: page.Conv, After: log.Seen()}}})
+		if err != nil {
+			return logStates{}, err
+		}
+		page = next[0]
+	}
+	l := logStates{seen: log.Seen()}
+	for number := range log.Number() {
+		l.states = append(l.states, log.StateAt(number+1))
+	}
+	p.states.Put(user, l)
+	return l, nil
+}

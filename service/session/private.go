@@ -1,0 +1,247 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/internal/lru"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// Privacy is what the operator has decided about private conversations. Those that exist go on whatever it says: nobody
+// could make them open.
+type Privacy struct {
+	Allowed bool        // new ones, and a user's first keys
+	Only    bool        // no new open groups, and no texts in open direct conversations
+	Member  chat.UserID // of every new one; "" for nobody
+
+	once   sync.Once
+	states *recent.Cache[chat.UserID, logStates]
+}
+
+const (
+	freshLogin = 10 * time.Minute
+	keysWait   = 2 * time.Second // for the slowest group
+)
+
+func forbidden(req wire.Request, why string) error {
+	return chat.E(req.Type().String(), chat.Forbidden, why, nil)
+}
+
+// Check refuses a checked request that is against the operator's settings, or would bring clear text of a private conversation
+// into a Raft log, which keeps even what it refuses. It may wait some seconds for the user's account, or for logs of keys.
+func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now time.Time) error {
+	id := req.Head().Conv
+	if send, ok := req.(*wire.SendRequest); ok && chat.IsPrivate(send.Forward.Conv) {
+		return forbidden(req, "the service cannot read a private message: send its text instead of forwarding it")
+	}
+	switch key, isKey := req.(*wire.KeyRequest); {
+	case isKey && len(key.Changes) > 0 && !who.Allows(auth.Manage):
+		return Permit(who, auth.Manage, nil)
+	case chat.IsPrivate(id):
+		if err := cmp.Or(checkSealed(req), p.checkPrivate(req, who.User)); err != nil {
+			return err
+		}
+		return p.checkPins(b, who.User, req)
+	case isKey && key.Seen == 0 && !p.Allowed:
+		return forbidden(req, notAllowed)
+	case isKey:
+		return checkLogin(b, who, key, now)
+	case p.Only && b.Level() >= fsm.Level3 && opensTalk(req, who.User):
+		return forbidden(req, "this service has private conversations only, and channels")
+	}
+	return nil
+}
+
+const notAllowed = "this service has no private conversations: an operator turns them on by the setting private.allow"
+
+func checkSealed(req wire.Request) error {
+	sealed := true
+	switch req := req.(type) {
+	case *wire.SendRequest:
+		telling := slices.ContainsFunc(req.Attachments, func(a chat.Attachment) bool { return !a.IsSealed() })
+		sealed = chat.SealedUnder(req.Text) != 0 && !telling && req.ContentType == "" && req.Preview == ""
+	case *wire.EditRequest:
+		sealed = chat.SealedUnder(req.Text) != 0
+	case *wire.EraseRequest:
+		sealed = req.Text == "" || chat.SealedUnder(req.Text) != 0
+	case *wire.ReactRequest:
+		_, text := chat.CutReaction(req.Text)
+		sealed = req.Text == "" || text != ""
+	case *wire.DraftRequest:
+		return forbidden(req, "the drafts of a private conversation stay on the device")
+	case *wire.MembersRequest:
+		sealed = !slices.ContainsFunc(req.Changes, func(c chat.Change) bool { return c.Role != chat.NoRole })
+	}
+	if !sealed {
+		return forbidden(req, "this conversation is private: use a current SDK, page or terminal, on a device that was let in")
+	}
+	return nil
+}
+
+func (p *Privacy) checkPrivate(req wire.Request, caller chat.UserID) error {
+	given := rolesGiven(req)
+	at := slices.IndexFunc(given, func(c chat.Change) bool { return c.User == p.Member })
+	switch creates := req.Type() == wire.Create; {
+	case creates && !p.Allowed:
+		return forbidden(req, notAllowed)
+	case p.Member == "" || p.Member == caller:
+	case creates && at < 0, at >= 0 && given[at].Role == chat.NoRole:
+		return forbidden(req, "on this service "+string(p.Member)+" is a member of every private conversation, which therefore is a group")
+	}
+	return nil
+}
+
+// opensTalk reports whether a request makes an open group, or writes to another user in the open.
+func opensTalk(req wire.Request, caller chat.UserID) bool {
+	switch req := req.(type) {
+	case *wire.CreateRequest:
+		return req.Kind != chat.Channel && req.To != caller
+	case *wire.SendRequest:
+		peer := cmp.Or(req.To, chat.DirectPeer(req.Conv, caller))
+		return peer != "" && peer != caller
+	}
+	return false
+}
+
+// checkLogin keeps whoever finds a device unlocked from shutting its owner out. Only sessions of accounts have a known age.
+func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.Time) error {
+	if p := chat.PurposeOf(req.Text); p != chat.TakingOut && p != chat.StartAnew || who.Epoch == 0 || who.Key {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
+	defer cancel()
+	known, err := router.Ask(ctx, b, user.AccountQuery{User: who.User, Level: wire.Leader})
+	fresh := slices.ContainsFunc(known.Sessions, func(s user.Session) bool {
+		return s.Device == who.Device && s.Epoch == who.Epoch && now.Sub(time.UnixMilli(s.OpenedMS)) <= freshLogin
+	})
+	if err != nil || fresh {
+		return err
+	}
+	return chat.E("key", chat.StaleLogin, "sign in again to do this", nil)
+}
+
+// features are those of a welcome at level 3.
+func (p *Privacy) features() []string {
+	switch {
+	case p.Only:
+		return []string{"sealed", "private", "private_only"}
+	case p.Allowed:
+		return []string{"sealed", "private"}
+	}
+	return []string{"sealed"}
+}
+
+// twinBlock is the command that makes a block hold in the other direct conversation of the two users, nil if none is needed.
+func twinBlock(b Backend, req wire.Request, user chat.UserID, device chat.DeviceID) (chat.ConvID, fsm.Command) {
+	set, ok := req.(*wire.SetRequest)
+	if !ok || set.Blocked == nil || b.Level() < fsm.Level3 {
+		return "", nil
+	}
+	peer := chat.DirectPeer(set.Conv, user)
+	twin := chat.PrivateDirectID(user, peer)
+	if twin == set.Conv {
+		twin = chat.DirectID(user, peer)
+	}
+	if peer == "" {
+		return "", nil
+	}
+	return twin, setCommand(&wire.SetRequest{Header: wire.Header{Conv: twin}, Blocked: set.Blocked}, user, device)
+}
+
+// creation makes the command of a request create, and gives its conversation.
+func creation(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) (fsm.Command, chat.ConvID) {
+	c := createCommand(req, user, device)
+	if !chat.IsPrivate(req.Conv) {
+		return c, c.Conv
+	}
+	c.Conv = req.Conv
+	return conv.CreatePrivate{Create: c, Statement: conv.Statement{Text: req.Text, Boxes: req.Boxes}}, c.Conv
+}
+
+// readKeys answers the request keys. Each log gets an equal share of the page.
+func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRequest) ([]wire.KeyLog, error) {
+	m := b.Map()
+	if m == nil {
+		return nil, errNoMap
+	}
+	parts, q := make([]router.GroupRead, len(req.Of)), reads.KeysQuery{User: user, Bytes: chat.PageBytesMax / 2 / len(req.Of)}
+	for i, of := range req.Of {
+		q.Conv, q.After, parts[i].Group = of.Conv, of.After, m.GroupOfKey(string(of.Conv))
+		parts[i].Request, _ = q.Request() // the ids are valid
+	}
+	if err := readCurrent(ctx, b, parts); err != nil {
+		return nil, err
+	}
+	logs, room := make([]wire.KeyLog, len(parts)), chat.PageBytesMax
+	for i, part := range parts {
+		logs[i].Conv = req.Of[i].Conv
+		switch k, err := q.Decode(part.Answer); {
+		case !part.Answered:
+			logs[i].Code = chat.Unavailable
+		case err != nil:
+			return nil, err
+		case k.Head == 0:
+			logs[i].Code = chat.NotFound
+		case k.Bytes > room:
+			logs[i].Head, logs[i].More = k.Head, len(k.Entries) > 0
+		default:
+			logs[i].Head, logs[i].More, logs[i].Entries, logs[i].Boxes = k.Head, k.More, k.Entries, k.Boxes
+			room -= k.Bytes
+		}
+	}
+	return logs, nil
+}
+
+// readCurrent is ReadEach at leaders that have applied all that is committed. Clients take a log of keys for a lie if it lacks what a
+// faster replica has shown them. So the first part of each group is read linearizably, and the others behind it.
+func readCurrent(ctx context.Context, b Backend, parts []router.GroupRead) error {
+	first := make(map[shard.GroupID]int)
+	for i, part := range slices.Backward(parts) {
+		first[part.Group] = i
+	}
+	limited := ctx
+	if len(first) > 1 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, keysWait)
+		defer cancel()
+	}
+	errs := make([]error, len(parts))
+	var wg sync.WaitGroup
+	for _, i := range first {
+		wg.Go(func() {
+			answer, err := b.Read(limited, parts[i].Request)
+			parts[i].Answer, parts[i].Answered = answer, err == nil
+			if limited.Err() == nil {
+				errs[i] = err
+			}
+		})
+	}
+	wg.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return err
+	}
+	var rest []router.GroupRead
+	var places []int
+	for i, part := range parts {
+		if !part.Answered && parts[first[part.Group]].Answered {
+			rest, places = append(rest, part), append(places, i)
+		}
+	}
+	err := b.ReadEach(ctx, rest, keysWait)
+	for i, place := range places {
+		parts[place] = rest[i]
+	}
+	return err
+}

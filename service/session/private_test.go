@@ -1,0 +1,87 @@
+package session_test
+
+import (
+	"context"
+	"encoding/base64"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+func TestShuttingDevicesOutTakesAFreshSignIn(t *testing.T) {
+	t.Parallel()
+	c, _ := annAt(t, fsm.Level3)
+	c.Must(t, user.Register{User: "ann", Password: "$hash"})
+	c.Must(t, user.OpenSession{User: "ann", Device: "phone", Was: "$hash"})
+	known, err := router.Ask(t.Context(), c, user.AccountQuery{User: "ann"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const change, renew, anew = 2, 3, 4
+	opened := known.Sessions[0]
+	for _, tt := range []struct {
+		name       string
+		kind, goes byte
+		epoch      uint64
+		age        time.Duration
+		want       chat.Code
+	}{
+		{"taking out, just signed in", change, 1, opened.Epoch, 9 * time.Minute, chat.OK},
+		{"taking out later", change, 1, opened.Epoch, 11 * time.Minute, chat.StaleLogin},
+		{"starting anew later", anew, 0, opened.Epoch, 11 * time.Minute, chat.StaleLogin},
+		{"by another session", anew, 0, opened.Epoch + 1, 0, chat.StaleLogin},
+		{"letting in later", change, 0, opened.Epoch, time.Hour, chat.OK},
+		{"renewing later", renew, 1, opened.Epoch, time.Hour, chat.OK},
+		{"by a token of another issuer", anew, 0, 0, time.Hour, chat.OK},
+	} {
+		text := base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{1}, make([]byte, 112), []byte{tt.kind, 0, tt.goes}))
+		req := &wire.KeyRequest{Header: wire.Header{Conv: chat.KeyLogID("ann")}, Seen: 2, Text: text}
+		who := auth.Principal{User: "ann", Device: "phone", Epoch: tt.epoch}
+		if err := new(session.Privacy).Check(c, &who, req, time.UnixMilli(opened.OpenedMS).Add(tt.age)); chat.CodeOf(err) != tt.want {
+			t.Errorf("%s: got %v, want %q", tt.name, err, tt.want)
+		}
+	}
+}
+
+// slowLeader has applied nothing until a linearizable read has waited for it.
+type slowLeader struct {
+	*sessiontest.Cluster
+	committed *sessiontest.Cluster
+}
+
+func (l *slowLeader) Read(ctx context.Context, req []byte) ([]byte, error) {
+	if h, _, _ := fsm.CutReadHeader(req); h.Level == wire.Linearizable {
+		l.Cluster = l.committed
+	}
+	return l.Cluster.Read(ctx, req)
+}
+
+func TestLogsOfKeysHaveAllThatIsCommitted(t *testing.T) {
+	t.Parallel()
+	committed, _ := annAt(t, fsm.Level3)
+	begin := conv.Statement{Text: base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{1}, make([]byte, 112), []byte{1, 0, 0}))}
+	req := new(wire.KeysRequest)
+	for _, u := range []chat.UserID{"ann", "bob"} {
+		committed.Must(t, conv.Key{Conv: chat.KeyLogID(u), Sender: u, Device: "d", ClientID: sessiontest.ID(1), Statement: begin})
+		req.Of = append(req.Of, wire.KeysOf{Conv: chat.KeyLogID(u)})
+	}
+	rep, err := session.Fetch(t.Context(), &slowLeader{sessiontest.New(t), committed}, "ann", req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, l := range rep.Logs {
+		if len(l.Entries) != 2 {
+			t.Errorf("got %+v, want its beginning and a statement", l)
+		}
+	}
+}

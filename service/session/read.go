@@ -1,0 +1,167 @@
+package session
+
+import (
+	"context"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/search"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// read serves a request away from the goroutine that receives.
+func (s *Session) read(req wire.Request, level wire.Level) {
+	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) {
+		if err := ctx.Err(); err != nil { // its time has passed before its turn came
+			return nil, chat.E(req.Type().String(), chat.Timeout, "no answer in time", err)
+		}
+		return Fetch(ctx, s.deps.Backend, s.who.User, req)
+	})
+}
+
+// fetcher reads what a request asks for, and may be called again when its answer had no room.
+type fetcher func(context.Context) (*wire.Reply, error)
+
+func (s *Session) tooManyRequests() error {
+	return busy(s.cfg.RequestsMax, "requests of one connection")
+}
+
+// enqueueRequest queues a read that the client requested, or refuses it. Stale reads wait for nobody, and
+// so have a queue of their own.
+func (s *Session) enqueueRequest(req wire.Request, level wire.Level, fetch fetcher) bool {
+	ref := req.Head().Ref
+	s.mu.Lock()
+	if s.in.requests >= s.cfg.RequestsMax || s.state != live {
+		s.refuseLocked(ref, s.tooManyRequests())
+		s.unlockAndWake()
+		return false
+	}
+	defer s.mu.Unlock()
+	s.in.requests++
+	l := &s.reading().requests
+	if level == wire.Stale {
+		l = &s.reads.stale
+	}
+	at := s.startRead()
+	if req.Type() != wire.Preview { // which waits for somebody else's server
+		fetch = s.measured(req.Type(), fetch, at)
+	}
+	s.enqueueRead(l, func() { s.answer(ref, fetch, l, at) })
+	return true
+}
+
+func (s *Session) answer(ref uint64, fetch fetcher, l *readQueue, at readStart) {
+	ctx, cancel := context.WithTimeout(s.reads.ctx, s.timeLeft(at))
+	defer cancel()
+	place := s.acquireSlot(l)
+	rep, err := fetch(ctx)
+	s.mu.Lock()
+	if !place.reacquire() && err == nil {
+		s.enqueueRead(l, func() { s.answer(ref, fetch, l, at) })
+		s.mu.Unlock()
+		return
+	}
+	s.in.requests--
+	s.answerLocked(ref, rep, err)
+	s.unlockAndWake()
+	if err == nil && rep.Feed.Token != "" {
+		s.followFeed(rep.Feed.Token)
+	}
+}
+
+// Fetch answers a checked request of the type feed, history, thread, search, reactions, keys, info or proof.
+func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (rep *wire.Reply, err error) {
+	if req, ok := req.(*wire.HistoryRequest); ok {
+		return history(ctx, b, user, req)
+	}
+	rep = &wire.Reply{Type: req.Type()}
+	switch req := req.(type) {
+	case *wire.FeedRequest:
+		rep.Feed, err = readFeed(ctx, b, user, req, nil, new(unreadSums))
+	case *wire.SearchRequest:
+		var q search.Query
+		if q, err = SearchQuery(req, user, b.Level()); err == nil {
+			rep.Found, err = Search(ctx, b, q, req.Place)
+		}
+	case *wire.ReactionsRequest:
+		return reactors(ctx, b, user, req)
+	case *wire.KeysRequest:
+		rep.Logs, err = readKeys(ctx, b, user, req)
+	case *wire.DraftsRequest:
+		rep.Drafts, err = readDrafts(ctx, b, user, req)
+	case *wire.ThreadRequest:
+		return thread(ctx, b, user, req)
+	case *wire.InfoRequest:
+		fresh := reads.Freshness{Level: req.Level, MinSeq: req.MinSeq}
+		rep.Info, err = router.Ask(ctx, b, reads.InfoQuery{Conv: req.Conv, User: user, Freshness: fresh})
+	case *wire.ProofRequest:
+		rep.Proof, err = proof(ctx, b, user, req)
+	}
+	return rep, err
+}
+
+func history(ctx context.Context, b Backend, user chat.UserID, req *wire.HistoryRequest) (*wire.Reply, error) {
+	q := HistoryQuery(req, user)
+	if req.TimeMS != nil {
+		seq, err := router.Ask(ctx, b, search.TimeQuery{Freshness: q.Freshness, Conv: q.Conv, User: user, TimeMS: *req.TimeMS})
+		if err != nil {
+			return nil, err
+		}
+		q.Mode, q.Seq = reads.After, max(seq, 1)-1
+	}
+	if req.View == "" || b.Level() < fsm.Level2 { // where no message can be changed yet
+		p, err := router.Ask(ctx, b, q)
+		return PageReply(&q, &p), err
+	}
+	view := reads.MessagesQuery{Query: q, Pinned: req.View == wire.ViewPinned, Files: req.View == wire.ViewFiles}
+	view.Timeline, view.Answers = req.View == wire.ViewTimeline, req.View == wire.ViewAnswers
+	if req.View == wire.ViewThread {
+		view.Thread = req.Target
+	}
+	m, err := router.Ask(ctx, b, view)
+	rep := PageReply(&q, &m.Page)
+	rep.From, rep.To, rep.Notes = m.From, m.To, m.Notes
+	return rep, err
+}
+
+// HistoryQuery makes the query of a history request, but for its time and view.
+func HistoryQuery(req *wire.HistoryRequest, user chat.UserID) reads.Query {
+	q := reads.Query{Conv: req.Conv, User: user, Mode: reads.Latest, Limit: int(req.Limit)}
+	q.Level, q.MinSeq = req.Level, req.MinSeq
+	switch {
+	case req.Before != nil:
+		q.Mode, q.Seq = reads.Before, *req.Before
+	case req.After != nil:
+		q.Mode, q.Seq = reads.After, *req.After
+	case req.Around != nil:
+		q.Mode, q.Seq = reads.Around, *req.Around
+	}
+	return q
+}
+
+// PageReply is the page that answers q as it goes to clients.
+func PageReply(q *reads.Query, p *reads.Page) *wire.Reply {
+	more := p.Before
+	switch q.Mode {
+	case reads.After:
+		more = p.After
+	case reads.Around:
+		more = p.Before || p.After
+	}
+	return &wire.Reply{Type: wire.Page, Conv: q.Conv, Entries: p.Entries, Head: p.Head, More: more}
+}
+
+func proof(ctx context.Context, b Backend, user chat.UserID, req *wire.ProofRequest) (wire.ProofReply, error) {
+	q := reads.ProofQuery{Conv: req.Conv, User: user, Size: req.Size, Seq: req.Seq, OldSize: req.FromSize}
+	q.Level, q.MinSeq = req.Level, req.MinSeq
+	p, err := router.Ask(ctx, b, q)
+	r := wire.ProofReply{Conv: p.Conv, Size: p.Size, Root: p.Root}
+	if p.Seq != 0 {
+		r.Seq, r.Leaf, r.Path = p.Seq, p.Leaf, p.Inclusion
+	} else {
+		r.FromSize, r.FromRoot, r.Path = p.OldSize, p.OldRoot, p.Consistency
+	}
+	return r, err
+}

@@ -1,0 +1,64 @@
+package session_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/service/session/sessiontest"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// readers gives how far a device has been told that others have read.
+func readers(got []wire.Reply, id chat.ConvID) map[chat.UserID]chat.Seq {
+	read := make(map[chat.UserID]chat.Seq)
+	for i := range got {
+		if got[i].Type == wire.MarksType && got[i].Conv == id {
+			for _, m := range got[i].Marks {
+				read[m.User] = m.Read
+			}
+		}
+	}
+	return read
+}
+
+func awaitReaders(t *testing.T, d *sessiontest.Device, want map[chat.UserID]chat.Seq) {
+	t.Helper()
+	d.Await(fmt.Sprint("that others have read ", want), func(got []wire.Reply) bool { return cmp.Equal(readers(got, "a"), want) })
+}
+
+// TestMarksOfOthers: who asks for them learns how far others have read, also what changes
+// while another node leads, and nobody else does.
+func TestMarksOfOthers(t *testing.T) {
+	c := sessiontest.New(t)
+	c.Do(t, fsm.RaiseLevel{To: fsm.Level2})
+	c.Room(t, "a", "bob", "cas", "dan")
+	c.Say(t, "a", 1, "hello")
+	deps := c.Deps()
+	ann, bob := sessiontest.Login(t, config(), deps, "ann", "phone"), sessiontest.Login(t, config(), deps, "bob", "phone")
+	mark := func(m conv.MarkItem) {
+		t.Helper()
+		m.Conv = "a"
+		c.Must(t, conv.Marks{Conv: "a", Items: []conv.MarkItem{m}})
+	}
+	mark(conv.MarkItem{User: "bob", Read: 2})
+	ann.Send(`{"type":"subscribe","ref":1,"conv":"a","marks":true}`)
+	bob.Send(`{"type":"subscribe","ref":2,"conv":"a"}`)
+	awaitReaders(t, ann, map[chat.UserID]chat.Seq{"bob": 2})
+	mark(conv.MarkItem{User: "dan", Read: 2, Delivered: 2, Private: true}) // of which nothing is told
+	mark(conv.MarkItem{User: "cas", Read: 2})
+	awaitReaders(t, ann, map[chat.UserID]chat.Seq{"bob": 2, "cas": 2})
+
+	c.Lead("n2")
+	c.Say(t, "a", 2, "nobody here is told of this")
+	mark(conv.MarkItem{User: "bob", Read: 3})
+	c.Lead("n1")
+	awaitReaders(t, ann, map[chat.UserID]chat.Seq{"bob": 3, "cas": 2})
+	if got := readers(bob.Got(), "a"); len(got) != 0 {
+		t.Errorf("who did not ask is told of %v", got)
+	}
+}

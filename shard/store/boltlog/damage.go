@@ -1,0 +1,29 @@
+//go:build !(riscv64 || loong64 || mips || mipsle || mips64 || mips64le)
+
+package boltlog
+
+import (
+	"errors"
+	"fmt"
+	"runtime/debug"
+
+	"go.etcd.io/bbolt"
+
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// guard calls fn, which uses the file at path, and gives [store.ErrCorrupt] if that is damaged. Bolt's
+// pages have no checksums: it meets a damaged one with a panic, or reads outside of its memory map.
+func guard(path string, fn func() error) (err error) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	defer func() {
+		if r := recover(); r != nil {
+			err = store.Corrupt(path, fmt.Errorf("%v", r))
+		}
+	}()
+	err = fn()
+	if errors.Is(err, bbolt.ErrInvalid) || errors.Is(err, bbolt.ErrChecksum) || errors.Is(err, bbolt.ErrVersionMismatch) {
+		return store.Corrupt(path, err)
+	}
+	return err
+}

@@ -1,0 +1,111 @@
+//go:build !(riscv64 || loong64 || mips || mipsle || mips64 || mips64le)
+
+package boltlog
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"go.etcd.io/bbolt"
+
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+const (
+	purgeSuffix   = ".purged" // of a file that takes the place of another
+	purgePairsMax = 256       // of one transaction, which are in memory
+)
+
+// Purge implements [store.Log]: Bolt leaves what is deleted in pages that are free.
+func (l *Log) Purge() error {
+	l.mu.Lock()
+	if l.closed {
+		l.mu.Unlock()
+		return store.ErrClosed
+	}
+	groups := make([]*group, 0, len(l.groups))
+	for _, g := range l.groups {
+		groups = append(groups, g)
+	}
+	l.mu.Unlock()
+	var errs []error
+	for _, g := range groups {
+		errs = append(errs, g.purge())
+	}
+	return errors.Join(errs...)
+}
+
+// purge exchanges the file for one with the same content and no free pages.
+func (g *group) purge() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	db := g.db.Load()
+	if g.err != nil || db == nil {
+		return g.err
+	}
+	g.swap.Lock() // who reads waits
+	defer g.swap.Unlock()
+	err := db.Close()
+	if err == nil {
+		err = guard(g.path, func() error { return rewrite(g.path) })
+	}
+	if oerr := g.open(); oerr != nil {
+		g.err = oerr // nothing can be written any more
+	}
+	return errors.Join(err, g.err)
+}
+
+func rewrite(path string) error {
+	fresh := path + purgeSuffix
+	if err := os.Remove(fresh); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	from, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true, Timeout: lockWait})
+	if err != nil {
+		return err
+	}
+	to, err := bbolt.Open(fresh, 0o600, &bbolt.Options{Timeout: lockWait})
+	if err != nil {
+		return errors.Join(err, from.Close())
+	}
+	if err := errors.Join(copyBuckets(to, from), to.Close(), from.Close()); err != nil {
+		return errors.Join(fmt.Errorf("write %s anew: %w", path, err), os.Remove(fresh))
+	}
+	if err := os.Rename(fresh, path); err != nil {
+		return err
+	}
+	return syncDir(filepath.Dir(path))
+}
+
+// copyBuckets copies all buckets, which have no others within. The new file is synced once, at
+// its end.
+func copyBuckets(to, from *bbolt.DB) error {
+	to.NoSync = true
+	err := from.View(func(old *bbolt.Tx) error {
+		return old.ForEach(func(name []byte, b *bbolt.Bucket) error {
+			rows := b.Cursor()
+			for k, v := rows.First(); ; {
+				err := to.Update(func(tx *bbolt.Tx) error {
+					into, err := tx.CreateBucketIfNotExists(name)
+					if err != nil {
+						return err
+					}
+					into.FillPercent = 0.9 // they come in order
+					for n := 0; n < purgePairsMax && k != nil; n++ {
+						if err := into.Put(k, v); err != nil {
+							return err
+						}
+						k, v = rows.Next()
+					}
+					return nil
+				})
+				if err != nil || k == nil {
+					return err
+				}
+			}
+		})
+	})
+	return errors.Join(err, to.Sync())
+}

@@ -1,0 +1,14 @@
+//go:build riscv64 || loong64 || mips || mipsle || mips64 || mips64le
+
+package boltlog
+
+import (
+	"errors"
+
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// Open refuses: raft-boltdb does not build for this processor.
+func Open(string, store.LogOptions) (store.Log, error) {
+	return nil, errors.New("logs in Bolt are not built for this processor: set storage.log to segment")
+}

@@ -1,0 +1,55 @@
+package pebblelog
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/chatnode/chatnode/shard/store"
+)
+
+// stopWrites is how many memtables there may be. Pebble keeps one file more of its own log
+// to be used again.
+const stopWrites = 4
+
+// Purge implements [store.Log].
+func (l *pebbleLog) Purge() error {
+	if err := l.open(); err != nil {
+		return err
+	}
+	l.purging.Lock()
+	defer l.purging.Unlock()
+	l.fs.fresh.Store(true)
+	defer l.fs.fresh.Store(false)
+	for range stopWrites + 3 { // each begins another file: those that are kept, the present one, and what these began
+		if err := l.fatal.Outlast(l.db.Flush); err != nil {
+			return fmt.Errorf("purge log: %w", err)
+		}
+	}
+	return l.engine.Compact(context.Background(), nil, []byte{0xff})
+}
+
+// freshFS can begin new files where Pebble would write over old ones, whose end stays.
+type freshFS struct {
+	vfs.FS
+	fresh *atomic.Bool
+}
+
+// Unwrap implements [vfs.FS].
+func (f freshFS) Unwrap() vfs.FS { return f.FS }
+
+// ReuseForWrite implements [vfs.FS].
+func (f freshFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if !f.fresh.Load() {
+		return f.FS.ReuseForWrite(from, to, category)
+	}
+	file, err := f.Create(to, category)
+	if err != nil {
+		return nil, err
+	}
+	return file, f.Remove(from)
+}
+
+var _ store.Log = (*pebbleLog)(nil)

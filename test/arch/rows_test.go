@@ -1,0 +1,212 @@
+package archtest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// row places a package, and all below its path, in the order of imports: a
+// package imports only packages of a lower rank. only, when given, narrows
+// that further to the named paths.
+type row struct {
+	path string
+	rank int
+	only []string
+}
+
+// rows is searched for the longest path that fits. The rank's first digit is
+// the row of docs/architecture.md; the second orders packages within it.
+var rows = []row{
+	{path: "chat", rank: 0},
+	{path: "merkle", rank: 1},
+	{path: "sealed", rank: 2},
+	{path: "internal", rank: 5},
+	{path: "shard", rank: 10},
+	{path: "wire", rank: 10},
+	{path: "fsm", rank: 11},
+	{path: "fsm/conv/rows", rank: 12},
+	{path: "fsm/conv/ids", rank: 13},
+	{path: "fsm/conv/reads", rank: 13},
+	{path: "fsm/conv/verify", rank: 14},
+	{path: "fsm/conv", rank: 15},
+	{path: "fsm/meta", rank: 12},
+	{path: "fsm/user", rank: 12},
+	{path: "fsm/move", rank: 13},
+	{path: "fsm/fsmtest", rank: 19},
+	{path: "shard/store", rank: 20},
+	{path: "auth", rank: 20},
+	{path: "shard/raftgroup", rank: 21},
+	{path: "service/feedcache", rank: 21},
+	{path: "service/search", rank: 22},
+	{path: "service/account/usersearch", rank: 23},
+	{path: "service/files/sniff", rank: 5},
+	{path: "service/files", rank: 21},
+	{path: "service/files/quorum", rank: 30},
+	{path: "service/files/gateway", rank: 31},
+	{path: "service/files/reconcile", rank: 31},
+	{path: "node/fileport", rank: 40},
+	{path: "service/session", rank: 31},
+	{path: "service/fanout", rank: 30},
+	{path: "service/presence", rank: 30},
+	{path: "shard/router", rank: 30},
+	{path: "service/push", rank: 31},
+	{path: "service/account", rank: 32},
+	{path: "service/account/sso", rank: 33},
+	{path: "service/push/provider", rank: 40},
+	{path: "client", rank: 40, only: []string{
+		"wire", "chat", "merkle", "sealed", "internal/emoji", "internal/mono", "internal/humanize", "internal/sabotage",
+	}},
+	{path: "api", rank: 40},
+	{path: "ws", rank: 40},
+	{path: "service/account/scim", rank: 40},
+	{path: "export", rank: 40},
+	{path: "node/peer", rank: 40},
+	{path: "shard/placement", rank: 40},
+	{path: "shard/mover", rank: 30},
+	{path: "service/backup", rank: 40},
+	{path: "web", rank: 40},
+	{path: "service/linkpreview", rank: 41},
+	{path: "node/fdbudget", rank: 41},
+	{path: "node/frontends", rank: 41},
+	{path: "node/datadir", rank: 42},
+	{path: "node/membership", rank: 50},
+	{path: "node/admin", rank: 50},
+	{path: "node/jobs", rank: 50},
+	{path: "node/rebuild", rank: 50},
+	{path: "node", rank: 51},
+	{path: "bench/plan", rank: 50, only: []string{}},
+	{path: "bench", rank: 50, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
+	{path: "test", rank: 60},
+	{path: "cmd", rank: 60},
+}
+
+func within(path, parent string) bool {
+	return path == parent || strings.HasPrefix(path, parent+"/")
+}
+
+func rowOf(path string) (row, bool) {
+	var best row
+	found := false
+	for _, r := range rows {
+		if within(path, r.path) && (!found || len(r.path) > len(best.path)) {
+			best, found = r, true
+		}
+	}
+	return best, found
+}
+
+func TestRows(t *testing.T) {
+	for _, p := range packages(t) {
+		own, ok := rowOf(p.rel())
+		if !ok {
+			t.Errorf("%s is in no row: place it in the table of this test, after thinking about who may import it", p.rel())
+			continue
+		}
+		for _, imp := range p.Imports {
+			path, inside := strings.CutPrefix(imp, module+"/")
+			if !inside {
+				continue
+			}
+			checkImport(t, p.rel(), own, path)
+		}
+	}
+}
+
+// TestRowsAreDocumented: docs/architecture.md has each package in its row, or one above or below it.
+func TestRowsAreDocumented(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join(root(), "docs", "architecture.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed := make(map[string][]string)
+	for _, line := range regexp.MustCompile(`(?m)^\| (\d) \| ([^|]+) \|`).FindAllStringSubmatch(string(page), -1) {
+		for _, name := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(line[2], -1) {
+			listed[line[1]] = append(listed[line[1]], strings.TrimSuffix(name[1], "/…"))
+		}
+	}
+	for _, r := range rows {
+		number := strconv.Itoa(r.rank / 10)
+		near := func(name string) bool { return within(r.path, name) || within(name, r.path) }
+		if !strings.HasSuffix(r.path, "test") && !slices.ContainsFunc(listed[number], near) {
+			t.Errorf("docs/architecture.md does not have %s in row %s of its table", r.path, number)
+		}
+	}
+}
+
+func checkImport(t *testing.T, from string, own row, to string) {
+	t.Helper()
+	target, ok := rowOf(to)
+	switch {
+	case !ok:
+		t.Errorf("%s imports %s, which is in no row", from, to)
+	case own.path == target.path:
+		// Packages of one subtree order themselves; Go forbids cycles.
+	case target.rank >= own.rank && !within(from, to):
+		t.Errorf("%s (rank %d) imports %s (rank %d): imports go downward only; let %s declare an interface that node fulfils", from, own.rank, to, target.rank, from)
+	}
+	if own.only == nil {
+		return
+	}
+	for _, allowed := range own.only {
+		if within(to, allowed) || own.path == target.path {
+			return
+		}
+	}
+	t.Errorf("%s imports %s: %s may import only %s", from, to, own.path, strings.Join(own.only, ", "))
+}
+
+// owners names who may import an outside library: the rest of the tree must be
+// able to live without it.
+var owners = []struct {
+	library string
+	paths   []string
+}{
+	{"github.com/hashicorp/raft", []string{"shard/raftgroup", "shard/store/boltlog"}}, // raft-boltdb takes its entries
+	{"github.com/hashicorp/raft-boltdb", []string{"shard/store/boltlog"}},
+	{"github.com/cockroachdb/pebble", []string{"shard/store", "internal/testkit/filescan"}},
+	{"github.com/labstack/echo", []string{"api"}},
+	{"github.com/rs/cors", []string{"api"}},
+	{"github.com/elimity-com/scim", []string{"service/account/scim"}},
+	{"github.com/scim2/filter-parser", []string{"service/account/scim"}},
+	{"github.com/olahol/melody", []string{"ws"}},
+	{"github.com/spf13/viper", []string{"internal/config"}},
+	{"github.com/spf13/cobra", []string{"cmd"}},
+	{"google.golang.org/grpc", []string{"node/peer"}},
+	{"go.opentelemetry.io", []string{"internal/trace"}},
+	{"github.com/golang-jwt/jwt", []string{"auth", "service/push"}},
+	{"github.com/klauspost/compress", []string{"service/backup"}},
+	{"filippo.io/age", []string{"service/backup"}},
+	{"golang.org/x/net/html", []string{"service/linkpreview"}},
+	{"github.com/evanw/esbuild", []string{"web/bundle"}},
+	{"github.com/minio/minio-go", []string{"internal/s3"}},
+	{"golang.org/x/image", []string{"client/preview", "service/account/sso"}},
+	{"github.com/anishathalye/porcupine", []string{"internal/testkit/check", "bench"}},
+}
+
+func TestLibrariesHaveOneOwner(t *testing.T) {
+	for _, p := range packages(t) {
+		for _, imp := range p.Imports {
+			for _, o := range owners {
+				if within(imp, o.library) || strings.HasPrefix(imp, o.library+"/v") {
+					if !anyWithin(p.rel(), o.paths) {
+						t.Errorf("%s imports %s, which only %s may", p.rel(), imp, strings.Join(o.paths, " and "))
+					}
+				}
+			}
+		}
+	}
+}
+
+func anyWithin(path string, parents []string) bool {
+	for _, parent := range parents {
+		if within(path, parent) {
+			return true
+		}
+	}
+	return false
+}
