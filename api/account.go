@@ -58,7 +58,7 @@ func (d device) of(c *call) account.Device {
 }
 
 // network is what who guesses passwords would have to change.
-func (c *call) network() string { return limit.Network(limit.Host(c.Request())) }
+func (c *call) network() string { return ratelimit.Network(ratelimit.Host(c.Request())) }
 
 // grant is the answer to who has signed in.
 type grant struct {

@@ -32,14 +32,14 @@ type Deps struct {
 	Tails     session.Tails
 	Verifier  *auth.Verifier
 	Accounts  *account.Service                        // nil when nobody signs in here
-	Company   *company.Service                        // nil when nobody signs in here
+	Company   *sso.Service                            // nil when nobody signs in here
 	PushKey   func() string                           // with which browsers subscribe to notices, "" when nobody is told of messages
 	Files     *Files                                  // nil where none are kept
 	Origins   *origin.Guard                           // of pages that may read the answers
 	Admit     func(r *http.Request, always bool) bool // whether its connection has a place; nil for yes
 	Places    int                                     // for connections, to name in a refusal
-	Writes    *limit.Rate                             // of each user; nil for any
-	BadTokens *limit.Rate                             // of each address; nil for any
+	Writes    *ratelimit.Rate                         // of each user; nil for any
+	BadTokens *ratelimit.Rate                         // of each address; nil for any
 	Meter     session.Meter                           // nil for none
 	Now       func() time.Time
 	Logger    *slog.Logger

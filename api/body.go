@@ -35,7 +35,7 @@ func (s *Server) read(c *call) (b []byte, err error) {
 	if err := c.acquireSlot(); err != nil {
 		return nil, err
 	}
-	if b, err = text.Decode(b); err != nil { // a file that was saved with a mark, or in UTF-16
+	if b, err = textfile.Decode(b); err != nil { // a file that was saved with a mark, or in UTF-16
 		return nil, chat.E("http", chat.InvalidUTF8, "the body is not UTF-8", err)
 	}
 	return b, nil

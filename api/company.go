@@ -15,7 +15,7 @@ func (s *Server) companyRoutes() {
 	if s.deps.Company == nil {
 		return
 	}
-	const of = company.Path + ":provider"
+	const of = sso.Path + ":provider"
 	s.get("/v1/sign-in", s.public(func(c *call) error { return c.json(http.StatusOK, s.deps.Company.Ways()) }))
 	s.echo.GET(of, s.steps((*call).readPath, s.beginSignIn))
 	s.echo.Match([]string{http.MethodGet, http.MethodPost}, of+"/callback", s.steps((*call).readPath, s.finishSignIn))
@@ -35,7 +35,7 @@ func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {
 }
 
 // redirect sends a browser on, unless there is an error.
-func (c *call) redirect(step company.Step, err error) error {
+func (c *call) redirect(step sso.Step, err error) error {
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (c *call) form() (url.Values, error) {
 }
 
 func (s *Server) beginSignIn(c *call) error {
-	return c.redirect(atProvider(c, func() (company.Step, error) { return s.deps.Company.Begin(c.Request(), c.name) }))
+	return c.redirect(atProvider(c, func() (sso.Step, error) { return s.deps.Company.Begin(c.Request(), c.name) }))
 }
 
 func (s *Server) finishSignIn(c *call) error {
@@ -69,11 +69,11 @@ func (s *Server) finishSignIn(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.redirect(atProvider(c, func() (company.Step, error) { return s.deps.Company.Finish(c.Request(), c.name, answer, c.network()) }))
+	return c.redirect(atProvider(c, func() (sso.Step, error) { return s.deps.Company.Finish(c.Request(), c.name, answer, c.network()) }))
 }
 
 func (s *Server) beginDevice(c *call) error {
-	return c.ok(atProvider(c, func() (company.Device, error) { return s.deps.Company.BeginDevice(c.ctx(), c.name, c.network()) }))
+	return c.ok(atProvider(c, func() (sso.Device, error) { return s.deps.Company.BeginDevice(c.ctx(), c.name, c.network()) }))
 }
 
 type signInCode struct {
@@ -82,7 +82,7 @@ type signInCode struct {
 }
 
 func (s *Server) redeem(c *call, body signInCode) error {
-	return c.ok(atProvider(c, func() (company.Redeemed, error) {
+	return c.ok(atProvider(c, func() (sso.Redeemed, error) {
 		return s.deps.Company.Redeem(c.ctx(), c.name, body.Code, body.Verifier, c.network())
 	}))
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/chatnode/chatnode/service/files/sniff"
 )
 
-func (f *fileAPI) find(c *call, preview bool) (ref front.Ref, found *front.Found, err error) {
+func (f *fileAPI) find(c *call, preview bool) (ref gateway.Ref, found *gateway.Found, err error) {
 	if ref, err = c.ref(); err == nil {
 		found, err = f.files.Find(c.ctx(), ref, preview)
 	}
@@ -32,8 +32,8 @@ func (f *fileAPI) find(c *call, preview bool) (ref front.Ref, found *front.Found
 // one of the few that package look knows. All else is a download.
 func setFileHeaders(c *call, mediaType, tag string) {
 	h, disposition, policy := c.Response().Header(), "inline", "same-origin"
-	if !look.Inline(mediaType) {
-		mediaType, disposition = look.Opaque, "attachment"
+	if !sniff.Inline(mediaType) {
+		mediaType, disposition = sniff.Opaque, "attachment"
 	}
 	if name := c.query.Get("name"); name != "" {
 		disposition = dispositionOf(disposition, name)
@@ -85,7 +85,7 @@ func (f *fileAPI) preview(c *call) error {
 		return err
 	}
 	return f.sending(c, func() error {
-		setFileHeaders(c, look.At(bytes.NewReader(picture)).Type, `"`+hex.EncodeToString(found.Sum[:])+`-preview"`)
+		setFileHeaders(c, sniff.At(bytes.NewReader(picture)).Type, `"`+hex.EncodeToString(found.Sum[:])+`-preview"`)
 		http.ServeContent(c.Response(), c.Request(), "", time.Time{}, bytes.NewReader(picture))
 		return nil
 	})

@@ -21,7 +21,7 @@ import (
 
 // Files is what the routes of files stand on.
 type Files struct {
-	*front.Service
+	*gateway.Service
 	Cluster string
 	Secret  func() *auth.HS256 // seals links
 }
@@ -71,14 +71,14 @@ func (s *Server) fileRoutes() {
 }
 
 // ref is the file that the path names.
-func (c *call) ref() (front.Ref, error) {
+func (c *call) ref() (gateway.Ref, error) {
 	id, err := chat.ParseClientID(c.name)
-	return front.Ref{User: c.who.User, Conv: c.conv, ID: id}, require(err == nil && !id.IsZero(), "the file in the path must be a UUID")
+	return gateway.Ref{User: c.who.User, Conv: c.conv, ID: id}, require(err == nil && !id.IsZero(), "the file in the path must be a UUID")
 }
 
 const filesPath = "/v1/files/"
 
-func filePath(ref front.Ref) string {
+func filePath(ref gateway.Ref) string {
 	return filesPath + url.PathEscape(string(ref.Conv)) + "/" + ref.ID.String()
 }
 
@@ -243,8 +243,8 @@ func (s *Server) interrupted() func() error {
 }
 
 // sourceOf reads the header Chatnode-Copy.
-func sourceOf(header string, user chat.UserID) (front.Ref, error) {
+func sourceOf(header string, user chat.UserID) (gateway.Ref, error) {
 	conv, file, _ := strings.Cut(header, "/")
 	id, err := chat.ParseClientID(file)
-	return front.Ref{User: user, Conv: chat.ConvID(conv), ID: id}, require(err == nil && chat.ValidConvID(conv), headerCopy+" must be CONVERSATION/FILE")
+	return gateway.Ref{User: user, Conv: chat.ConvID(conv), ID: id}, require(err == nil && chat.ValidConvID(conv), headerCopy+" must be CONVERSATION/FILE")
 }

@@ -47,7 +47,7 @@ func (s *Server) limitGuesses(next echo.HandlerFunc) echo.HandlerFunc {
 		if s.deps.BadTokens == nil || r.Header.Get(echo.HeaderAuthorization) == "" {
 			return next(c)
 		}
-		from := limit.Network(limit.Host(r))
+		from := ratelimit.Network(ratelimit.Host(r))
 		if wait := s.deps.BadTokens.Wait(from); wait > 0 {
 			return session.Later(chat.RateLimited, "too many tokens that do not hold came from this address; the limit is "+s.deps.BadTokens.String(), wait)
 		}

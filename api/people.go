@@ -95,8 +95,8 @@ func (s *Server) inCommon(c *call) error {
 // nameText reads the parameter q of a search for people.
 func (q *query) nameText() string {
 	text := q.Get("q")
-	if !utf8.ValidString(text) || utf8.RuneCountInString(text) > people.TextRunesMax {
-		q.fault("q", fmt.Sprintf("a text of at most %d characters", people.TextRunesMax))
+	if !utf8.ValidString(text) || utf8.RuneCountInString(text) > usersearch.TextRunesMax {
+		q.fault("q", fmt.Sprintf("a text of at most %d characters", usersearch.TextRunesMax))
 	}
 	return text
 }
@@ -104,13 +104,13 @@ func (q *query) nameText() string {
 func (s *Server) findPeople(c *call) error {
 	q := &c.query
 	search := account.Search{
-		Asker: c.who.User, Text: q.nameText(), Conv: chat.ConvID(q.Get("conv")), Limit: cmp.Or(int(q.number("limit", 1, people.FoundMax)), foundDefault),
+		Asker: c.who.User, Text: q.nameText(), Conv: chat.ConvID(q.Get("conv")), Limit: cmp.Or(int(q.number("limit", 1, usersearch.FoundMax)), foundDefault),
 	}
 	if search.Conv != "" && !chat.ValidConvID(search.Conv) {
 		q.fault("conv", "the id of a conversation")
 	}
 	partial := false
-	found, err := timed(c, func(ctx context.Context) (found []people.Person, err error) {
+	found, err := timed(c, func(ctx context.Context) (found []usersearch.Person, err error) {
 		found, partial, err = s.deps.Accounts.FindPeople(ctx, search)
 		return found, err
 	})

@@ -75,7 +75,7 @@ func (c *call) picture(read func(context.Context) ([]byte, error)) error {
 		caching = "private, max-age=31536000, immutable"
 	}
 	return c.transfer(func() {
-		setFileHeaders(c, look.At(bytes.NewReader(picture)).Type, `"`+version+`"`)
+		setFileHeaders(c, sniff.At(bytes.NewReader(picture)).Type, `"`+version+`"`)
 		c.Response().Header().Set(echo.HeaderCacheControl, caching)
 		http.ServeContent(c.Response(), c.Request(), "", time.Time{}, bytes.NewReader(picture))
 	})
@@ -92,7 +92,7 @@ func (c *call) readPicture() (picture []byte, err error) {
 		return nil, full
 	}
 	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
-	found := look.At(bytes.NewReader(picture))
+	found := sniff.At(bytes.NewReader(picture))
 	switch {
 	case tooLarge, max(found.Width, found.Height) > chat.PictureSideMax:
 		return nil, chat.E("picture", chat.TooLarge, fmt.Sprintf("a picture has at most 128 KiB and %d pixels on a side: make it smaller", chat.PictureSideMax), nil)

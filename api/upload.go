@@ -95,18 +95,18 @@ func (u *upload) Read(b []byte) (n int, err error) {
 }
 
 // receive runs fn with the request's body, and sets the headers of the progress that it returns.
-func (f *fileAPI) receive(c *call, fn func(front.Body) (front.Progress, error)) (front.Progress, error) {
+func (f *fileAPI) receive(c *call, fn func(gateway.Body) (gateway.Progress, error)) (gateway.Progress, error) {
 	r := c.Request()
 	digest, err := digestOf(r.Header.Get(headerDigest))
 	if err != nil {
-		return front.Progress{}, err
+		return gateway.Progress{}, err
 	}
 	c.releaseSlot() // the service has its own limit
 	u := &upload{body: r.Body, control: http.NewResponseController(c.Response().Writer), interrupted: f.interrupted()}
 	if r.ContentLength == 0 { // a copy may take longer than a request may be read
 		_ = u.control.SetReadDeadline(time.Time{})
 	}
-	p, err := fn(front.Body{Reader: u, Bytes: r.ContentLength, Digest: digest})
+	p, err := fn(gateway.Body{Reader: u, Bytes: r.ContentLength, Digest: digest})
 	if r.ContentLength <= unreadBytesMax && r.Header.Get("Expect") == "" {
 		_, _ = io.CopyN(io.Discard, u, unreadBytesMax)
 	}
@@ -139,24 +139,24 @@ func sizeIn(r *http.Request, header string) (int64, error) {
 
 func (f *fileAPI) create(c *call) (err error) {
 	r := c.Request()
-	ref := front.Ref{User: c.who.User, Conv: c.conv, ID: chat.ClientID(uuid.New())}
+	ref := gateway.Ref{User: c.who.User, Conv: c.conv, ID: chat.ClientID(uuid.New())}
 	if key := r.Header.Get(headerIdempotency); key != "" {
 		if ref.ID, err = keyOf(key); err != nil || ref.ID.IsZero() {
 			return invalid("the header " + headerIdempotency + " must be a UUID: it becomes the id of the file")
 		}
 	}
-	p, err := f.receive(c, func(body front.Body) (front.Progress, error) {
+	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
 			from, err := sourceOf(header, ref.User)
 			mayRead := session.Permit(&c.who, auth.Read, nil) // a key that only sends could otherwise read by its copies
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" has no body")); err != nil {
-				return front.Progress{}, err
+				return gateway.Progress{}, err
 			}
 			return f.files.Copy(c.ctx(), from, ref)
 		}
 		length, err := lengthOf(r)
 		if err != nil {
-			return front.Progress{}, err
+			return gateway.Progress{}, err
 		}
 		return f.files.Create(c.ctx(), ref, length, body)
 	})
@@ -189,7 +189,7 @@ func (f *fileAPI) patch(c *call) error {
 	if err = cmp.Or(badRef, err); err != nil {
 		return err
 	}
-	p, err := f.receive(c, func(body front.Body) (front.Progress, error) { return f.files.Append(c.ctx(), ref, offset, body) })
+	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) { return f.files.Append(c.ctx(), ref, offset, body) })
 	if err == nil && r.Header.Get(headerTus) != "" {
 		return c.NoContent(http.StatusNoContent)
 	}
@@ -210,7 +210,7 @@ func (f *fileAPI) overridden(c *call) error {
 func (f *fileAPI) status(c *call) error {
 	ref, err := c.ref()
 	if err == nil {
-		_, err = f.receive(c, func(front.Body) (front.Progress, error) { return f.files.Status(c.ctx(), ref) })
+		_, err = f.receive(c, func(gateway.Body) (gateway.Progress, error) { return f.files.Status(c.ctx(), ref) })
 	}
 	return c.empty(http.StatusOK, err)
 }

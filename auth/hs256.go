@@ -28,7 +28,7 @@ func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error
 	for _, secret := range append([][]byte{secret}, accepted...) {
 		all := keys(secret)
 		if len(all) == 0 {
-			return nil, fmt.Errorf("auth secret: %d bytes, want at least %d", len(text.Word(secret)), SecretBytesMin)
+			return nil, fmt.Errorf("auth secret: %d bytes, want at least %d", len(textfile.Word(secret)), SecretBytesMin)
 		}
 		for _, key := range all {
 			s.keys.Keys = append(s.keys.Keys, []byte(key))
@@ -50,9 +50,9 @@ func Key(secret []byte) []byte {
 // are signs with the mark, and verifies so. Thus a marked file gives a key with its mark,
 // which all take, and any other one the secret itself.
 func keys(secret []byte) []string {
-	all := text.Readings(secret)
+	all := textfile.Readings(secret)
 	if word := all[0]; len(word) >= SecretBytesMin {
-		marked := text.Marked(word)
+		marked := textfile.Marked(word)
 		if len(all) > 1 && slices.Contains(marked, all[1]) {
 			all[0], all[1] = all[1], all[0]
 		}

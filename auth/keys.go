@@ -57,7 +57,7 @@ func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 			set = append(set, IssuerKey{id, algorithm, []byte(key)})
 		}
 		if len(set) == 0 {
-			return nil, fmt.Errorf("the secret has %d bytes, want at least %d", len(text.Word(content)), SecretBytesMin)
+			return nil, fmt.Errorf("the secret has %d bytes, want at least %d", len(textfile.Word(content)), SecretBytesMin)
 		}
 		return set, nil
 	}
@@ -72,11 +72,11 @@ func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 }
 
 func publicKey(content []byte) (any, error) {
-	content, err := text.Decode(content)
+	content, err := textfile.Decode(content)
 	if err != nil {
 		return nil, err
 	}
-	block, _ := pem.Decode(text.Lines(content))
+	block, _ := pem.Decode(textfile.Lines(content))
 	switch {
 	case block == nil:
 		return nil, errors.New("want a public key in PEM (-----BEGIN PUBLIC KEY-----)")

@@ -12,5 +12,5 @@ func fault(op string, code chat.Code, msg string, cause error) *chat.Error {
 	if msg == "" {
 		msg = wire.FaultOf(code).Title
 	}
-	return sentence.New(op, code, msg, cause)
+	return humanize.New(op, code, msg, cause)
 }

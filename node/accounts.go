@@ -16,7 +16,7 @@ import (
 
 // startAccounts signs people in, and notices who has signed out.
 func (n *process) startAccounts(sockets *session.Registry) {
-	findable, _ := people.ParseReach(cmp.Or(n.cfg.Auth.Findable, people.Shared.String())) // it was validated
+	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // it was validated
 	n.accounts = account.New(account.Deps{
 		Store: n.router, Secret: n.own.Load, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords,

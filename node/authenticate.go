@@ -59,7 +59,7 @@ func givenSecret(c Config, dev bool) (string, error) {
 		return "", errors.New("auth.secret: without a secret nobody can prove who they are: " +
 			"give --auth-secret-file (head -c 32 /dev/urandom | base64 > FILE), or try chatnode dev")
 	case auth.Key([]byte(secret)) == nil:
-		return "", fmt.Errorf("auth.secret: %d bytes, want at least %d", len(text.Word([]byte(secret))), auth.SecretBytesMin)
+		return "", fmt.Errorf("auth.secret: %d bytes, want at least %d", len(textfile.Word([]byte(secret))), auth.SecretBytesMin)
 	}
 	return secret, nil
 }
@@ -67,10 +67,10 @@ func givenSecret(c Config, dev bool) (string, error) {
 // doubtSecret says what speaks against a secret that nodes take all the same, since
 // clusters run with it: that it is short, or that another one was meant.
 func doubtSecret(secret string) (short, odd error) {
-	if n := len(text.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
+	if n := len(textfile.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
 		short = fmt.Errorf("auth.secret: %d bytes can be guessed, want at least %d (head -c 32 /dev/urandom | base64 > FILE)", n, auth.SecretBytesNew)
 	}
-	if doubt := text.Doubt([]byte(secret)); doubt != "" {
+	if doubt := textfile.Doubt([]byte(secret)); doubt != "" {
 		odd = errors.New("auth.secret: " + doubt)
 	}
 	return short, odd
@@ -160,7 +160,7 @@ func (n *process) openAuth(secret string) (err error) {
 // useSecrets signs and verifies by a secret, and verifies by others, too; tokens of any other
 // one end. An empty file holds no secret, so that it can lie ready for the next change.
 func (n *process) useSecrets(secret []byte, accepted [][]byte) error {
-	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return text.Word(b) == "" })
+	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return textfile.Word(b) == "" })
 	own, err := auth.NewHS256(secret, n.cfg.Auth.Audience, accepted...)
 	if err == nil {
 		n.own.Store(own)

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node/jobs"
-	filefront "github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/files/offload"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -19,11 +19,11 @@ import (
 const bucketEvery = 10 * time.Second
 
 // openBucket returns nil where files.s3 is not set.
-func (n *process) openBucket() (filefront.Bucket, error) {
+func (n *process) openBucket() (gateway.Bucket, error) {
 	if n.cfg.Files.S3 == "" {
 		return nil, nil
 	}
-	store, err := bucket.Open(n.cfg.Files.S3, os.Getenv)
+	store, err := offload.Open(n.cfg.Files.S3, os.Getenv)
 	if err != nil {
 		return nil, permanent.Error(fmt.Errorf("files.s3: %w", err))
 	}
@@ -37,10 +37,10 @@ func (n *Node) fillBucket() {
 	if n.uploads.bucket == nil {
 		return
 	}
-	move := duty.Bucket{
+	move := jobs.Bucket{
 		Every: min(bucketEvery, n.cfg.Storage.EraseWithin/4), Store: n.uploads.bucket,
 		Map: n.router.Map, Led: n.host.Led, Propose: n.host.Propose, Fates: n.fileFates, Logger: n.log,
-		View: func(g shard.GroupID) (duty.View, error) { return n.host.View(g) },
+		View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
 		Open: func(ctx context.Context, f rows.File) (io.ReadCloser, error) {
 			return n.uploads.service.OpenStored(ctx, f, false, 0, f.Size)
 		},

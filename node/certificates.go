@@ -120,12 +120,12 @@ func peerTLS(cert, key, ca []byte) (*peerTrust, error) {
 	if err != nil {
 		return nil, err
 	}
-	ca, err = text.Decode(ca)
+	ca, err = textfile.Decode(ca)
 	if err != nil {
 		return nil, fmt.Errorf("tls.peer_ca: %w", err)
 	}
 	pool, trust := x509.NewCertPool(), &peerTrust{}
-	for block, rest := pem.Decode(text.Lines(ca)); block != nil; block, rest = pem.Decode(rest) {
+	for block, rest := pem.Decode(textfile.Lines(ca)); block != nil; block, rest = pem.Decode(rest) {
 		c, err := x509.ParseCertificate(block.Bytes)
 		if block.Type != "CERTIFICATE" || err != nil {
 			continue // keys and comments may be there, too
@@ -151,14 +151,14 @@ func peerTLS(cert, key, ca []byte) (*peerTrust, error) {
 
 // keyPair reads a certificate with its chain, and its key.
 func keyPair(setting string, cert, key []byte) (*tls.Certificate, error) {
-	cert, err := text.Decode(cert)
+	cert, err := textfile.Decode(cert)
 	if err == nil {
-		key, err = text.Decode(key)
+		key, err = textfile.Decode(key)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", setting, err)
 	}
-	cert, key = text.Lines(cert), text.Lines(key)
+	cert, key = textfile.Lines(cert), textfile.Lines(key)
 	begin, end := []byte("-----BEGIN"), []byte("-----END")
 	if bytes.Count(cert, begin) > bytes.Count(cert, end) {
 		return nil, fmt.Errorf("%s: the file of the certificate breaks off", setting)
@@ -173,7 +173,7 @@ func keyPair(setting string, cert, key []byte) (*tls.Certificate, error) {
 // insteadOfPEM says what a file is in which no certificate or key was found.
 func insteadOfPEM(b []byte) string {
 	block, _ := pem.Decode(b)
-	switch _, err := text.Plain(b); {
+	switch _, err := textfile.Plain(b); {
 	case bytes.HasPrefix(b, []byte{0x30, 0x82}):
 		return " (it is DER; want PEM: openssl x509 -inform der, or openssl pkey -inform der)"
 	case bytes.Contains(b, []byte("ENCRYPTED")):

@@ -12,8 +12,8 @@ import (
 )
 
 // memberDeps are what a member of a cluster needs of this node.
-func (n *Node) memberDeps() member.Deps {
-	return member.Deps{
+func (n *Node) memberDeps() membership.Deps {
+	return membership.Deps{
 		Dir: n.dir, Peers: slices.Concat(n.how.JoinPeers, n.how.Peers), Dial: n.dialer(peer.ALPN), TLS: n.peerTLS() != nil, Secret: n.tokenMark, Logger: n.log,
 		Node: shard.Node{ID: n.self, Client: n.addrs.Client, Peer: n.addrs.Peer, Zone: n.cfg.Zone, State: shard.Active, Level: uint32(fsm.LevelMax)},
 		Keys: n.keys, CertificateLife: n.cfg.TLS.PeerLife, Prover: n.prover, JoinTokens: n.cfg.Cluster.joinToken,
@@ -21,12 +21,12 @@ func (n *Node) memberDeps() member.Deps {
 }
 
 // resolveCluster finds out which cluster this node is part of.
-func (n *Node) resolveCluster(ctx context.Context) (member.Membership, error) {
+func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error) {
 	c, auto := &n.cfg.Cluster, n.cfg.NodeID == AutoID
 	if auto {
 		n.self = shard.NodeID(hostName())
 	}
-	m, err := member.Resolve(ctx, n.memberDeps(), member.Config{
+	m, err := membership.Resolve(ctx, n.memberDeps(), membership.Config{
 		AnyID: n.how.AnyID || auto, AutoID: auto, Lobby: n.lobby,
 		Bootstrap: n.how.Bootstrap, JoinPeers: n.how.JoinPeers, JoinTimeout: c.JoinTimeout,
 		Groups: c.Groups, HasToken: c.JoinToken != "" || c.JoinTokenFile != "", Tokens: c.joinToken, Unfit: n.unfit,

@@ -100,7 +100,7 @@ func (i Issuer) admit() func(claims []byte) error {
 }
 
 func readClientSecret(content []byte) (string, error) {
-	secret := text.Word(content)
+	secret := textfile.Word(content)
 	if secret == "" {
 		return "", errors.New("client_secret_file: the file is empty; leave the setting out for a client without a secret")
 	}
@@ -132,7 +132,7 @@ func (n *process) startCompany() error {
 		TLSHandshakeTimeout: headerTimeout, MaxResponseHeaderBytes: headerBytesMax,
 	}
 	n.onStop("connections to identity providers", direct.CloseIdleConnections)
-	var providers []company.Provider
+	var providers []sso.Provider
 	for at, conf := range n.cfg.Auth.Issuers {
 		if !conf.signsIn() {
 			continue
@@ -147,7 +147,7 @@ func (n *process) startCompany() error {
 		if conf.Issuer == oidc.Apple {
 			every = checkEveryMax
 		}
-		providers = append(providers, company.Provider{
+		providers = append(providers, sso.Provider{
 			Config: oidc.Config{
 				Issuer: conf.Issuer, ClientID: conf.ClientID, Secret: secret, Scopes: conf.Scopes, Parameters: parameters, Keys: n.issuers[at].Keys,
 				Groups: len(conf.AdminGroups) > 0 || required["groups"] != nil, Plain: n.cfg.Insecure, Transport: direct,
@@ -157,7 +157,7 @@ func (n *process) startCompany() error {
 			Require: required, PublicURL: strings.ToLower(strings.TrimSuffix(conf.PublicURL, "/")), CheckEvery: cmp.Or(conf.CheckEvery, every),
 		})
 	}
-	n.company = company.New(company.Deps{
+	n.company = sso.New(sso.Deps{
 		Accounts: n.accounts, Secret: n.own.Load, Cluster: n.cluster, PictureWait: pictureWait, Now: time.Now, Log: n.log,
 		Count:    n.metrics.companyEvents(),
 		Internet: &http.Transport{DialContext: provider.NewGuard(nil).DialContext, DisableKeepAlives: true, MaxResponseHeaderBytes: headerBytesMax},

@@ -169,7 +169,7 @@ func Default() Config {
 		TLS:       TLS{PeerAuto: true, PeerLife: 90 * 24 * time.Hour},
 		Storage:   Storage{Log: "segment", ReserveBytes: 512 << 20, CacheBytes: 64 << 20, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour},
 		Files:     defaultFiles(),
-		Auth:      Auth{Registration: account.Invite, Inviters: account.Members, Passwords: true, Findable: people.Shared.String()},
+		Auth:      Auth{Registration: account.Invite, Inviters: account.Members, Passwords: true, Findable: usersearch.Shared.String()},
 		Raft:      Raft{ElectionTimeout: time.Second},
 		Cluster:   Cluster{Groups: 8, Replicas: 3, JoinTimeout: time.Minute},
 		Presence:  Presence{Profile: "standard", Default: wire.StateOnline.String()},
@@ -259,8 +259,8 @@ func (c Config) ValidateFrontend() error {
 	if r := c.Auth.Registration; r != "" && !slices.Contains(account.Registrations(), r) {
 		errs.add("auth.registration: %q is none of %s", c.Auth.Registration, strings.Join(account.Registrations(), ", "))
 	}
-	if _, ok := people.ParseReach(c.Auth.Findable); !ok && c.Auth.Findable != "" {
-		errs.add("auth.findable: %q is none of %s", c.Auth.Findable, strings.Join(people.Reaches(), ", "))
+	if _, ok := usersearch.ParseReach(c.Auth.Findable); !ok && c.Auth.Findable != "" {
+		errs.add("auth.findable: %q is none of %s", c.Auth.Findable, strings.Join(usersearch.Reaches(), ", "))
 	}
 	if i := c.Auth.Inviters; i != "" && i != account.Members && i != account.Admins {
 		errs.add("auth.inviters: %q is neither %s nor %s", i, account.Members, account.Admins)
@@ -271,7 +271,7 @@ func (c Config) ValidateFrontend() error {
 	errs = append(errs, c.Files.validate())
 	errs.atLeast("memory.limit_bytes", c.Memory.LimitBytes, 0)
 	errs.atLeast("memory.gc_percent", int64(c.Memory.GCPercent), 10)
-	if _, err := limit.ParseProxies(c.Proxies); err != nil {
+	if _, err := ratelimit.ParseProxies(c.Proxies); err != nil {
 		errs.add("proxies: %w", err)
 	}
 	errs.within("limits.upgrades", c.Limits.Upgrades, 0, 1e6)
@@ -402,10 +402,10 @@ func (c Cluster) joinToken() ([]string, error) {
 	if err != nil || given == "" {
 		return nil, err
 	}
-	if doubt := text.Doubt([]byte(given)); doubt != "" {
+	if doubt := textfile.Doubt([]byte(given)); doubt != "" {
 		return nil, fmt.Errorf("cluster.join_token: %s", doubt)
 	}
-	return text.Readings([]byte(given)), nil
+	return textfile.Readings([]byte(given)), nil
 }
 
 func fromFile(key, value, file string) (string, error) {
@@ -415,11 +415,11 @@ func fromFile(key, value, file string) (string, error) {
 	if value != "" {
 		return "", fmt.Errorf("%s and %s_file: give one of them", key, key)
 	}
-	content, err := text.ReadFile(file)
+	content, err := textfile.ReadFile(file)
 	if err != nil {
 		return "", fmt.Errorf("%s_file: %w", key, err)
 	}
-	if text.Word(content) == "" { // as if it had not been given, another would be made
+	if textfile.Word(content) == "" { // as if it had not been given, another would be made
 		return "", fmt.Errorf("%s_file: %s is empty", key, file)
 	}
 	return string(content), nil

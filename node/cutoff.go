@@ -61,20 +61,20 @@ func (n *process) verifySocket(token string) (auth.Principal, error) {
 
 // startHerald begins to remember the front-ends, and to call those that do not know where this node is.
 func (n *Node) startHerald() {
-	h := &directory.Herald{
-		Dir: n.dir.Path(), Fronts: n.fronts, Every: cmp.Or(n.how.patience, directory.Every), Logger: n.log,
-		Moved: func() directory.Moved {
-			return directory.Moved{Peer: n.addrs.Peer, Proof: n.prover().Prove(directory.MovedText(n.cluster, n.addrs.Peer))}
+	h := &frontends.Herald{
+		Dir: n.dir.Path(), Fronts: n.fronts, Every: cmp.Or(n.how.patience, frontends.Every), Logger: n.log,
+		Moved: func() frontends.Moved {
+			return frontends.Moved{Peer: n.addrs.Peer, Proof: n.prover().Prove(frontends.MovedText(n.cluster, n.addrs.Peer))}
 		},
 	}
 	n.background("herald", h.Run)
 }
 
-// serveMoved hears a [directory.Herald].
+// serveMoved hears a [frontends.Herald].
 func (f *Frontend) serveMoved(w http.ResponseWriter, r *http.Request) {
-	var m directory.Moved
-	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, directory.ReportBytesMax)).Decode(&m)
-	if err != nil || !f.prover().Proves(directory.MovedText(f.cluster, m.Peer), m.Proof) {
+	var m frontends.Moved
+	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, frontends.ReportBytesMax)).Decode(&m)
+	if err != nil || !f.prover().Proves(frontends.MovedText(f.cluster, m.Peer), m.Proof) {
 		p := wire.ProblemOf(chat.E("moved", chat.Forbidden, "only nodes of this cluster use this route", err))
 		p.RequestID = w.Header().Get("X-Request-Id")
 		p.SetHeaders(w.Header().Set)

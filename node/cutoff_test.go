@@ -60,7 +60,7 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	defer socket.Close()
 	socket.WriteMessage(websocket.TextMessage, []byte(`{"type":"hello","ref":1,"token":"`+ann.token+`"}`))
 	eventually(t, "the node remembers the front-end", func() bool {
-		_, err := os.Stat(filepath.Join(c.DataDir, directory.KeptFile))
+		_, err := os.Stat(filepath.Join(c.DataDir, frontends.KeptFile))
 		return err == nil
 	})
 
@@ -78,7 +78,7 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	if !websocket.IsCloseError(err, 4005) {
 		t.Errorf("the socket ends with %v, want the code of unavailable", err)
 	}
-	if res, _ := ann.do("POST", directory.MovedPath, `{"peer":"`+peers[1]+`","proof":"AAAA"}`); res.StatusCode != http.StatusForbidden {
+	if res, _ := ann.do("POST", frontends.MovedPath, `{"peer":"`+peers[1]+`","proof":"AAAA"}`); res.StatusCode != http.StatusForbidden {
 		t.Errorf("an address without a proof is answered by %s", res.Status)
 	}
 

@@ -55,11 +55,11 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 		return dst, err
 	}
 	answer := answerRead(n.search, &n.guesses)
-	if people.IsRead(req) {
+	if usersearch.IsRead(req) {
 		answer = n.people.Answer
 	}
 	dst, err := answer(dst, n.lists.Over(r), g, req)
-	if errors.Is(err, store.ErrCorrupt) && member.Replaceable(n.agent.Map(), n.self) {
+	if errors.Is(err, store.ErrCorrupt) && membership.Replaceable(n.agent.Map(), n.self) {
 		err = chat.E("read", chat.Unavailable, "the replica here is damaged", nil)
 	}
 	return dst, err
@@ -71,7 +71,7 @@ const restartAdvice = "start the node again, and it copies its data from the oth
 func (n *Node) fatal(err error) {
 	if errors.Is(err, store.ErrCorrupt) {
 		m, _ := datadir.ReadMap(n.cfg.DataDir) // without a map no other copy is known
-		if member.Replaceable(m, n.self) && !permanent.Marked(err) {
+		if membership.Replaceable(m, n.self) && !permanent.Marked(err) {
 			n.noteDamage(err)
 			err = permanent.Transient(damageError(err, restartAdvice))
 		} else {
@@ -110,13 +110,13 @@ func (n *Node) discardStores(ctx context.Context, damage error) error {
 	if err != nil {
 		return err
 	}
-	if !member.Replaceable(m, id.Node) {
+	if !membership.Replaceable(m, id.Node) {
 		return errors.New("a repair needs three replicas of every group")
 	}
 	if _, ok := m.Node(id.Node); !ok {
 		return errors.New("the directory is not that of a member")
 	}
-	if err := member.LoadCertificate(dir, n.keys, m, n.log); err != nil {
+	if err := membership.LoadCertificate(dir, n.keys, m, n.log); err != nil {
 		return err
 	}
 	pool := peer.NewPool(peer.DefaultConfig(), peer.PoolDeps{
@@ -130,7 +130,7 @@ func (n *Node) discardStores(ctx context.Context, damage error) error {
 	n.log.Warn("stored data is damaged: asking the other nodes to go on without the replicas here", "damage", damage)
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Cluster.JoinTimeout)
 	defer cancel()
-	if err := member.LeaveAll(ctx, pool, m, id.Node); err != nil {
+	if err := membership.LeaveAll(ctx, pool, m, id.Node); err != nil {
 		return err
 	}
 	return datadir.DiscardStores(dir)

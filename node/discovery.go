@@ -14,10 +14,10 @@ import (
 )
 
 // whoTakesClients gives the front-ends, and the store nodes where there is none.
-func (n *process) whoTakesClients(frontends func(context.Context) []directory.Frontend) func(context.Context) []directory.Frontend {
-	return func(ctx context.Context) []directory.Frontend {
-		all := frontends(ctx)
-		if slices.ContainsFunc(all, func(f directory.Frontend) bool { return !f.Draining }) {
+func (n *process) whoTakesClients(listed func(context.Context) []frontends.Frontend) func(context.Context) []frontends.Frontend {
+	return func(ctx context.Context) []frontends.Frontend {
+		all := listed(ctx)
+		if slices.ContainsFunc(all, func(f frontends.Frontend) bool { return !f.Draining }) {
 			return all
 		}
 		m := n.view.Map()
@@ -27,7 +27,7 @@ func (n *process) whoTakesClients(frontends func(context.Context) []directory.Fr
 		all = nil
 		for _, s := range m.Nodes {
 			if s.ID == n.self && !n.draining.Load() || s.State == shard.Active && n.pool.Up(s.ID) {
-				all = append(all, directory.Frontend{ID: s.ID, Client: s.Client, URL: n.socketOf(s.Client), Zone: s.Zone})
+				all = append(all, frontends.Frontend{ID: s.ID, Client: s.Client, URL: n.socketOf(s.Client), Zone: s.Zone})
 			}
 		}
 		return all
@@ -35,10 +35,10 @@ func (n *process) whoTakesClients(frontends func(context.Context) []directory.Fr
 }
 
 // storeNodes gives the sockets of all nodes in the map, running or not.
-func (n *process) storeNodes() (all []directory.Frontend) {
+func (n *process) storeNodes() (all []frontends.Frontend) {
 	if m := n.view.Map(); m != nil {
 		for _, s := range m.Nodes {
-			all = append(all, directory.Frontend{URL: n.socketOf(s.Client)})
+			all = append(all, frontends.Frontend{URL: n.socketOf(s.Client)})
 		}
 	}
 	return all
@@ -51,11 +51,11 @@ func (n *process) socketOf(client string) string {
 
 // reports tells the store nodes of this front-end, and at once when it begins to drain.
 func (f *Frontend) reports(ctx context.Context) {
-	var cpu directory.Processors
-	tick := time.NewTicker(directory.Every)
+	var cpu frontends.Processors
+	tick := time.NewTicker(frontends.Every)
 	defer tick.Stop()
 	for {
-		own := directory.Frontend{
+		own := frontends.Frontend{
 			ID: f.self, Client: f.addrs.Client, URL: f.socketOf(f.addrs.Client), Zone: f.cfg.Zone, Version: f.how.Version, Level: uint32(fsm.LevelMax),
 			Connections: f.front.ws.Len(), Limit: f.front.limit, Draining: f.draining.Load() || f.stopping.Load(), KeyIDs: f.keyIDs(),
 			Trust: f.attached.Followed(),
@@ -82,15 +82,15 @@ func (f *Frontend) report() {
 // others is what a store node has told of all front-ends.
 type others struct {
 	mu   sync.Mutex // guards what follows; held while a node is asked
-	list []directory.Frontend
+	list []frontends.Frontend
 	at   int64 // as mono.Now; 0 for never
 }
 
 // frontends asks a store node which front-ends there are, not more often than they report.
-func (f *Frontend) frontends(ctx context.Context) []directory.Frontend {
+func (f *Frontend) frontends(ctx context.Context) []frontends.Frontend {
 	f.others.mu.Lock()
 	defer f.others.mu.Unlock()
-	if f.others.at != 0 && mono.Since(f.others.at) < directory.Every {
+	if f.others.at != 0 && mono.Since(f.others.at) < frontends.Every {
 		return f.others.list
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
@@ -103,7 +103,7 @@ func (f *Frontend) frontends(ctx context.Context) []directory.Frontend {
 		if err != nil {
 			continue
 		}
-		if all, err := directory.ReadListing(b); err == nil {
+		if all, err := frontends.ReadListing(b); err == nil {
 			f.others.list, f.others.at = all, mono.Now()
 			break
 		}

@@ -21,7 +21,7 @@ import (
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/peer"
 	"github.com/chatnode/chatnode/service/files"
-	filefront "github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/files/offload"
 	"github.com/chatnode/chatnode/service/files/quorum"
 	"github.com/chatnode/chatnode/service/files/reconcile"
@@ -49,7 +49,7 @@ func (f Files) validate() error {
 	if f.Keep != 0 && f.Keep < time.Second {
 		errs.add("files.keep: %v is neither 0 nor at least 1s", f.Keep)
 	}
-	if _, err := bucket.ParseSetting(f.S3); f.S3 != "" && err != nil {
+	if _, err := offload.ParseSetting(f.S3); f.S3 != "" && err != nil {
 		errs.add("files.s3: %v", err)
 	}
 	return errors.Join(errs...)
@@ -58,11 +58,11 @@ func (f Files) validate() error {
 // uploads are the parts that have to do with files. A front-end has neither directory nor keeper.
 type uploads struct {
 	dir     *files.Dir
-	keeper  *keeper.Keeper
+	keeper  *reconcile.Keeper
 	port    net.Listener // the files' share of the peer port
 	client  *fileport.Client
-	service *filefront.Service
-	bucket  *bucket.Store // nil without files.s3
+	service *gateway.Service
+	bucket  *offload.Store // nil without files.s3
 }
 
 // openFiles opens the directory, before any replica runs.
@@ -81,17 +81,17 @@ func (n *Node) openFiles() (err error) {
 	if err != nil {
 		return err
 	}
-	n.uploads.keeper = keeper.New(n.uploads.dir, keeper.Deps{
+	n.uploads.keeper = reconcile.New(n.uploads.dir, reconcile.Deps{
 		Map: func() *shard.Map { return n.agent.Map() }, Holds: n.holds, CatchUp: n.catchUp, Logger: n.log, Replicas: n.fileReplicas, Fates: n.fileFates,
-		View: func(g shard.GroupID) (keeper.View, error) {
+		View: func(g shard.GroupID) (reconcile.View, error) {
 			v, err := n.host.View(g)
 			if err == nil {
 				v.ShowHidden()
 			}
 			return v, err
 		},
-		Others: func(g shard.GroupID) []spread.Replica {
-			return slices.DeleteFunc(append(n.fileReplicas(g), n.otherDirs(g)...), func(r spread.Replica) bool { return r == n.uploads.dir })
+		Others: func(g shard.GroupID) []quorum.Replica {
+			return slices.DeleteFunc(append(n.fileReplicas(g), n.otherDirs(g)...), func(r quorum.Replica) bool { return r == n.uploads.dir })
 		},
 	})
 	return nil
@@ -169,7 +169,7 @@ func (n *process) connectFiles(id peer.Identity) error {
 		},
 	}
 	cfg := n.cfg.Files
-	n.uploads.service = filefront.New(filefront.Config{MaxBytes: cfg.MaxBytes, UserBytes: cfg.UserBytes, Keep: cfg.Keep}, filefront.Deps{
+	n.uploads.service = gateway.New(gateway.Config{MaxBytes: cfg.MaxBytes, UserBytes: cfg.UserBytes, Keep: cfg.Keep}, gateway.Deps{
 		Backend: n.router, Replicas: n.fileReplicas, Others: n.otherDirs, Bucket: large,
 	})
 	n.onStop("file connections", func() { n.uploads.client.Close(); n.uploads.service.Close() })
@@ -177,8 +177,8 @@ func (n *process) connectFiles(id peer.Identity) error {
 }
 
 // fileReplicas returns the directories of a group's replicas: the own one, then those of nodes that are reached, then the rest.
-func (n *process) fileReplicas(g shard.GroupID) []spread.Replica {
-	var own, up, down []spread.Replica
+func (n *process) fileReplicas(g shard.GroupID) []quorum.Replica {
+	var own, up, down []quorum.Replica
 	if row, ok := n.view.Map().Group(g); ok {
 		for _, id := range row.Replicas {
 			switch {
@@ -196,19 +196,19 @@ func (n *process) fileReplicas(g shard.GroupID) []spread.Replica {
 
 // otherDirs returns the directories of the nodes without a replica of a group. Those that slots are moving from come first, and
 // count even while they are not reached: their files are not lost. Of the rest, those that are reached follow.
-func (n *process) otherDirs(g shard.GroupID) []spread.Replica {
+func (n *process) otherDirs(g shard.GroupID) []quorum.Replica {
 	m := n.view.Map()
 	row, ok := m.Group(g)
 	if !ok {
 		return nil
 	}
 	move, moving := m.MoveOf(g)
-	var from, rest []spread.Replica
+	var from, rest []quorum.Replica
 	for i := range m.Nodes {
 		switch id := m.Nodes[i].ID; {
 		case row.Has(id):
 		case id == n.self && n.uploads.dir != nil:
-			from = slices.Insert(from, 0, spread.Replica(n.uploads.dir))
+			from = slices.Insert(from, 0, quorum.Replica(n.uploads.dir))
 		case moving && m.Groups[move.From].Has(id):
 			from = append(from, n.uploads.client.Replica(id))
 		case n.pool.Up(id):
@@ -229,9 +229,9 @@ func (n *Node) serveFiles(peers *peer.Server) {
 	n.fillBucket()
 	n.registerFiles()
 	if n.cfg.Files.Keep > 0 {
-		expire := duty.Expire{Keep: n.cfg.Files.Keep, Deps: duty.Deps{
+		expire := jobs.Expire{Keep: n.cfg.Files.Keep, Deps: jobs.Deps{
 			Level: n.level, Led: n.host.Led, Propose: n.host.Propose, Logger: n.log,
-			View: func(g shard.GroupID) (duty.View, error) { return n.host.View(g) },
+			View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
 		}}
 		n.background("expiry of files", expire.Run)
 	}

@@ -142,7 +142,7 @@ func (f *front) serve(l net.Listener, conf *tls.Config, fatal func(error)) {
 // handler puts the routes of the client port together. One router serves them
 // all, so that they name requests and refuse paths and methods alike.
 func (n *process) handler(
-	deps *session.Deps, socket *ws.Server, pages *origin.Guard, port *seats.Listener, limits rates, operators admin.Deps,
+	deps *session.Deps, socket *ws.Server, pages *origin.Guard, port *connlimit.Listener, limits rates, operators admin.Deps,
 ) (*api.Server, error) {
 	operators.ReserveBytes = n.cfg.Storage.ReserveBytes
 	operators.Self, operators.Replicas, operators.Map, operators.Router = n.self, n.cfg.Cluster.Replicas, n.view.Map, n.router
@@ -159,9 +159,9 @@ func (n *process) handler(
 	} {
 		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Handler: h, Always: true})
 	}
-	failover := &directory.Pages{Own: &pages.Cluster, Nodes: n.storeNodes, Frontends: operators.Frontends}
+	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: n.storeNodes, Frontends: operators.Frontends}
 	n.background("origins of the cluster", failover.Run)
-	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: directory.Path, Handler: failover.Handler(n.whoTakesClients(failover.Refresh))})
+	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(n.whoTakesClients(failover.Refresh))})
 	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: n.company.Ways(), Peers: failover.Peers})
 	if err != nil {
 		return nil, err

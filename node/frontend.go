@@ -26,7 +26,7 @@ import (
 // would miss: what clients write and read is with the store nodes.
 type Frontend struct {
 	process
-	attached *member.Attached
+	attached *membership.Attached
 	reported chan struct{} // the store nodes have to hear something new
 	others   others
 }
@@ -84,7 +84,7 @@ func (f *Frontend) start(ctx context.Context) error {
 	if err := f.attach(ctx); err != nil {
 		return err
 	}
-	f.routes = append(f.routes, api.Route{Methods: []string{http.MethodPost}, Path: directory.MovedPath, Handler: http.HandlerFunc(f.serveMoved), Always: true})
+	f.routes = append(f.routes, api.Route{Methods: []string{http.MethodPost}, Path: frontends.MovedPath, Handler: http.HandlerFunc(f.serveMoved), Always: true})
 	if err := f.startFront(ctx, bound.client, f.pool.Feed, admin.Deps{
 		Cluster: f.attached.Cluster(), Frontends: f.frontends, Drain: f.Drain, Resume: f.Resume,
 	}); err != nil {
@@ -129,7 +129,7 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 		Self: f.self, Wire: uint32(fsm.LevelMax), Frontend: true, Prover: f.prover,
 		Cluster: func() string { return f.cluster }, Epoch: func() uint64 { return f.attached.Epoch() },
 	}
-	f.attached, err = member.Attach(ctx, member.Deps{
+	f.attached, err = membership.Attach(ctx, membership.Deps{
 		Dir: f.dir, Peers: f.how.Peers, Dial: f.dialer(peer.ALPN), TLS: f.peerTLS() != nil, Keys: f.keys, Logger: f.log,
 		Node: shard.Node{ID: f.self, Client: f.addrs.Client, Zone: f.cfg.Zone, Level: uint32(fsm.LevelMax)},
 	}, &id, f.cfg.Cluster.JoinTimeout, f.fatal)

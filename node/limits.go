@@ -10,18 +10,18 @@ import (
 
 // rates are the limits of users and addresses while the process runs.
 type rates struct {
-	upgrades, writes, badTokens *limit.Rate
-	proxies                     limit.Proxies
+	upgrades, writes, badTokens *ratelimit.Rate
+	proxies                     ratelimit.Proxies
 }
 
 func (c Config) rates() (r rates, err error) {
-	if r.proxies, err = limit.ParseProxies(c.Proxies); err != nil {
+	if r.proxies, err = ratelimit.ParseProxies(c.Proxies); err != nil {
 		return r, fmt.Errorf("proxies: %w", err)
 	}
 	l := &c.Limits
-	r.upgrades = limit.New(l.Upgrades, time.Second, upgradesBurst*l.Upgrades)
-	r.writes = limit.New(l.Writes, time.Second, writesBurst*l.Writes)
-	r.badTokens = limit.New(l.BadTokens, time.Minute, l.BadTokens)
+	r.upgrades = ratelimit.New(l.Upgrades, time.Second, upgradesBurst*l.Upgrades)
+	r.writes = ratelimit.New(l.Writes, time.Second, writesBurst*l.Writes)
+	r.badTokens = ratelimit.New(l.BadTokens, time.Minute, l.BadTokens)
 	return r, nil
 }
 

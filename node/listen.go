@@ -104,8 +104,8 @@ func (n *process) guard() peer.Guard { return peer.Guard{Own: n.peerTLS, Keys: n
 func (n *process) dialer(protocol string) peer.Dialer { return n.guard().Dialer(protocol) }
 
 // seats bounds the connections of a port.
-func (n *process) seats(l net.Listener, port string, most, silent int) *seats.Listener {
-	return seats.New(l, seats.Config{Port: port, Max: most, SilentMax: silent, BeginMax: beginPerCPU * runtime.GOMAXPROCS(0), BeginFor: beginFor, Logger: n.log})
+func (n *process) seats(l net.Listener, port string, most, silent int) *connlimit.Listener {
+	return connlimit.New(l, connlimit.Config{Port: port, Max: most, SilentMax: silent, BeginMax: beginPerCPU * runtime.GOMAXPROCS(0), BeginFor: beginFor, Logger: n.log})
 }
 
 // beginPerCPU is how many connections of a port may make their TLS handshake or send their first request at
@@ -118,9 +118,9 @@ const (
 
 // clientSeats bounds those of the client port, and says when the limit is low: nobody would
 // notice before clients are refused.
-func (n *process) clientSeats(l net.Listener) (port *seats.Listener, requests int) {
+func (n *process) clientSeats(l net.Listener) (port *connlimit.Listener, requests int) {
 	connections, requests := n.files.Clients(n.router.Map(), n.cfg.Storage.Log == "bolt")
-	if n.files.Limit < descriptors.Low {
+	if n.files.Limit < fdbudget.Low {
 		n.log.Warn("this process may open few files: raise the limit (ulimit -n, LimitNOFILE= of systemd)",
 			"limit", n.files.Limit, "client_connections", connections)
 	}

@@ -76,7 +76,7 @@ func (m meters) router() router.Metrics {
 }
 
 // registerFront registers what is sampled of clients when somebody looks.
-func (n *process) registerFront(socket *ws.Server, port *seats.Listener) {
+func (n *process) registerFront(socket *ws.Server, port *connlimit.Listener) {
 	n.metrics.gauge("chatnode_files_uploads", "Uploads whose bytes are coming in.", func() float64 { return float64(n.uploads.service.Uploads()) })
 	n.registerMap()
 	m := n.metrics
@@ -106,11 +106,11 @@ func (n *Node) registerStore() {
 	m.gauge("chatnode_groups_led", "Groups that this node leads.", func() float64 { return float64(len(n.host.Led())) })
 	m.gauge("chatnode_disk_free_bytes", "Free space of the data directory's file system.", func() float64 { return float64(n.reserve.Free()) })
 	m.gauge("chatnode_erasures_waiting", "Deleted messages whose texts may still be in files of this node.", func() float64 {
-		waiting, _ := duty.Waiting(n.host)
+		waiting, _ := jobs.Waiting(n.host)
 		return float64(waiting)
 	})
 	m.gauge("chatnode_erasures_oldest_seconds", "How long ago the first of them was deleted.", func() float64 {
-		_, oldest := duty.Waiting(n.host)
+		_, oldest := jobs.Waiting(n.host)
 		return since(oldest).Seconds()
 	})
 	m.gauge("chatnode_log_bytes", "Raft logs on disk.", func() float64 { return float64(n.stores.Logs.Stats().Bytes) })

@@ -50,7 +50,7 @@ type Node struct {
 	unfit error                            // why no new cluster begins with the secret
 	token string                           // the join token, when this start made the cluster and drew it
 
-	lobby *member.Lobby // where it waits for a cluster
+	lobby *membership.Lobby // where it waits for a cluster
 
 	enrolments net.Listener // their share of the peer port
 
@@ -64,15 +64,15 @@ type Node struct {
 	arrivals arrivals
 	homes    *presence.Homes
 	notices  *push.Worker
-	news     *duty.News
-	agent    *member.Agent
+	news     *jobs.News
+	agent    *membership.Agent
 	mover    *mover.Mover
 	meter    placement.Meter
-	backfill *duty.Backfill
+	backfill *jobs.Backfill
 	search   *search.Index // nil when the operator wants none
 	lists    *feedcache.Cache
-	people   people.Directory
-	fronts   *directory.Directory
+	people   usersearch.Directory
+	fronts   *frontends.Directory
 	drains   chan struct{} // it has begun to drain
 	damage   chan struct{} // the state has found some
 }
@@ -109,7 +109,7 @@ func New(ctx context.Context, cfg Config, how Start, log *slog.Logger) (*Node, e
 
 func newNode(cfg Config, how Start, log *slog.Logger) *Node {
 	return &Node{
-		process: newProcess(cfg, how, log), free: store.FreeBytes, fronts: directory.New(),
+		process: newProcess(cfg, how, log), free: store.FreeBytes, fronts: frontends.New(),
 		drains: make(chan struct{}, 1), lists: feedcache.New(), damage: make(chan struct{}, 1),
 	}
 }
@@ -181,7 +181,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.background("leaderships of a drain", n.giveLeadershipsAway)
 	n.registerStore()
 	if err := n.startFront(ctx, bound.client, n.feed, admin.Deps{
-		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []directory.Frontend { return n.fronts.List() },
+		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []frontends.Frontend { return n.fronts.List() },
 		Archives: n.archives, Drain: n.Drain, Resume: n.Resume,
 	}); err != nil {
 		return err

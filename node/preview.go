@@ -36,7 +36,7 @@ func (n *process) startPreviews(ctx context.Context, sessions *session.Registry)
 	if err != nil {
 		return fmt.Errorf("previews.allow: %w", err)
 	}
-	service := preview.New(ctx, provider.NewGuard(allow), n.cfg.Previews.PerMinute)
+	service := linkpreview.New(ctx, provider.NewGuard(allow), n.cfg.Previews.PerMinute)
 	n.onStop("previews", service.Close)
 	sessions.Previews = service
 	return nil

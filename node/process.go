@@ -50,7 +50,7 @@ type process struct {
 	secretMarks atomic.Pointer[[]string] // see [process.mark]
 	verifier    *auth.Verifier
 	accounts    *account.Service
-	company     *company.Service
+	company     *sso.Service
 	pushKeys    pushKeys
 	own         atomic.Pointer[auth.HS256] // tokens of the secrets
 	issuers     []*auth.Issuer             // tokens of others
@@ -61,7 +61,7 @@ type process struct {
 	metrics     meters
 	tracer      *trace.Tracer // nil while no traces are made
 	past        admin.Past    // what the console asks for
-	files       descriptors.Shares
+	files       fdbudget.Shares
 
 	view     view
 	pool     *peer.Pool
@@ -98,7 +98,7 @@ func newProcess(cfg Config, how Start, log *slog.Logger) process {
 	return process{
 		cfg: cfg, how: how, log: log, self: shard.NodeID(cfg.NodeID), started: time.Now(), keys: newKeyring(cfg.TLS),
 		failed: make(chan error, 1), reload: make(chan struct{}, 1), serving: make(chan struct{}),
-		metrics: metrics, files: descriptors.Share(descriptors.Limit()),
+		metrics: metrics, files: fdbudget.Share(fdbudget.Limit()),
 		past: admin.Past{Events: events, Samples: admin.NewSamples(metrics.Registry, log), Settings: cfg.shareable},
 	}
 }

@@ -87,14 +87,14 @@ func (p Push) senders(web *provider.Web) (provider.Senders, error) {
 
 // readKeyFile reads a key however an editor has saved it.
 func readKeyFile(file string) ([]byte, error) {
-	content, err := text.ReadFile(file)
+	content, err := textfile.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	if text.Word(content) == "" {
+	if textfile.Word(content) == "" {
 		return nil, fmt.Errorf("%s is empty", file)
 	}
-	return text.Plain(content)
+	return textfile.Plain(content)
 }
 
 // pushKeys are the keys by which push services know this cluster.
@@ -154,7 +154,7 @@ func (n *Node) startPush() error {
 		return nil
 	}
 	n.notices, err = push.NewWorker(push.Config{
-		Preview: n.cfg.Push.Preview, PerSecond: n.cfg.Push.PerSecond, AtOnce: pushesAtOnce, FirstTime: 2 * duty.ReachedFor,
+		Preview: n.cfg.Push.Preview, PerSecond: n.cfg.Push.PerSecond, AtOnce: pushesAtOnce, FirstTime: 2 * jobs.ReachedFor,
 	}, push.Deps{
 		Led: n.host.Led, View: func(g shard.GroupID) (push.View, error) { return n.ledView(g) }, Active: n.homes.Active,
 		Reader: n.router, Propose: n.proposeHere, Sender: senders, Post: hook.Post, Count: n.metrics.notices(), Logger: n.log,
@@ -163,8 +163,8 @@ func (n *Node) startPush() error {
 	if err != nil {
 		return err
 	}
-	n.news = duty.NewNews(duty.NewsDeps{
-		Level: n.level, Led: n.host.Led, View: func(g shard.GroupID) (duty.NewsView, error) { return n.ledView(g) },
+	n.news = jobs.NewNews(jobs.NewsDeps{
+		Level: n.level, Led: n.host.Led, View: func(g shard.GroupID) (jobs.NewsView, error) { return n.ledView(g) },
 		GroupOf: func(u chat.UserID) shard.GroupID {
 			g, _ := n.router.GroupOf(string(u)) // a node that leads knows the map
 			return g
@@ -190,7 +190,7 @@ func (n *Node) startPush() error {
 }
 
 // ledView gives a view of a group that this node leads.
-func (n *Node) ledView(g shard.GroupID) (duty.NewsView, error) {
+func (n *Node) ledView(g shard.GroupID) (jobs.NewsView, error) {
 	if !n.host.IsLeader(g) {
 		return nil, router.MovedTo("")
 	}
@@ -199,7 +199,7 @@ func (n *Node) ledView(g shard.GroupID) (duty.NewsView, error) {
 
 // proposeHere proposes a command to a group that this node leads, and waits for the answer.
 func (n *Node) proposeHere(ctx context.Context, g shard.GroupID, c fsm.Command) error {
-	return duty.Propose(ctx, n.host.Propose, g, c)
+	return jobs.Propose(ctx, n.host.Propose, g, c)
 }
 
 // countTargets counts the push targets of all users.

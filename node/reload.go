@@ -83,7 +83,7 @@ func (s *source) read() ([][]byte, error) {
 	contents := make([][]byte, len(s.files))
 	for i, file := range s.files {
 		var err error
-		if contents[i], err = text.ReadFile(file); err != nil {
+		if contents[i], err = textfile.ReadFile(file); err != nil {
 			return nil, err
 		}
 	}

@@ -42,7 +42,7 @@ func (n *Node) startReplication(listener net.Listener, m *shard.Map) error {
 // openReplication makes the parts, before any group runs and before other nodes
 // are let in by rpc.
 func (n *Node) openReplication(listener net.Listener) (rpc net.Listener, err error) {
-	if n.agent, err = member.NewAgent(n.memberDeps(), n.reserve, n.fatal); err != nil {
+	if n.agent, err = membership.NewAgent(n.memberDeps(), n.reserve, n.fatal); err != nil {
 		return nil, err
 	}
 	n.view = n.agent
@@ -62,7 +62,7 @@ func (n *Node) openReplication(listener net.Listener) (rpc net.Listener, err err
 	n.onStop("copies", n.copies.Stop)
 	n.archives = admin.OpenArchives(n.dir.Path(), n.copies)
 	n.registerBackups()
-	n.agent.Connect(member.Parts{
+	n.agent.Connect(membership.Parts{
 		Host: n.host, Router: n.router, Pool: n.pool, State: n.stores.State, Status: n.status, Files: n.fileStatus, FrontendsFollowed: n.fronts.Followed,
 	})
 
@@ -86,17 +86,17 @@ func (n *Node) openReplication(listener net.Listener) (rpc net.Listener, err err
 	if err := n.startPush(); err != nil {
 		return nil, err
 	}
-	n.backfill = duty.NewBackfill(duty.Deps{
+	n.backfill = jobs.NewBackfill(jobs.Deps{
 		Level: n.level, Led: n.host.Led, Propose: n.host.Propose, KeepName: n.keepName, Logger: n.log,
-		View: func(g shard.GroupID) (duty.View, error) { return n.host.View(g) },
+		View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
 	})
 	n.background("backfill", n.backfill.Run)
-	purge := duty.Purge{Within: n.cfg.Storage.EraseWithin, Level: n.level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
+	purge := jobs.Purge{Within: n.cfg.Storage.EraseWithin, Level: n.level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
 	n.background("purge", purge.Run)
 	n.background("follower of the search index", n.search.Run)
-	trim := duty.Trim{
+	trim := jobs.Trim{
 		Every: min(trimEvery, n.cfg.Storage.EraseWithin/4), Level: n.level, Led: n.host.Led, Propose: n.host.Propose, Logger: n.log,
-		View: func(g shard.GroupID) (duty.View, error) { return n.host.View(g) },
+		View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
 	}
 	n.background("trim", trim.Run)
 	n.followSlots("moved slots", n.slotsMoved)
@@ -204,7 +204,7 @@ func (n *Node) serveAndFollow(rpc net.Listener, m *shard.Map) error {
 type feedSink struct {
 	*fanout.Bus
 	fanout.GroupMoves
-	news    *duty.News
+	news    *jobs.News
 	notices *push.Worker
 	group   shard.GroupID
 }
@@ -275,7 +275,7 @@ func (n *Node) leaderChanged(c raftgroup.Change) {
 
 // status is what the node says of itself besides its groups.
 func (n *Node) status() shard.NodeStatus {
-	erasures, oldest := duty.Waiting(n.host)
+	erasures, oldest := jobs.Waiting(n.host)
 	return shard.NodeStatus{
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: since(oldest).Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(),

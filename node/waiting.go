@@ -38,14 +38,14 @@ const (
 // waitingRoom serves both ports of a node until it has a cluster, and then gives them back open.
 type waitingRoom struct {
 	n       *Node
-	lobby   *member.Lobby
+	lobby   *membership.Lobby
 	own     *auth.HS256
 	running sync.WaitGroup
 	stop    func() // nil unless it serves
 }
 
 // awaitCluster is resolveCluster with the ports served while the node waits for one.
-func (n *Node) awaitCluster(ctx context.Context, bound *ports, secret string) (member.Membership, error) {
+func (n *Node) awaitCluster(ctx context.Context, bound *ports, secret string) (membership.Membership, error) {
 	w := n.newWaitingRoom(ctx, bound, secret)
 	defer w.close()
 	n.lobby = w.lobby
@@ -53,7 +53,7 @@ func (n *Node) awaitCluster(ctx context.Context, bound *ports, secret string) (m
 }
 
 func (n *Node) newWaitingRoom(ctx context.Context, bound *ports, secret string) *waitingRoom {
-	w := &waitingRoom{n: n, lobby: member.NewLobby()}
+	w := &waitingRoom{n: n, lobby: membership.NewLobby()}
 	w.lobby.Open = func() (_ peer.Prover, err error) {
 		if w.own, err = auth.NewHS256([]byte(secret), n.cfg.Auth.Audience); err != nil {
 			return nil, permanent.Error(err)

@@ -70,7 +70,7 @@ func (s *Server) roomLocked() bool {
 
 // tooSoon refuses an upgrade from an address from which too many come.
 func (s *Server) tooSoon(r *http.Request) error {
-	from := limit.Network(limit.Host(r))
+	from := ratelimit.Network(ratelimit.Host(r))
 	guessed, connected := s.deps.BadTokens.Wait(from), s.deps.Upgrades.Take(from)
 	what, rate := "connections", s.deps.Upgrades
 	if guessed > connected {

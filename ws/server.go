@@ -30,8 +30,8 @@ type Deps struct {
 	Origins       *origin.Guard // of pages that may connect
 	Logger        *slog.Logger
 
-	Upgrades  *limit.Rate // of each address; nil for any
-	BadTokens *limit.Rate // likewise
+	Upgrades  *ratelimit.Rate // of each address; nil for any
+	BadTokens *ratelimit.Rate // likewise
 }
 
 // Server serves WebSockets. It is an http.Handler.
@@ -164,7 +164,7 @@ func (s *Server) serve(l *link, answer http.Header, r *http.Request) {
 	defer s.release(l)
 	from := "" // r is not kept for as long as the connection stands
 	if s.deps.BadTokens != nil {
-		from = limit.Network(limit.Host(r))
+		from = ratelimit.Network(ratelimit.Host(r))
 	}
 	if err := l.shard.melody.HandleRequest(&hijacked{c: l.conn, header: answer}, r); err != nil {
 		s.deps.Logger.Debug("upgrade failed", "err", err)

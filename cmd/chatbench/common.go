@@ -79,7 +79,7 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		secret := []byte(a.env("CHATNODE_AUTH_SECRET"))
 		if c.secretFile != "" {
 			var err error
-			if secret, err = text.ReadFile(c.secretFile); err != nil {
+			if secret, err = textfile.ReadFile(c.secretFile); err != nil {
 				return nil, fmt.Errorf("--secret-file: %w", err)
 			}
 		}

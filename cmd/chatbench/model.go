@@ -55,8 +55,8 @@ func (a *app) plan(users []float64, l plan.Load, file string, asJSON bool) error
 	fig, err := plan.Measured()
 	if file != "" {
 		var b []byte
-		if b, err = text.ReadFile(file); err == nil {
-			b, err = text.Plain(b)
+		if b, err = textfile.ReadFile(file); err == nil {
+			b, err = textfile.Plain(b)
 		}
 		if err == nil {
 			fig, err = plan.ParseFigures(b)

@@ -44,7 +44,7 @@ func readResults(name string) ([]bench.Result, error) {
 		return nil, err
 	}
 	defer f.Close()
-	results, err := bench.ReadResults(text.NewReader(f))
+	results, err := bench.ReadResults(textfile.NewReader(f))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

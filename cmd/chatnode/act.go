@@ -93,7 +93,7 @@ func (c *commands) list(ctx context.Context, q client.Query) (string, error) {
 		if n := now[e.Seq]; n != nil && n.Edit != 0 && n.Text != "" {
 			e.Body.Text = n.Text
 		}
-		lines = append(lines, fmt.Sprintf("#%d %s", e.Seq, screen.Describe(&e)))
+		lines = append(lines, fmt.Sprintf("#%d %s", e.Seq, tui.Describe(&e)))
 	}
 	return cmp.Or(strings.Join(lines, "\n"), "there is none"), nil
 }
@@ -125,7 +125,7 @@ func (c *commands) mentions(ctx context.Context) (string, error) {
 	lines := []string{}
 	for _, h := range found.Hits {
 		text, _, _ := strings.Cut(h.Text, "\n")
-		lines = append(lines, fmt.Sprintf("%s #%d %s: %s", h.Conv, h.Seq, h.Sender, sentence.Printable(text)))
+		lines = append(lines, fmt.Sprintf("%s #%d %s: %s", h.Conv, h.Seq, h.Sender, humanize.Printable(text)))
 	}
 	return cmp.Or(strings.Join(lines, "\n"), "nobody has mentioned you"), nil
 }

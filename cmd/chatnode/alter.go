@@ -170,7 +170,7 @@ func (a *app) acceptCommand() *cobra.Command {
 			ctx, cancel := answer(cmd)
 			defer cancel()
 			if _, err = c.Accept(ctx, conv, code); chat.CodeOf(err) == chat.NotFound {
-				return sentence.New("accept", chat.NotFound, "this invitation does not hold: it was used up or taken back, has expired, or was mistyped", nil)
+				return humanize.New("accept", chat.NotFound, "this invitation does not hold: it was used up or taken back, has expired, or was mistyped", nil)
 			}
 			return err
 		})

@@ -149,7 +149,7 @@ func (a *app) takeBackup(ctx context.Context, place *backup.Place, src backup.So
 		if f.asJSON {
 			unwritten = writeJSON(a.stdout, map[string]time.Time{"until": until})
 		} else {
-			unwritten = a.printf("%s has all that was acknowledged before %s\n", sentence.Printable(place.String()), backup.Moment(until))
+			unwritten = a.printf("%s has all that was acknowledged before %s\n", humanize.Printable(place.String()), backup.Moment(until))
 		}
 	default:
 		b, err := place.Take(ctx, src)
@@ -166,13 +166,13 @@ func (a *app) takeBackup(ctx context.Context, place *backup.Place, src backup.So
 		a.noteBackup(prunedText(removed))
 	}
 	if chat.CodeOf(err) == chat.Busy { // the next run does it
-		a.noteBackup(sentence.Of(err))
+		a.noteBackup(humanize.Of(err))
 		err = nil
 	}
 	return errors.Join(unwritten, err)
 }
 
-func (a *app) noteBackup(text string) { fmt.Fprintln(a.stderr, "chatnode: "+sentence.Printable(text)) }
+func (a *app) noteBackup(text string) { fmt.Fprintln(a.stderr, "chatnode: "+humanize.Printable(text)) }
 
 // backupReport is what backup prints as JSON.
 type backupReport struct {
@@ -197,7 +197,7 @@ func (a *app) writeTaken(b *backup.Full, asJSON bool) error {
 		return writeJSON(a.stdout, reportOf(b))
 	}
 	return a.printf("backup %s of cluster %s is in %s: %d groups, %s\n%s",
-		b.Name, b.Cluster, sentence.Printable(b.Path), len(b.Groups), bytesText(b.Stored()), filesLine(b.Files))
+		b.Name, b.Cluster, humanize.Printable(b.Path), len(b.Groups), bytesText(b.Stored()), filesLine(b.Files))
 }
 
 // filesLine tells of the files of a backup. It is empty where there are none.

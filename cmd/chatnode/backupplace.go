@@ -109,7 +109,7 @@ func (a *app) listBackups(ctx context.Context, place *backup.Place, asJSON bool)
 	if err := table(a.stdout, rows...); err != nil || remarks == "" {
 		return err
 	}
-	return a.printf("\n%s", sentence.Printable(remarks))
+	return a.printf("\n%s", humanize.Printable(remarks))
 }
 
 // verifiedBackups is what backup verify prints as JSON.
@@ -135,7 +135,7 @@ func (a *app) verifyBackups(ctx context.Context, place *backup.Place, f *backupF
 		if err := rehearse(ctx, place, &v); err != nil && v.Sound {
 			return err
 		} else if err != nil {
-			v.Faults = append(v.Faults, sentence.Of(err))
+			v.Faults = append(v.Faults, humanize.Of(err))
 		}
 	}
 	if f.asJSON {

@@ -161,7 +161,7 @@ func (c *caller) stream(ctx context.Context, path string, to io.Writer) error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
-			return sentence.New("backup", chat.Unavailable, "the stream from "+c.base+" broke off", err)
+			return humanize.New("backup", chat.Unavailable, "the stream from "+c.base+" broke off", err)
 		}
 		still.Reset(admin.BackupStill)
 	}

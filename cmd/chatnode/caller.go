@@ -144,7 +144,7 @@ func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {
 	}
 	switch {
 	case file != "":
-		b, err := text.ReadFile(file)
+		b, err := textfile.ReadFile(file)
 		if err != nil {
 			return nil, fmt.Errorf("secret: %w", err)
 		}
@@ -186,7 +186,7 @@ func (c *caller) do(ctx context.Context, method, path string, body, into any) er
 	defer resp.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax))
 	if err != nil {
-		return sentence.New("ask", chat.Unavailable, "the answer of "+c.base+" broke off", err)
+		return humanize.New("ask", chat.Unavailable, "the answer of "+c.base+" broke off", err)
 	}
 	if resp.StatusCode/100 != 2 {
 		return problem(c.base, resp.StatusCode, b)
@@ -222,5 +222,5 @@ func problem(base string, status int, body []byte) error {
 	if json.Unmarshal(body, &p) != nil || p.Code == "" {
 		return fmt.Errorf("%s answered %d: %.200q", base, status, body)
 	}
-	return sentence.New("ask", p.Code, p.Detail, nil)
+	return humanize.New("ask", p.Code, p.Detail, nil)
 }

@@ -67,7 +67,7 @@ func (a *app) chatCommand() *cobra.Command {
 			p: printer{w: a.stdout, colour: a.terminal(), days: isTerminal(a.stdout)},
 		}
 		if isTerminal(a.stdout) { // a program that reads the lines wants ids
-			s.p.names = screen.NewNames(c)
+			s.p.names = tui.NewNames(c)
 		}
 		if fresh && chat.DirectPeer(conv, c.Welcome().User) == "" {
 			s.say("%s is new; /add USER lets others in", conv)
@@ -138,7 +138,7 @@ func (s *chatting) run(ctx context.Context, from chat.Seq) error {
 			return err
 		case r := <-s.rewinds:
 			for _, m := range r.Lost {
-				s.say("! the service has lost this message of yours; write it again if it still matters:\n%s", sentence.Printable(m.Text))
+				s.say("! the service has lost this message of yours; write it again if it still matters:\n%s", humanize.Printable(m.Text))
 			}
 		case l, ok := <-lines:
 			if !ok || l.err != nil {
@@ -160,7 +160,7 @@ func (s *chatting) say(format string, args ...any) {
 }
 
 func (s *chatting) complain(err error) {
-	s.say("! %s", strings.ReplaceAll(sentence.Printable(screen.Advise(err).Error()), "\n", "\n! "))
+	s.say("! %s", strings.ReplaceAll(humanize.Printable(tui.Advise(err).Error()), "\n", "\n! "))
 }
 
 func (s *chatting) show(ctx context.Context, sub *client.Subscription) error {

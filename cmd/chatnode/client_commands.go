@@ -131,5 +131,5 @@ func strange(c *client.Client, conv chat.ConvID, advice string, err error) error
 		return err
 	}
 	msg := fmt.Sprintf("%s is a member of no conversation %s: %s", c.Welcome().User, conv, advice)
-	return sentence.New("find", chat.NotFound, msg, nil)
+	return humanize.New("find", chat.NotFound, msg, nil)
 }

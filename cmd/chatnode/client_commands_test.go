@@ -132,12 +132,12 @@ func TestPrintable(t *testing.T) {
 		"c1\u009bmore": "c1\ufffdmore",
 		"你好 🙂 שלום":    "你好 🙂 שלום",
 	} {
-		if got := sentence.Printable(in); got != want {
+		if got := humanize.Printable(in); got != want {
 			t.Errorf("sentence.Printable(%q) = %q, want %q", in, got, want)
 		}
 	}
 	unknown := chat.Entry{Sender: "ann", Type: 99}
-	if got := screen.Describe(&unknown); !strings.Contains(got, "does not know") {
+	if got := tui.Describe(&unknown); !strings.Contains(got, "does not know") {
 		t.Errorf("an unknown entry is %q", got)
 	}
 }

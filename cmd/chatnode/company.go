@@ -56,44 +56,44 @@ func (a *app) hasBrowser() bool {
 	return a.env("BROWSER")+a.env("DISPLAY")+a.env("WAYLAND_DISPLAY") != "" || runtime.GOOS == "darwin" && a.env("SSH_CONNECTION") == ""
 }
 
-func chooseProvider(ctx context.Context, c *caller, id string) (company.Button, error) {
-	var ways company.Ways
+func chooseProvider(ctx context.Context, c *caller, id string) (sso.Button, error) {
+	var ways sso.Ways
 	if err := c.get(ctx, "/v1/sign-in", &ways); err != nil && chat.CodeOf(err) != chat.NotFound { // older nodes have no such route
-		return company.Button{}, err
+		return sso.Button{}, err
 	}
 	all := ways.Providers
-	if at := slices.IndexFunc(all, func(p company.Button) bool { return p.ID == id || id == "" && len(all) == 1 }); at >= 0 {
+	if at := slices.IndexFunc(all, func(p sso.Button) bool { return p.ID == id || id == "" && len(all) == 1 }); at >= 0 {
 		return all[at], nil
 	}
 	if len(all) == 0 {
-		return company.Button{}, fmt.Errorf("%s has no sign-in with a company's account: use chatnode login USER", c.base)
+		return sso.Button{}, fmt.Errorf("%s has no sign-in with a company's account: use chatnode login USER", c.base)
 	}
 	var choices []string
 	for _, p := range all {
 		choices = append(choices, fmt.Sprintf("%s (%s)", chat.CleanName(p.ID), chat.CleanName(p.Name)))
 	}
-	return company.Button{}, errors.New("say which company, as chatnode login --company ID: " + strings.Join(choices, ", "))
+	return sso.Button{}, errors.New("say which company, as chatnode login --company ID: " + strings.Join(choices, ", "))
 }
 
 // ticketByDevice has the user confirm a code in a browser on any machine.
-func (a *app) ticketByDevice(ctx context.Context, c *caller, p company.Button) (string, error) {
-	var d company.Device
-	path := company.Path + url.PathEscape(p.ID)
+func (a *app) ticketByDevice(ctx context.Context, c *caller, p sso.Button) (string, error) {
+	var d sso.Device
+	path := sso.Path + url.PathEscape(p.ID)
 	if err := c.post(ctx, path+"/device", nil, &d); chat.CodeOf(err) == chat.Invalid {
 		return "", fmt.Errorf("%w (--via browser)", err)
 	} else if err != nil {
 		return "", err
 	}
 	fmt.Fprintf(a.stderr, "To sign in with %s, open %s\nand type the code %s\n", chat.CleanName(p.Name), chat.CleanName(d.URL), chat.CleanName(d.UserCode))
-	ctx, cancel := context.WithTimeoutCause(ctx, time.Duration(d.EndsInMS)*time.Millisecond, company.Expired.Err(p.Name))
+	ctx, cancel := context.WithTimeoutCause(ctx, time.Duration(d.EndsInMS)*time.Millisecond, sso.Expired.Err(p.Name))
 	defer cancel()
 	for every := max(time.Duration(d.IntervalMS)*time.Millisecond, time.Second); mono.Sleep(ctx, every); {
-		var r company.Redeemed
+		var r sso.Redeemed
 		switch err := c.post(ctx, path+"/ticket", map[string]string{"code": d.Code}, &r); {
 		case r.Ticket != "":
 			return r.Ticket, nil
 		case r.Slower, slices.Contains([]chat.Code{chat.Unavailable, chat.RateLimited, chat.Busy}, chat.CodeOf(err)):
-			every += company.SlowerBy
+			every += sso.SlowerBy
 		case err != nil:
 			return "", cmp.Or(context.Cause(ctx), err)
 		}
@@ -102,14 +102,14 @@ func (a *app) ticketByDevice(ctx context.Context, c *caller, p company.Button) (
 }
 
 // ticketByBrowser sends a browser on this machine to the provider, and waits for it on a port of loopback (RFC 8252, 7.3).
-func (a *app) ticketByBrowser(ctx context.Context, c *caller, p company.Button) (string, error) {
+func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (string, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, browserWait, company.Expired.Err(p.Name))
+	ctx, cancel := context.WithTimeoutCause(ctx, browserWait, sso.Expired.Err(p.Name))
 	defer cancel()
-	verifier, path := rand.Text()+rand.Text(), company.Path+url.PathEscape(p.ID)
+	verifier, path := rand.Text()+rand.Text(), sso.Path+url.PathEscape(p.ID)
 	back := make(chan url.Values, 1)
 	server := &http.Server{Handler: awaitBrowser(oidc.Challenge(verifier), back), ReadHeaderTimeout: time.Minute}
 	go server.Serve(l)   //nolint:errcheck // ends with Close
@@ -124,9 +124,9 @@ func (a *app) ticketByBrowser(ctx context.Context, c *caller, p company.Button) 
 		return "", context.Cause(ctx)
 	case answer := <-back:
 		if _, reason, refused := strings.Cut(answer.Get("refused"), "/"); refused {
-			return "", company.Reason(reason).Err(chat.CleanName(p.Name))
+			return "", sso.Reason(reason).Err(chat.CleanName(p.Name))
 		}
-		var r company.Redeemed
+		var r sso.Redeemed
 		err := c.post(ctx, path+"/ticket", map[string]string{"code": answer.Get("code"), "verifier": verifier}, &r)
 		return r.Ticket, err
 	}

@@ -74,7 +74,7 @@ The file has no secret and no message. It does have names of nodes and users, ad
 			return errors.Join(err, os.Remove(args[0]))
 		}
 		for _, line := range b.missing {
-			fmt.Fprintln(a.stderr, "chatnode: missing: "+sentence.Printable(line))
+			fmt.Fprintln(a.stderr, "chatnode: missing: "+humanize.Printable(line))
 		}
 		return a.printf("wrote %d files to %s\n", len(b.files), args[0])
 	})
@@ -94,7 +94,7 @@ func (b *bundle) keep(name string, content []byte, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err != nil {
-		b.missing = append(b.missing, name+": "+sentence.Of(err))
+		b.missing = append(b.missing, name+": "+humanize.Of(err))
 	} else {
 		b.files[name] = content
 	}

@@ -86,7 +86,7 @@ func deviceTitle(d sealed.Listed) string {
 	if d.Recovery {
 		return "A recovery code"
 	}
-	return screen.Name(cmp.Or(d.Name, "A device"))
+	return tui.Name(cmp.Or(d.Name, "A device"))
 }
 
 func (d *devices) list(ctx context.Context, _ []string) error {
@@ -106,7 +106,7 @@ func (d *devices) list(ctx context.Context, _ []string) error {
 		rows = append(rows, []string{shortID(l.ID), name, time.UnixMilli(l.TimeMS).Format(time.DateTime), by})
 	}
 	if !st.Ready && !st.Replaced {
-		d.complain(screen.ErrLocked)
+		d.complain(tui.ErrLocked)
 	}
 	d.sayAll(deviceNews(d.ownDir(d.cmd, d.c), &st))
 	return table(d.stdout, rows...)
@@ -153,7 +153,7 @@ func (d *devices) letIn(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	name := screen.Name(cmp.Or(guest.Name, "The new device"))
+	name := tui.Name(cmp.Or(guest.Name, "The new device"))
 	typed, err := d.ask(ctx, name+" shows a code. Type only what stands on a screen in front of you: ")
 	if err != nil {
 		return err
@@ -219,7 +219,7 @@ func (d *devices) recover(ctx context.Context, _ []string) error {
 	if isTerminal(d.stdin) {
 		code, err = d.password(d.cmd, bufio.NewReader(d.stdin), "recovery code: ")
 	} else {
-		b, failed := io.ReadAll(text.NewReader(d.lines()))
+		b, failed := io.ReadAll(textfile.NewReader(d.lines()))
 		code, err = string(b), failed
 	}
 	if err == nil {

@@ -140,13 +140,13 @@ func (c *caller) export(ctx context.Context, query url.Values, to io.Writer) (s 
 	if resp.StatusCode != http.StatusOK {
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // the status says enough
 		if bytes.Contains(b, []byte("no such path")) {
-			return s, sentence.New("export", chat.UnsupportedVer, "the node at "+c.base+" runs a version without exports: ask one that is updated (--addr)", nil)
+			return s, humanize.New("export", chat.UnsupportedVer, "the node at "+c.base+" runs a version without exports: ask one that is updated (--addr)", nil)
 		}
 		return s, problem(c.base, resp.StatusCode, b)
 	}
 	s, err = export.Verify(io.TeeReader(resp.Body, to))
 	if _, lost := errors.AsType[*fs.PathError](err); err != nil && !lost && chat.CodeOf(err) != chat.Corrupt && chat.CodeOf(err) != chat.UnsupportedVer {
-		err = sentence.New("export", chat.Unavailable, "the export from "+c.base+" broke off, and the node's log says why: try again", err)
+		err = humanize.New("export", chat.Unavailable, "the export from "+c.base+" broke off, and the node's log says why: try again", err)
 	}
 	return s, err
 }
@@ -154,7 +154,7 @@ func (c *caller) export(ctx context.Context, query url.Values, to io.Writer) (s 
 // createWhole makes a new file that only its owner may read. It gets its name when fill has succeeded.
 func createWhole(path string, fill func(io.Writer) error) error {
 	if _, err := os.Lstat(path); err == nil {
-		return sentence.New("export", chat.Exists, path+" is there already: name another file", nil)
+		return humanize.New("export", chat.Exists, path+" is there already: name another file", nil)
 	}
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*.part")
 	if err != nil {

@@ -98,11 +98,11 @@ func reported(cmd *cobra.Command, c *client.Client, conv chat.ConvID, numbers []
 		case err != nil:
 			return 0, err
 		case len(page.Entries) == 0 || page.Entries[0].Seq != seq || message && page.Entries[0].Type != chat.Message:
-			return 0, sentence.New("export", chat.Invalid, fmt.Sprintf("#%d is no message that you can see: chatnode tail shows their numbers", seq), nil)
+			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d is no message that you can see: chatnode tail shows their numbers", seq), nil)
 		case page.Entries[0].Erased():
-			return 0, sentence.New("export", chat.Invalid, fmt.Sprintf("#%d was deleted", seq), nil)
-		case screen.IsUnreadable(&page.Entries[0]):
-			return 0, sentence.New("export", chat.Invalid, fmt.Sprintf("#%d can't be read here", seq), nil)
+			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d was deleted", seq), nil)
+		case tui.IsUnreadable(&page.Entries[0]):
+			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d can't be read here", seq), nil)
 		}
 		chosen[seq] = page.Entries[0]
 		if len(page.Notes) > 0 {
@@ -147,7 +147,7 @@ func (a *app) compareRoots(cmd *cobra.Command, s *export.Summary) (string, error
 		cancel()
 		switch {
 		case chat.CodeOf(err) == chat.Corrupt || err == nil && !shown && chat.KeyLogUser(t.Conv) != "":
-			return "", sentence.New("export", chat.Corrupt, "the service has another "+oneLine(string(t.Conv))+" than the file: do not rely on it", nil)
+			return "", humanize.New("export", chat.Corrupt, "the service has another "+oneLine(string(t.Conv))+" than the file: do not rely on it", nil)
 		case err != nil:
 			return "", err
 		case !shown:

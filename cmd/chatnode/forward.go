@@ -90,7 +90,7 @@ func (c *commands) reactors(ctx context.Context, conv chat.ConvID, seq chat.Seq)
 		if i := slices.Index(emoji, who.Text); i >= 0 {
 			lines[i] += ", " + string(who.User)
 		} else {
-			emoji, lines = append(emoji, who.Text), append(lines, sentence.Printable(who.Text)+" "+string(who.User))
+			emoji, lines = append(emoji, who.Text), append(lines, humanize.Printable(who.Text)+" "+string(who.User))
 		}
 	}
 	return cmp.Or(strings.Join(lines, "\n"), "nobody has reacted"), nil

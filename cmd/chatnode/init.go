@@ -66,7 +66,7 @@ func (a *app) initCluster(cmd *cobra.Command, until time.Time) error {
 		if code := chat.CodeOf(err); code != chat.Unavailable && code != chat.Timeout && code != chat.NotFound || time.Now().After(until) {
 			return err
 		}
-		if why := sentence.Printable(sentence.Of(err)); why != said && !made {
+		if why := humanize.Printable(humanize.Of(err)); why != said && !made {
 			fmt.Fprintln(a.stderr, "chatnode: still trying: "+why)
 			said = why
 		}

@@ -147,11 +147,11 @@ func (a *app) lines() *bufio.Reader { return bufio.NewReader(io.LimitReader(a.st
 // line of standard input.
 func (a *app) password(cmd *cobra.Command, stdin *bufio.Reader, prompt string) (string, error) {
 	if file := flagText(cmd, "password-file"); file != "" {
-		b, err := text.ReadFile(file)
+		b, err := textfile.ReadFile(file)
 		if err != nil {
 			return "", fmt.Errorf("password: %w", err)
 		}
-		return text.Word(b), nil
+		return textfile.Word(b), nil
 	}
 	if f, ok := a.stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		fmt.Fprint(a.stderr, prompt)

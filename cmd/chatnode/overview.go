@@ -28,7 +28,7 @@ func (a *app) overview(cmd *cobra.Command) error {
 		return a.listConversations(cmd, c)
 	}
 	does := commands{app: a, c: c, mention: a.mentioner(cmd, c)}
-	return screen.Run(cmd.Context(), screen.Options{
+	return tui.Run(cmd.Context(), tui.Options{
 		Client: c, Input: a.stdin, Output: a.stdout, Environ: a.environ,
 		Opened: does.remember, Mention: withEmoji(does.typed),
 		Progress: does.meter.String, Rewinds: rewinds, Private: wantsPrivate(cmd) || hasFeature(c, "private_only"),
@@ -71,7 +71,7 @@ func (a *app) listConversations(cmd *cobra.Command, c *client.Client) error {
 				continue
 			}
 			rows = append(rows, []string{
-				string(r.Conv), fmt.Sprint(screen.Unread(r)), time.UnixMilli(r.TimeMS).Format(time.DateTime), screen.Name(screen.Title(r, c.Welcome().User)),
+				string(r.Conv), fmt.Sprint(tui.Unread(r)), time.UnixMilli(r.TimeMS).Format(time.DateTime), tui.Name(tui.Title(r, c.Welcome().User)),
 			})
 		}
 		if q.Before = f.Before; q.Before == "" {

@@ -87,11 +87,11 @@ func (a *app) claimPort(port int, base string) error {
 		return errors.New("there is no place to note which service has this port: set HOME or XDG_CONFIG_HOME")
 	}
 	file := filepath.Join(a.configDir(), "pages", strconv.Itoa(port))
-	switch b, err := text.ReadFile(file); {
+	switch b, err := textfile.ReadFile(file); {
 	case errors.Is(err, fs.ErrNotExist):
 		return cmp.Or(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(base+"\n"), 0o600))
-	case err == nil && text.Word(b) != base:
-		return fmt.Errorf("your browser knows the port %d as %s: give another --port", port, text.Word(b))
+	case err == nil && textfile.Word(b) != base:
+		return fmt.Errorf("your browser knows the port %d as %s: give another --port", port, textfile.Word(b))
 	default:
 		return err
 	}

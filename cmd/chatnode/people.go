@@ -21,7 +21,7 @@ func named(user chat.UserID, name string) string {
 	if name == "" {
 		return string(user)
 	}
-	return screen.Name(name) + " (" + string(user) + ")"
+	return tui.Name(name) + " (" + string(user) + ")"
 }
 
 func (a *app) peopleCommand() *cobra.Command {
@@ -89,7 +89,7 @@ func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (st
 	for _, p := range found.People {
 		line := named(p.User, p.Name)
 		if p.Address != "" {
-			line += ", " + screen.Name(p.Address)
+			line += ", " + tui.Name(p.Address)
 		}
 		if p.Bot {
 			line += ", a bot"
@@ -153,10 +153,10 @@ func (c *commands) whois(ctx context.Context, users []string) (string, error) {
 	}
 	var lines, titles []string
 	for _, p := range profiles {
-		lines = append(lines, strings.TrimSuffix(named(p.User, p.Name)+": "+sentence.Printable(p.About), ": "))
+		lines = append(lines, strings.TrimSuffix(named(p.User, p.Name)+": "+humanize.Printable(p.About), ": "))
 	}
 	for _, one := range shared {
-		titles = append(titles, sentence.Printable(cmp.Or(one.Title, string(one.Conv))))
+		titles = append(titles, humanize.Printable(cmp.Or(one.Title, string(one.Conv))))
 	}
 	return strings.Join(append(lines, "you share: "+cmp.Or(strings.Join(titles, ", "), "nothing")), "\n"), nil
 }

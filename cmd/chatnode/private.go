@@ -159,7 +159,7 @@ func (a *app) unlocked(cmd *cobra.Command, c *client.Client, conv chat.ConvID) e
 		return err
 	}
 	if !st.Ready && !st.Replaced {
-		return screen.ErrLocked
+		return tui.ErrLocked
 	}
 	a.sayAll(deviceNews(a.ownDir(cmd, c), &st))
 	return nil
@@ -181,7 +181,7 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 		return nil
 	}
 	b, _ := dir.Get(toldFile) // without it all is told once more
-	toldMS, _ := strconv.ParseInt(text.Word(b), 10, 64)
+	toldMS, _ := strconv.ParseInt(textfile.Word(b), 10, 64)
 	newestMS := toldMS
 	for _, d := range st.Devices[own+1:] {
 		if d.TimeMS > toldMS && d.By != st.Own {
@@ -211,14 +211,14 @@ func (a *app) privacyNotes(ctx context.Context, cmd *cobra.Command, c *client.Cl
 	}
 	st, err := c.Devices().Status(ctx)
 	if err == nil && !st.Ready && !st.Replaced {
-		err = screen.ErrLocked
+		err = tui.ErrLocked
 	}
 	var p client.Privacy
 	if err == nil {
 		p, err = c.Privacy(ctx, conv)
 	}
 	if err != nil {
-		return []string{sentence.Of(screen.Advise(err))}
+		return []string{humanize.Of(tui.Advise(err))}
 	}
 	notes := append(describePrivacy(&p, c.Welcome().PrivateMember, c.Welcome().User), deviceNews(a.ownDir(cmd, c), &st)...)
 	if st.Ready && !slices.ContainsFunc(st.Devices, func(d sealed.Listed) bool { return d.Recovery }) {

@@ -130,7 +130,7 @@ func silent(base string, err error) error {
 	if distrusted(err) {
 		msg = "the certificate of " + base + " is not trusted here (for a CA of your own, set SSL_CERT_FILE)"
 	}
-	return sentence.New("ask", chat.Unavailable, msg, err)
+	return humanize.New("ask", chat.Unavailable, msg, err)
 }
 
 // noteAfter is how long a person sees nothing happen.
@@ -144,7 +144,7 @@ func (a *app) patiently(do func() error, note string) error {
 	case err := <-done:
 		return err
 	case <-time.After(noteAfter):
-		fmt.Fprintln(a.stderr, "chatnode: "+sentence.Printable(note))
+		fmt.Fprintln(a.stderr, "chatnode: "+humanize.Printable(note))
 		return <-done
 	}
 }

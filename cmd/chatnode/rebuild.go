@@ -53,5 +53,5 @@ func (a *app) writeRebuilt(r *rebuild.Report) error {
 node %s in %s begins cluster %s with it when you start it:
   chatnode start --data-dir %s
 it sends no notifications and calls no hooks; unless this is a rehearsal, give every node --push-resume %s
-`, r.Node, sentence.Printable(r.DataDir), r.Cluster, quoted(r.DataDir), r.Cluster)
+`, r.Node, humanize.Printable(r.DataDir), r.Cluster, quoted(r.DataDir), r.Cluster)
 }

@@ -35,9 +35,9 @@ func (a *app) rememberedAddress(cmd *cobra.Command) string {
 	if err != nil || slices.ContainsFunc(given, func(s string) bool { return s != "" }) {
 		return ""
 	}
-	b, _ := text.ReadFile(filepath.Join(a.configDir(), addressFile)) // without it the default holds
-	if _, signedIn := all[text.Word(b)]; !signedIn {
+	b, _ := textfile.ReadFile(filepath.Join(a.configDir(), addressFile)) // without it the default holds
+	if _, signedIn := all[textfile.Word(b)]; !signedIn {
 		return ""
 	}
-	return text.Word(b)
+	return textfile.Word(b)
 }

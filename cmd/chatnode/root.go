@@ -79,7 +79,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 
 // complain says what went wrong. What others answered may be part of it.
 func (a *app) complain(err error) {
-	text := sentence.Printable(sentence.Of(screen.Advise(err)))
+	text := humanize.Printable(humanize.Of(tui.Advise(err)))
 	if wrong, similar, ok := strings.Cut(text, "\n\nDid you mean this?"); ok {
 		text = wrong + ": did you mean " + strings.Join(strings.Fields(similar), " or ") + "?"
 	}

@@ -142,7 +142,7 @@ func (p *hitPrinter) hit(h *chat.Hit) error {
 
 // describeHit gives a hit in one line.
 func describeHit(h *chat.Hit, bold bool, zone *time.Location) string {
-	name := cmp.Or(screen.Name(h.Title), string(h.Conv))
+	name := cmp.Or(tui.Name(h.Title), string(h.Conv))
 	text := oneLine(h.Text)
 	if bold {
 		var b strings.Builder

@@ -100,7 +100,7 @@ func (a *app) sessionToken(ctx context.Context, base, user string) (string, erro
 	}}
 	token, err := me.Token(ctx)
 	if chat.CodeOf(err) == chat.Unauthenticated {
-		err = sentence.New("sign in", chat.Unauthenticated, fmt.Sprintf("your session has ended: chatnode login %s --addr %s", s.User, base), err)
+		err = humanize.New("sign in", chat.Unauthenticated, fmt.Sprintf("your session has ended: chatnode login %s --addr %s", s.User, base), err)
 	}
 	return token, err
 }

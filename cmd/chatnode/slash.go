@@ -145,7 +145,7 @@ func (c *commands) there(ctx context.Context, conv chat.ConvID, members []chat.M
 			return "" // an older node does not know it
 		}
 		for _, u := range p.Users {
-			if seen := screen.Seen(u, time.Now()); seen != "" {
+			if seen := tui.Seen(u, time.Now()); seen != "" {
 				said = append(said, string(u.User)+" "+seen)
 			}
 		}

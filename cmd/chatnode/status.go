@@ -146,7 +146,7 @@ func width(w io.Writer) int {
 
 // oneLine keeps what others wrote within its cell.
 func oneLine(s string) string {
-	return strings.NewReplacer("\n", " ", "\t", " ").Replace(sentence.Printable(s))
+	return strings.NewReplacer("\n", " ", "\t", " ").Replace(humanize.Printable(s))
 }
 
 func writeStatus(w io.Writer, r admin.ClusterReport) error {
@@ -288,4 +288,4 @@ func ifKnown(known bool, number any) string {
 
 func dash(s string) string { return cmp.Or(s, "-") }
 
-func bytesText(n int64) string { return sentence.Bytes(n) }
+func bytesText(n int64) string { return humanize.Bytes(n) }

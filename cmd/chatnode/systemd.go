@@ -36,7 +36,7 @@ func (a *app) notify(state string) {
 // notifyStarted ends systemctl start, and gives systemctl status its line. A node that waits for others has
 // started, too: who starts them one after the other would wait for ever.
 func (a *app) notifyStarted(status string) {
-	a.notify("READY=1\nSTATUS=" + strings.ReplaceAll(sentence.Printable(status), "\n", " ")) // a line is a message
+	a.notify("READY=1\nSTATUS=" + strings.ReplaceAll(humanize.Printable(status), "\n", " ")) // a line is a message
 }
 
 // watchdog tells the service manager that the process is alive, until ctx ends or stop is called. Once a node

@@ -81,7 +81,7 @@ func lookBack(cmd *cobra.Command, c *client.Client, conv chat.ConvID, count int)
 			n = newest{start: page.Head + 1, head: page.Head}
 		}
 		for i := range page.Entries {
-			if screen.IsSilent(&page.Entries[i]) {
+			if tui.IsSilent(&page.Entries[i]) {
 				count++
 			}
 		}
@@ -96,7 +96,7 @@ func lookBack(cmd *cobra.Command, c *client.Client, conv chat.ConvID, count int)
 
 // printer writes entries, for people or as JSON.
 type printer struct {
-	names  *screen.Names // nil for ids
+	names  *tui.Names // nil for ids
 	w      io.Writer
 	json   bool
 	colour bool
@@ -145,16 +145,16 @@ func (p *printer) stretch(ctx context.Context, c *client.Client, conv chat.ConvI
 func (p *printer) entry(e *chat.Entry) error {
 	if p.json {
 		line := wire.AppendEntry(nil, e)
-		if screen.IsUnreadable(e) { // which a script could not tell from an empty text
+		if tui.IsUnreadable(e) { // which a script could not tell from an empty text
 			line = append(line[:len(line)-1], `,"unreadable":true}`...)
 		}
 		_, err := p.w.Write(append(line, '\n'))
 		return err
 	}
-	if screen.IsSilent(e) {
+	if tui.IsSilent(e) {
 		return nil
 	}
-	if day := screen.Day(e); p.days && day != p.day {
+	if day := tui.Day(e); p.days && day != p.day {
 		p.day = day
 		fmt.Fprintln(p.w, p.dim(day))
 	}

@@ -25,7 +25,7 @@ func (a *app) typed(ctx context.Context) <-chan typed {
 	out := make(chan typed)
 	go func() {
 		defer close(out)
-		lines := newLines(text.NewReader(a.stdin))
+		lines := newLines(textfile.NewReader(a.stdin))
 		for n := 1; ; n++ {
 			one := typed{number: n}
 			if lines.Scan() {

@@ -107,11 +107,11 @@ func newPassword(cmd *cobra.Command, link bool) (password, drawn string, err err
 		drawn = rand.Text()
 		return drawn, drawn, nil
 	}
-	b, err := text.ReadFile(file)
+	b, err := textfile.ReadFile(file)
 	if err != nil {
 		return "", "", fmt.Errorf("password: %w", err)
 	}
-	if password = text.Word(b); password == "" {
+	if password = textfile.Word(b); password == "" {
 		return "", "", fmt.Errorf("password: %s is empty", file)
 	}
 	return password, "", nil

@@ -125,16 +125,16 @@ func readFile(v *viper.Viper, path string) ([]byte, error) {
 	default:
 		return nil, fmt.Errorf("configuration file %s: want the ending .yaml, .toml or .json", path)
 	}
-	content, err := text.ReadFile(path)
+	content, err := textfile.ReadFile(path)
 	if err == nil {
-		content, err = text.Plain(content)
+		content, err = textfile.Plain(content)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("configuration file %s: %w", path, err)
 	}
 	v.SetConfigType(kind[1:])
 	if err := v.ReadConfig(bytes.NewReader(content)); err != nil {
-		return nil, fmt.Errorf("configuration file %s: %w%s", path, err, text.Suspect(content))
+		return nil, fmt.Errorf("configuration file %s: %w%s", path, err, textfile.Suspect(content))
 	}
 	return content, nil
 }
@@ -142,8 +142,8 @@ func readFile(v *viper.Viper, path string) ([]byte, error) {
 // unseen refuses values that are not what a person sees in the file. Secrets, which have
 // no flag, are read by their own rules.
 func unseen(v *viper.Viper, path, key string) error {
-	if s, ok := v.Get(key).(string); ok && v.InConfig(key) && text.Unseen(s) != "" {
-		return fmt.Errorf("configuration file %s: %s begins or ends with %s: type the value anew", path, key, text.Unseen(s))
+	if s, ok := v.Get(key).(string); ok && v.InConfig(key) && textfile.Unseen(s) != "" {
+		return fmt.Errorf("configuration file %s: %s begins or ends with %s: type the value anew", path, key, textfile.Unseen(s))
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func explain(err error, file string, content []byte) error {
 		said = strings.ReplaceAll(faults, "'' has", "the top level has")
 	}
 	if strings.Contains(said, "invalid keys") {
-		return fmt.Errorf("configuration file %s has keys that nobody knows (a typing error?): %s%s", file, said, text.Suspect(content))
+		return fmt.Errorf("configuration file %s has keys that nobody knows (a typing error?): %s%s", file, said, textfile.Suspect(content))
 	}
-	return fmt.Errorf("configuration: %s%s", said, text.Suspect(content))
+	return fmt.Errorf("configuration: %s%s", said, textfile.Suspect(content))
 }

@@ -1,4 +1,4 @@
-package seats
+package connlimit
 
 import (
 	"time"

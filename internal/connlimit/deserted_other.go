@@ -1,6 +1,6 @@
 //go:build !linux
 
-package seats
+package connlimit
 
 import "net"
 

@@ -1,6 +1,6 @@
-// Package sentence puts errors into one sentence for a person, who is not helped by the
+// Package humanize puts errors into one sentence for a person, who is not helped by the
 // chain of operations that a log wants.
-package sentence
+package humanize
 
 import (
 	"errors"

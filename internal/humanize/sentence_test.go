@@ -1,4 +1,4 @@
-package sentence_test
+package humanize_test
 
 import (
 	"errors"
@@ -27,7 +27,7 @@ func TestErrorsAreSentences(t *testing.T) {
 		{"no secret", fmt.Errorf("load: %w", missing), "no secret: open /nowhere: no such file or directory (unavailable)"},
 		{"nobody answers", fmt.Errorf("outer: %w", chat.E("append", chat.Busy, "try later", dial)), "nobody answers: try later (unavailable)"},
 	} {
-		err := sentence.New("dial", chat.Unavailable, tt.msg, tt.cause)
+		err := humanize.New("dial", chat.Unavailable, tt.msg, tt.cause)
 		if err.Error() != tt.want {
 			t.Errorf("New(%q, %v) = %q, want %q", tt.msg, tt.cause, err, tt.want)
 		}
@@ -50,7 +50,7 @@ func TestOf(t *testing.T) {
 		{fmt.Errorf("n1: %w; stop it", inner), "n1: another process uses it: lock (conflict); stop it"},
 		{fmt.Errorf("line 1: %w", chat.Plain("send", chat.NotFound, "no such conversation", inner)), "line 1: no such conversation (not_found)"},
 	} {
-		if got := sentence.Of(tt.err); got != tt.want {
+		if got := humanize.Of(tt.err); got != tt.want {
 			t.Errorf("Of(%v) = %q, want %q", tt.err, got, tt.want)
 		}
 	}

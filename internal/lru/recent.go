@@ -1,5 +1,5 @@
-// Package recent has a cache that is bounded by the bytes of its values, not by their number.
-package recent
+// Package lru has a cache that is bounded by the bytes of its values, not by their number.
+package lru
 
 import "sync"
 

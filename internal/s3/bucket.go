@@ -1,4 +1,4 @@
-// Package bucket keeps objects in a store that speaks the S3 protocol. Signatures and keys are minio-go's. The four
+// Package s3 keeps objects in a store that speaks the S3 protocol. Signatures and keys are minio-go's. The four
 // requests are made here, because that library's whole client would add 2 MB to the memory of every node.
 //
 // Invariants:
@@ -7,7 +7,7 @@
 //	O2  An object is written by one request whose signature covers its SHA-256. The store thus refuses other bytes,
 //	    and an upload that breaks off leaves no parts behind.
 //	O3  No call waits longer than [Config.Patience] for a store that says nothing.
-package bucket
+package s3
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package bucket_test
+package s3_test
 
 import (
 	"bytes"
@@ -18,13 +18,13 @@ import (
 	"github.com/chatnode/chatnode/internal/s3/s3test"
 )
 
-func open(t *testing.T, address string, getenv func(string) string, patience time.Duration) *bucket.Bucket {
+func open(t *testing.T, address string, getenv func(string) string, patience time.Duration) *s3.Bucket {
 	t.Helper()
-	at, _, err := bucket.ParseAddress(address)
+	at, _, err := s3.ParseAddress(address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := bucket.Open(bucket.Config{Address: at, Getenv: getenv, Patience: cmp.Or(patience, time.Hour)})
+	b, err := s3.Open(s3.Config{Address: at, Getenv: getenv, Patience: cmp.Or(patience, time.Hour)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,11 +32,11 @@ func open(t *testing.T, address string, getenv func(string) string, patience tim
 	return b
 }
 
-func put(ctx context.Context, b *bucket.Bucket, key, text string) error {
+func put(ctx context.Context, b *s3.Bucket, key, text string) error {
 	return b.Put(ctx, key, strings.NewReader(text), int64(len(text)), sha256.Sum256([]byte(text)))
 }
 
-func get(ctx context.Context, b *bucket.Bucket, key string, offset, length int64) (string, error) {
+func get(ctx context.Context, b *s3.Bucket, key string, offset, length int64) (string, error) {
 	r, err := b.Get(ctx, key, offset, length)
 	if err != nil {
 		return "", err
@@ -50,7 +50,7 @@ func get(ctx context.Context, b *bucket.Bucket, key string, offset, length int64
 func TestObjects(t *testing.T) {
 	address, getenv := os.Getenv("CHATNODE_TEST_S3"), os.Getenv
 	if address == "" {
-		address, getenv = buckettest.Start(t).Address("a b/ü"), buckettest.Getenv
+		address, getenv = s3test.Start(t).Address("a b/ü"), s3test.Getenv
 	}
 	ctx, b := t.Context(), open(t, address, getenv, 0)
 	if err := put(ctx, b, "pot", "a pot of tea"); err != nil {
@@ -88,7 +88,7 @@ func TestObjects(t *testing.T) {
 		}
 	}
 	listed := 0
-	err := b.List(ctx, func(o bucket.Object) error {
+	err := b.List(ctx, func(o s3.Object) error {
 		if want := fmt.Sprintf("n/%04d", listed); o.Key != want || o.Modified.IsZero() {
 			return fmt.Errorf("got %+v, want %s", o, want)
 		}
@@ -103,26 +103,26 @@ func TestObjects(t *testing.T) {
 func TestStoreFails(t *testing.T) {
 	for _, tt := range []struct {
 		name     string
-		fault    buckettest.Fault
+		fault    s3test.Fault
 		patience time.Duration
 		says     string
 	}{
-		{"500", buckettest.InternalError, 0, "InternalError"},
-		{"503", buckettest.SlowDown, 0, "SlowDown"},
-		{"hang", buckettest.Hang, 50 * time.Millisecond, ""},
-		{"hang in the body", buckettest.HangInBody, 50 * time.Millisecond, ""},
+		{"500", s3test.InternalError, 0, "InternalError"},
+		{"503", s3test.SlowDown, 0, "SlowDown"},
+		{"hang", s3test.Hang, 50 * time.Millisecond, ""},
+		{"hang in the body", s3test.HangInBody, 50 * time.Millisecond, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			ctx, server := t.Context(), buckettest.Start(t)
-			if err := put(ctx, open(t, server.Address(""), buckettest.Getenv, 0), "pot", "a pot of tea"); err != nil {
+			ctx, server := t.Context(), s3test.Start(t)
+			if err := put(ctx, open(t, server.Address(""), s3test.Getenv, 0), "pot", "a pot of tea"); err != nil {
 				t.Fatal(err)
 			}
-			b := open(t, server.Address(""), buckettest.Getenv, tt.patience)
+			b := open(t, server.Address(""), s3test.Getenv, tt.patience)
 			server.Fail(tt.fault)
-			errs := map[string]error{"list": b.List(ctx, func(bucket.Object) error { return nil })}
+			errs := map[string]error{"list": b.List(ctx, func(s3.Object) error { return nil })}
 			_, errs["get"] = get(ctx, b, "pot", 0, -1)
-			if tt.fault != buckettest.HangInBody {
+			if tt.fault != s3test.HangInBody {
 				errs["put"], errs["delete"] = put(ctx, b, "cup", "tea"), b.Delete(ctx, "pot")
 			}
 			for call, err := range errs {
@@ -135,24 +135,24 @@ func TestStoreFails(t *testing.T) {
 }
 
 func TestReadsAreRepeated(t *testing.T) {
-	server := buckettest.Start(t)
-	server.Fail(buckettest.SlowDown)
-	if _, err := get(t.Context(), open(t, server.Address(""), buckettest.Getenv, 0), "pot", 0, -1); err == nil || server.Failed() != 3 {
+	server := s3test.Start(t)
+	server.Fail(s3test.SlowDown)
+	if _, err := get(t.Context(), open(t, server.Address(""), s3test.Getenv, 0), "pot", 0, -1); err == nil || server.Failed() != 3 {
 		t.Errorf("got %v after %d requests, want an error after 3", err, server.Failed())
 	}
 }
 
 func TestKeys(t *testing.T) {
-	server := buckettest.Start(t)
+	server := s3test.Start(t)
 	noEnv := func(string) string { return "" }
 	file := filepath.Join(t.TempDir(), "keys")
 	for _, source := range []string{"", file} {
-		at, _, _ := bucket.ParseAddress(server.Address("") + "&credentials=" + source)
-		if _, err := bucket.Open(bucket.Config{Address: at, Getenv: noEnv}); err == nil {
+		at, _, _ := s3.ParseAddress(server.Address("") + "&credentials=" + source)
+		if _, err := s3.Open(s3.Config{Address: at, Getenv: noEnv}); err == nil {
 			t.Errorf("credentials=%s: opened without keys", source)
 		}
 	}
-	text := "[default]\naws_access_key_id = " + buckettest.KeyID + "\naws_secret_access_key = " + buckettest.Secret + "\n"
+	text := "[default]\naws_access_key_id = " + s3test.KeyID + "\naws_secret_access_key = " + s3test.Secret + "\n"
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +179,7 @@ func TestBadAddresses(t *testing.T) {
 		"s3://media":                                 "region=NAME",
 		"s3://media?region=a;from=1":                 "NAME=VALUE",
 	} {
-		if _, _, err := bucket.ParseAddress(address); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "hunter2") {
+		if _, _, err := s3.ParseAddress(address); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: got %v, want %q and no secret", address, err, says)
 		}
 	}

@@ -1,4 +1,4 @@
-package bucket
+package s3
 
 import (
 	"cmp"
@@ -95,7 +95,7 @@ func (b *Bucket) do(ctx context.Context, r request) (*exchange, error) {
 func (x *exchange) send() (passing bool, err error) {
 	keys, err := x.b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: x.b.transport, Timeout: x.b.patience}})
 	if err != nil {
-		return false, x.fail(chat.Unavailable, fmt.Errorf("there are no keys: %s", sentence.Reason(err)))
+		return false, x.fail(chat.Unavailable, fmt.Errorf("there are no keys: %s", humanize.Reason(err)))
 	}
 	req, err := http.NewRequestWithContext(x.ctx, x.method, x.b.at.url(x.key, x.query), nil)
 	if err != nil {
@@ -138,7 +138,7 @@ func (x *exchange) refusal(resp *http.Response) error {
 }
 
 func (x *exchange) fail(code chat.Code, err error) error {
-	return sentence.New("bucket", code, fmt.Sprintf("cannot %s %s", x.verb, x.b), cmp.Or(context.Cause(x.ctx), err))
+	return humanize.New("bucket", code, fmt.Sprintf("cannot %s %s", x.verb, x.b), cmp.Or(context.Cause(x.ctx), err))
 }
 
 // Read implements [io.Reader]. Only the time within it counts as silence, since the caller may be slow.

@@ -1,4 +1,4 @@
-package text_test
+package textfile_test
 
 import (
 	"bytes"
@@ -43,14 +43,14 @@ func saved(s string) map[string][]byte {
 func TestDecode(t *testing.T) {
 	for _, want := range []string{"log: {level: error}\r\n", "a", "x ünï 漢字 🙂\n\n", ""} {
 		for name, b := range saved(want) {
-			got, err := text.Decode(b)
+			got, err := textfile.Decode(b)
 			if err != nil || string(got) != want {
 				t.Errorf("%s: Decode = %q, %v, want %q", name, got, err, want)
 			}
 			for how, r := range map[string]io.Reader{
 				"at once": bytes.NewReader(b), "byte by byte": iotest.OneByteReader(bytes.NewReader(b)), "end with data": iotest.DataErrReader(bytes.NewReader(b)),
 			} {
-				got, err := io.ReadAll(text.NewReader(r))
+				got, err := io.ReadAll(textfile.NewReader(r))
 				if err != nil || string(got) != want {
 					t.Errorf("%s, %s: read %q, %v, want %q", name, how, got, err, want)
 				}
@@ -63,10 +63,10 @@ func TestDamagedTextIsRefused(t *testing.T) {
 	for name, b := range map[string]string{
 		"half a character": "\xff\xfea\x00b", "half a pair": "\xff\xfea\x00\x3d\xd8", "no such character": "\xff\xfe\x00\x00a\x00\x00\x7f",
 	} {
-		if got, err := text.Decode([]byte(b)); !errors.Is(err, text.ErrDamaged) {
+		if got, err := textfile.Decode([]byte(b)); !errors.Is(err, textfile.ErrDamaged) {
 			t.Errorf("%s: Decode = %q, %v, want ErrDamaged", name, got, err)
 		}
-		if got, err := io.ReadAll(text.NewReader(strings.NewReader(b))); !errors.Is(err, text.ErrDamaged) {
+		if got, err := io.ReadAll(textfile.NewReader(strings.NewReader(b))); !errors.Is(err, textfile.ErrDamaged) {
 			t.Errorf("%s: read %q, %v, want ErrDamaged", name, got, err)
 		}
 	}
@@ -77,7 +77,7 @@ func TestReaderDoesNotWait(t *testing.T) {
 	for name, line := range saved("hi\n") {
 		from, to := io.Pipe()
 		go func() { _, _ = to.Write(line) }() // ends with the pipe
-		r, got := text.NewReader(from), []byte(nil)
+		r, got := textfile.NewReader(from), []byte(nil)
 		for len(got) < 3 {
 			p := make([]byte, 100)
 			n, err := r.Read(p)
@@ -101,11 +101,11 @@ func TestPlainNamesWhatIsNoText(t *testing.T) {
 		"HTML":       {"\ufeff\r\n<!DOCTYPE HTML><p>a: 1", "an HTML page"},
 		"a ZIP file": {"PK\x03\x04\x00", "a ZIP archive"},
 	} {
-		if got, err := text.Plain([]byte(tt.in)); err == nil || !strings.Contains(err.Error(), tt.want) {
+		if got, err := textfile.Plain([]byte(tt.in)); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%s: Plain = %q, %v, want an error with %q", name, got, err, tt.want)
 		}
 	}
-	if got, err := text.Plain([]byte("a: 1\rb: ü\r")); err != nil || string(got) != "a: 1\nb: ü\n" {
+	if got, err := textfile.Plain([]byte("a: 1\rb: ü\r")); err != nil || string(got) != "a: 1\nb: ü\n" {
 		t.Errorf("Plain = %q, %v", got, err)
 	}
 }
@@ -114,30 +114,30 @@ func TestWord(t *testing.T) {
 	const want = "correct horse battery staple 1234"
 	for _, around := range [][2]string{{"", ""}, {"", "\r\n"}, {" ", "\n\n\n"}, {"", "\u00a0"}, {"", "\u200b\n"}, {"", "\x00"}} {
 		for name, b := range saved(around[0] + want + around[1]) {
-			if got := text.Word(b); got != want {
+			if got := textfile.Word(b); got != want {
 				t.Errorf("%s with %q: Word = %q", name, around, got)
 			}
-			if d := text.Doubt(b); d != "" {
+			if d := textfile.Doubt(b); d != "" {
 				t.Errorf("%s with %q: Doubt = %s", name, around, d)
 			}
 		}
 	}
 	for name, b := range saved("ein Schlüssel für den Würfel") {
-		if got := text.Word(b); got != "ein Schlüssel für den Würfel" {
+		if got := textfile.Word(b); got != "ein Schlüssel für den Würfel" {
 			t.Errorf("%s: Word = %q", name, got)
 		}
 	}
 	for in, want := range map[string]string{
 		"correct\u00a0horse\u200b battery": "correct horse battery", "two\r\nlines\r\n": "two\nlines", "u\u0308ber den Fluss": "über den Fluss",
 	} {
-		if got := text.Word([]byte(in)); got != want {
+		if got := textfile.Word([]byte(in)); got != want {
 			t.Errorf("Word(%q) = %q, want %q", in, got, want)
 		}
 	}
 	for name, in := range map[string]string{
 		"RTF": `{\rtf1 secret}`, "Chinese in UTF-16": string(saved("漢字漢字漢字漢字")["UTF-16 little with a mark"]), "quotes": "“secret”",
 	} {
-		if text.Doubt([]byte(in)) == "" {
+		if textfile.Doubt([]byte(in)) == "" {
 			t.Errorf("%s: no doubt about %q", name, in)
 		}
 	}
@@ -154,7 +154,7 @@ func TestRandomSecretsStay(t *testing.T) {
 			for len(b) < 16+r.IntN(17) {
 				b = append(b, byte(r.Uint32()))
 			}
-			if got, want := text.Word(b), strings.TrimSpace(string(b)); got != want {
+			if got, want := textfile.Word(b), strings.TrimSpace(string(b)); got != want {
 				t.Fatalf("seed %d: Word(%q) = %q, want %q", seed, b, got, want)
 			}
 		}
@@ -165,7 +165,7 @@ func TestUnseen(t *testing.T) {
 	for s, want := range map[string]string{
 		"": "", "n1": "", " /data ": "", "/my\u00a0data": "", "n1\u00a0": "U+00A0", "\u200b/data": "U+200B", "“/data”": "“", "/data\t": "U+0009",
 	} {
-		if got := text.Unseen(s); (got == "") != (want == "") || !strings.Contains(got, want) {
+		if got := textfile.Unseen(s); (got == "") != (want == "") || !strings.Contains(got, want) {
 			t.Errorf("Unseen(%q) = %q, want %q", s, got, want)
 		}
 	}
@@ -173,11 +173,11 @@ func TestUnseen(t *testing.T) {
 
 func TestReadFileHasALimit(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "large")
-	for size, ok := range map[int]bool{text.FileBytesMax: true, text.FileBytesMax + 1: false} {
+	for size, ok := range map[int]bool{textfile.FileBytesMax: true, textfile.FileBytesMax + 1: false} {
 		if err := os.WriteFile(file, make([]byte, size), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if b, err := text.ReadFile(file); (err == nil) != ok || ok && len(b) != size {
+		if b, err := textfile.ReadFile(file); (err == nil) != ok || ok && len(b) != size {
 			t.Errorf("%d bytes: read %d, %v", size, len(b), err)
 		}
 	}
@@ -189,12 +189,12 @@ func FuzzText(f *testing.F) {
 	}
 	f.Add([]byte("\xff\xfe\x00"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		whole, err := text.Decode(b)
-		streamed, streamErr := io.ReadAll(text.NewReader(iotest.HalfReader(bytes.NewReader(b))))
+		whole, err := textfile.Decode(b)
+		streamed, streamErr := io.ReadAll(textfile.NewReader(iotest.HalfReader(bytes.NewReader(b))))
 		if !errors.Is(streamErr, err) || err == nil && !bytes.Equal(whole, streamed) {
 			t.Errorf("Decode = %q, %v; read %q, %v", whole, err, streamed, streamErr)
 		}
-		if plain, err := text.Plain(b); err == nil && (!utf8.Valid(plain) || bytes.IndexByte(plain, 0) >= 0) {
+		if plain, err := textfile.Plain(b); err == nil && (!utf8.Valid(plain) || bytes.IndexByte(plain, 0) >= 0) {
 			t.Errorf("Plain = %q", plain)
 		}
 		if len(b) > 0 && b[0] > ' ' && b[0] < 0x7f && bytes.IndexByte(b, 0) < 0 && utf8.Valid(b) {
@@ -202,6 +202,6 @@ func FuzzText(f *testing.F) {
 				t.Errorf("UTF-8 was changed:\n%s", diff)
 			}
 		}
-		_, _ = text.Word(b), text.Doubt(b)
+		_, _ = textfile.Word(b), textfile.Doubt(b)
 	})
 }

@@ -60,7 +60,7 @@ type recordKey struct{}
 // audited serves the request of an operator, and records it.
 func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID, next endpoint) error {
 	rec := meta.Record{
-		Actor: string(who), Remote: limit.Host(r), Node: a.Self, Request: w.Header().Get("X-Request-Id"), Action: strings.TrimPrefix(r.URL.Path, "/v1/admin/"),
+		Actor: string(who), Remote: ratelimit.Host(r), Node: a.Self, Request: w.Header().Get("X-Request-Id"), Action: strings.TrimPrefix(r.URL.Path, "/v1/admin/"),
 	}
 	when := recordingOf(r.Method, rec.Action)
 	if when != recordNever {

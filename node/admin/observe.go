@@ -33,7 +33,7 @@ func (a *admin) observe(r *http.Request) (any, error) {
 	case req.Refresh != "":
 		out.Pass, err = a.Accounts.PassBySession(r.Context(), req.Refresh, a.trust)
 	default:
-		out.Pass, err = a.Accounts.PassByPassword(r.Context(), req.User, req.Password, limit.Network(limit.Host(r)), a.trust)
+		out.Pass, err = a.Accounts.PassByPassword(r.Context(), req.User, req.Password, ratelimit.Network(ratelimit.Host(r)), a.trust)
 	}
 	return out, err
 }

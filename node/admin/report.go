@@ -96,7 +96,7 @@ type ClusterReport struct {
 	Groups  []GroupReport `json:"groups"`
 	Slots   SlotsReport   `json:"slots"`
 
-	Frontends []directory.Frontend `json:"frontends"`
+	Frontends []frontends.Frontend `json:"frontends"`
 }
 
 // answer is what one node said of itself, or why it said nothing.
@@ -107,10 +107,10 @@ type answer struct {
 
 // merge puts the map and the answers of the nodes together. wanted is the
 // number of replicas that a group has once there are nodes enough.
-func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID]answer, fronts []directory.Frontend) ClusterReport {
+func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID]answer, fronts []frontends.Frontend) ClusterReport {
 	out := ClusterReport{
 		Cluster: m.Cluster, Epoch: m.Epoch, Level: m.Level, From: from, Health: Healthy, Reasons: []string{},
-		Upgrade: upgradeOf(m, answers, fronts), Frontends: append([]directory.Frontend{}, fronts...),
+		Upgrade: upgradeOf(m, answers, fronts), Frontends: append([]frontends.Frontend{}, fronts...),
 	}
 	slots := m.SlotCounts()
 	for i := range m.Groups {

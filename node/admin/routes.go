@@ -39,7 +39,7 @@ type Deps struct {
 	Router   *router.Router
 	Copies   *Copies   // nil for a front-end
 	Archives *Archives // the same
-	Files    *front.Service
+	Files    *gateway.Service
 	Past     Past // of this process
 	Recall   func(ctx context.Context, node shard.NodeID, kind string, arg int64) ([]byte, error)
 	Verifier *auth.Verifier
@@ -49,7 +49,7 @@ type Deps struct {
 	OwnCertificates bool  // the peer ports have the operator's
 	ReserveBytes    int64 // of each disk
 
-	Frontends func(ctx context.Context) []directory.Frontend
+	Frontends func(ctx context.Context) []frontends.Frontend
 	Drain     func(over time.Duration) // of this process; 0 for as long as its settings say
 	Resume    func()                   // ends it
 }

@@ -22,7 +22,7 @@ func TestSecretsAreCompared(t *testing.T) {
 		r := ClusterReport{
 			Health:    Healthy,
 			Nodes:     []NodeReport{{Node: "n1", KeyIDs: strings.Fields(tt.n1)}, {Node: "n2", KeyIDs: strings.Fields(tt.n2)}},
-			Frontends: []directory.Frontend{{ID: "f1", KeyIDs: strings.Fields(tt.front)}},
+			Frontends: []frontends.Frontend{{ID: "f1", KeyIDs: strings.Fields(tt.front)}},
 		}
 		r.compareSecrets()
 		said := strings.Join(append(r.Reasons, r.Hints...), "\n")

@@ -26,7 +26,7 @@ type Upgrade struct {
 
 // upgradeOf finds out where the cluster could go. This node's own version may not know
 // the newest levels; then nothing is said of what they bring.
-func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []directory.Frontend) Upgrade {
+func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.Frontend) Upgrade {
 	u := Upgrade{Brings: []string{}, Missing: []string{}}
 	for _, a := range answers {
 		if a.err == nil && a.status.Level > max(m.Level, u.To) {
@@ -45,7 +45,7 @@ func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []directory
 
 // missing says of each member that cannot read a level what to do about it. What a
 // member announced before does not count: it may have gone back to an older version.
-func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []directory.Frontend, to uint32) []string {
+func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.Frontend, to uint32) []string {
 	out := []string{}
 	for i := range m.Nodes {
 		id := m.Nodes[i].ID

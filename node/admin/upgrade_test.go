@@ -54,7 +54,7 @@ func TestUpgradeIsAHint(t *testing.T) {
 			if !slices.EqualFunc(r.Hints, append(r.advice(), tt.hints...), strings.Contains) {
 				t.Errorf("hints %q, want %q", r.Hints, tt.hints)
 			}
-			older := []directory.Frontend{{ID: "f", Level: next - 1}}
+			older := []frontends.Frontend{{ID: "f", Level: next - 1}}
 			if got := missing(m, nil, older, next); !strings.Contains(got[len(got)-1], "front-end f reads up to level") {
 				t.Errorf("with an older front-end %q", got)
 			}

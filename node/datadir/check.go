@@ -73,7 +73,7 @@ func Check(ctx context.Context, path, storage, filesDir string) (r Report, err e
 	if err != nil {
 		return r, err
 	}
-	if c.Stores, err = openAt(c.place, Options{Kind: kind, Files: descriptors.Share(descriptors.Limit())}); err != nil {
+	if c.Stores, err = openAt(c.place, Options{Kind: kind, Files: fdbudget.Share(fdbudget.Limit())}); err != nil {
 		return r, err
 	}
 	return r, errors.Join(c.check(ctx, &r), c.Close())

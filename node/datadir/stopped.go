@@ -37,7 +37,7 @@ func OpenStopped(path string, among int) (_ *Stopped, err error) {
 		return nil, err
 	}
 	if s.scratch, err = os.MkdirTemp("", "chatnode-stopped-"); err == nil {
-		err = s.openStores(descriptors.Share(descriptors.Limit() / (among + 1)))
+		err = s.openStores(fdbudget.Share(fdbudget.Limit() / (among + 1)))
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.scratch), s.Dir.Close())
@@ -45,7 +45,7 @@ func OpenStopped(path string, among int) (_ *Stopped, err error) {
 	return s, nil
 }
 
-func (s *Stopped) openStores(shares descriptors.Shares) error {
+func (s *Stopped) openStores(shares fdbudget.Shares) error {
 	kind, err := kindOf(s.Dir, "")
 	if err != nil {
 		return err

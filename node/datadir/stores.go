@@ -21,7 +21,7 @@ type Options struct {
 	store.LogOptions
 	Kind       string // of the log, of [LogKinds]
 	CacheBytes int64  // of the state's blocks in memory; 0 for the store's own default
-	Files      descriptors.Shares
+	Files      fdbudget.Shares
 	OnDamage   func() // see [store.StateOptions]
 }
 

@@ -1,6 +1,6 @@
-// Package descriptors shares out the open files that the system allows this process. What
+// Package fdbudget shares out the open files that the system allows this process. What
 // storage and other nodes may need is kept for them: without it the node would have to end.
-package descriptors
+package fdbudget
 
 import (
 	"github.com/chatnode/chatnode/shard"

@@ -1,6 +1,6 @@
 //go:build !unix
 
-package descriptors
+package fdbudget
 
 // Limit is what the system does not limit.
 func Limit() int { return 1 << 20 }

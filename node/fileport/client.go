@@ -41,7 +41,7 @@ type Client struct {
 }
 
 // Replica returns the directory of a node. Two results for one node are equal.
-func (c *Client) Replica(node shard.NodeID) spread.Replica { return remote{c, node} }
+func (c *Client) Replica(node shard.NodeID) quorum.Replica { return remote{c, node} }
 
 // Close ends all connections, also those in use.
 func (c *Client) Close() {
@@ -218,7 +218,7 @@ func (r remote) ask(ctx context.Context, kind byte, q question) ([]byte, error) 
 	return body, err
 }
 
-// Stat implements [spread.Replica].
+// Stat implements [quorum.Replica].
 func (r remote) Stat(ctx context.Context, key files.Key, by chat.UserID, claim bool) (files.State, error) {
 	body, err := r.ask(ctx, kindStat, question{key, by, claim})
 	if err != nil {
@@ -227,13 +227,13 @@ func (r remote) Stat(ctx context.Context, key files.Key, by chat.UserID, claim b
 	return r.state(body)
 }
 
-// Discard implements [spread.Replica].
+// Discard implements [quorum.Replica].
 func (r remote) Discard(ctx context.Context, key files.Key, by chat.UserID) error {
 	_, err := r.ask(ctx, kindDiscard, question{key: key, by: by})
 	return err
 }
 
-// Begin implements [spread.Replica].
+// Begin implements [quorum.Replica].
 func (r remote) Begin(ctx context.Context, u files.Upload, from files.Mark) (files.Writer, error) {
 	c, _, err := r.call(ctx, kindBegin, (&beginning{u, from}).walk, answerWait)
 	if err != nil {
@@ -273,7 +273,7 @@ func (w *writer) Close() {
 	w.remote.release(w.conn, !w.broken && writeFrame(w.conn, kindEnd, nil) == nil)
 }
 
-// Open implements [spread.Replica]. The end of ctx ends the reading, too.
+// Open implements [quorum.Replica]. The end of ctx ends the reading, too.
 func (r remote) Open(ctx context.Context, c files.Copy, offset, length int64) (io.ReadCloser, error) {
 	conn, _, err := r.call(ctx, kindOpen, (&span{c, offset, length}).walk, openWait)
 	if err != nil {

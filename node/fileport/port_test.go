@@ -36,7 +36,7 @@ func newServer(dir string) *Server {
 	}}
 }
 
-func connect(t *testing.T, s *Server, greeting string) spread.Replica {
+func connect(t *testing.T, s *Server, greeting string) quorum.Replica {
 	t.Helper()
 	l := must(new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0"))
 	var serving sync.WaitGroup
@@ -54,9 +54,9 @@ func connect(t *testing.T, s *Server, greeting string) spread.Replica {
 
 func TestRemoteDirectory(t *testing.T) {
 	s, data := newServer(t.TempDir()), bytes.Repeat([]byte("0123456789"), 60_000)
-	r, sp := connect(t, s, "friend"), spread.New()
+	r, sp := connect(t, s, "friend"), quorum.New()
 	defer sp.Wait()
-	u := must(sp.Find(t.Context(), []spread.Replica{r}, files.Key{}, "ann"))
+	u := must(sp.Find(t.Context(), []quorum.Replica{r}, files.Key{}, "ann"))
 	u.Upload = files.Upload{By: "ann", Length: int64(len(data))}
 	must(0, u.Append(t.Context(), bytes.NewReader(data), nil))
 	if _, err := r.Begin(t.Context(), files.Upload{By: "bob"}, files.Mark{}); chat.CodeOf(err) != chat.Exists {

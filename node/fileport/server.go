@@ -20,7 +20,7 @@ const connsMax = 4096
 
 // Server gives other processes the directory of this node.
 type Server struct {
-	Dir    spread.Replica
+	Dir    quorum.Replica
 	Admit  func(c net.Conn, greeting []byte) error
 	Logger *slog.Logger
 

@@ -1,11 +1,11 @@
-// Package directory knows which front-ends run. Each tells every store node of itself, again
+// Package frontends knows which front-ends run. Each tells every store node of itself, again
 // and again, on the stream that it has open there; only their addresses are stored, by the [Herald].
 //
 // Invariants:
 //
 //	D1  A front-end is listed while its stream is open and it has reported lately.
 //	D2  Who drains is listed for operators, and no client is sent there.
-package directory
+package frontends
 
 import (
 	"cmp"

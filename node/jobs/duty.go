@@ -1,7 +1,7 @@
-// Package duty does what the leader of a conversation group has to do besides serving
+// Package jobs does what the leader of a conversation group has to do besides serving
 // it. All of it is proposed as commands, may be repeated, and is gone on with by the next
 // leader: the package keeps nothing that matters.
-package duty
+package jobs
 
 import (
 	"context"

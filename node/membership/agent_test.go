@@ -1,4 +1,4 @@
-package member
+package membership
 
 import (
 	"bytes"
@@ -51,7 +51,7 @@ func run(t *testing.T, path string) *running {
 	must(dir.Claim("c", "n1"))
 	reserve, err := store.NewReserve(store.ReserveConfig{Dir: path, Logger: log})
 	must(err)
-	stores, err := datadir.OpenStores(dir, datadir.Options{LogOptions: store.LogOptions{Reserve: reserve}, Kind: "segment", Files: descriptors.Share(1024)})
+	stores, err := datadir.OpenStores(dir, datadir.Options{LogOptions: store.LogOptions{Reserve: reserve}, Kind: "segment", Files: fdbudget.Share(1024)})
 	must(err)
 	port, err := net.Listen("tcp", "127.0.0.1:0")
 	must(err)

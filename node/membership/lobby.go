@@ -1,4 +1,4 @@
-package member
+package membership
 
 import (
 	"context"
@@ -201,7 +201,7 @@ func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, w
 			if permanent.Refusal(err) {
 				pause = refusedPause
 			}
-			refusals = append(refusals, sentence.Printable(sentence.Of(err)))
+			refusals = append(refusals, humanize.Printable(humanize.Of(err)))
 		default:
 			missing = append(missing, s.String())
 		}

@@ -1,4 +1,4 @@
-package member
+package membership
 
 import "github.com/chatnode/chatnode/fsm"
 

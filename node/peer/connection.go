@@ -38,7 +38,7 @@ func hold(ctx context.Context) error {
 	if !ok {
 		return nil // no connection
 	}
-	if c, ok := p.AuthInfo.(connection); ok && !seats.Hold(c.Conn) {
+	if c, ok := p.AuthInfo.(connection); ok && !connlimit.Hold(c.Conn) {
 		return status.Error(codes.Unavailable, "the connection is closed")
 	}
 	return nil

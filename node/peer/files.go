@@ -58,7 +58,7 @@ func (s *Server) AdmitFiles(c net.Conn, greeting []byte) error {
 			return err
 		}
 	}
-	if !seats.Hold(c) {
+	if !connlimit.Hold(c) {
 		return chat.E("connect", chat.Busy, "the peer port has no place for this connection", nil)
 	}
 	return nil

@@ -125,7 +125,7 @@ func (r *building) run(ctx context.Context) (err error) {
 	}
 	defer context.AfterFunc(ctx, r.reserve.Close)() // whoever waits for space gives up
 	stores, err := datadir.OpenStores(r.dir, datadir.Options{
-		LogOptions: store.LogOptions{Reserve: r.reserve}, Kind: r.o.Log, Files: descriptors.Share(descriptors.Limit()),
+		LogOptions: store.LogOptions{Reserve: r.reserve}, Kind: r.o.Log, Files: fdbudget.Share(fdbudget.Limit()),
 	})
 	if err != nil {
 		return err
@@ -236,7 +236,7 @@ func (r *building) loadAndRegroup(ctx context.Context, groups []*store.GroupStat
 		return err
 	}
 	scratch, err := store.OpenState(path, store.StateOptions{
-		Reserve: r.reserve, TablesMax: descriptors.Share(descriptors.Limit()).Tables, Number: rows.EntryNumber,
+		Reserve: r.reserve, TablesMax: fdbudget.Share(fdbudget.Limit()).Tables, Number: rows.EntryNumber,
 	})
 	if err != nil {
 		return err

@@ -55,7 +55,7 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best
 			return f, nil, err
 		}
 		if fault := errors.Join(err, r.Damage); fault != nil && (r.Index > 0 || g.Has(r.node)) {
-			f.Damage = append(f.Damage, fmt.Sprintf("%s: %s", d.Dir.Path(), sentence.Of(fault)))
+			f.Damage = append(f.Damage, fmt.Sprintf("%s: %s", d.Dir.Path(), humanize.Of(fault)))
 		}
 		if err != nil || r.Index == 0 {
 			continue

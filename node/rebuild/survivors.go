@@ -102,7 +102,7 @@ func (s *Survivors) add(path string) error {
 	case errors.Is(err, store.ErrLocked):
 		return refusal(chat.Conflict, "a node runs on %s: stop it first", path)
 	case errors.Is(err, store.ErrCorrupt):
-		return refusal(chat.Corrupt, "nothing can be taken from %s (%s): leave it out, or restore a backup", path, sentence.Of(err))
+		return refusal(chat.Corrupt, "nothing can be taken from %s (%s): leave it out, or restore a backup", path, humanize.Of(err))
 	case err != nil:
 		return err
 	}

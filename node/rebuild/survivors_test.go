@@ -65,7 +65,7 @@ func (r remnant) write(t *testing.T, w *world) string {
 	placed, err := shard.New(m, shard.Spread(2))
 	check(t, err)
 	check(t, errors.Join(dir.Claim(r.cluster, r.node), datadir.WriteMap(dir.Path(), placed)))
-	s, err := datadir.OpenStores(dir, datadir.Options{Kind: "segment", Files: descriptors.Share(descriptors.Limit())})
+	s, err := datadir.OpenStores(dir, datadir.Options{Kind: "segment", Files: fdbudget.Share(fdbudget.Limit())})
 	check(t, err)
 	defer func() { check(t, s.Close()) }()
 	groups, err := groupsOf(s.State, 2)

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
-	lately "github.com/chatnode/chatnode/internal/lru"
+	"github.com/chatnode/chatnode/internal/lru"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -53,9 +53,9 @@ type Deps struct {
 	Secret       func() *auth.HS256 // it may be replaced
 	Cluster      string
 	Registration string
-	Inviters     string       // [Members] when empty
-	Findable     people.Reach // by whom users may be found at most
-	NoPasswords  bool         // people sign in at identity providers, or by an operator's link
+	Inviters     string           // [Members] when empty
+	Findable     usersearch.Reach // by whom users may be found at most
+	NoPasswords  bool             // people sign in at identity providers, or by an operator's link
 	// First makes a user the first administrator, unless there is one already.
 	First func(ctx context.Context, u chat.UserID) (bool, error)
 	// SignedOut, unless it is nil, is told when sessions of a user were ended here.
@@ -71,7 +71,7 @@ type Service struct {
 	failures    auth.Failures
 	recent      recent
 	names       nameCache
-	circles     *lately.Cache[reads.CircleQuery, circle]
+	circles     *lru.Cache[reads.CircleQuery, circle]
 	invitations invitationLimits
 	unseen      chan chat.UserID // who come by tokens of others, and are to be looked at
 }
@@ -80,7 +80,7 @@ type Service struct {
 func New(deps Deps) *Service {
 	return &Service{
 		deps: deps, passwords: auth.NewPasswords(), invitations: newInvitationLimits(), unseen: make(chan chat.UserID, unseenMax),
-		circles: lately.New[reads.CircleQuery, circle](circlesBytesMax),
+		circles: lru.New[reads.CircleQuery, circle](circlesBytesMax),
 	}
 }
 

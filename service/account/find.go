@@ -28,16 +28,16 @@ type Search struct {
 	Asker chat.UserID
 	Text  string
 	Conv  chat.ConvID // to search among its members; "" for all whom the asker may find
-	Limit int         // at most [people.FoundMax]
+	Limit int         // at most [usersearch.FoundMax]
 }
 
 // FindPeople returns the best matches. partial says that a Raft group has not answered, so that some may be missing.
-func (s *Service) FindPeople(ctx context.Context, search Search) (found []people.Person, partial bool, err error) {
+func (s *Service) FindPeople(ctx context.Context, search Search) (found []usersearch.Person, partial bool, err error) {
 	if err := s.needLevel3(opFind); err != nil {
 		return nil, false, err
 	}
-	q := people.Query{Text: search.Text, Limit: search.Limit, Reach: s.deps.Findable, Within: search.Conv != ""}
-	if q.Reach == people.Nobody && !q.Within {
+	q := usersearch.Query{Text: search.Text, Limit: search.Limit, Reach: s.deps.Findable, Within: search.Conv != ""}
+	if q.Reach == usersearch.Nobody && !q.Within {
 		return nil, false, nil
 	}
 	c, err := s.circleOf(ctx, reads.CircleQuery{User: search.Asker, Conv: search.Conv})
@@ -52,10 +52,10 @@ func (s *Service) FindPeople(ctx context.Context, search Search) (found []people
 // Addresses returns the addresses that identity providers have given for some users, of those whom everyone may find.
 // They only help to tell people apart, so what cannot be read now is left out.
 func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.UserID]string {
-	if s.deps.Findable != people.Everyone || s.needLevel3(opFind) != nil {
+	if s.deps.Findable != usersearch.Everyone || s.needLevel3(opFind) != nil {
 		return nil
 	}
-	q := people.Query{Limit: people.FoundMax, Within: true}
+	q := usersearch.Query{Limit: usersearch.FoundMax, Within: true}
 	for _, u := range users {
 		if chat.OpaqueID(u) {
 			q.Circle = append(q.Circle, fsm.KeyOfUser(u))
@@ -65,7 +65,7 @@ func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.U
 	found, _, _ := s.askDirectories(ctx, q)
 	all := make(map[chat.UserID]string)
 	for _, p := range found {
-		if p.Reach == people.Everyone {
+		if p.Reach == usersearch.Everyone {
 			all[p.User] = p.Address
 		}
 	}
@@ -73,21 +73,21 @@ func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.U
 }
 
 // askDirectories sends each group its own part of the lists of a query, and merges the answers.
-func (s *Service) askDirectories(ctx context.Context, q people.Query) (found []people.Person, partial bool, err error) {
+func (s *Service) askDirectories(ctx context.Context, q usersearch.Query) (found []usersearch.Person, partial bool, err error) {
 	partial, err = s.readSome(ctx, func(m *shard.Map) ([]router.GroupRead, error) { return directoryParts(m, q) }, func(answer []byte) error {
 		some, err := q.Decode(answer)
 		found = append(found, some...)
 		return err
 	})
-	slices.SortFunc(found, people.Compare)
+	slices.SortFunc(found, usersearch.Compare)
 	return found[:min(len(found), q.Limit)], partial, err
 }
 
-func directoryParts(m *shard.Map, q people.Query) (parts []router.GroupRead, err error) {
+func directoryParts(m *shard.Map, q usersearch.Query) (parts []router.GroupRead, err error) {
 	circle, blockers := byGroup(m, q.Circle), byGroup(m, q.Blockers)
 	for _, g := range m.Holders() {
 		q.Circle, q.Blockers = circle[g], blockers[g]
-		if len(q.Circle) == 0 && (q.Within || q.Reach != people.Everyone) {
+		if len(q.Circle) == 0 && (q.Within || q.Reach != usersearch.Everyone) {
 			continue
 		}
 		req, err := q.Request()
@@ -175,5 +175,5 @@ func (s *Service) readCircle(ctx context.Context, q reads.CircleQuery, c *circle
 func ascending(keys []fsm.UserKey) []fsm.UserKey {
 	slices.Sort(keys)
 	keys = slices.Compact(keys)
-	return keys[:min(len(keys), people.KeysMax)]
+	return keys[:min(len(keys), usersearch.KeysMax)]
 }

@@ -27,7 +27,7 @@ func (h *house) findsPeople(in chat.ConvID, text, want string) {
 }
 
 // kims are named alike, and each stands to ann as their id says.
-func kims(t *testing.T, reach people.Reach) *house {
+func kims(t *testing.T, reach usersearch.Reach) *house {
 	t.Helper()
 	h := open(t, account.Open, func(d *account.Deps) { d.Findable = reach })
 	var members []chat.Change
@@ -52,8 +52,8 @@ func kims(t *testing.T, reach people.Reach) *house {
 }
 
 func TestWhoMayFindWhom(t *testing.T) {
-	for reach, want := range map[people.Reach]string{
-		people.Everyone: "mate mate-shy pen far left muter", people.Shared: "mate mate-shy pen", people.Nobody: "",
+	for reach, want := range map[usersearch.Reach]string{
+		usersearch.Everyone: "mate mate-shy pen far left muter", usersearch.Shared: "mate mate-shy pen", usersearch.Nobody: "",
 	} {
 		h := kims(t, reach)
 		h.findsPeople("", "kim", want)
@@ -66,7 +66,7 @@ func TestWhoMayFindWhom(t *testing.T) {
 }
 
 func TestFindingFollowsChanges(t *testing.T) {
-	h := kims(t, people.Shared)
+	h := kims(t, usersearch.Shared)
 	h.findsPeople("", "kim", "mate mate-shy pen")
 	h.name("mate", "Lee")
 	h.apply(user.ChangeAccount{User: "disabled", Mask: user.Disabled})
@@ -79,7 +79,7 @@ func TestFindingFollowsChanges(t *testing.T) {
 
 func TestAddressesOfColleagues(t *testing.T) {
 	const open, shy = "staff:00u1a2b3c4d5e6f7g8h9", "staff:00u9a2b3c4d5e6f7g8h1"
-	for reach, want := range map[people.Reach]int{people.Everyone: 1, people.Shared: 0} {
+	for reach, want := range map[usersearch.Reach]int{usersearch.Everyone: 1, usersearch.Shared: 0} {
 		h := kims(t, reach)
 		h.apply(user.SetIdentity{User: open, Identity: user.Identity{Known: true, Address: "open@example.org"}})
 		h.apply(user.SetIdentity{User: shy, Identity: user.Identity{Known: true, Address: "shy@example.org"}})

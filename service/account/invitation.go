@@ -33,11 +33,11 @@ const (
 )
 
 // invitationLimits bound what callers without a sign-in can make the cluster read.
-type invitationLimits struct{ all, wrong *limit.Rate }
+type invitationLimits struct{ all, wrong *ratelimit.Rate }
 
 func newInvitationLimits() invitationLimits {
 	return invitationLimits{
-		all: limit.New(previewsPerSecond, time.Second, previewsAtOnce), wrong: limit.New(wrongCodesPerMinute, time.Minute, wrongCodesPerMinute),
+		all: ratelimit.New(previewsPerSecond, time.Second, previewsAtOnce), wrong: ratelimit.New(wrongCodesPerMinute, time.Minute, wrongCodesPerMinute),
 	}
 }
 

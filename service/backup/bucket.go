@@ -20,21 +20,21 @@ const bucketTriesMax = 10
 
 // inBucket keeps objects in a store that speaks the S3 protocol.
 type inBucket struct {
-	bucket *bucket.Bucket
+	bucket *s3.Bucket
 	url    string // without its options
 	pause  time.Duration
 	note   func(string)
 }
 
 func openBucket(dest string, o *Options) (*inBucket, error) {
-	at, unknown, err := bucket.ParseAddress(dest)
+	at, unknown, err := s3.ParseAddress(dest)
 	if err != nil {
 		return nil, err
 	}
 	if len(unknown) > 0 {
 		return nil, errors.New("the options of an S3 address are endpoint, region and credentials")
 	}
-	b, err := bucket.Open(bucket.Config{Address: at, Getenv: o.Getenv, Patience: o.patience})
+	b, err := s3.Open(s3.Config{Address: at, Getenv: o.Getenv, Patience: o.patience})
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (b *inBucket) close() { b.bucket.Close() }
 
 // again waits after a request has failed for the try-th time, and says whether to repeat it.
 func (b *inBucket) again(ctx context.Context, try int, err error) bool {
-	if err == nil || errors.Is(err, bucket.ErrRefused) || try >= bucketTriesMax || ctx.Err() != nil {
+	if err == nil || errors.Is(err, s3.ErrRefused) || try >= bucketTriesMax || ctx.Err() != nil {
 		return false
 	}
 	if try == 2 { // single errors are normal
@@ -70,7 +70,7 @@ func gaveUp(ctx context.Context, err error) error {
 	case err != nil && ctx.Err() != nil:
 		return context.Cause(ctx)
 	case errors.Is(err, io.EOF):
-		return chat.Plain(opTake, chat.Unavailable, sentence.Reason(err), nil)
+		return chat.Plain(opTake, chat.Unavailable, humanize.Reason(err), nil)
 	}
 	return err
 }
@@ -147,7 +147,7 @@ func (r *resuming) Close() error { return r.body.Close() }
 func (b *inBucket) list(ctx context.Context, prefix string) (all []object, err error) {
 	err = b.repeat(ctx, func() error {
 		all = all[:0]
-		return b.bucket.ListBelow(ctx, prefix, func(o bucket.Object) error {
+		return b.bucket.ListBelow(ctx, prefix, func(o s3.Object) error {
 			all = append(all, object{o.Key, o.Size, o.Modified})
 			return nil
 		})
@@ -161,7 +161,7 @@ func (b *inBucket) top(ctx context.Context) (place *object, others bool, err err
 		return first(found), false, err
 	}
 	err = b.repeat(ctx, func() error {
-		err := b.bucket.List(ctx, func(o bucket.Object) error {
+		err := b.bucket.List(ctx, func(o s3.Object) error {
 			if others = o.Key != ""; others { // consoles make an object for an empty folder
 				return io.EOF
 			}

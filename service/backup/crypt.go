@@ -67,15 +67,15 @@ func (i *Identities) Add(file string) error {
 }
 
 func readText(file string) ([]byte, error) {
-	content, err := text.ReadFile(file)
+	content, err := textfile.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	return text.Decode(content)
+	return textfile.Decode(content)
 }
 
 func trimLines(content []byte) (out []byte) {
-	for line := range bytes.Lines(text.Lines(content)) {
+	for line := range bytes.Lines(textfile.Lines(content)) {
 		out = append(append(out, bytes.TrimSpace(line)...), '\n')
 	}
 	return out

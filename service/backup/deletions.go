@@ -61,7 +61,7 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 
 func cannotCompare(err error) error {
 	if code := chat.CodeOf(err); code == chat.Corrupt || code == chat.Forbidden {
-		return chat.Plain(opRead, code, "what was deleted after that moment is not known, and --undo-deletions restores it, too; "+sentence.Reason(err), err)
+		return chat.Plain(opRead, code, "what was deleted after that moment is not known, and --undo-deletions restores it, too; "+humanize.Reason(err), err)
 	}
 	return err
 }

@@ -148,7 +148,7 @@ func (c *fileCopier) done(u upload, err error) error {
 		return err
 	case !u.Preview:
 		if c.count.Missing++; c.count.Missing <= missingNotesMax {
-			c.o.Note(fmt.Sprintf("%s is left out, since it was deleted just now or is lost: %s", u, sentence.Reason(err)))
+			c.o.Note(fmt.Sprintf("%s is left out, since it was deleted just now or is lost: %s", u, humanize.Reason(err)))
 		}
 	}
 	return nil

@@ -84,7 +84,7 @@ func (p *Place) Follow(ctx context.Context, src Source, s Schedule) error {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastRoundLimit)
 		defer cancel()
 		if _, err := f.catchUp(last); err != nil {
-			p.o.Note("the last increment is not whole: " + sentence.Of(err))
+			p.o.Note("the last increment is not whole: " + humanize.Of(err))
 		}
 		return nil
 	}))
@@ -206,7 +206,7 @@ func (f *follower) catchUp(ctx context.Context) (*round, error) {
 		p := f.progress()
 		p.Saved, p.AgeMS = !r.behind && r.failed == nil, max(0, f.now().Sub(r.Started).Milliseconds())
 		if err := report(ctx, f.src, p); r.failed == nil && err != nil {
-			r.failed = fmt.Errorf("the nodes were not told of it: %s", sentence.Reason(err))
+			r.failed = fmt.Errorf("the nodes were not told of it: %s", humanize.Reason(err))
 		}
 		if !r.behind {
 			return r, r.failed
@@ -231,7 +231,7 @@ func (f *follower) makeRounds(ctx context.Context, every time.Duration) error {
 			failures++
 			if time.Since(told) >= remindEvery {
 				told = time.Now()
-				f.o.Note("the backup is behind, and tries again: " + sentence.Of(f.explain(opTake, err)))
+				f.o.Note("the backup is behind, and tries again: " + humanize.Of(f.explain(opTake, err)))
 			}
 			pause = min(every, f.backOff(failures))
 		case failures > 0:
@@ -249,7 +249,7 @@ func (f *follower) takeFulls(ctx context.Context, s Schedule) {
 		due = newest.Add(s.FullEvery)
 		if err != nil && ctx.Err() == nil {
 			due = f.now().Add(min(s.FullEvery, fullRetryMax))
-			f.o.Note("a full backup has failed, and is tried again later: " + sentence.Of(err))
+			f.o.Note("a full backup has failed, and is tried again later: " + humanize.Of(err))
 		}
 	}
 }
@@ -268,7 +268,7 @@ func (f *follower) takeFull(ctx context.Context, s Schedule) (started time.Time,
 	}
 	if s.Keep > 0 {
 		if _, err := f.Prune(ctx, s.Keep); err != nil && !errors.Is(err, context.Canceled) && chat.CodeOf(err) != chat.Busy {
-			f.o.Note("old backups are not all removed: " + sentence.Of(err))
+			f.o.Note("old backups are not all removed: " + humanize.Of(err))
 		}
 	}
 	return full.Started, nil

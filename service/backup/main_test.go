@@ -39,7 +39,7 @@ func must[T any](v T, err error) T {
 
 func open(t *testing.T, dest string, o Options) *Place {
 	t.Helper()
-	o.Getenv, o.pause = buckettest.Getenv, time.Millisecond
+	o.Getenv, o.pause = s3test.Getenv, time.Millisecond
 	p, err := Open(dest, o)
 	if err != nil {
 		t.Fatal(err)

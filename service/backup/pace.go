@@ -29,7 +29,7 @@ func (p *Place) patiently(ctx context.Context, what string, do func() error) err
 		if _, here := errors.AsType[placeError](err); err == nil || here || try == triesMax || !passing(err) {
 			return err
 		}
-		p.o.Note(fmt.Sprintf("%s is asked for again: %s", what, sentence.Reason(err)))
+		p.o.Note(fmt.Sprintf("%s is asked for again: %s", what, humanize.Reason(err)))
 		if !mono.Sleep(ctx, p.backOff(try)) {
 			return context.Cause(ctx)
 		}

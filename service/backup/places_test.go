@@ -28,7 +28,7 @@ import (
 
 // TestAllPlaces: each kind of place, plain and encrypted, takes a backup every night and gives the last one again.
 func TestAllPlaces(t *testing.T) {
-	server := buckettest.Start(t)
+	server := s3test.Start(t)
 	for _, encrypted := range []bool{false, true} {
 		for kind, dest := range map[string]string{
 			"directory": t.TempDir(), "tar": filepath.Join(t.TempDir(), "new", "b.tar"), "bucket": server.Address(fmt.Sprint(encrypted)),
@@ -240,19 +240,19 @@ func TestTar(t *testing.T) {
 
 // TestBucketFails: errors that pass are outlasted, and those that stay leave the backups as they were.
 func TestBucketFails(t *testing.T) {
-	faults := map[string]buckettest.Fault{"500": buckettest.InternalError, "503": buckettest.SlowDown, "hang": buckettest.Hang, "half": buckettest.HangInBody}
+	faults := map[string]s3test.Fault{"500": s3test.InternalError, "503": s3test.SlowDown, "hang": s3test.Hang, "half": s3test.HangInBody}
 	for name, fault := range faults {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			server := buckettest.Start(t)
+			server := s3test.Start(t)
 			var mended atomic.Int32
 			mend := func(string) { // when a request has failed twice
 				mended.Add(1)
-				server.Fail(buckettest.Healthy)
+				server.Fail(s3test.Healthy)
 			}
 			s := newScene(t, 1, server.Address("b"), Options{Note: mend, patience: 500 * time.Millisecond})
 			s.share("a file")
-			if fault != buckettest.HangInBody {
+			if fault != s3test.HangInBody {
 				s.objects = watched{s.objects, sync.OnceFunc(func() { server.Fail(fault) })}
 			}
 			s.full()
@@ -265,12 +265,12 @@ func TestBucketFails(t *testing.T) {
 			s.reopen(Options{patience: time.Minute})
 			s.follow(func(ctx context.Context, f *follower) {
 				s.talk("while the bucket is away")
-				if fault == buckettest.InternalError || fault == buckettest.SlowDown {
+				if fault == s3test.InternalError || fault == s3test.SlowDown {
 					server.Fail(fault)
 					_, err := f.catchUp(ctx)
 					wantError(t, err, chat.Unavailable, "cannot write to s3://media/b/")
 				}
-				server.Fail(buckettest.Healthy)
+				server.Fail(s3test.Healthy)
 				must(f.catchUp(ctx))
 			})
 			s.wantRestored(newest, s.content(s.State))
@@ -279,7 +279,7 @@ func TestBucketFails(t *testing.T) {
 }
 
 func TestWrongAddresses(t *testing.T) {
-	server, c := buckettest.Start(t), backuptest.New(t, "c-1", 1)
+	server, c := s3test.Start(t), backuptest.New(t, "c-1", 1)
 	for dest, want := range map[string]string{
 		"": "a directory", "gs://bucket/chat": "s3://BUCKET", "s3://media": "say where",
 		server.Address("b") + "&from=1": "the options", server.Address("b"): "no keys",

@@ -135,7 +135,7 @@ func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err
 		return err
 	}
 	if err != nil {
-		r.failed = cmp.Or(r.failed, fmt.Errorf("group %d: %s", ask.Group, sentence.Reason(err)))
+		r.failed = cmp.Or(r.failed, fmt.Errorf("group %d: %s", ask.Group, humanize.Reason(err)))
 	}
 	r.Groups, r.news = append(r.Groups, s), r.news || s.Last != ask.After
 	return nil
@@ -206,7 +206,7 @@ func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
 			if _, here := errors.AsType[placeError](err); err == nil || here || final(err) {
 				return err
 			}
-			r.failed = cmp.Or(r.failed, fmt.Errorf("%s: %s", u, sentence.Reason(err)))
+			r.failed = cmp.Or(r.failed, fmt.Errorf("%s: %s", u, humanize.Reason(err)))
 			if len(owed) < owedMax {
 				owed = append(owed, u)
 			}

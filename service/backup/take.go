@@ -80,7 +80,7 @@ func (p *Place) Take(ctx context.Context, src Source) (*Full, error) {
 	}
 	age := p.now().Sub(started).Milliseconds()
 	if err := report(ctx, src, tail.Progress{Cluster: m.Cluster, Saved: true, Full: true, AgeMS: max(age, 0)}); err != nil {
-		p.o.Note("the nodes' metrics do not show this backup: " + sentence.Reason(err))
+		p.o.Note("the nodes' metrics do not show this backup: " + humanize.Reason(err))
 	}
 	return full, nil
 }

@@ -26,7 +26,7 @@ const (
 )
 
 // Cache has the lists of one node.
-type Cache struct{ lists *recent.Cache[owner, kept] }
+type Cache struct{ lists *lru.Cache[owner, kept] }
 
 type owner struct {
 	group uint32
@@ -40,7 +40,7 @@ type kept struct {
 }
 
 // New makes an empty cache.
-func New() *Cache { return &Cache{recent.New[owner, kept](bytesMax)} }
+func New() *Cache { return &Cache{lru.New[owner, kept](bytesMax)} }
 
 // Over returns a reader of the same rows that takes its lists from the cache, if r is a view of the store.
 func (c *Cache) Over(r fsm.Reader) fsm.Reader {

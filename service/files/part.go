@@ -253,7 +253,7 @@ func (p *part) Sync(m Mark) (s State, err error) {
 			return err
 		}
 		if s.Done {
-			s.Info = look.At(p.file)
+			s.Info = sniff.At(p.file)
 		}
 		// If a power cut takes an unfinished state, the one before it still holds.
 		return p.setState(s, s.Done)

@@ -67,7 +67,7 @@ type State struct {
 	Upload
 	Mark Mark
 	Done bool
-	Info look.Info // if Done
+	Info sniff.Info // if Done
 }
 
 // Exists reports whether the node knows the upload.

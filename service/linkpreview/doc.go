@@ -1,4 +1,4 @@
-// Package preview reads what web pages say about themselves, for the previews of links in messages.
+// Package linkpreview reads what web pages say about themselves, for the previews of links in messages.
 //
 // Users choose the addresses, so:
 //
@@ -7,4 +7,4 @@
 //	P3  A site learns nothing about the user, and the user learns nothing about why there is no preview: an address that the
 //	    guard refuses looks like a page without a title.
 //	P4  Links and previews stay in memory, for one user and a few minutes. They are never logged.
-package preview
+package linkpreview

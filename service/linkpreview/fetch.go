@@ -1,4 +1,4 @@
-package preview
+package linkpreview
 
 import (
 	"context"

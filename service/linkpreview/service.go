@@ -1,4 +1,4 @@
-package preview
+package linkpreview
 
 import (
 	"context"
@@ -26,7 +26,7 @@ const (
 type Service struct {
 	transport *http.Transport
 	fetchTime time.Duration
-	perUser   *limit.Rate
+	perUser   *ratelimit.Rate
 	life      context.Context
 	end       context.CancelFunc
 	work      sync.WaitGroup
@@ -50,7 +50,7 @@ type result struct {
 // New makes a service that reads at most perMinute pages for each user. ctx bounds its life.
 func New(ctx context.Context, guard *provider.Guard, perMinute int) *Service {
 	s := &Service{
-		transport: newTransport(*guard), fetchTime: fetchTime, perUser: limit.New(perMinute, time.Minute, min(perMinute, userBurst)),
+		transport: newTransport(*guard), fetchTime: fetchTime, perUser: ratelimit.New(perMinute, time.Minute, min(perMinute, userBurst)),
 		waiting: make(map[request][]func(chat.LinkPreview)), kept: make(map[request]result),
 	}
 	s.life, s.end = context.WithCancel(ctx)

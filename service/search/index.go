@@ -45,7 +45,7 @@ type Index struct {
 	current atomic.Int64 // as mono.Now: what was written until then is indexed
 	entries atomic.Int64 // that were indexed since the start
 
-	summaries *recent.Cache[reads.Place, summary]
+	summaries *lru.Cache[reads.Place, summary]
 
 	mu    sync.RWMutex // held while the state is read, alone while it is replaced
 	state *store.State // nil when it cannot be kept
@@ -53,7 +53,7 @@ type Index struct {
 
 // Open opens the index, or begins a new one where there is none that can be read.
 func Open(d Deps) *Index {
-	x := &Index{Deps: d, summaries: recent.New[reads.Place, summary](summariesBytesMax)}
+	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](summariesBytesMax)}
 	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
 	x.current.Store(mono.Now())
 	x.open()

@@ -56,9 +56,9 @@ type Deps struct {
 	Tails    Tails
 	Verify   func(token string) (auth.Principal, error)
 	Registry *Registry
-	Accesses *Accesses   // of the whole node
-	Sharing  *Sharing    // likewise
-	Writes   *limit.Rate // of each user; nil for any
+	Accesses *Accesses       // of the whole node
+	Sharing  *Sharing        // likewise
+	Writes   *ratelimit.Rate // of each user; nil for any
 	Node     string
 	Logger   *slog.Logger
 }

@@ -204,7 +204,7 @@ func TestMessageNeverWaitsForItsPreview(t *testing.T) {
 	bob.want(chat.Forbidden, 0, "preview", fmt.Sprintf(`"url":%q`, site.URL))
 	bob.want(chat.OK, 1, "send", linked) // previews are off
 
-	previews := preview.New(t.Context(), provider.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}), 30)
+	previews := linkpreview.New(t.Context(), provider.NewGuard([]netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}), 30)
 	defer previews.Close()
 	deps.Registry.Previews = previews
 	bob = newAsker(t, deps, "bob")

@@ -21,7 +21,7 @@ type logStates struct {
 	states []chat.Hash
 }
 
-// Bytes implements [recent.Sized].
+// Bytes implements [lru.Sized].
 func (l logStates) Bytes() int { return 256 + len(l.states)*len(chat.Hash{}) }
 
 func (l logStates) has(p sealed.Pin) bool {
@@ -41,7 +41,7 @@ func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) err
 	default:
 		return nil
 	}
-	p.once.Do(func() { p.states = recent.New[chat.UserID, logStates](statesBytesMax) })
+	p.once.Do(func() { p.states = lru.New[chat.UserID, logStates](statesBytesMax) })
 	known := func(pin sealed.Pin) bool {
 		l, _ := p.states.Get(pin.User)
 		return l.has(pin)

@@ -27,7 +27,7 @@ type Privacy struct {
 	Member  chat.UserID // of every new one; "" for nobody
 
 	once   sync.Once
-	states *recent.Cache[chat.UserID, logStates]
+	states *lru.Cache[chat.UserID, logStates]
 }
 
 const (

@@ -259,7 +259,7 @@ func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, afte
 }
 
 // Permit refuses a request that the caller's key has no scope for, or that is one write too many.
-func Permit(who *auth.Principal, scope auth.Scopes, writes *limit.Rate) error {
+func Permit(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
 	if !who.Allows(scope) {
 		return chat.E("receive", chat.Forbidden, "this key lacks the scope "+scope.Names()[0], nil)
 	}

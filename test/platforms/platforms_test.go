@@ -1,4 +1,4 @@
-package platformtest
+package platforms
 
 import (
 	"go/ast"

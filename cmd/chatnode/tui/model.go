@@ -1,4 +1,4 @@
-package screen
+package tui
 
 import (
 	"cmp"
@@ -364,5 +364,5 @@ func told(err error) string {
 	if err == nil {
 		return ""
 	}
-	return sentence.Printable(Advise(err).Error())
+	return humanize.Printable(Advise(err).Error())
 }

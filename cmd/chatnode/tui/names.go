@@ -1,4 +1,4 @@
-package screen
+package tui
 
 import (
 	"context"
@@ -68,7 +68,7 @@ func (n *Names) Of(u chat.UserID) string {
 			return label
 		}
 	}
-	return sentence.Printable(string(u))
+	return humanize.Printable(string(u))
 }
 
 // Read reads the names that [Names.Of] was asked for, and reports whether there were any. Without them the ids will do.
@@ -93,7 +93,7 @@ func (n *Names) Read(ctx context.Context) bool {
 func (n *Names) set(u chat.UserID, name, address string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	label := sentence.Printable(string(u))
+	label := humanize.Printable(string(u))
 	if name = strings.NewReplacer("(", "[", ")", "]").Replace(chat.CleanName(name)); name != "" {
 		handle := label
 		if chat.OpaqueID(u) {

@@ -1,4 +1,4 @@
-package screen
+package tui
 
 import (
 	"errors"
@@ -40,7 +40,7 @@ func Advise(err error) error {
 		return errors.New("this takes a fresh sign-in: run chatnode login, and then this again within 10 minutes")
 	}
 	if e, ok := errors.AsType[*chat.Error](err); ok && (e.Op == "key" || e.Op == "keys") { // which are no words for people
-		return errors.New(sentence.Of(err))
+		return errors.New(humanize.Of(err))
 	}
 	return err
 }

@@ -1,9 +1,9 @@
-// Package screen is the chat on a whole terminal: the conversations of a user with
+// Package tui is the chat on a whole terminal: the conversations of a user with
 // what is unread in each, and one of them open.
 //
 // The state belongs to the goroutine of the program; all others tell it what they
 // learned by a message. Whatever others wrote is made printable before it is drawn.
-package screen
+package tui
 
 import (
 	"context"

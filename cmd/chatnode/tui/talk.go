@@ -1,4 +1,4 @@
-package screen
+package tui
 
 import (
 	"cmp"
@@ -314,7 +314,7 @@ func (d *drawing) day(e *chat.Entry) {
 }
 
 func (d *drawing) body(s string, style lipgloss.Style) {
-	s = strings.ReplaceAll(sentence.Printable(strings.TrimRight(s, "\n")), "\t", "    ")
+	s = strings.ReplaceAll(humanize.Printable(strings.TrimRight(s, "\n")), "\t", "    ")
 	for line := range strings.SplitSeq(ansi.Hardwrap(ansi.Wordwrap(s, d.width-2, ""), d.width-2, true), "\n") {
 		d.lines = append(d.lines, "  "+style.Render(line))
 	}

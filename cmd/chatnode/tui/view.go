@@ -1,4 +1,4 @@
-package screen
+package tui
 
 import (
 	"cmp"
@@ -74,7 +74,7 @@ func (m *model) View() tea.View {
 func (m *model) drawList(width int) []string {
 	lines := []string{fit(bold.Render(" "+m.names.Of(m.me))+m.connection(), width)}
 	if !m.writing && m.list.filter != "" {
-		lines = append(lines, fit(" find: "+sentence.Printable(m.list.filter)+"▏", width))
+		lines = append(lines, fit(" find: "+humanize.Printable(m.list.filter)+"▏", width))
 	}
 	rows, at := m.list.window(m.height - 1 - len(lines))
 	for i, r := range rows {
@@ -90,7 +90,7 @@ func (m *model) drawList(width int) []string {
 
 func (m *model) emptyList() []string {
 	if m.list.filter != "" {
-		return []string{"Enter: write to", "  " + sentence.Printable(m.list.filter)}
+		return []string{"Enter: write to", "  " + humanize.Printable(m.list.filter)}
 	}
 	return []string{"No conversation yet.", "Type a name to write", "to somebody."}
 }

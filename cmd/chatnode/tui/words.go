@@ -1,4 +1,4 @@
-package screen
+package tui
 
 import (
 	"cmp"
@@ -44,7 +44,7 @@ func Describe(e *chat.Entry) string {
 		if e.Body.Text != "" {
 			lines = slices.Insert(lines, 0, e.Body.Text)
 		}
-		return who + ": " + strings.ReplaceAll(sentence.Printable(strings.Join(lines, "\n")), "\n", "\n"+continued)
+		return who + ": " + strings.ReplaceAll(humanize.Printable(strings.Join(lines, "\n")), "\n", "\n"+continued)
 	case chat.Created:
 		return strings.TrimSuffix(fmt.Sprintf(`* %s created the conversation "%s"`, e.Sender, Name(e.Body.Title)), ` ""`)
 	case chat.Redact:
@@ -53,9 +53,9 @@ func Describe(e *chat.Entry) string {
 		if e.Body.Text == "" {
 			return fmt.Sprintf("* %s took back the reaction to #%d", e.Sender, e.Target)
 		}
-		return fmt.Sprintf("* %s reacted to #%d: %s", e.Sender, e.Target, sentence.Printable(e.Body.Text))
+		return fmt.Sprintf("* %s reacted to #%d: %s", e.Sender, e.Target, humanize.Printable(e.Body.Text))
 	case chat.Edit:
-		return fmt.Sprintf("* %s %s", e.Sender, cmp.Or(sentence.Printable(previewChange(e)), altered(e)))
+		return fmt.Sprintf("* %s %s", e.Sender, cmp.Or(humanize.Printable(previewChange(e)), altered(e)))
 	case chat.MemberAdded, chat.MemberRemoved, chat.RoleChanged:
 		if ch := e.Body.Changes; len(ch) == 1 && ch[0].User == e.Sender && e.Type != chat.RoleChanged {
 			return fmt.Sprintf("* %s %s", e.Sender, ownChange(e))
@@ -97,7 +97,7 @@ func Files(e *chat.Entry) (lines []string) {
 		}
 		where := a.URL + a.Reference
 		if a.File != "" {
-			where = fmt.Sprintf("%s, /save %d", sentence.Bytes(int64(a.Size)), e.Seq)
+			where = fmt.Sprintf("%s, /save %d", humanize.Bytes(int64(a.Size)), e.Seq)
 		}
 		lines = append(lines, fmt.Sprintf("[%s] %s", what, where))
 	}
@@ -111,7 +111,7 @@ func altered(e *chat.Entry) string {
 	}
 	var changes map[string]any
 	if e.Target != 1 || json.Unmarshal([]byte(e.Body.Text), &changes) != nil {
-		return fmt.Sprintf("changed #%d: %s", e.Target, strings.ReplaceAll(sentence.Printable(e.Body.Text), "\n", "\n"+continued))
+		return fmt.Sprintf("changed #%d: %s", e.Target, strings.ReplaceAll(humanize.Printable(e.Body.Text), "\n", "\n"+continued))
 	}
 	var done []string
 	for _, s := range chat.SettingFields {

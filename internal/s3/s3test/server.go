@@ -1,6 +1,6 @@
-// Package buckettest runs an S3 server for tests: gofakes3 in memory, with the checks and failures that it lacks.
+// Package s3test runs an S3 server for tests: gofakes3 in memory, with the checks and failures that it lacks.
 // Statuses and codes are those of "Error responses" in the Amazon S3 API Reference.
-package buckettest
+package s3test
 
 import (
 	"bytes"

@@ -30,12 +30,12 @@ func (k *Keyring) Encode() ([]byte, error) {
 // Load takes what [Keyring.Encode] gave, if it is whole and that of the node. It comes before the
 // first map. A node that has a certificate and loses its map goes on with TLS.
 func (k *Keyring) Load(file []byte, cluster string, node shard.NodeID) error {
-	file, err := text.Decode(file)
+	file, err := textfile.Decode(file)
 	if err != nil {
 		return err
 	}
 	var blocks [][]byte
-	for block, rest := pem.Decode(text.Lines(file)); block != nil; block, rest = pem.Decode(rest) {
+	for block, rest := pem.Decode(textfile.Lines(file)); block != nil; block, rest = pem.Decode(rest) {
 		blocks = append(blocks, block.Bytes)
 	}
 	if len(blocks) < 3 {

@@ -29,7 +29,7 @@ type Store struct {
 	m       *shard.Map
 	now     func() time.Time
 	guesses account.Guesses
-	people  people.Directory
+	people  usersearch.Directory
 
 	mu   sync.Mutex // guards what follows
 	log  fsmtest.Log
@@ -151,7 +151,7 @@ func (s *Store) answer(req []byte) ([]byte, error) {
 	if h, _, err := fsm.CutReadHeader(req); err == nil && h.Kind == user.ReadKind {
 		return user.Answer(nil, s.rows, group, req)
 	}
-	if people.IsRead(req) {
+	if usersearch.IsRead(req) {
 		return s.people.Answer(nil, view{s.rows, s.log.Index}, group, req)
 	}
 	return reads.Answer(nil, view{s.rows, s.log.Index}, group, req)

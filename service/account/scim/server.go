@@ -54,11 +54,11 @@ type Provider struct {
 
 // UseTokens replaces the tokens by those of a file, one in each line. An empty file shuts the provider out.
 func (p *Provider) UseTokens(file []byte) error {
-	if doubt := text.Doubt(file); doubt != "" {
+	if doubt := textfile.Doubt(file); doubt != "" {
 		return errors.New(doubt)
 	}
 	var sums [][sha256.Size]byte
-	for token := range strings.FieldsSeq(text.Word(file)) {
+	for token := range strings.FieldsSeq(textfile.Word(file)) {
 		if len(token) < TokenBytesMin || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
 			return fmt.Errorf("a token is at least %d characters of ASCII without spaces (head -c 32 /dev/urandom | base64 > FILE)", TokenBytesMin)
 		}

@@ -1,4 +1,4 @@
-package company_test
+package sso_test
 
 import (
 	"net/http"
@@ -39,16 +39,16 @@ func TestWhoIsDisabledThereIsOutEverywhere(t *testing.T) {
 func TestTroubleSignsNobodyOut(t *testing.T) {
 	t.Parallel()
 	var expired atomic.Bool
-	o, idp := withProvider(t, func(p *company.Provider) {
+	o, idp := withProvider(t, func(p *sso.Provider) {
 		p.Secret = func() string {
-			return map[bool]string{false: companytest.ClientSecret, true: "expired"}[expired.Load()]
+			return map[bool]string{false: ssotest.ClientSecret, true: "expired"}[expired.Load()]
 		}
 	})
 	o.signIn("ann")
 	b := o.browser()
 	answer := b.LogIn(b.Follow(o.url+begin), "bob")
 	idp.Down(true)
-	o.wantRefused(b.Follow(answer.String()), company.Unavailable, "the provider does not answer")
+	o.wantRefused(b.Follow(answer.String()), sso.Unavailable, "the provider does not answer")
 	o.checkFor("check_unanswered", 3)
 	idp.Down(false)
 	expired.Store(true)
@@ -63,7 +63,7 @@ func TestTroubleSignsNobodyOut(t *testing.T) {
 func TestANewTokenWaitsForTheCluster(t *testing.T) {
 	t.Parallel()
 	var onRefresh atomic.Pointer[func()]
-	o, idp := withProvider(t, func(p *company.Provider) {
+	o, idp := withProvider(t, func(p *sso.Provider) {
 		direct := p.Transport
 		p.Transport = roundTripper(func(r *http.Request) (*http.Response, error) {
 			if do := onRefresh.Swap(nil); do != nil {
@@ -88,7 +88,7 @@ func TestANewTokenWaitsForTheCluster(t *testing.T) {
 func TestACheckEndsWithItsUser(t *testing.T) {
 	t.Parallel()
 	var onRefresh atomic.Pointer[func()]
-	o, _ := withProvider(t, func(p *company.Provider) {
+	o, _ := withProvider(t, func(p *sso.Provider) {
 		direct := p.Transport
 		p.Transport = roundTripper(func(r *http.Request) (*http.Response, error) {
 			if do := onRefresh.Swap(nil); do != nil {
@@ -109,7 +109,7 @@ func TestACheckEndsWithItsUser(t *testing.T) {
 func TestAProviderThatAsksForAPauseGetsIt(t *testing.T) {
 	t.Parallel()
 	var full atomic.Bool
-	o, _ := withProvider(t, func(p *company.Provider) {
+	o, _ := withProvider(t, func(p *sso.Provider) {
 		direct := p.Transport
 		p.Transport = roundTripper(func(r *http.Request) (*http.Response, error) {
 			if full.Load() {
@@ -132,7 +132,7 @@ func TestTokensAreEncryptedAndFollowTheSecret(t *testing.T) {
 	t.Parallel()
 	var mu sync.Mutex
 	var sent string
-	o, _ := withProvider(t, func(p *company.Provider) {
+	o, _ := withProvider(t, func(p *sso.Provider) {
 		direct := p.Transport
 		p.Transport = roundTripper(func(r *http.Request) (*http.Response, error) {
 			if r.GetBody != nil {
@@ -171,11 +171,11 @@ func TestTokensAreEncryptedAndFollowTheSecret(t *testing.T) {
 
 func TestGroupsAreFollowed(t *testing.T) {
 	t.Parallel()
-	o, idp := withProvider(t, func(p *company.Provider) {
+	o, idp := withProvider(t, func(p *sso.Provider) {
 		p.AdminGroups, p.Require = []string{"it"}, map[string][]string{"groups": {"chat", "it"}}
 	})
-	in := func(name string, groups ...string) { idp.Set(name, companytest.Claims{"groups": groups}) }
-	o.wantRefused(o.try("ann"), company.Denied, "the setting require wants groups to be chat or it")
+	in := func(name string, groups ...string) { idp.Set(name, ssotest.Claims{"groups": groups}) }
+	o.wantRefused(o.try("ann"), sso.Denied, "the setting require wants groups to be chat or it")
 	in("ann", "it", "chat")
 	in("bob", "chat")
 	o.wantPerson(o.signIn("ann"), person{Admin: true})
@@ -206,7 +206,7 @@ func TestBackChannelLogout(t *testing.T) {
 	}
 	made := func(name string, value any) string {
 		c := map[string]any{
-			"iss": idp.URL, "aud": companytest.ClientID, "sub": "ann", "iat": time.Now().Unix(),
+			"iss": idp.URL, "aud": ssotest.ClientID, "sub": "ann", "iat": time.Now().Unix(),
 			"events": map[string]any{"http://schemas.openid.net/event/backchannel-logout": struct{}{}},
 		}
 		c[name] = value
@@ -215,7 +215,7 @@ func TestBackChannelLogout(t *testing.T) {
 	for _, name := range []string{"ann", "ann", "ann", "bob"} {
 		o.signIn(name)
 	}
-	stranger := companytest.Start(t)
+	stranger := ssotest.Start(t)
 	for _, token := range []string{
 		"", stranger.LogoutToken(t, "ann", ""), made("iss", stranger.URL), made("aud", "wiki"), made("events", nil), made("nonce", "n"),
 		made("sub", nil), made("iat", nil), made("exp", time.Now().Add(-time.Hour).Unix()),
@@ -235,7 +235,7 @@ func TestBackChannelLogout(t *testing.T) {
 
 func TestWithoutARefreshTokenTheLogSaysSo(t *testing.T) {
 	t.Parallel()
-	o, _ := withProvider(t, func(p *company.Provider) { p.Scopes = []string{"profile"} })
+	o, _ := withProvider(t, func(p *sso.Provider) { p.Scopes = []string{"profile"} })
 	o.signIn("ann")
 	o.wantLog("sessions cannot be checked and end after a day")
 }

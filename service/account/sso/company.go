@@ -1,4 +1,4 @@
-// Package company signs people in by their account at an identity provider, and signs them out when that provider no longer
+// Package sso signs people in by their account at an identity provider, and signs them out when that provider no longer
 // vouches for them. A sign-in ends in a ticket, so the session is the same as after a password.
 //
 // Invariants:
@@ -9,7 +9,7 @@
 //	C3  A session ends when its provider refuses it or logs it out. It outlives a provider that does not answer, or that refuses
 //	    this service, by [user.UnconfirmedMS].
 //	C4  The user learns only a [Reason]. What was wrong is in the log, at a bounded rate.
-package company
+package sso
 
 import (
 	"context"
@@ -78,14 +78,14 @@ type Deps struct {
 type Service struct {
 	deps      Deps
 	providers []*provider
-	calls     *limit.Rate   // that an address causes at providers
-	decoding  chan struct{} // one for each picture that is being made smaller
+	calls     *ratelimit.Rate // that an address causes at providers
+	decoding  chan struct{}   // one for each picture that is being made smaller
 	orphaned  obs.Rarely
 }
 
 // New makes the service, also without providers: sessions may be left of one that was removed.
 func New(deps Deps, providers []Provider) *Service {
-	s := &Service{deps: deps, calls: limit.New(10, time.Second, 200), decoding: make(chan struct{}, picturesAtOnce)}
+	s := &Service{deps: deps, calls: ratelimit.New(10, time.Second, 200), decoding: make(chan struct{}, picturesAtOnce)}
 	for _, p := range providers {
 		s.providers = append(s.providers, &provider{Provider: p, client: oidc.New(p.Config)})
 	}

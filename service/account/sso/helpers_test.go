@@ -1,4 +1,4 @@
-package company_test
+package sso_test
 
 import (
 	"bytes"
@@ -40,7 +40,7 @@ type office struct {
 	proxy    http.Handler
 	store    *accounttest.Store
 	accounts *account.Service
-	nodes    [2]*company.Service
+	nodes    [2]*sso.Service
 	secret   atomic.Pointer[auth.HS256]
 	internet http.RoundTripper
 	skew     atomic.Int64 // of the nodes' clocks
@@ -72,7 +72,7 @@ func (o *office) useSecret(secret string, accepted ...string) {
 	o.secret.Store(s)
 }
 
-func newOffice(t *testing.T, providers ...company.Provider) *office {
+func newOffice(t *testing.T, providers ...sso.Provider) *office {
 	t.Helper()
 	o := &office{t: t, store: accounttest.New(t), events: map[string]int{}}
 	o.internet = roundTripper(func(*http.Request) (*http.Response, error) { return nil, errors.New("there is no such host") })
@@ -81,7 +81,7 @@ func newOffice(t *testing.T, providers ...company.Provider) *office {
 	o.accounts = account.New(account.Deps{Store: o.store, Secret: o.secret.Load, Cluster: "c1", Registration: account.Open, Now: time.Now, Log: log})
 	var servers [2]*api.Server
 	for i := range o.nodes {
-		o.nodes[i] = company.New(company.Deps{
+		o.nodes[i] = sso.New(sso.Deps{
 			Accounts: o.accounts, Secret: o.secret.Load, Cluster: "c1", Log: log, Count: o.count, PictureWait: time.Minute,
 			Now:      func() time.Time { return time.Now().Add(time.Duration(o.skew.Load())) },
 			Internet: roundTripper(func(r *http.Request) (*http.Response, error) { return o.internet.RoundTrip(r) }),
@@ -104,15 +104,15 @@ func newOffice(t *testing.T, providers ...company.Provider) *office {
 }
 
 // settings are those of a client of the real provider. Its sessions are always due.
-func settings(t *testing.T, id string, idp *companytest.Provider) company.Provider {
+func settings(t *testing.T, id string, idp *ssotest.Provider) sso.Provider {
 	t.Helper()
 	keys := auth.NewPublished(idp.URL, "", false, func() {}, slog.New(slog.DiscardHandler))
 	var running sync.WaitGroup
 	running.Go(func() { keys.Run(t.Context()) })
 	t.Cleanup(running.Wait)
-	return company.Provider{
+	return sso.Provider{
 		Config: oidc.Config{
-			Issuer: idp.URL, ClientID: companytest.ClientID, Secret: func() string { return companytest.ClientSecret },
+			Issuer: idp.URL, ClientID: ssotest.ClientID, Secret: func() string { return ssotest.ClientSecret },
 			Keys: keys, Transport: &http.Transport{DisableKeepAlives: true},
 		},
 		ID: id, Name: "Kettle & Leaf", Prefix: id + ":", UserClaim: "sub", GroupsClaim: "groups", CheckEvery: time.Millisecond,
@@ -120,11 +120,11 @@ func settings(t *testing.T, id string, idp *companytest.Provider) company.Provid
 }
 
 // withProvider starts an office whose provider, staff, knows ann and bob.
-func withProvider(t *testing.T, change func(*company.Provider)) (*office, *companytest.Provider) {
+func withProvider(t *testing.T, change func(*sso.Provider)) (*office, *ssotest.Provider) {
 	t.Helper()
-	idp := companytest.Start(t)
-	idp.Set("ann", companytest.Claims{"name": "Ann Lee", "email": "Ann@example.org", "email_verified": true})
-	idp.Set("bob", companytest.Claims{"name": "Bob Ito"})
+	idp := ssotest.Start(t)
+	idp.Set("ann", ssotest.Claims{"name": "Ann Lee", "email": "Ann@example.org", "email_verified": true})
+	idp.Set("bob", ssotest.Claims{"name": "Bob Ito"})
 	p := settings(t, "staff", idp)
 	if change != nil {
 		change(&p)
@@ -159,7 +159,7 @@ func (o *office) wantLog(sentence string) {
 	}
 }
 
-func (o *office) browser() *companytest.Browser { return companytest.NewBrowser(o.t, nil) }
+func (o *office) browser() *ssotest.Browser { return ssotest.NewBrowser(o.t, nil) }
 
 // try goes through a sign-in, and gives where it ends.
 func (o *office) try(name string) *url.URL {
@@ -192,7 +192,7 @@ func (o *office) use(ticket string) account.Grant {
 	return g
 }
 
-func (o *office) wantRefused(end *url.URL, reason company.Reason, sentence string) {
+func (o *office) wantRefused(end *url.URL, reason sso.Reason, sentence string) {
 	o.t.Helper()
 	if !strings.HasPrefix(end.Fragment, "refused=") || !strings.HasSuffix(end.Fragment, "/"+string(reason)) {
 		o.t.Errorf("the sign-in ends at %s, want it refused as %s", end, reason)

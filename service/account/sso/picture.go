@@ -1,4 +1,4 @@
-package company
+package sso
 
 import (
 	"bytes"
@@ -97,7 +97,7 @@ func fetch(ctx context.Context, route pictureRoute, address string) ([]byte, err
 
 // fit gives a picture within the limits of those that users upload: as it is, or its middle square made smaller.
 func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
-	found := look.At(bytes.NewReader(b))
+	found := sniff.At(bytes.NewReader(b))
 	switch {
 	case !strings.HasPrefix(found.Type, "image/") || min(found.Width, found.Height) <= 0:
 		return nil, errors.New("it is no JPEG, PNG, GIF or WebP")

@@ -1,4 +1,4 @@
-package company_test
+package sso_test
 
 import (
 	"bytes"
@@ -34,7 +34,7 @@ func TestOwnChoicesStay(t *testing.T) {
 	idp.Mux.Handle("/1.png", serve(pictureOf(1, 1)))
 	idp.Mux.Handle("/2.png", serve(pictureOf(2, 2)))
 	signInAs := func(name, address, picture string) account.Grant {
-		idp.Set("ann", companytest.Claims{"name": name, "email": address, "picture": idp.URL + picture})
+		idp.Set("ann", ssotest.Claims{"name": name, "email": address, "picture": idp.URL + picture})
 		return o.signIn("ann")
 	}
 	signInAs("Ann Lee", "lee@example.org", "/1.png")
@@ -51,7 +51,7 @@ func TestOwnChoicesStay(t *testing.T) {
 	}
 	o.wantPerson(signInAs("Ann Roy", "ito@example.org", "/1.png"), person{Name: "Ann Roy", Address: "ito@example.org"})
 
-	idp.Set("bob", companytest.Claims{"name": strings.Repeat("b", 300), "email": "ito@example.org"})
+	idp.Set("bob", ssotest.Claims{"name": strings.Repeat("b", 300), "email": "ito@example.org"})
 	o.wantPerson(o.signIn("bob"), person{Name: strings.Repeat("b", chat.NameRunesMax)})
 	o.wantLog("another user signs in by this address")
 }
@@ -59,7 +59,7 @@ func TestOwnChoicesStay(t *testing.T) {
 // TestNoPasswordOutlivesTheProvider: without a prefix, a user's id is one that could have a password.
 func TestNoPasswordOutlivesTheProvider(t *testing.T) {
 	t.Parallel()
-	o, _ := withProvider(t, func(p *company.Provider) { p.Prefix = "" })
+	o, _ := withProvider(t, func(p *sso.Provider) { p.Prefix = "" })
 	g := o.signIn("ann")
 	err := o.accounts.ChangePassword(t.Context(), auth.Principal{User: g.User, Device: g.Device, Epoch: 1}, "", "correct horse", "")
 	if g.User != "ann" || chat.CodeOf(err) != chat.Forbidden {
@@ -97,9 +97,9 @@ func TestPictures(t *testing.T) {
 		"plain": {"http://pictures.example/a.png", 0}, "port": {"https://pictures.example:7401/a.png", 0}, "neighbour": {neighbour.URL, 0},
 		"inward": {idp.URL + "/inward", 0}, "huge": {idp.URL + "/huge", 0}, "svg": {idp.URL + "/svg", 0}, "missing": {idp.URL + "/missing", 0},
 	} {
-		idp.Set(name, companytest.Claims{"picture": tt.address})
+		idp.Set(name, ssotest.Claims{"picture": tt.address})
 		picture, _ := o.accounts.Picture(t.Context(), o.signIn(name).User)
-		if found := look.At(bytes.NewReader(picture)); found.Width != tt.side || found.Height != tt.side {
+		if found := sniff.At(bytes.NewReader(picture)); found.Width != tt.side || found.Height != tt.side {
 			t.Errorf("%s: the picture is %+v, want %d pixels on a side\n%s", name, found, tt.side, o.logged())
 		}
 	}

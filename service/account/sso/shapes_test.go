@@ -1,4 +1,4 @@
-package company_test
+package sso_test
 
 import (
 	"cmp"
@@ -49,7 +49,7 @@ type shape struct {
 	id, info object     // claims of the ID token, and of the userinfo endpoint if it has one
 	form     url.Values // further fields of an answer that comes as a form
 	ended    object     // its answer to the refresh token of somebody who has left
-	settings func(*company.Provider)
+	settings func(*sso.Provider)
 
 	user chat.UserID // "" if the sign-in is refused
 	want person
@@ -68,7 +68,7 @@ func shapes() []shape {
 		id:       object{"oid": "8f2c1b9e", "tid": tenant, "name": "Ann Lee", "preferred_username": "Ann@example.org", "roles": []string{"it"}},
 		info:     object{"picture": "https://graph.microsoft.com/v1.0/me/photo/$value"},
 		ended:    object{"error": "invalid_grant", "error_description": "AADSTS50057: The user account is disabled."},
-		settings: func(p *company.Provider) {
+		settings: func(p *sso.Provider) {
 			p.UserClaim, p.GroupsClaim, p.Require = "oid", "roles", oidc.Required{"tid": {tenant}}
 		},
 		user: "staff:8f2c1b9e", want: person{Name: "Ann Lee", Address: "ann@example.org", Picture: true, Admin: true},
@@ -80,7 +80,7 @@ func shapes() []shape {
 			"iss": "accounts.google.com", "hd": "example.org", "name": "Ann Lee", "email": "ann@example.org", "email_verified": true,
 			"picture": "https://lh3.googleusercontent.com/a/photo=s96-c",
 		},
-		settings: func(p *company.Provider) { p.Require = oidc.Required{"hd": {"example.org"}} },
+		settings: func(p *sso.Provider) { p.Require = oidc.Required{"hd": {"example.org"}} },
 		user:     "staff:s1", want: person{Name: "Ann Lee", Address: "ann@example.org", Picture: true},
 	}
 	apple := shape{
@@ -89,7 +89,7 @@ func shapes() []shape {
 		needs:    url.Values{"response_mode": {"form_post"}, "scope": {"openid email name"}},
 		id:       object{"email": "x7@privaterelay.appleid.com", "email_verified": "true"},
 		form:     url.Values{"user": {`{"name":{"firstName":"Ann","lastName":"Lee"}}`}},
-		settings: func(p *company.Provider) { p.UserClaim = "email" },
+		settings: func(p *sso.Provider) { p.UserClaim = "email" },
 		user:     "staff:x7@privaterelay.appleid.com", want: person{Name: "Ann Lee", Address: "x7@privaterelay.appleid.com"},
 	}
 	tenants := microsoft.but("for several tenants", object{"iss": microsoft.issuer}, microsoft.user, microsoft.want, "")
@@ -117,7 +117,7 @@ func shapes() []shape {
 			id: object{
 				"given_name": "Ann", "family_name": "Lee", "email": "ceo@example.org", "email_verified": false, "realm_access": object{"roles": []string{"it"}},
 			},
-			settings: func(p *company.Provider) { p.GroupsClaim = "realm_access.roles" },
+			settings: func(p *sso.Provider) { p.GroupsClaim = "realm_access.roles" },
 			user:     "staff:s1", want: person{Name: "Ann Lee", Admin: true},
 		},
 		{
@@ -209,7 +209,7 @@ func TestShapesOfProviders(t *testing.T) {
 	for _, s := range shapes() {
 		t.Run(s.name, func(t *testing.T) {
 			idp := &standIn{shape: s, key: key}
-			p := company.Provider{
+			p := sso.Provider{
 				Config: oidc.Config{Issuer: s.issuer, ClientID: "chat", Secret: func() string { return "secret" }, Groups: true, Keys: keys, Transport: inProcess(idp)},
 				ID:     "staff", Prefix: "staff:", UserClaim: "sub", GroupsClaim: "groups", AdminGroups: []string{"it"}, CheckEvery: time.Millisecond,
 			}
@@ -242,7 +242,7 @@ func TestShapesOfProviders(t *testing.T) {
 // signIn plays the browser, and the provider's own pages.
 func (s *standIn) signIn(o *office) *url.URL {
 	o.t.Helper()
-	b := companytest.NewBrowser(o.t, inProcess(o.proxy))
+	b := ssotest.NewBrowser(o.t, inProcess(o.proxy))
 	began := b.Get("https://chat.example.org" + begin)
 	if began.To == nil {
 		o.t.Fatalf("the sign-in begins with %d %s\n%s", began.Status, began.Body, o.logged())
@@ -261,7 +261,7 @@ func (s *standIn) signIn(o *office) *url.URL {
 		answer.Set("iss", s.issuer)
 	}
 	sameSite := "SameSite=Lax"
-	var end companytest.Answer
+	var end ssotest.Answer
 	maps.Copy(answer, s.form)
 	if s.form != nil {
 		sameSite, end = "SameSite=None", b.Post(request.Get("redirect_uri"), answer)

@@ -1,4 +1,4 @@
-package company_test
+package sso_test
 
 import (
 	"net/http"
@@ -40,55 +40,55 @@ func TestAnyNodeFinishesWhatAnotherBegan(t *testing.T) {
 	}
 	idp.RotateKey(t)
 	o.arrive(b.Follow(b.LogIn(second, "bob").String()))
-	o.wantRefused(b.Follow(answer.String()), company.Expired, "has finished already")
+	o.wantRefused(b.Follow(answer.String()), sso.Expired, "has finished already")
 }
 
 func TestWrongAnswersAreRefused(t *testing.T) {
 	t.Parallel()
-	type step = func(o *office, b *companytest.Browser, request *url.URL) (answer *url.URL)
+	type step = func(o *office, b *ssotest.Browser, request *url.URL) (answer *url.URL)
 	request := func(name, value string) step {
-		return func(_ *office, b *companytest.Browser, r *url.URL) *url.URL {
+		return func(_ *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			return b.LogIn(withQuery(r, name, value), "ann")
 		}
 	}
 	answer := func(name, value string) step {
-		return func(_ *office, b *companytest.Browser, r *url.URL) *url.URL {
+		return func(_ *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			return withQuery(b.LogIn(r, "ann"), name, value)
 		}
 	}
 	for _, tt := range []struct {
 		name   string
 		wrong  step
-		reason company.Reason
+		reason sso.Reason
 		log    string
 	}{
-		{"another state", answer("state", "ABCDEF"), company.Expired, "the state in the answer is of no sign-in that this browser has under way"},
-		{"no state", answer("state", ""), company.Expired, "the state in the answer"},
-		{"the answer for another browser", func(o *office, _ *companytest.Browser, _ *url.URL) *url.URL {
+		{"another state", answer("state", "ABCDEF"), sso.Expired, "the state in the answer is of no sign-in that this browser has under way"},
+		{"no state", answer("state", ""), sso.Expired, "the state in the answer"},
+		{"the answer for another browser", func(o *office, _ *ssotest.Browser, _ *url.URL) *url.URL {
 			other := o.browser()
 			return other.LogIn(other.Follow(o.url+begin), "bob")
-		}, company.Expired, "in another browser"},
-		{"another nonce", request("nonce", "other"), company.Failed, "its nonce is not the one that this browser has sent"},
-		{"no nonce", request("nonce", ""), company.Failed, "its nonce is not the one"},
-		{"another challenge", request("code_challenge", oidc.Challenge("other")), company.Failed, "belongs to another browser's sign-in (PKCE)"},
-		{"the code of another browser", func(o *office, _ *companytest.Browser, r *url.URL) *url.URL {
+		}, sso.Expired, "in another browser"},
+		{"another nonce", request("nonce", "other"), sso.Failed, "its nonce is not the one that this browser has sent"},
+		{"no nonce", request("nonce", ""), sso.Failed, "its nonce is not the one"},
+		{"another challenge", request("code_challenge", oidc.Challenge("other")), sso.Failed, "belongs to another browser's sign-in (PKCE)"},
+		{"the code of another browser", func(o *office, _ *ssotest.Browser, r *url.URL) *url.URL {
 			other := o.browser()
 			return withQuery(other.LogIn(other.Follow(o.url+begin), "bob"), "state", r.Query().Get("state"))
-		}, company.Failed, "(PKCE)"},
-		{"a code for another redirect URL", func(o *office, b *companytest.Browser, r *url.URL) *url.URL {
+		}, sso.Failed, "(PKCE)"},
+		{"a code for another redirect URL", func(o *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			u := b.LogIn(withQuery(r, "redirect_uri", o.url+"/elsewhere"), "ann")
 			u.Path = callback
 			return u
-		}, company.Failed, "or to another redirect URL than http://127.0.0.1"},
-		{"another issuer", answer("iss", "https://other.example"), company.Failed, "issuer mix-up: the answer is from"},
-		{"no code", answer("code", ""), company.Failed, "the answer has no code"},
-		{"somebody unknown there", func(_ *office, b *companytest.Browser, r *url.URL) *url.URL {
+		}, sso.Failed, "or to another redirect URL than http://127.0.0.1"},
+		{"another issuer", answer("iss", "https://other.example"), sso.Failed, "issuer mix-up: the answer is from"},
+		{"no code", answer("code", ""), sso.Failed, "the answer has no code"},
+		{"somebody unknown there", func(_ *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			return b.LogIn(r, "eve")
-		}, company.Denied, "the provider answers access_denied (this person may not sign in)"},
-		{"too late", func(o *office, b *companytest.Browser, r *url.URL) *url.URL {
+		}, sso.Denied, "the provider answers access_denied (this person may not sign in)"},
+		{"too late", func(o *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			o.skew.Store(int64(31 * time.Minute))
 			return b.LogIn(r, "ann")
-		}, company.Expired, "took longer than 30m"},
+		}, sso.Expired, "took longer than 30m"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -109,7 +109,7 @@ func TestWrongAnswersAreRefused(t *testing.T) {
 
 func TestACodeGoesToItsOwnProviderOnly(t *testing.T) {
 	t.Parallel()
-	staff, guests := companytest.Start(t), companytest.Start(t)
+	staff, guests := ssotest.Start(t), ssotest.Start(t)
 	o := newOffice(t, settings(t, "staff", staff), settings(t, "guests", guests))
 	staff.Set("ann", nil)
 	staff.Allow(o.url + callback)
@@ -118,7 +118,7 @@ func TestACodeGoesToItsOwnProviderOnly(t *testing.T) {
 	began := b.Follow(o.url + "/v1/sign-in/guests")
 	began.Host = strings.TrimPrefix(staff.URL, "http://")
 	answer := b.LogIn(withQuery(began, "redirect_uri", o.url+callback), "ann")
-	o.wantRefused(b.Follow(answer.String()), company.Failed, "issuer mix-up: the sign-in began with guests, and its answer came to the redirect URL of staff")
+	o.wantRefused(b.Follow(answer.String()), sso.Failed, "issuer mix-up: the sign-in began with guests, and its answer came to the redirect URL of staff")
 }
 
 func TestBrowsersAreSentToOwnPagesOnly(t *testing.T) {
@@ -144,7 +144,7 @@ func FuzzParseDestination(f *testing.F) {
 	here, _ := url.Parse("https://chat.example.org/v1/sign-in/staff/callback")
 	f.Fuzz(func(t *testing.T, query string) {
 		q, _ := url.ParseQuery(query)
-		d, _ := company.ParseDestination(q)
+		d, _ := sso.ParseDestination(q)
 		if to, err := here.Parse(d.Next); err == nil && (to.Host != here.Host || to.Fragment != "") || strings.Contains(d.Next, `\`) {
 			t.Errorf("%q leads to %s", query, to)
 		}
@@ -153,18 +153,18 @@ func FuzzParseDestination(f *testing.F) {
 
 func TestSettingsThatAreWrongAreNamed(t *testing.T) {
 	t.Parallel()
-	for sentence, change := range map[string]func(*company.Provider){
-		"check client_id and client_secret_file": func(p *company.Provider) { p.Secret = func() string { return "expired" } },
-		"does not give the claim oid":            func(p *company.Provider) { p.UserClaim = "oid" },
-		"cannot be a user id":                    func(p *company.Provider) { p.UserClaim = "name" },
+	for sentence, change := range map[string]func(*sso.Provider){
+		"check client_id and client_secret_file": func(p *sso.Provider) { p.Secret = func() string { return "expired" } },
+		"does not give the claim oid":            func(p *sso.Provider) { p.UserClaim = "oid" },
+		"cannot be a user id":                    func(p *sso.Provider) { p.UserClaim = "name" },
 	} {
 		o, _ := withProvider(t, change)
-		o.wantRefused(o.try("ann"), company.Failed, sentence)
+		o.wantRefused(o.try("ann"), sso.Failed, sentence)
 	}
-	o, _ := withProvider(t, func(p *company.Provider) { p.Issuer += "/" })
-	o.wantRefused(o.browser().Follow(o.url+begin), company.Failed, "write it so in the configuration")
+	o, _ := withProvider(t, func(p *sso.Provider) { p.Issuer += "/" })
+	o.wantRefused(o.browser().Follow(o.url+begin), sso.Failed, "write it so in the configuration")
 
-	o, _ = withProvider(t, func(p *company.Provider) { p.PublicURL = "https://chat.example.org" })
+	o, _ = withProvider(t, func(p *sso.Provider) { p.PublicURL = "https://chat.example.org" })
 	if got := o.browser().Follow(o.url + begin + "?next=/console").String(); got != "https://chat.example.org"+begin+"?moved=1&next=%2Fconsole" {
 		t.Errorf("a sign-in at another host than public_url goes on at %s", got)
 	}
@@ -184,7 +184,7 @@ func TestSignInsThatWereLeftDoNotPileUp(t *testing.T) {
 	for range 5 {
 		requests = append(requests, b.Follow(o.url+begin))
 	}
-	o.wantRefused(b.Follow(b.LogIn(requests[0], "ann").String()), company.Expired, "the state")
+	o.wantRefused(b.Follow(b.LogIn(requests[0], "ann").String()), sso.Expired, "the state")
 	o.arrive(b.Follow(b.LogIn(requests[1], "ann").String()))
 }
 
@@ -194,7 +194,7 @@ func TestSomebodyIsDisabledBeforehand(t *testing.T) {
 	if err := o.accounts.Disable(t.Context(), "staff:ann", true); err != nil {
 		t.Fatal(err)
 	}
-	o.wantRefused(o.try("ann"), company.Disabled, "staff:ann is disabled or deleted here")
+	o.wantRefused(o.try("ann"), sso.Disabled, "staff:ann is disabled or deleted here")
 	if err := o.accounts.Disable(t.Context(), "staff:ann", false); err != nil {
 		t.Fatal(err)
 	}
@@ -212,7 +212,7 @@ func TestAProgramNeedsItsVerifier(t *testing.T) {
 	if end.Host != "127.0.0.1:4711" || strings.Contains(end.String(), "cnt_") {
 		t.Fatalf("the browser is sent to %s", end)
 	}
-	var r company.Redeemed
+	var r sso.Redeemed
 	for _, verifier := range []string{"", "another"} {
 		if got := o.post(begin+"/ticket", map[string]string{"code": end.Query().Get("code"), "verifier": verifier}, &r); got != http.StatusUnauthorized {
 			t.Errorf("with the verifier %q: %d, want 401", verifier, got)
@@ -226,8 +226,8 @@ func TestDeviceFlow(t *testing.T) {
 	t.Parallel()
 	o, idp := withProvider(t, nil)
 	for _, agree := range []bool{false, true} {
-		var d company.Device
-		var r company.Redeemed
+		var d sso.Device
+		var r sso.Redeemed
 		o.post(begin+"/device", nil, &d)
 		poll := func() int { return o.post(begin+"/ticket", map[string]string{"code": d.Code}, &r) }
 		if got := poll(); got != http.StatusOK || r.Ticket != "" || d.URL != idp.URL+"/device" {

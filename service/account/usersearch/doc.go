@@ -1,4 +1,4 @@
-// Package people finds users by parts of their names, ids and addresses.
+// Package usersearch finds users by parts of their names, ids and addresses.
 //
 // It owns what a text matches, who may find whom, and a directory of each Raft group's users in the memory of the node that
 // is asked. The directory is made from the rows at the first search, and stores nothing.
@@ -11,4 +11,4 @@
 //	P3  An address that nobody has checked is never shown, and matches only as a whole.
 //
 // It must never be on the way of a command: applying one only notes whose rows have changed.
-package people
+package usersearch

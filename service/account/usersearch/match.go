@@ -1,4 +1,4 @@
-package people
+package usersearch
 
 import (
 	"encoding/json"

@@ -1,4 +1,4 @@
-package front
+package gateway
 
 import (
 	"cmp"
@@ -36,7 +36,7 @@ func (s *Service) describe(ctx context.Context, ref Ref, into *chat.Attachment) 
 	if err == nil && a.Member && !a.Sent {
 		var claimed bool
 		if a.File, claimed, err = s.unsent(ctx, ref, s.spread.Claim); claimed {
-			a.Reads, a.File.Type = true, look.Settle(a.File.Type, into.Type)
+			a.Reads, a.File.Type = true, sniff.Settle(a.File.Type, into.Type)
 		} else if again, failed := s.access(ctx, ref, wire.Linearizable); failed == nil && again.Sent {
 			a, err = again, nil // an earlier attempt has just been appended, and the replicas have ended the upload
 		}

@@ -1,4 +1,4 @@
-package front
+package gateway
 
 import (
 	"context"
@@ -67,10 +67,10 @@ func errExpired() error {
 	return chat.E(op, chat.Expired, "this file is older than the service keeps files (files.keep)", nil)
 }
 
-type stateFunc func(ctx context.Context, set []spread.Replica, key files.Key, by chat.UserID) (files.State, error)
+type stateFunc func(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error)
 
 // state is the [stateFunc] that claims nothing.
-func (s *Service) state(ctx context.Context, set []spread.Replica, key files.Key, by chat.UserID) (files.State, error) {
+func (s *Service) state(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error) {
 	u, err := s.spread.Find(ctx, set, key, by)
 	return u.State, err
 }
@@ -118,14 +118,14 @@ func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
 
 // OpenStored reads the file of a row, or its preview, from wherever it is. It checks nobody's access.
 func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, offset, length int64) (io.ReadCloser, error) {
-	nodes := func() []spread.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) } // replicas fetch files after a move
+	nodes := func() []quorum.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) } // replicas fetch files after a move
 	switch {
 	case f.Where == rows.Expired:
 		return nil, errExpired()
 	case preview:
-		return spread.Open(ctx, nodes(), files.PreviewOf(&f), offset, length)
+		return quorum.Open(ctx, nodes(), files.PreviewOf(&f), offset, length)
 	case f.Where == rows.OnNodes:
-		r, err := spread.Open(ctx, nodes(), files.CopyOf(&f), offset, length)
+		r, err := quorum.Open(ctx, nodes(), files.CopyOf(&f), offset, length)
 		if chat.CodeOf(err) != chat.Expired || s.deps.Bucket == nil {
 			return r, err
 		}

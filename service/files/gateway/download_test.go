@@ -1,4 +1,4 @@
-package front
+package gateway
 
 import (
 	"context"
@@ -31,7 +31,7 @@ func TestFileThatMayHaveMoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, code := range []chat.Code{chat.Expired, chat.Unavailable} {
-		s := New(Config{}, Deps{Backend: onlyMap{m: m}, Replicas: func(shard.GroupID) []spread.Replica { return nil }, Bucket: failingBucket(code)})
+		s := New(Config{}, Deps{Backend: onlyMap{m: m}, Replicas: func(shard.GroupID) []quorum.Replica { return nil }, Bucket: failingBucket(code)})
 		if _, err := s.OpenStored(t.Context(), rows.File{Where: rows.OnNodes, Conv: "tea", Size: 1}, false, 0, 1); chat.CodeOf(err) != code {
 			t.Errorf("the nodes have no copy and the bucket says %s: %v", code, err)
 		}

@@ -1,4 +1,4 @@
-// Package front decides what users may do with files, and does it on the replicas of the conversation's group. Every
+// Package gateway decides what users may do with files, and does it on the replicas of the conversation's group. Every
 // process that takes clients has one, with or without files of its own.
 //
 // Invariants:
@@ -6,7 +6,7 @@
 //	A1  Every call reads the user's access from the conversation's group. Strangers and former members get not_found.
 //	A2  Until a message names a file, only its uploader knows of it.
 //	A3  A message gets size, hash and type from what a majority of the replicas has, never from the client.
-package front
+package gateway
 
 import (
 	"context"
@@ -48,8 +48,8 @@ type Bucket interface {
 // Deps is what the service stands on.
 type Deps struct {
 	Backend  Backend
-	Replicas func(g shard.GroupID) []spread.Replica // in the order in which readers should try them
-	Others   func(g shard.GroupID) []spread.Replica // the nodes besides, which may have what has moved to the group; may be nil
+	Replicas func(g shard.GroupID) []quorum.Replica // in the order in which readers should try them
+	Others   func(g shard.GroupID) []quorum.Replica // the nodes besides, which may have what has moved to the group; may be nil
 	Bucket   Bucket                                 // nil for none
 }
 
@@ -57,14 +57,14 @@ type Deps struct {
 type Service struct {
 	cfg      Config
 	deps     Deps
-	spread   *spread.Spread
+	spread   *quorum.Spread
 	active   active
 	accesses *accesses
 }
 
 // New makes the service.
 func New(cfg Config, deps Deps) *Service {
-	return &Service{cfg: cfg, deps: deps, spread: spread.New(), accesses: newAccesses(deps.Backend)}
+	return &Service{cfg: cfg, deps: deps, spread: quorum.New(), accesses: newAccesses(deps.Backend)}
 }
 
 // Close waits for calls to slow replicas. No request may be running.
@@ -120,7 +120,7 @@ func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error)
 }
 
 // others returns the nodes that are no replicas of a conversation's group.
-func (s *Service) others(conv chat.ConvID) []spread.Replica {
+func (s *Service) others(conv chat.ConvID) []quorum.Replica {
 	if s.deps.Others == nil || sabotage.FileLost() {
 		return nil
 	}
@@ -138,7 +138,7 @@ func (s *Service) bring(ctx context.Context, ref Ref) (bool, error) {
 }
 
 // replicas returns those of a conversation's group. The map is known: a read has succeeded.
-func (s *Service) replicas(conv chat.ConvID) []spread.Replica {
+func (s *Service) replicas(conv chat.ConvID) []quorum.Replica {
 	set := s.deps.Replicas(s.deps.Backend.Map().GroupOfKey(string(conv)))
 	if sabotage.FileLost() {
 		return set[:1]

@@ -1,4 +1,4 @@
-package front
+package gateway
 
 import (
 	"bytes"
@@ -48,7 +48,7 @@ type Body struct {
 }
 
 // find returns how far the user's upload is; its File is "" if there is none. The upload is nil once a message has named the file.
-func (s *Service) find(ctx context.Context, ref Ref) (*spread.Upload, Progress, error) {
+func (s *Service) find(ctx context.Context, ref Ref) (*quorum.Upload, Progress, error) {
 	a, err := s.writer(ctx, ref)
 	if err != nil {
 		return nil, Progress{}, err
@@ -64,7 +64,7 @@ func (s *Service) find(ctx context.Context, ref Ref) (*spread.Upload, Progress, 
 }
 
 // findBegun is find for an upload that is said to have begun, perhaps on the replicas of another group.
-func (s *Service) findBegun(ctx context.Context, ref Ref) (*spread.Upload, Progress, error) {
+func (s *Service) findBegun(ctx context.Context, ref Ref) (*quorum.Upload, Progress, error) {
 	u, p, err := s.find(ctx, ref)
 	if err != nil || u == nil || p.File != "" {
 		return u, p, err
@@ -148,16 +148,16 @@ func (s *Service) Append(ctx context.Context, ref Ref, offset int64, body Body) 
 	case p.SHA256 == "":
 		return s.append(ctx, u, body)
 	case body.Bytes > 0:
-		return p, spread.ErrTooLong()
+		return p, quorum.ErrTooLong()
 	case body.Digest != nil && hex.EncodeToString(body.Digest[:]) != p.SHA256:
 		return p, errOtherBytes()
 	}
 	return p, nil
 }
 
-func (s *Service) append(ctx context.Context, u *spread.Upload, body Body) (Progress, error) {
+func (s *Service) append(ctx context.Context, u *quorum.Upload, body Body) (Progress, error) {
 	if body.Bytes > u.Length-u.Mark.Offset {
-		return Progress{}, spread.ErrTooLong()
+		return Progress{}, quorum.ErrTooLong()
 	}
 	if body.Bytes != 0 {
 		leave, err := s.active.enter(u.By, u.FileKey)
@@ -194,7 +194,7 @@ func (s *Service) Discard(ctx context.Context, ref Ref) error {
 
 // SetPreview stores the preview of an upload. The first one stays, so the call can be repeated, also after the message.
 func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error {
-	info := look.At(bytes.NewReader(picture))
+	info := sniff.At(bytes.NewReader(picture))
 	switch {
 	case len(picture) > chat.PreviewBytesMax, max(info.Width, info.Height) > chat.PreviewPixelsMax:
 		return chat.E(op, chat.TooLarge, "a preview has at most 128 KiB, and 1280 pixels on its longer side", nil)

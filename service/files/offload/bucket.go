@@ -1,4 +1,4 @@
-// Package bucket keeps large files in an object store: it owns the setting files.s3, the names of the objects, and
+// Package offload keeps large files in an object store: it owns the setting files.s3, the names of the objects, and
 // whose they are. Package duty decides when a file moves.
 //
 //	PREFIX/chatnode-cluster    the id of the cluster that may write and delete here
@@ -9,7 +9,7 @@
 //	S1  Only the cluster that the prefix names changes it. One that was restored from its backup only reads, until
 //	    an operator removes that name.
 //	S2  Objects with other names are left alone.
-package bucket
+package offload
 
 import (
 	"context"
@@ -23,7 +23,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	s3 "github.com/chatnode/chatnode/internal/s3"
+	"github.com/chatnode/chatnode/internal/s3"
 )
 
 const (

@@ -1,4 +1,4 @@
-package bucket_test
+package offload_test
 
 import (
 	"testing"
@@ -12,7 +12,7 @@ func TestParseSetting(t *testing.T) {
 		"": 8 << 20, "&from=0": 0, "&from=500KiB": 500 << 10, "&from=1GiB": 1 << 30,
 		"&from=8MB": refused, "&from=-1": refused, "&from=": refused, "&form=1MiB": refused,
 	} {
-		s, err := bucket.ParseSetting("s3://media/chat?endpoint=http://127.0.0.1:9000" + options)
+		s, err := offload.ParseSetting("s3://media/chat?endpoint=http://127.0.0.1:9000" + options)
 		if (err != nil) != (want == refused) || err == nil && s.FromBytes != want {
 			t.Errorf("%q: got %d, %v; want %d", options, s.FromBytes, err, want)
 		}

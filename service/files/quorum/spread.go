@@ -1,4 +1,4 @@
-// Package spread writes one upload to all replicas of a group, and reads files from any of them. It knows no network.
+// Package quorum writes one upload to all replicas of a group, and reads files from any of them. It knows no network.
 //
 // There is no leader and no lock. The node that has the request sends each piece to all replicas at once, and goes on
 // while a majority follows. Replicas are compared by their marks, which hold the hash of all bytes so far.
@@ -10,7 +10,7 @@
 //	S3  An upload goes on at the furthest mark of any replica that answers. Where fewer than a majority have that mark,
 //	    others are brought up to it first.
 //	S4  A finished upload that a majority no longer has was sent, erased or given up. It is not copied back from a slower replica.
-package spread
+package quorum
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package keeper
+package reconcile
 
 import (
 	"context"
@@ -87,7 +87,7 @@ func (k *Keeper) dropGone(ctx context.Context, g shard.GroupID, all []rows.FileK
 }
 
 // storedAt reports whether each of some replicas has a copy that is no upload, and so one that a row names.
-func storedAt(ctx context.Context, set []spread.Replica, c files.Copy, by chat.UserID) bool {
+func storedAt(ctx context.Context, set []quorum.Replica, c files.Copy, by chat.UserID) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
 	defer cancel()
 	for _, r := range set {

@@ -1,4 +1,4 @@
-// Package keeper makes a node's directory of files agree with the rows of its replicas: it names the uploads that
+// Package reconcile makes a node's directory of files agree with the rows of its replicas: it names the uploads that
 // messages have taken, fetches what is missing or damaged, and deletes what no row names.
 //
 // Invariants:
@@ -12,7 +12,7 @@
 //	    have fetched them, which they begin as soon as they have the rows.
 //	K6  An upload that a message took while its slot moved away goes when all replicas of the new group have stored it.
 //	    Any upload of a group that is not here goes when that group says that its file is gone.
-package keeper
+package reconcile
 
 import (
 	"context"
@@ -43,10 +43,10 @@ type Deps struct {
 	Holds   func(g shard.GroupID) bool                       // false only if the node has nothing of the group, and should have nothing
 	CatchUp func(ctx context.Context, g shard.GroupID) error // returns when the local replica has all that was committed before
 	View    func(g shard.GroupID) (View, error)              // with the rows of slots that come or go
-	Others  func(g shard.GroupID) []spread.Replica
+	Others  func(g shard.GroupID) []quorum.Replica
 	Logger  *slog.Logger
 
-	Replicas func(g shard.GroupID) []spread.Replica // Others has further nodes
+	Replicas func(g shard.GroupID) []quorum.Replica // Others has further nodes
 
 	// Fates asks the leader of a group about at most [reads.FatesMax] files.
 	Fates func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error)

@@ -1,4 +1,4 @@
-package keeper
+package reconcile
 
 import (
 	"context"
@@ -80,11 +80,11 @@ func withRig(t *testing.T, test func(*rig)) {
 				return nil
 			},
 			View: func(shard.GroupID) (View, error) { r.mu.Lock(); return view{r.rows, &r.mu}, nil },
-			Others: func(shard.GroupID) []spread.Replica {
+			Others: func(shard.GroupID) []quorum.Replica {
 				for r.is(&r.slow) {
 					time.Sleep(time.Second)
 				}
-				return []spread.Replica{r.others[0], r.others[1]}
+				return []quorum.Replica{r.others[0], r.others[1]}
 			},
 			Fates: func(_ context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) {
 				r.mu.Lock()
@@ -92,7 +92,7 @@ func withRig(t *testing.T, test func(*rig)) {
 				q := reads.FateQuery{Files: keys}
 				return q.Decode(must(reads.Answer(nil, r.rows, uint32(g), must(q.Request()))))
 			},
-			Replicas: func(shard.GroupID) []spread.Replica { return []spread.Replica{r.others[0], r.others[1]} },
+			Replicas: func(shard.GroupID) []quorum.Replica { return []quorum.Replica{r.others[0], r.others[1]} },
 		})
 		ctx, stop := context.WithCancel(t.Context())
 		var running sync.WaitGroup

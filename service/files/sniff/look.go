@@ -1,8 +1,8 @@
-// Package look finds the type of a file, and the size of a picture, in its first bytes. It decodes no pixels: a small
+// Package sniff finds the type of a file, and the size of a picture, in its first bytes. It decodes no pixels: a small
 // picture can take gigabytes to decode.
 //
 // It knows only types that a browser shows or plays without running anything in them. All other files are downloads.
-package look
+package sniff
 
 import (
 	"bufio"

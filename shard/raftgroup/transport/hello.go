@@ -150,7 +150,7 @@ func (h *Hub) welcome(conn net.Conn, r *bufio.Reader) (hello, error) {
 		}
 		return hello{}, err
 	}
-	if !seats.Hold(conn) {
+	if !connlimit.Hold(conn) {
 		return hello{}, net.ErrClosed
 	}
 	if _, err := conn.Write(appendWelcome(chat.OK, h.boot, "")); err != nil {

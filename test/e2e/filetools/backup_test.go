@@ -58,7 +58,7 @@ func damage(t *testing.T, paths []string, f shared) {
 
 func TestBackup(t *testing.T) {
 	t.Parallel()
-	s := objectStore{buckettest.Start(t)}
+	s := objectStore{s3test.Start(t)}
 	c := clustertest.Start(t, s.config(t))
 	ann, dir := begin(t, c), filepath.Join(t.TempDir(), "backups")
 	small, large, erased := shareNoise(t, ann, "small", 1000), shareNoise(t, ann, "large", 300_000), shareNoise(t, ann, "erased", 1000)
@@ -71,11 +71,11 @@ func TestBackup(t *testing.T) {
 	}
 	first := takeBackup(t, c, dir)
 	erase(t, ann, erased)
-	s.Fail(buckettest.InternalError) // the second backup needs nothing of what the first has copied
+	s.Fail(s3test.InternalError) // the second backup needs nothing of what the first has copied
 	if second := takeBackup(t, c, dir); first.Files.Files != 4 || second.Files.Files != 3 || second.Files.Missing != 0 {
 		t.Errorf("the backups have %+v and %+v, want 4 and 3 files", first.Files, second.Files)
 	}
-	s.Fail(buckettest.Healthy)
+	s.Fail(s3test.Healthy)
 	pruneAfterRemoving(t, dir, erased, bare.Path, first.Path)
 	damage(t, rotten.in(dir), rotten)
 

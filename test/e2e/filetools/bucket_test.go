@@ -21,7 +21,7 @@ import (
 )
 
 // objectStore is the S3 server of a test.
-type objectStore struct{ *buckettest.Server }
+type objectStore struct{ *s3test.Server }
 
 // config lets files of 100 KiB and more move, within a second.
 func (s objectStore) config(t *testing.T) clustertest.Config {
@@ -32,16 +32,16 @@ func (s objectStore) config(t *testing.T) clustertest.Config {
 func (s objectStore) setting(t *testing.T) string {
 	t.Helper()
 	keys := filepath.Join(t.TempDir(), "keys")
-	if err := os.WriteFile(keys, []byte("[default]\naws_access_key_id="+buckettest.KeyID+"\naws_secret_access_key="+buckettest.Secret), 0o600); err != nil {
+	if err := os.WriteFile(keys, []byte("[default]\naws_access_key_id="+s3test.KeyID+"\naws_secret_access_key="+s3test.Secret), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return s.Address("chat") + "&from=100KiB&credentials=" + keys
 }
 
-func (s objectStore) open(t *testing.T) *bucket.Bucket {
+func (s objectStore) open(t *testing.T) *s3.Bucket {
 	t.Helper()
-	at, _, _ := bucket.ParseAddress(s.Address("chat"))
-	b, err := bucket.Open(bucket.Config{Address: at, Getenv: buckettest.Getenv, Patience: clustertest.Patience})
+	at, _, _ := s3.ParseAddress(s.Address("chat"))
+	b, err := s3.Open(s3.Config{Address: at, Getenv: s3test.Getenv, Patience: clustertest.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func erase(t *testing.T, c *client.Client, f shared) {
 
 func TestBucket(t *testing.T) {
 	t.Parallel()
-	s := objectStore{buckettest.Start(t)}
+	s := objectStore{s3test.Start(t)}
 	stray, foreign := []byte("a leader died after it had written this"), []byte("the operator's own")
 	for key, data := range map[string][]byte{"abc/abc" + strings.Repeat("0", 29) + "-" + strings.Repeat("1", 32): stray, "abc/notes.txt": foreign} {
 		if err := s.open(t).Put(t.Context(), key, bytes.NewReader(data), int64(len(data)), sha256.Sum256(data)); err != nil {
@@ -127,7 +127,7 @@ func TestBucket(t *testing.T) {
 		}
 	}
 
-	s.Fail(buckettest.InternalError)
+	s.Fail(s3test.InternalError)
 	if _, err := c.Get(node.URL()+"/v1/files/tea/"+large.File, c.Token(t, "ann")); err == nil || !strings.Contains(err.Error(), string(chat.Unavailable)) {
 		t.Errorf("while the bucket is down: got %v, want unavailable", err)
 	}
@@ -141,7 +141,7 @@ func TestBucket(t *testing.T) {
 	waiting.mustDownload(t, ann)
 
 	node.Kill(t) // what is left to do is in the rows
-	s.Fail(buckettest.Healthy)
+	s.Fail(s3test.Healthy)
 	node.Start(t)
 	s.awaitGone(t, large.data)
 	s.awaitMoved(t, waiting, node)

@@ -60,7 +60,7 @@ func newDrill(t *testing.T, cfg clustertest.Config, dest string, pause time.Dura
 // command is the binary with the keys of the test's bucket.
 func (d *drill) command(args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(d.t.Context(), clustertest.Binary(d.t), args...)
-	cmd.Env = []string{"AWS_ACCESS_KEY_ID=" + buckettest.KeyID, "AWS_SECRET_ACCESS_KEY=" + buckettest.Secret, "TMPDIR=" + d.t.TempDir()}
+	cmd.Env = []string{"AWS_ACCESS_KEY_ID=" + s3test.KeyID, "AWS_SECRET_ACCESS_KEY=" + s3test.Secret, "TMPDIR=" + d.t.TempDir()}
 	return cmd
 }
 
@@ -295,7 +295,7 @@ func TestLongDrill(t *testing.T) {
 	if os.Getenv("CHATNODE_SLOW") == "" {
 		t.Skip("SKIPPED: TestDrill is the short form; set CHATNODE_SLOW=1")
 	}
-	server := buckettest.Start(t)
+	server := s3test.Start(t)
 	d := newDrill(t, clustertest.Config{Nodes: 3, Groups: 4}, server.Address("backups"), 10*time.Millisecond)
 	witness, ann := d.c.Nodes[2], d.begin()
 	stop := d.load(ann)
@@ -309,7 +309,7 @@ func TestLongDrill(t *testing.T) {
 	if _, err := ann.Erase(t.Context(), erased.conv, erased.seq); err != nil {
 		t.Fatal(err)
 	}
-	for _, fault := range []buckettest.Fault{buckettest.InternalError, buckettest.SlowDown, buckettest.Hang} {
+	for _, fault := range []s3test.Fault{s3test.InternalError, s3test.SlowDown, s3test.Hang} {
 		failed := server.Failed()
 		server.Fail(fault)
 		clustertest.Until(t, "a request fails", func() error {
@@ -318,7 +318,7 @@ func TestLongDrill(t *testing.T) {
 			}
 			return nil
 		})
-		server.Fail(buckettest.Healthy)
+		server.Fail(s3test.Healthy)
 		d.awaitSaved(witness, 50)
 	}
 	for _, n := range d.c.Nodes[:2] {

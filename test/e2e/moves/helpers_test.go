@@ -35,7 +35,7 @@ type cluster struct {
 	t     *testing.T
 	ctx   context.Context //nolint:containedctx // bounds the whole test
 	push  *pushtest.Server
-	s3    *buckettest.Server
+	s3    *s3test.Server
 	front *clustertest.Node
 	moved map[shard.Slot]shard.GroupID
 }
@@ -44,9 +44,9 @@ func start(t *testing.T) *cluster {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
-	c := &cluster{t: t, ctx: ctx, push: pushtest.New(t), s3: buckettest.Start(t), moved: map[shard.Slot]shard.GroupID{}}
+	c := &cluster{t: t, ctx: ctx, push: pushtest.New(t), s3: s3test.Start(t), moved: map[shard.Slot]shard.GroupID{}}
 	keys := filepath.Join(t.TempDir(), "keys")
-	if err := os.WriteFile(keys, []byte("[default]\naws_access_key_id="+buckettest.KeyID+"\naws_secret_access_key="+buckettest.Secret), 0o600); err != nil {
+	if err := os.WriteFile(keys, []byte("[default]\naws_access_key_id="+s3test.KeyID+"\naws_secret_access_key="+s3test.Secret), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s3 := "--files-s3=" + c.s3.Address("chat") + "&from=100KiB&credentials=" + keys

@@ -34,13 +34,13 @@ func unfinishedWork(t *testing.T, c *cluster) {
 	share(stored)
 	doomed := share(deleted)
 	c.awaitObjects(deleted, stored)
-	c.s3.Fail(buckettest.InternalError)
+	c.s3.Fail(s3test.InternalError)
 	must(ann.Erase(c.ctx, "attic", doomed))
 	share(waiting)
 	c.tus(http.MethodPost, "attic", head, "Idempotency-Key", file, "Upload-Length", fmt.Sprint(len(head+tail)))
 
 	c.move(true, "attic")
-	c.s3.Fail(buckettest.Healthy)
+	c.s3.Fail(s3test.Healthy)
 	c.tus(http.MethodPatch, "attic/"+file, tail, "Upload-Offset", fmt.Sprint(len(head)))
 	whole := chat.Attachment{Name: "a.txt", File: file, Size: uint64(len(head + tail)), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(head+tail)))}
 	sent[head+tail] = client.Message{Conv: "attic", Text: expires, Attachments: []chat.Attachment{whole}}

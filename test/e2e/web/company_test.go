@@ -29,7 +29,7 @@ import (
 type firm struct {
 	*clustertest.Cluster
 	url string
-	idp *companytest.Provider
+	idp *ssotest.Provider
 }
 
 const scimToken = "the-token-by-which-the-provider-pushes-people"
@@ -37,9 +37,9 @@ const scimToken = "the-token-by-which-the-provider-pushes-people"
 // newFirm checks sessions every second, and with CHATNODE_SLOW as often as by default.
 func newFirm(t *testing.T, nodes int, passwords bool) *firm {
 	t.Helper()
-	f := &firm{Cluster: clustertest.New(t, clustertest.Config{Groups: 2, Replicas: (nodes - 1) | 1}), idp: companytest.Start(t)}
+	f := &firm{Cluster: clustertest.New(t, clustertest.Config{Groups: 2, Replicas: (nodes - 1) | 1}), idp: ssotest.Start(t)}
 	secret, every := filepath.Join(t.TempDir(), "client.secret"), `, "check_every": "1s"`
-	if err := os.WriteFile(secret, []byte("\ufeff"+companytest.ClientSecret+"\r\n"), 0o600); err != nil {
+	if err := os.WriteFile(secret, []byte("\ufeff"+ssotest.ClientSecret+"\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	scim := filepath.Join(t.TempDir(), "scim.token")
@@ -53,7 +53,7 @@ func newFirm(t *testing.T, nodes int, passwords bool) *firm {
 		n := add(t)
 		n.Setenv("CHATNODE_AUTH_PASSWORDS", fmt.Sprint(passwords))
 		n.Setenv("CHATNODE_AUTH_ISSUERS", fmt.Sprintf(`[{"issuer": %q, "prefix": "staff:", "name": "Kettle & Leaf", "client_id": %q,
-			"client_secret_file": %q, "admin_groups": ["it"], "scim_token_file": %q %s}]`, f.idp.URL, companytest.ClientID, secret, scim, every))
+			"client_secret_file": %q, "admin_groups": ["it"], "scim_token_file": %q %s}]`, f.idp.URL, ssotest.ClientID, secret, scim, every))
 		n.Start(t)
 	}
 	f.WaitHealthy(t)
@@ -84,7 +84,7 @@ func newFirm(t *testing.T, nodes int, passwords bool) *firm {
 	}
 	f.idp.Mux.HandleFunc("/ann.png", func(w http.ResponseWriter, _ *http.Request) { w.Write(face) })
 	f.idp.Allow(f.url + "/v1/sign-in/staff/callback")
-	f.idp.Set("ann", companytest.Claims{"name": "Ann Lee", "picture": f.idp.URL + "/ann.png", "groups": []string{"it"}})
+	f.idp.Set("ann", ssotest.Claims{"name": "Ann Lee", "picture": f.idp.URL + "/ann.png", "groups": []string{"it"}})
 	f.idp.Set("bob", nil) // his name comes by SCIM only
 	pushed := strings.NewReader(`{"userName": "bob@example.org", "externalId": "bob", "displayName": "Bob Ito"}`)
 	push := httptest.NewRequestWithContext(t.Context(), http.MethodPost, f.url+"/scim/v2/Users", pushed)
@@ -181,7 +181,7 @@ func TestCompany(t *testing.T) {
 	for via, answer := range map[string]func(string){
 		"device": func(line string) { f.idp.Confirm(t, strings.TrimPrefix(line, "and type the code "), "bob", true) },
 		"browser": func(link string) {
-			b := companytest.NewBrowser(t, nil)
+			b := ssotest.NewBrowser(t, nil)
 			b.Get(b.Follow(b.LogIn(b.Follow(link), "bob").String()).String())
 		},
 	} {

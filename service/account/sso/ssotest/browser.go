@@ -1,4 +1,4 @@
-package companytest
+package ssotest
 
 import (
 	"io"

@@ -1,6 +1,6 @@
-// Package companytest runs a real OpenID provider on loopback, that of github.com/zitadel/oidc. It checks redirect URLs and
+// Package ssotest runs a real OpenID provider on loopback, that of github.com/zitadel/oidc. It checks redirect URLs and
 // PKCE, and accepts each refresh token once. Tests change its people and its keys, and switch it off.
-package companytest
+package ssotest
 
 import (
 	"context"
