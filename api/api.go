@@ -26,7 +26,7 @@ type Deps struct {
 	Backend   session.Backend
 	Marks     *session.Marks                                                  // of the whole node
 	Follow    func(user chat.UserID, moved func(shard.GroupID)) (stop func()) // as [session.Deps] has it
-	Presence  *presence.Front
+	Presence  *presence.Tracker
 	Sharing   *session.Sharing
 	Registry  *session.Registry
 	Tails     session.Tails

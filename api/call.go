@@ -132,7 +132,7 @@ func (c *call) authenticate(scope auth.Scopes) (err error) {
 		return err
 	}
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
-	return cmp.Or(session.Permit(&c.who, scope, deps.Writes), session.CheckUser(deps.Backend.Level(), c.who.User), err)
+	return cmp.Or(session.Authorize(&c.who, scope, deps.Writes), session.CheckUser(deps.Backend.Level(), c.who.User), err)
 }
 
 // readPath checks and keeps what the path names.
@@ -199,7 +199,7 @@ func require(ok bool, rule string) error {
 }
 
 func busy(limit int, what string) error {
-	return session.Later(chat.Busy, fmt.Sprintf("this node takes at most %d %s at once", limit, what), 100*time.Millisecond)
+	return session.RetryAfter(chat.Busy, fmt.Sprintf("this node takes at most %d %s at once", limit, what), 100*time.Millisecond)
 }
 
 // keyOf reads an Idempotency-Key, which the draft of the IETF for that header puts in

@@ -235,7 +235,7 @@ func (s *Server) interrupted() func() error {
 	return func() error {
 		select {
 		case <-begun:
-			return session.Later(chat.ShuttingDn, "this node sends its clients to others; the transfer can go on there", time.Millisecond)
+			return session.RetryAfter(chat.ShuttingDn, "this node sends its clients to others; the transfer can go on there", time.Millisecond)
 		default:
 			return nil
 		}

@@ -148,7 +148,7 @@ func (f *fileAPI) create(c *call) (err error) {
 	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
 			from, err := sourceOf(header, ref.User)
-			mayRead := session.Permit(&c.who, auth.Read, nil) // a key that only sends could otherwise read by its copies
+			mayRead := session.Authorize(&c.who, auth.Read, nil) // a key that only sends could otherwise read by its copies
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" has no body")); err != nil {
 				return gateway.Progress{}, err
 			}

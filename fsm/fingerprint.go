@@ -14,7 +14,7 @@ func Fingerprint(r Reader, group uint32) (chat.Hash, error) {
 	sum := sha256.New()
 	var size [8]byte
 	err := r.Scan(AppendPrefix(nil, group, AreaGroup), AppendPrefix(nil, group, AreaEnd), false, func(k, val []byte) (bool, error) {
-		if _, err := Open(k, val); err != nil {
+		if _, err := VerifyChecksum(k, val); err != nil {
 			return false, err
 		}
 		binary.BigEndian.PutUint32(size[:], uint32(len(k)-GroupBytes))

@@ -38,7 +38,7 @@ type Tx struct {
 	Feeds    FeedSink // the sink, where it wants to know of feeds
 
 	parts    []Part
-	holding  *Holding
+	holding  *SlotOwnership
 	journal  journal
 	erasedAt uint64 // see [Tx.EraseCommand]
 }

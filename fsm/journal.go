@@ -57,6 +57,6 @@ func (j *journal) note(key []byte) error {
 		return nil
 	}
 	j.key = append(JournalKey(j.key[:0], j.tx.Group, j.tx.Index), key[GroupBytes:]...)
-	j.val = Seal(j.key, j.val[:0])
+	j.val = AppendChecksum(j.key, j.val[:0])
 	return j.Writer.Set(j.key, j.val)
 }

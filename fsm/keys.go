@@ -50,13 +50,13 @@ func RowSum(key, val []byte) uint32 {
 	return crc32.Update(crc32.Update(0, t, key[GroupBytes:]), t, val)
 }
 
-// Seal appends the row's checksum to val.
-func Seal(key, val []byte) []byte {
+// AppendChecksum appends the row's checksum to val.
+func AppendChecksum(key, val []byte) []byte {
 	return binary.LittleEndian.AppendUint32(val, RowSum(key, val))
 }
 
-// Open verifies a stored value and returns it without its checksum.
-func Open(key, val []byte) ([]byte, error) {
+// VerifyChecksum verifies a stored value and returns it without its checksum.
+func VerifyChecksum(key, val []byte) ([]byte, error) {
 	n := len(val) - SumBytes
 	if n < 0 || len(key) < GroupBytes {
 		return nil, chat.E("read row", chat.Corrupt, "a stored row is too short for its checksum", nil)

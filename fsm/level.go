@@ -85,7 +85,7 @@ func ReadLevel(r Reader, group uint32) (Level, error) {
 	if err != nil || !ok {
 		return Level1, err
 	}
-	body, err := Open(key, val)
+	body, err := VerifyChecksum(key, val)
 	if err != nil {
 		return 0, err
 	}
@@ -103,5 +103,5 @@ func ReadLevel(r Reader, group uint32) (Level, error) {
 func WriteLevel(w Writer, group uint32, level Level) error {
 	key, val := levelKey(group), make([]byte, 4)
 	levelOrder(group).PutUint32(val, uint32(level))
-	return w.Set(key, Seal(key, val))
+	return w.Set(key, AppendChecksum(key, val))
 }

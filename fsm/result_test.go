@@ -77,26 +77,26 @@ func FuzzResult(f *testing.F) {
 
 func TestRowsAreSealed(t *testing.T) {
 	key := append(fsm.AppendPrefix(nil, 3, fsm.AreaGroup), 'L')
-	val := fsm.Seal(key, []byte("value"))
-	if got, err := fsm.Open(key, val); err != nil || string(got) != "value" {
+	val := fsm.AppendChecksum(key, []byte("value"))
+	if got, err := fsm.VerifyChecksum(key, val); err != nil || string(got) != "value" {
 		t.Fatalf("Open = %q, %v, want value", got, err)
 	}
-	if got, err := fsm.Open(append(fsm.AppendPrefix(nil, 4, fsm.AreaGroup), 'L'), val); err != nil || string(got) != "value" {
+	if got, err := fsm.VerifyChecksum(append(fsm.AppendPrefix(nil, 4, fsm.AreaGroup), 'L'), val); err != nil || string(got) != "value" {
 		t.Errorf("Open under another group = %q, %v, want value: rows may move", got, err)
 	}
 	for i := range val {
 		val[i] ^= 0x10
-		if _, err := fsm.Open(key, val); chat.CodeOf(err) != chat.Corrupt {
+		if _, err := fsm.VerifyChecksum(key, val); chat.CodeOf(err) != chat.Corrupt {
 			t.Errorf("byte %d flipped: %v, want corrupt", i, err)
 		}
 		val[i] ^= 0x10
 	}
 	other := append([]byte(nil), key...)
 	other[fsm.GroupBytes] ^= 1
-	if _, err := fsm.Open(other, val); chat.CodeOf(err) != chat.Corrupt {
+	if _, err := fsm.VerifyChecksum(other, val); chat.CodeOf(err) != chat.Corrupt {
 		t.Errorf("Open under another key = %v, want corrupt", err)
 	}
-	if _, err := fsm.Open(key, nil); chat.CodeOf(err) != chat.Corrupt {
+	if _, err := fsm.VerifyChecksum(key, nil); chat.CodeOf(err) != chat.Corrupt {
 		t.Errorf("Open of nothing = %v, want corrupt", err)
 	}
 }

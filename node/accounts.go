@@ -15,7 +15,7 @@ import (
 )
 
 // startAccounts signs people in, and notices who has signed out.
-func (n *process) startAccounts(sockets *session.Registry) {
+func (n *base) startAccounts(sockets *session.Registry) {
 	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // it was validated
 	n.accounts = account.New(account.Deps{
 		Store: n.router, Secret: n.own.Load, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
@@ -36,7 +36,7 @@ func (n *Node) startAccountDuties() {
 }
 
 // claimAdmin makes a user the first administrator, unless there is one already.
-func (n *process) claimAdmin(ctx context.Context, u chat.UserID) (bool, error) {
+func (n *base) claimAdmin(ctx context.Context, u chat.UserID) (bool, error) {
 	res, err := n.router.ProposeMeta(ctx, meta.ClaimAdmin{User: u})
 	if err == nil && res.Code != chat.OK && res.Code != chat.Exists {
 		err = res.Err("claim")
@@ -48,7 +48,7 @@ func (n *process) claimAdmin(ctx context.Context, u chat.UserID) (bool, error) {
 const nameWait = 10 * time.Second
 
 // keepName keeps the name of somebody who comes by tokens, so that nobody else registers it.
-func (n *process) keepName(u chat.UserID, done func(error)) {
+func (n *base) keepName(u chat.UserID, done func(error)) {
 	n.router.Propose(string(u), fsm.Encode(nil, user.Register{User: u}), time.Now().Add(nameWait), func(r fsm.Result, err error) {
 		if err == nil && r.Code != chat.Exists {
 			err = r.Err("keep a name")

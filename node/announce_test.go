@@ -16,8 +16,8 @@ func TestAddressOfAMember(t *testing.T) {
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Cluster.Replicas = 1, 1
-	n1 := startsReady(t, first, Start{Bootstrap: true})
-	how := Start{JoinPeers: []string{n1.Addresses().Peer}}
+	n1 := startsReady(t, first, Options{Bootstrap: true})
+	how := Options{JoinPeers: []string{n1.Addresses().Peer}}
 	joins := func(id string, change func(*Config)) (*Node, error) {
 		c := first
 		c.NodeID, c.DataDir, c.Cluster.JoinToken = id, filepath.Join(t.TempDir(), id), n1.JoinToken()

@@ -78,7 +78,7 @@ func doubtSecret(secret string) (short, odd error) {
 
 // mark notes the key ids of the secret that signs, and of the accepted ones. Other nodes know by them whether they verify
 // tokens as this one does. They tell nothing of a secret that a token would not tell.
-func (n *process) mark(secret []byte, accepted ...[]byte) {
+func (n *base) mark(secret []byte, accepted ...[]byte) {
 	var ids []string
 	for _, secret := range append([][]byte{secret}, accepted...) {
 		h := hmac.New(sha256.New, auth.Key(secret))
@@ -89,7 +89,7 @@ func (n *process) mark(secret []byte, accepted ...[]byte) {
 }
 
 // keyIDs gives them, none while there is no secret.
-func (n *process) keyIDs() []string {
+func (n *base) keyIDs() []string {
 	if ids := n.secretMarks.Load(); ids != nil {
 		return *ids
 	}
@@ -97,7 +97,7 @@ func (n *process) keyIDs() []string {
 }
 
 // tokenMark gives the first, or "".
-func (n *process) tokenMark() string {
+func (n *base) tokenMark() string {
 	if ids := n.keyIDs(); len(ids) > 0 {
 		return ids[0]
 	}
@@ -118,7 +118,7 @@ func devSecret(file string) (string, error) {
 
 // openAuth begins to verify tokens. dev makes a secret where there is none and
 // keeps it, in a directory that is locked and known to be this node's.
-func (n *process) openAuth(secret string) (err error) {
+func (n *base) openAuth(secret string) (err error) {
 	n.secretFile = n.cfg.Auth.SecretFile
 	if secret == "" {
 		n.secretFile = filepath.Join(n.dir.Path(), DevSecretFile)
@@ -159,7 +159,7 @@ func (n *process) openAuth(secret string) (err error) {
 
 // useSecrets signs and verifies by a secret, and verifies by others, too; tokens of any other
 // one end. An empty file holds no secret, so that it can lie ready for the next change.
-func (n *process) useSecrets(secret []byte, accepted [][]byte) error {
+func (n *base) useSecrets(secret []byte, accepted [][]byte) error {
 	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return textfile.Word(b) == "" })
 	own, err := auth.NewHS256(secret, n.cfg.Auth.Audience, accepted...)
 	if err == nil {
@@ -172,11 +172,11 @@ func (n *process) useSecrets(secret []byte, accepted [][]byte) error {
 
 // useSchemes verifies by what is known now. Only the start of the node and then the watcher of
 // its files change that.
-func (n *process) useSchemes() {
+func (n *base) useSchemes() {
 	n.verifier.Use(&auth.Schemes{Own: n.own.Load(), Cluster: n.cluster, Others: slices.Clone(n.issuers)})
 }
 
 func readAll(files []string) ([][]byte, error) { return (&source{files: files}).read() }
 
 // prover proves that this process knows the secret of the tokens.
-func (n *process) prover() peer.Prover { return n.own.Load() }
+func (n *base) prover() peer.Prover { return n.own.Load() }

@@ -32,7 +32,7 @@ func (b backend) ReadAfter(ctx context.Context, id chat.ConvID, after chat.Seq, 
 type answerFunc = func(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error)
 
 // answerRead gives what answers the reads of a group: its machine, for a search the index, or who counts wrong passwords.
-func answerRead(index *search.Index, guesses *account.Guesses) answerFunc {
+func answerRead(index *search.Index, guesses *account.LoginThrottle) answerFunc {
 	return func(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error) {
 		h, _, err := fsm.CutReadHeader(req)
 		switch {

@@ -19,7 +19,7 @@ import (
 const bucketEvery = 10 * time.Second
 
 // openBucket returns nil where files.s3 is not set.
-func (n *process) openBucket() (gateway.Bucket, error) {
+func (n *base) openBucket() (gateway.Bucket, error) {
 	if n.cfg.Files.S3 == "" {
 		return nil, nil
 	}

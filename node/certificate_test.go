@@ -108,7 +108,7 @@ func TestCertificateThatPeersRefuse(t *testing.T) {
 			c.TLS = TLS{PeerCert: tt.by.path("node.pem"), PeerKey: tt.by.path("node.key"), PeerCA: ca.path("ca.pem")}
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
-			n, err := New(ctx, c, Start{Bootstrap: true}, slog.New(slog.DiscardHandler))
+			n, err := New(ctx, c, Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
 			if err == nil {
 				defer func() {
 					if err := n.Stop(ctx); err != nil {

@@ -37,7 +37,7 @@ func newKeyring(t TLS) *certs.Keyring {
 }
 
 // openCertificates reads the certificates that are configured.
-func (n *process) openCertificates() error {
+func (n *base) openCertificates() error {
 	t := &n.cfg.TLS
 	if t.ClientCert != "" {
 		s := &source{setting: "tls.client_cert", files: []string{t.ClientCert, t.ClientKey}, use: n.useClientCertificate}
@@ -61,7 +61,7 @@ func (n *process) openCertificates() error {
 
 // useClientCertificate shows clients another certificate, unless they would refuse it
 // and take the present one.
-func (n *process) useClientCertificate(c [][]byte) error {
+func (n *base) useClientCertificate(c [][]byte) error {
 	cert, err := keyPair("tls.client_cert", c[0], c[1])
 	if err != nil {
 		return err
@@ -79,7 +79,7 @@ func (n *process) useClientCertificate(c [][]byte) error {
 
 // usePeerCertificate shows other nodes another certificate, or trusts another authority.
 // Before the ports are bound nobody knows whether others take it; see [acceptable].
-func (n *process) usePeerCertificate(c [][]byte) error {
+func (n *base) usePeerCertificate(c [][]byte) error {
 	trust, err := peerTLS(c[0], c[1], c[2])
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func (n *process) usePeerCertificate(c [][]byte) error {
 }
 
 // clientTLS gives the configuration of the client port, nil without TLS.
-func (n *process) clientTLS() *tls.Config {
+func (n *base) clientTLS() *tls.Config {
 	if n.certs.client.Load() == nil {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (n *process) clientTLS() *tls.Config {
 
 // peerTLS gives the configuration for both ends of the next peer connection, nil
 // without TLS.
-func (n *process) peerTLS() *tls.Config {
+func (n *base) peerTLS() *tls.Config {
 	if trust := n.certs.peer.Load(); trust != nil {
 		return trust.conf
 	}

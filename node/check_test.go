@@ -134,7 +134,7 @@ func startError(t *testing.T, c Config) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	n, err := New(ctx, c, Start{}, slog.New(slog.DiscardHandler))
+	n, err := New(ctx, c, Options{}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}

@@ -12,9 +12,9 @@ import (
 )
 
 // reaches reports whether a member answers this process.
-func (n *process) reaches(id shard.NodeID) bool { return id == n.self || n.pool.Up(id) }
+func (n *base) reaches(id shard.NodeID) bool { return id == n.self || n.pool.Up(id) }
 
-func (n *process) membersReached(m *shard.Map) (reached int) {
+func (n *base) membersReached(m *shard.Map) (reached int) {
 	for i := range m.Nodes {
 		if n.reaches(m.Nodes[i].ID) {
 			reached++
@@ -24,7 +24,7 @@ func (n *process) membersReached(m *shard.Map) (reached int) {
 }
 
 // registerMap adds what nodes and front-ends know of the cluster.
-func (n *process) registerMap() {
+func (n *base) registerMap() {
 	gauge := func(name, help string, of func(*shard.Map) int) {
 		n.metrics.gauge(name, help, func() float64 {
 			if m := n.view.Map(); m != nil {
@@ -42,9 +42,9 @@ func (n *process) registerMap() {
 	gauge("chatnode_level", "Level of the cluster.", func(m *shard.Map) int { return int(m.Level) })
 }
 
-// witness reports the other members and the groups as a node sees them. A dead node reports nothing, so the
+// clusterCollector reports the other members and the groups as a node sees them. A dead node reports nothing, so the
 // survivors have to. It asks nobody: a scrape has to work best when the cluster does not.
-type witness struct {
+type clusterCollector struct {
 	n                                       *Node
 	up, hasLeader, applied, voters, desired *prometheus.Desc
 	slots                                   *prometheus.Desc
@@ -56,7 +56,7 @@ func (n *Node) registerCluster() {
 	ofGroup := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, []string{"group"}, nil)
 	}
-	m.MustRegister(&witness{
+	m.MustRegister(&clusterCollector{
 		n:         n,
 		up:        prometheus.NewDesc("chatnode_member_up", "1 while a member answers this node.", []string{"member"}, nil),
 		hasLeader: ofGroup("chatnode_group_has_leader", "1 while the replica on this node knows a leader."),
@@ -72,14 +72,14 @@ func (n *Node) registerCluster() {
 }
 
 // Describe implements [prometheus.Collector].
-func (w *witness) Describe(to chan<- *prometheus.Desc) {
+func (w *clusterCollector) Describe(to chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{w.up, w.hasLeader, w.applied, w.voters, w.desired, w.slots} {
 		to <- d
 	}
 }
 
 // Collect implements [prometheus.Collector].
-func (w *witness) Collect(to chan<- prometheus.Metric) {
+func (w *clusterCollector) Collect(to chan<- prometheus.Metric) {
 	n := w.n
 	m := n.view.Map()
 	if m == nil {

@@ -108,7 +108,7 @@ func readClientSecret(content []byte) (string, error) {
 }
 
 // clientSecret gives the secret of the client, also after its file was replaced. It is nil where there is none.
-func (n *process) clientSecret(at int, conf Issuer) (func() string, error) {
+func (n *base) clientSecret(at int, conf Issuer) (func() string, error) {
 	if conf.ClientSecretFile == "" {
 		return nil, nil
 	}
@@ -125,7 +125,7 @@ func (n *process) clientSecret(at int, conf Issuer) (func() string, error) {
 }
 
 // startCompany begins to sign people in at the issuers that have a client for this service.
-func (n *process) startCompany() error {
+func (n *base) startCompany() error {
 	// Checks are frequent, so their connections are kept.
 	direct := &http.Transport{
 		Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 16, IdleConnTimeout: 20 * time.Second,

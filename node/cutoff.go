@@ -52,7 +52,7 @@ func (f *Frontend) watchNodes(ctx context.Context) {
 }
 
 // verifySocket lets nobody in while the process is cut off.
-func (n *process) verifySocket(token string) (auth.Principal, error) {
+func (n *base) verifySocket(token string) (auth.Principal, error) {
 	if err := n.router.Unreachable(); err != nil {
 		return auth.Principal{}, err
 	}
@@ -61,7 +61,7 @@ func (n *process) verifySocket(token string) (auth.Principal, error) {
 
 // startHerald begins to remember the front-ends, and to call those that do not know where this node is.
 func (n *Node) startHerald() {
-	h := &frontends.Herald{
+	h := &frontends.AddressAnnouncer{
 		Dir: n.dir.Path(), Fronts: n.fronts, Every: cmp.Or(n.how.patience, frontends.Every), Logger: n.log,
 		Moved: func() frontends.Moved {
 			return frontends.Moved{Peer: n.addrs.Peer, Proof: n.prover().Prove(frontends.MovedText(n.cluster, n.addrs.Peer))}
@@ -70,7 +70,7 @@ func (n *Node) startHerald() {
 	n.background("herald", h.Run)
 }
 
-// serveMoved hears a [frontends.Herald].
+// serveMoved hears a [frontends.AddressAnnouncer].
 func (f *Frontend) serveMoved(w http.ResponseWriter, r *http.Request) {
 	var m frontends.Moved
 	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, frontends.ReportBytesMax)).Decode(&m)

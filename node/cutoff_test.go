@@ -25,7 +25,7 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	quiet := slog.New(slog.DiscardHandler)
 	startAt := func(peer string) *Node {
 		c.Listen.Peer = peer
-		n, err := New(t.Context(), c, Start{Bootstrap: true, patience: 200 * time.Millisecond}, quiet)
+		n, err := New(t.Context(), c, Options{Bootstrap: true, patience: 200 * time.Millisecond}, quiet)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	n := startAt(peers[0])
 	own := c
 	own.NodeID, own.DataDir = "f1", ""
-	f, err := NewFrontend(t.Context(), own, Start{Peers: peers[:1], patience: 200 * time.Millisecond}, quiet)
+	f, err := NewFrontend(t.Context(), own, Options{Peers: peers[:1], patience: 200 * time.Millisecond}, quiet)
 	if err != nil {
 		t.Fatal(err)
 	}

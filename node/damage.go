@@ -78,7 +78,7 @@ func (n *Node) fatal(err error) {
 			err = damageError(err, datadir.DamageAdvice)
 		}
 	}
-	n.process.fatal(err)
+	n.base.fatal(err)
 }
 
 // noteDamage has the next start repair what a running node has found. A start repairs what it finds itself.

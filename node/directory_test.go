@@ -47,7 +47,7 @@ func TestAnotherStorageIsRefused(t *testing.T) {
 				}
 				c.Storage.Log = other
 				ctx, cancel := context.WithTimeout(t.Context(), patience)
-				n, err := New(ctx, c, Start{}, slog.New(slog.DiscardHandler))
+				n, err := New(ctx, c, Options{}, slog.New(slog.DiscardHandler))
 				cancel()
 				if err == nil {
 					t.Errorf("%s starts on %s", other, kind)
@@ -162,7 +162,7 @@ func TestLostIdentityIsRefused(t *testing.T) {
 			if err := os.Remove(filepath.Join(c.DataDir, "identity")); err != nil {
 				t.Fatal(err)
 			}
-			for _, how := range []Start{{}, {Bootstrap: true}, {JoinPeers: []string{"127.0.0.1:1"}}} {
+			for _, how := range []Options{{}, {Bootstrap: true}, {JoinPeers: []string{"127.0.0.1:1"}}} {
 				_, err := New(t.Context(), c, how, slog.New(slog.DiscardHandler))
 				if chat.CodeOf(err) != chat.Corrupt || !strings.Contains(err.Error(), "no identity file") {
 					t.Fatalf("New with %+v = %v, want an error about the identity", how, err)

@@ -14,7 +14,7 @@ import (
 )
 
 // whoTakesClients gives the front-ends, and the store nodes where there is none.
-func (n *process) whoTakesClients(listed func(context.Context) []frontends.Frontend) func(context.Context) []frontends.Frontend {
+func (n *base) whoTakesClients(listed func(context.Context) []frontends.Frontend) func(context.Context) []frontends.Frontend {
 	return func(ctx context.Context) []frontends.Frontend {
 		all := listed(ctx)
 		if slices.ContainsFunc(all, func(f frontends.Frontend) bool { return !f.Draining }) {
@@ -35,7 +35,7 @@ func (n *process) whoTakesClients(listed func(context.Context) []frontends.Front
 }
 
 // storeNodes gives the sockets of all nodes in the map, running or not.
-func (n *process) storeNodes() (all []frontends.Frontend) {
+func (n *base) storeNodes() (all []frontends.Frontend) {
 	if m := n.view.Map(); m != nil {
 		for _, s := range m.Nodes {
 			all = append(all, frontends.Frontend{URL: n.socketOf(s.Client)})
@@ -45,7 +45,7 @@ func (n *process) storeNodes() (all []frontends.Frontend) {
 }
 
 // socketOf is the URL of a socket. Where TLS ends in front of this process, only the port tells.
-func (n *process) socketOf(client string) string {
+func (n *base) socketOf(client string) string {
 	return Addresses{Client: client, TLS: n.addrs.TLS || strings.HasSuffix(client, ":443")}.SocketURL() + "/v1/ws"
 }
 

@@ -23,7 +23,7 @@ type drained struct {
 
 // Drain sends the clients to others, each at a moment of its own within over, and serves it until
 // then; 0 stands for as long as [Drain.PerSecond] gives them. No new ones are taken until [Resume].
-func (n *process) Drain(over time.Duration) {
+func (n *base) Drain(over time.Duration) {
 	n.draining.Store(true)
 	n.front.drain(over)
 	n.log.Info("clients are sent to others", "connections", n.front.ws.Len(), "over_ms", n.front.time(over).Milliseconds())
@@ -31,7 +31,7 @@ func (n *process) Drain(over time.Duration) {
 
 // Drain also gives the leaderships away, and wins no other from the placement loop.
 func (n *Node) Drain(over time.Duration) {
-	n.process.Drain(over)
+	n.base.Drain(over)
 	select {
 	case n.drains <- struct{}{}:
 	default: // it is about to look
@@ -56,21 +56,21 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 }
 
 // Resume takes clients again.
-func (n *process) Resume() {
+func (n *base) Resume() {
 	n.front.resume()
 	n.draining.Store(false)
 	n.log.Info("clients are taken again")
 }
 
 // time is how long the clients have when nothing else is asked for.
-func (f *front) time(over time.Duration) time.Duration {
+func (f *clientServer) time(over time.Duration) time.Duration {
 	if over > 0 {
 		return over
 	}
 	return time.Duration(f.ws.Len()) * time.Second / time.Duration(f.perSecond)
 }
 
-func (f *front) drain(over time.Duration) {
+func (f *clientServer) drain(over time.Duration) {
 	f.refuse()
 	f.drained.mu.Lock()
 	defer f.drained.mu.Unlock()
@@ -84,7 +84,7 @@ func (f *front) drain(over time.Duration) {
 	f.drained.cancel = func() { cancel(); <-done }
 }
 
-func (f *front) resume() {
+func (f *clientServer) resume() {
 	f.drained.mu.Lock()
 	defer f.drained.mu.Unlock()
 	f.drained.end()
@@ -104,14 +104,14 @@ func (d *drained) end() {
 // refuse makes clients go elsewhere from now on: no socket is opened, keep-alive connections end
 // with their next answer, and long polls are answered, since their end is what a stop would wait
 // for.
-func (f *front) refuse() {
+func (f *clientServer) refuse() {
 	f.ws.Refuse(true)
 	f.http.SetKeepAlivesEnabled(false)
 	f.api.Drain(drainSpread)
 }
 
 // stop lets requests end, and sends the sockets away.
-func (f *front) stop(ctx context.Context) error {
+func (f *clientServer) stop(ctx context.Context) error {
 	f.refuse()
 	f.drained.mu.Lock()
 	f.drained.end()

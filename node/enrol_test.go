@@ -32,7 +32,7 @@ import (
 )
 
 // enrolled starts a node that is stopped with the test, unless the test has done so.
-func enrolled(t *testing.T, c Config, how Start) (*Node, error) {
+func enrolled(t *testing.T, c Config, how Options) (*Node, error) {
 	t.Helper()
 	n, err := New(t.Context(), c, how, slog.New(slog.DiscardHandler))
 	if err == nil {
@@ -51,7 +51,7 @@ func halt(t *testing.T, n *Node) {
 	}
 }
 
-func mustEnrol(t *testing.T, c Config, how Start) *Node {
+func mustEnrol(t *testing.T, c Config, how Options) *Node {
 	t.Helper()
 	n, err := enrolled(t, c, how)
 	if err == nil {
@@ -69,10 +69,10 @@ func joining(first Config, id, token string) Config {
 	return first
 }
 
-func via(addr string) Start { return Start{JoinPeers: []string{addr}} }
+func via(addr string) Options { return Options{JoinPeers: []string{addr}} }
 
 // askOf sends a request of an administrator, and decodes the answer.
-func askOf(p *process, method, path, body string, into any) error {
+func askOf(p *base, method, path, body string, into any) error {
 	token, err := p.Secret().Mint(auth.Principal{User: "ops", Admin: true}, time.Now(), time.Hour)
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func until(t *testing.T, what string, try func() error) {
 	}
 }
 
-func operate(t *testing.T, p *process, path, body string) {
+func operate(t *testing.T, p *base, path, body string) {
 	t.Helper()
 	until(t, path, func() error { return askOf(p, "POST", "/v1/admin/"+path, body, new(any)) })
 }
@@ -149,7 +149,7 @@ func TestEnrolment(t *testing.T) {
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Cluster.Replicas = 1, 1
-	n1 := mustEnrol(t, first, Start{Bootstrap: true})
+	n1 := mustEnrol(t, first, Options{Bootstrap: true})
 	if _, err := peer.JoinAt(t.Context(), nil, n1.addrs.Peer, "", peer.Join{Token: n1.JoinToken()}); !errors.Is(err, peer.ErrUnanswered) {
 		t.Errorf("a join without TLS: %v, want no answer", err)
 	}
@@ -159,7 +159,7 @@ func TestEnrolment(t *testing.T) {
 	n2 := mustEnrol(t, joining(first, "n2", n1.JoinToken()), via(n1.addrs.Peer))
 
 	const once = "a token for one node only"
-	operate(t, &n2.process, "join-tokens/create", fmt.Sprintf(`{"hash":"%x","ttl_seconds":3600}`, meta.HashToken(once)))
+	operate(t, &n2.base, "join-tokens/create", fmt.Sprintf(`{"hash":"%x","ttl_seconds":3600}`, meta.HashToken(once)))
 	var rivals [2]*Node
 	var errs [2]error
 	var wg sync.WaitGroup
@@ -183,8 +183,8 @@ func TestEnrolment(t *testing.T) {
 	// An action goes without its record when group 0 is slow. A repetition is refused, and recorded all the same.
 	var page admin.AuditPage
 	until(t, "the audit has the new user, and no more than his name", func() error {
-		added := askOf(&f.process, "POST", "/v1/admin/users", `{"USER":"bob","password":"a long password"}`, new(any))
-		err := askOf(&f.process, "GET", "/v1/admin/audit", "", &page)
+		added := askOf(&f.base, "POST", "/v1/admin/users", `{"USER":"bob","password":"a long password"}`, new(any))
+		err := askOf(&f.base, "GET", "/v1/admin/audit", "", &page)
 		if err == nil && slices.ContainsFunc(page.Records, func(r meta.Record) bool { return r.Action == "users" && r.Target == "user=bob" }) {
 			return nil
 		}
@@ -201,10 +201,10 @@ func TestEnrolment(t *testing.T) {
 
 	// The console has the records when the nodes have forgotten their lines.
 	halt(t, n1)
-	n1 = mustEnrol(t, first, Start{})
+	n1 = mustEnrol(t, first, Options{})
 	until(t, "the removal among the events", func() error {
 		var got struct{ Events []admin.Event }
-		err := askOf(&n1.process, "GET", "/v1/admin/events", "", &got)
+		err := askOf(&n1.base, "GET", "/v1/admin/events", "", &got)
 		if err == nil && !slices.ContainsFunc(got.Events, func(e admin.Event) bool { return e.By == "ops" && e.Text == "asked for remove" }) {
 			err = fmt.Errorf("%+v", got.Events)
 		}
@@ -215,7 +215,7 @@ func TestEnrolment(t *testing.T) {
 // removeMember takes a running node out. It learns that, though its certificate opens nothing any more.
 func removeMember(t *testing.T, n1, gone *Node) {
 	t.Helper()
-	operate(t, &n1.process, "remove", fmt.Sprintf(`{"node":%q}`, gone.self))
+	operate(t, &n1.base, "remove", fmt.Sprintf(`{"node":%q}`, gone.self))
 	if err := <-gone.Failed(); !strings.Contains(err.Error(), "was removed") {
 		t.Errorf("the removed node ends with %v", err)
 	}
@@ -267,14 +267,14 @@ func TestCertificatesComeBack(t *testing.T) {
 	first.Cluster.Groups, first.Cluster.JoinToken = 1, strings.Repeat("j", datadir.JoinTokenMin)
 	var nodes []*Node
 	for i := range 4 {
-		c, how := joining(first, fmt.Sprint("n", i+1), first.Cluster.JoinToken), Start{Bootstrap: true}
+		c, how := joining(first, fmt.Sprint("n", i+1), first.Cluster.JoinToken), Options{Bootstrap: true}
 		if i > 0 {
 			how = via(nodes[i-1].addrs.Peer)
 		}
 		c.Listen.Peer = freeAddress(t)
 		nodes = append(nodes, mustEnrol(t, c, how))
 	}
-	awaitHealth(t, &nodes[0].process)
+	awaitHealth(t, &nodes[0].base)
 	without := slices.IndexFunc(nodes, func(n *Node) bool { return !nodes[0].router.Map().Groups[shard.Meta].Has(n.self) })
 	if without < 0 {
 		t.Fatal("all nodes have a replica of group 0")
@@ -298,14 +298,14 @@ func TestCertificatesComeBack(t *testing.T) {
 			c := nodes[i].cfg
 			c.Cluster.JoinToken = token
 			if errs[i] = datadir.WriteCertificate(c.DataDir, file); errs[i] == nil {
-				wg.Go(func() { nodes[i], errs[i] = enrolled(t, c, Start{}) })
+				wg.Go(func() { nodes[i], errs[i] = enrolled(t, c, Options{}) })
 			}
 		}
 		wg.Wait()
 		if err := errors.Join(errs...); err != nil {
 			t.Fatal(err)
 		}
-		awaitHealth(t, &nodes[without].process)
+		awaitHealth(t, &nodes[without].base)
 		for i, file := range files {
 			eventually(t, "a new certificate is kept", func() bool {
 				kept, _ := os.ReadFile(filepath.Join(nodes[i].cfg.DataDir, datadir.CertificateFile))
@@ -344,7 +344,7 @@ func TestAuthorityOutlastsAPowerCut(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
-	n := mustEnrol(t, c, Start{Bootstrap: true})
+	n := mustEnrol(t, c, Options{Bootstrap: true})
 	left := filepath.Join(t.TempDir(), "state")
 	until(t, "the key of the authority in a copy of the state", func() error {
 		if err := errors.Join(os.RemoveAll(left), os.CopyFS(left, os.DirFS(filepath.Join(c.DataDir, "state")))); err != nil {
@@ -371,7 +371,7 @@ func TestAuthorityOutlastsAPowerCut(t *testing.T) {
 	})
 }
 
-func awaitHealth(t *testing.T, p *process) {
+func awaitHealth(t *testing.T, p *base) {
 	t.Helper()
 	until(t, "a healthy cluster", func() error {
 		var r admin.ClusterReport
@@ -387,7 +387,7 @@ func TestNoWayDown(t *testing.T) {
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Cluster.Replicas, first.TLS.PeerAuto = 1, 1, false
-	n1 := mustEnrol(t, first, Start{Bootstrap: true})
+	n1 := mustEnrol(t, first, Options{Bootstrap: true})
 	// The settings know loopback by its usual spelling only, so that this one stands for any other address.
 	open := func(c Config) Config {
 		c.Listen.Peer, c.TLS.PeerAuto = net.JoinHostPort("LOCALHOST", "0"), true
@@ -397,10 +397,10 @@ func TestNoWayDown(t *testing.T) {
 		t.Errorf("a join at a cluster without TLS: %v", err)
 	}
 	halt(t, n1)
-	if _, err := enrolled(t, open(first), Start{}); err == nil || !strings.Contains(err.Error(), "--insecure") {
+	if _, err := enrolled(t, open(first), Options{}); err == nil || !strings.Contains(err.Error(), "--insecure") {
 		t.Errorf("a member of a cluster without TLS: %v", err)
 	}
-	if n := mustEnrol(t, open(joining(first, "n3", "")), Start{Bootstrap: true}); n.keys.Mode() != shard.TLSRequired {
+	if n := mustEnrol(t, open(joining(first, "n3", "")), Options{Bootstrap: true}); n.keys.Mode() != shard.TLSRequired {
 		t.Errorf("a new cluster has mode %d", n.keys.Mode())
 	}
 }

@@ -156,7 +156,7 @@ func (n *Node) fileFates(ctx context.Context, g shard.GroupID, keys []rows.FileK
 }
 
 // connectFiles opens the way to the files of other nodes.
-func (n *process) connectFiles(id peer.Identity) error {
+func (n *base) connectFiles(id peer.Identity) error {
 	large, err := n.openBucket()
 	if err != nil {
 		return err
@@ -177,7 +177,7 @@ func (n *process) connectFiles(id peer.Identity) error {
 }
 
 // fileReplicas returns the directories of a group's replicas: the own one, then those of nodes that are reached, then the rest.
-func (n *process) fileReplicas(g shard.GroupID) []quorum.Replica {
+func (n *base) fileReplicas(g shard.GroupID) []quorum.Replica {
 	var own, up, down []quorum.Replica
 	if row, ok := n.view.Map().Group(g); ok {
 		for _, id := range row.Replicas {
@@ -196,7 +196,7 @@ func (n *process) fileReplicas(g shard.GroupID) []quorum.Replica {
 
 // otherDirs returns the directories of the nodes without a replica of a group. Those that slots are moving from come first, and
 // count even while they are not reached: their files are not lost. Of the rest, those that are reached follow.
-func (n *process) otherDirs(g shard.GroupID) []quorum.Replica {
+func (n *base) otherDirs(g shard.GroupID) []quorum.Replica {
 	m := n.view.Map()
 	row, ok := m.Group(g)
 	if !ok {
@@ -237,7 +237,7 @@ func (n *Node) serveFiles(peers *peer.Server) {
 	}
 }
 
-func (n *process) filesAPI() *api.Files {
+func (n *base) filesAPI() *api.Files {
 	return &api.Files{Service: n.uploads.service, Cluster: n.cluster, Secret: n.Secret}
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // followSlots calls changed, from one goroutine, with the first map and with each one that gives a slot another group.
-func (n *process) followSlots(name string, changed func(m *shard.Map)) {
+func (n *base) followSlots(name string, changed func(m *shard.Map)) {
 	wake := make(chan struct{}, 1)
 	n.onStop("watch for "+name, n.router.Watch(func() {
 		select {

@@ -25,15 +25,15 @@ import (
 // Frontend serves clients of a cluster that it is no member of. It keeps nothing that anybody
 // would miss: what clients write and read is with the store nodes.
 type Frontend struct {
-	process
+	base
 	attached *membership.Attached
 	reported chan struct{} // the store nodes have to hear something new
 	others   others
 }
 
-// NewFrontend starts a front-end of the cluster of [Start.Peers] and returns when it serves. A
+// NewFrontend starts a front-end of the cluster of [Options.Peers] and returns when it serves. A
 // start that fails leaves nothing running.
-func NewFrontend(ctx context.Context, cfg Config, how Start, log *slog.Logger) (*Frontend, error) {
+func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Frontend, error) {
 	if cfg.NodeID == "" || cfg.NodeID == AutoID { // several may run on one machine, beside a node
 		cfg.NodeID = "frontend-" + datadir.RandomHex(4)
 	}
@@ -41,7 +41,7 @@ func NewFrontend(ctx context.Context, cfg Config, how Start, log *slog.Logger) (
 		return nil, err
 	}
 	cfg.Listen.Peer, cfg.Advertise.Peer = "", ""
-	f := &Frontend{process: newProcess(cfg, how, log), reported: make(chan struct{}, 1)}
+	f := &Frontend{base: newProcess(cfg, how, log), reported: make(chan struct{}, 1)}
 	if err := f.start(ctx); err != nil {
 		return nil, f.abort(ctx, err)
 	}
@@ -139,7 +139,7 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 	f.view, f.cluster = f.attached, f.attached.Map().Cluster
 	f.useSchemes() // tokens of accounts name the cluster
 
-	if err := f.connectPeers(peer.FrontendConfig(), id, f.attached, nowhere{}, answerRead(nil, nil)); err != nil {
+	if err := f.connectPeers(peer.FrontendConfig(), id, f.attached, noReplicas{}, answerRead(nil, nil)); err != nil {
 		return err
 	}
 	f.startFollows(fanout.NewMoves(nil)) // nothing moves here
@@ -162,34 +162,34 @@ func (f *Frontend) Stop(ctx context.Context) error {
 
 // Drain also tells the store nodes, at once.
 func (f *Frontend) Drain(over time.Duration) {
-	f.process.Drain(over)
+	f.base.Drain(over)
 	f.report()
 }
 
 // Resume takes clients again.
 func (f *Frontend) Resume() {
-	f.process.Resume()
+	f.base.Resume()
 	f.report()
 }
 
-// nowhere is the host of a process without replicas.
-type nowhere struct{}
+// noReplicas is the host of a process without replicas.
+type noReplicas struct{}
 
-var _ router.Local = nowhere{}
+var _ router.Local = noReplicas{}
 
 // Propose implements [router.Local].
-func (nowhere) Propose(_ shard.GroupID, _ []byte, done func(fsm.Result, error)) {
+func (noReplicas) Propose(_ shard.GroupID, _ []byte, done func(fsm.Result, error)) {
 	done(fsm.Result{}, router.MovedTo(""))
 }
 
 // ReadIndex implements [router.Local].
-func (nowhere) ReadIndex(context.Context, shard.GroupID) error { return router.MovedTo("") }
+func (noReplicas) ReadIndex(context.Context, shard.GroupID) error { return router.MovedTo("") }
 
 // View implements [router.Local].
-func (nowhere) View(shard.GroupID) (router.View, error) { return nil, router.MovedTo("") }
+func (noReplicas) View(shard.GroupID) (router.View, error) { return nil, router.MovedTo("") }
 
 // Leader implements [router.Local].
-func (nowhere) Leader(shard.GroupID) (shard.NodeID, bool) { return "", false }
+func (noReplicas) Leader(shard.GroupID) (shard.NodeID, bool) { return "", false }
 
 // IsLeader implements [router.Local].
-func (nowhere) IsLeader(shard.GroupID) bool { return false }
+func (noReplicas) IsLeader(shard.GroupID) bool { return false }

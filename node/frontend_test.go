@@ -13,7 +13,7 @@ import (
 func startFrontend(t *testing.T, c Config, peers ...string) *Frontend {
 	t.Helper()
 	c.NodeID, c.DataDir = "", ""
-	f, err := NewFrontend(t.Context(), c, Start{Peers: peers}, slog.New(slog.DiscardHandler))
+	f, err := NewFrontend(t.Context(), c, Options{Peers: peers}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestFrontendsCostTheMetaGroupNothing(t *testing.T) {
 		if resp, body := ann.do("GET", "/v1/conversations/"+room+"/entries?after=0", ""); resp.StatusCode != http.StatusOK || !strings.Contains(body, `"seq":1`) {
 			t.Errorf("entries: %d %s", resp.StatusCode, body)
 		}
-		awaitHealth(t, &f.process)
+		awaitHealth(t, &f.base)
 		for _, refused := range []string{"/v1/admin/remove", "/v1/admin/join-token"} {
 			body := `{"node":"n1","hash":"` + strings.Repeat("0", 2*len(meta.TokenHash{})) + `"}`
 			if resp, body := ann.do("POST", refused, body); resp.StatusCode != http.StatusForbidden || !strings.Contains(body, n.Addresses().Client) {
@@ -88,7 +88,7 @@ func TestFrontendSaysWhatIsWrong(t *testing.T) {
 		wrong := c
 		wrong.NodeID, wrong.DataDir = "f1", ""
 		tt.change(&wrong)
-		f, err := NewFrontend(t.Context(), wrong, Start{Peers: []string{tt.peer}}, slog.New(slog.DiscardHandler))
+		f, err := NewFrontend(t.Context(), wrong, Options{Peers: []string{tt.peer}}, slog.New(slog.DiscardHandler))
 		if err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%v, want %q", err, tt.want)
 		}

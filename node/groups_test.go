@@ -11,7 +11,7 @@ import (
 )
 
 // awaitSlots gives the status once nothing moves.
-func awaitSlots(t *testing.T, p *process) (r admin.ClusterReport) {
+func awaitSlots(t *testing.T, p *base) (r admin.ClusterReport) {
 	t.Helper()
 	until(t, "the end of the moves", func() error {
 		r = admin.ClusterReport{}
@@ -28,11 +28,11 @@ func TestGroupsAreAddedAndReserved(t *testing.T) {
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups = 1
-	n1 := mustEnrol(t, first, Start{Bootstrap: true})
+	n1 := mustEnrol(t, first, Options{Bootstrap: true})
 	for _, id := range []string{"n2", "n3"} {
 		mustEnrol(t, joining(first, id, n1.JoinToken()), via(n1.addrs.Peer))
 	}
-	p := &n1.process
+	p := &n1.base
 	awaitHealth(t, p)
 	for _, tt := range []struct{ verb, body, want string }{
 		{"add", `{}`, "at least 1"},

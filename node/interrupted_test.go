@@ -18,7 +18,7 @@ import (
 )
 
 // startsReady starts a node and fails the test when it does not come to serve.
-func startsReady(t *testing.T, c Config, how Start) *Node {
+func startsReady(t *testing.T, c Config, how Options) *Node {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -69,14 +69,14 @@ func TestJoinDoesNotFound(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	n, err := New(ctx, c, Start{JoinPeers: []string{"127.0.0.1:1"}}, slog.New(slog.DiscardHandler))
+	n, err := New(ctx, c, Options{JoinPeers: []string{"127.0.0.1:1"}}, slog.New(slog.DiscardHandler))
 	if err == nil {
 		t.Errorf("it made cluster %s", n.cluster)
 		_ = n.Stop(t.Context())
 	} else if chat.CodeOf(err) != chat.WrongClust || !strings.Contains(err.Error(), "complete it with chatnode start") {
 		t.Errorf("join = %v, want what to do instead", err)
 	}
-	if n := startsReady(t, c, Start{}); n.cluster != p.Cluster {
+	if n := startsReady(t, c, Options{}); n.cluster != p.Cluster {
 		t.Errorf("the start is in cluster %s, want %s", n.cluster, p.Cluster)
 	}
 }
@@ -93,7 +93,7 @@ func TestStartsWithoutItsMap(t *testing.T) {
 				t.Fatal(err)
 			}
 			forgetMap(t, c)
-			startsReady(t, c, Start{Bootstrap: true})
+			startsReady(t, c, Options{Bootstrap: true})
 			if m, err := datadir.ReadMap(c.DataDir); m == nil || err != nil {
 				t.Errorf("the map was not kept again (%v)", err)
 			}
@@ -107,13 +107,13 @@ func TestMemberStartsWithoutItsMap(t *testing.T) {
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups = 1
-	n1 := startsReady(t, first, Start{Bootstrap: true})
+	n1 := startsReady(t, first, Options{Bootstrap: true})
 	member := func(id string) Config {
 		c := first
 		c.NodeID, c.DataDir, c.Cluster.JoinToken = id, filepath.Join(t.TempDir(), id), n1.JoinToken()
 		return c
 	}
-	how := Start{JoinPeers: []string{n1.Addresses().Peer}}
+	how := Options{JoinPeers: []string{n1.Addresses().Peer}}
 	startsReady(t, member("n2"), how)
 	c := member("n3")
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -130,7 +130,7 @@ func TestMemberStartsWithoutItsMap(t *testing.T) {
 		t.Fatal(err)
 	}
 	forgetMap(t, c)
-	startsReady(t, c, Start{})
+	startsReady(t, c, Options{})
 }
 
 // TestBootstrapEndsWithTheMap: the plan goes when the map is on disk, not before.

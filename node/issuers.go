@@ -149,7 +149,7 @@ func (i Issuer) keyFiles() (files []string) {
 }
 
 // openIssuers begins to take the tokens of other issuers.
-func (n *process) openIssuers() error {
+func (n *base) openIssuers() error {
 	n.issuers = make([]*auth.Issuer, len(n.cfg.Auth.Issuers))
 	for at, conf := range n.cfg.Auth.Issuers {
 		use := func(keys auth.Keys) {

@@ -98,13 +98,13 @@ func (p *ports) addresses(c Config) Addresses {
 }
 
 // guard decides about TLS on peer connections.
-func (n *process) guard() peer.Guard { return peer.Guard{Own: n.peerTLS, Keys: n.keys} }
+func (n *base) guard() peer.Guard { return peer.Guard{Own: n.peerTLS, Keys: n.keys} }
 
 // dialer dials other nodes' peer ports for one protocol.
-func (n *process) dialer(protocol string) peer.Dialer { return n.guard().Dialer(protocol) }
+func (n *base) dialer(protocol string) peer.Dialer { return n.guard().Dialer(protocol) }
 
 // seats bounds the connections of a port.
-func (n *process) seats(l net.Listener, port string, most, silent int) *connlimit.Listener {
+func (n *base) seats(l net.Listener, port string, most, silent int) *connlimit.Listener {
 	return connlimit.New(l, connlimit.Config{Port: port, Max: most, SilentMax: silent, BeginMax: beginPerCPU * runtime.GOMAXPROCS(0), BeginFor: beginFor, Logger: n.log})
 }
 
@@ -118,7 +118,7 @@ const (
 
 // clientSeats bounds those of the client port, and says when the limit is low: nobody would
 // notice before clients are refused.
-func (n *process) clientSeats(l net.Listener) (port *connlimit.Listener, requests int) {
+func (n *base) clientSeats(l net.Listener) (port *connlimit.Listener, requests int) {
 	connections, requests := n.files.Clients(n.router.Map(), n.cfg.Storage.Log == "bolt")
 	if n.files.Limit < fdbudget.Low {
 		n.log.Warn("this process may open few files: raise the limit (ulimit -n, LimitNOFILE= of systemd)",

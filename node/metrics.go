@@ -76,7 +76,7 @@ func (m meters) router() router.Metrics {
 }
 
 // registerFront registers what is sampled of clients when somebody looks.
-func (n *process) registerFront(socket *ws.Server, port *connlimit.Listener) {
+func (n *base) registerFront(socket *ws.Server, port *connlimit.Listener) {
 	n.metrics.gauge("chatnode_files_uploads", "Uploads whose bytes are coming in.", func() float64 { return float64(n.uploads.service.Uploads()) })
 	n.registerMap()
 	m := n.metrics

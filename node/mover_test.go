@@ -52,7 +52,7 @@ func TestSlotMovesThereAndBack(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas, c.Storage.EraseWithin = 2, 1, 2*time.Second
-	n := startsReady(t, c, Start{Bootstrap: true})
+	n := startsReady(t, c, Options{Bootstrap: true})
 	ann := newUser(t, n, c)
 	call := func(method, path, body, id string) chat.Seq {
 		t.Helper()

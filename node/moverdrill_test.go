@@ -29,11 +29,11 @@ func TestMoveOutlivesItsLeaders(t *testing.T) {
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Storage.EraseWithin = 2, 8*time.Second
-	nodes := []*Node{startsReady(t, first, Start{Bootstrap: true})}
+	nodes := []*Node{startsReady(t, first, Options{Bootstrap: true})}
 	for _, id := range []string{"n2", "n3"} {
 		c := first
 		c.NodeID, c.DataDir, c.Cluster.JoinToken = id, filepath.Join(t.TempDir(), id), nodes[0].JoinToken()
-		nodes = append(nodes, startsReady(t, c, Start{JoinPeers: []string{nodes[0].Addresses().Peer}}))
+		nodes = append(nodes, startsReady(t, c, Options{JoinPeers: []string{nodes[0].Addresses().Peer}}))
 	}
 	leader := func(g shard.GroupID) (i int) {
 		eventually(t, "the group has a leader and three voters", func() bool {
@@ -52,7 +52,7 @@ func TestMoveOutlivesItsLeaders(t *testing.T) {
 			t.Fatal(err)
 		}
 		meanwhile(nodes[(i+1)%3])
-		nodes[i] = startsReady(t, c, Start{})
+		nodes[i] = startsReady(t, c, Options{})
 	}
 	call := func(n *Node, method, path, body string) {
 		id := uuid.NewString()

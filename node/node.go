@@ -28,8 +28,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Start says how a node begins.
-type Start struct {
+// Options says how a node begins.
+type Options struct {
 	Bootstrap bool     // make a cluster when the directory is empty
 	JoinPeers []string // join the cluster of one of these when it is empty
 	Peers     []string // where other members may be; with an empty directory the node waits until one has a cluster
@@ -44,13 +44,13 @@ type Start struct {
 
 // Node is a running node of a cluster, with replicas.
 type Node struct {
-	process
+	base
 
 	free  func(dir string) (uint64, error) // bytes of a file system
 	unfit error                            // why no new cluster begins with the secret
 	token string                           // the join token, when this start made the cluster and drew it
 
-	lobby *membership.Lobby // where it waits for a cluster
+	lobby *membership.Bootstrapper // where it waits for a cluster
 
 	enrolments net.Listener // their share of the peer port
 
@@ -62,7 +62,7 @@ type Node struct {
 	bus      *fanout.Bus
 	moves    *fanout.Moves
 	arrivals arrivals
-	homes    *presence.Homes
+	homes    *presence.Owners
 	notices  *push.Worker
 	news     *jobs.News
 	agent    *membership.Agent
@@ -79,7 +79,7 @@ type Node struct {
 
 // New starts a node and returns when it serves. A start that fails leaves
 // nothing running. Damaged stores are replaced by copies from other nodes, where that is safe.
-func New(ctx context.Context, cfg Config, how Start, log *slog.Logger) (*Node, error) {
+func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
@@ -107,9 +107,9 @@ func New(ctx context.Context, cfg Config, how Start, log *slog.Logger) (*Node, e
 	return n, nil
 }
 
-func newNode(cfg Config, how Start, log *slog.Logger) *Node {
+func newNode(cfg Config, how Options, log *slog.Logger) *Node {
 	return &Node{
-		process: newProcess(cfg, how, log), free: store.FreeBytes, fronts: frontends.New(),
+		base: newProcess(cfg, how, log), free: store.FreeBytes, fronts: frontends.New(),
 		drains: make(chan struct{}, 1), lists: feedcache.New(), damage: make(chan struct{}, 1),
 	}
 }

@@ -96,7 +96,7 @@ func TestFailedReplicationIsTold(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
 	c.Raft.ElectionTimeout = time.Nanosecond // Validate would refuse it
-	n := newNode(c, Start{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	n := newNode(c, Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
 	if err := n.start(t.Context()); err == nil || !strings.Contains(err.Error(), "heartbeat") {
 		t.Errorf("start = %v, want an error about the heartbeat", err)
 	}
@@ -157,7 +157,7 @@ func start(t *testing.T, c Config) *Node {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	n, err := New(ctx, c, Start{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	n, err := New(ctx, c, Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -230,7 +230,7 @@ func TestCutBootstrapGoesOn(t *testing.T) {
 func TestFailedStartLeavesNothing(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
-	_, err := New(t.Context(), c, Start{}, slog.New(slog.DiscardHandler))
+	_, err := New(t.Context(), c, Options{}, slog.New(slog.DiscardHandler))
 	if chat.CodeOf(err) != chat.Invalid || !strings.Contains(err.Error(), "--bootstrap") {
 		t.Fatalf("New = %v, want an error that names --bootstrap", err)
 	}

@@ -52,13 +52,13 @@ func (p Presence) state() presence.State {
 
 const presenceUsersMax = 1_000_000 // in the table of a group
 
-func (n *process) presenceConfig() presence.Config {
+func (n *base) presenceConfig() presence.Config {
 	p := n.cfg.Presence
 	return presence.Config{Limit: presenceProfiles()[p.Profile].limit, UsersMax: presenceUsersMax, Begin: p.state(), Now: mono.Now}
 }
 
 // startPresence starts the side of presence where clients are connected.
-func (n *process) startPresence() {
+func (n *base) startPresence() {
 	n.typing = func(c chat.ConvID, u chat.UserID) {
 		if node, ok := n.router.LeaderOf(c); ok {
 			n.pool.Typing(node, c, u)

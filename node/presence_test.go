@@ -17,10 +17,10 @@ func pair(t *testing.T) (first, second Config) {
 	t.Helper()
 	first = valid(t)
 	first.Cluster.Groups, first.Cluster.Replicas = 2, 1
-	n1 := startsReady(t, first, Start{Bootstrap: true})
+	n1 := startsReady(t, first, Options{Bootstrap: true})
 	second = first
 	second.NodeID, second.DataDir, second.Cluster.JoinToken = "n2", filepath.Join(t.TempDir(), "n2"), n1.JoinToken()
-	n2 := startsReady(t, second, Start{JoinPeers: []string{n1.Addresses().Peer}})
+	n2 := startsReady(t, second, Options{JoinPeers: []string{n1.Addresses().Peer}})
 	first.Listen.Client, second.Listen.Client = n1.Addresses().Client, n2.Addresses().Client
 	return first, second
 }
@@ -107,7 +107,7 @@ func TestLastSeenSurvives(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 2, 1
-	n := startsReady(t, c, Start{Bootstrap: true})
+	n := startsReady(t, c, Options{Bootstrap: true})
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	here := c
@@ -136,7 +136,7 @@ func TestLastSeenSurvives(t *testing.T) {
 		t.Fatal(err)
 	}
 	after := time.Now() // the home may have heard of it in the next minute
-	here.Listen.Client = startsReady(t, c, Start{}).Addresses().Client
+	here.Listen.Client = startsReady(t, c, Options{}).Addresses().Client
 	ann, err := dialUntil(ctx, here, "ann")
 	if err != nil {
 		t.Fatal(err)

@@ -28,7 +28,7 @@ func (p Previews) validate() error {
 	return errors.Join(errs...)
 }
 
-func (n *process) startPreviews(ctx context.Context, sessions *session.Registry) error {
+func (n *base) startPreviews(ctx context.Context, sessions *session.Registry) error {
 	if !n.cfg.Previews.Enabled {
 		return nil
 	}

@@ -99,7 +99,7 @@ func TestPrivacy(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
-	n := startsReady(t, c, Start{Bootstrap: true})
+	n := startsReady(t, c, Options{Bootstrap: true})
 	for name, test := range map[string]func(*testing.T, *Node){
 		"signals": hiddenPeopleSendNoSignals, "contacts": contactsAreWatched, "closed channel": closedChannelEndsGuests,
 	} {

@@ -122,7 +122,7 @@ func (k *pushKeys) get(secret *auth.HS256) []provider.VAPID {
 }
 
 // pushKey is the public key that browsers subscribe with, "" when nobody is told of anything.
-func (n *process) pushKey() string {
+func (n *base) pushKey() string {
 	if !n.cfg.Push.Enabled {
 		return ""
 	}
@@ -208,7 +208,7 @@ func (n *Node) countTargets(ctx context.Context) (sum uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	reads, err := router.Steady(n.router, func(m *shard.Map) ([]router.GroupRead, error) {
+	reads, err := router.WithStableMap(n.router, func(m *shard.Map) ([]router.GroupRead, error) {
 		reads := router.ToEach(m.Holders(), req)
 		return reads, n.router.ReadEach(ctx, reads, nameWait)
 	})

@@ -14,14 +14,14 @@ const (
 
 // Ready reports whether the node serves: it has known a leader of every group, is
 // not cut off from all, and does not stop.
-func (n *process) Ready() bool {
+func (n *base) Ready() bool {
 	return n.ready.Load() && !n.stopping.Load() && !n.draining.Load() && n.view.Reaches() && n.router.Unreachable() == nil
 }
 
 // Serving is closed when the node is ready for the first time.
-func (n *process) Serving() <-chan struct{} { return n.serving }
+func (n *base) Serving() <-chan struct{} { return n.serving }
 
-func (n *process) becomeReady() {
+func (n *base) becomeReady() {
 	n.ready.Store(true)
 	close(n.serving)
 }
@@ -29,7 +29,7 @@ func (n *process) becomeReady() {
 // awaitService waits until this node can serve: it has a map and knows a leader
 // of every group. A cluster without a quorum is no reason to fail: the node goes
 // on, and becomes ready when there is one.
-func (n *process) awaitService(ctx context.Context) error {
+func (n *base) awaitService(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, serviceTimeout)
 	defer cancel()
 	for {
@@ -56,7 +56,7 @@ func (n *process) awaitService(ctx context.Context) error {
 }
 
 // awaitQuorum goes on waiting while the node runs.
-func (n *process) awaitQuorum(ctx context.Context) {
+func (n *base) awaitQuorum(ctx context.Context) {
 	for !n.view.Serves() {
 		if !mono.Sleep(ctx, time.Second) {
 			return

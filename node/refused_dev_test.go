@@ -20,7 +20,7 @@ func TestRefusedDevLeavesNoSecret(t *testing.T) {
 	t.Parallel()
 	owner := valid(t)
 	owner.Cluster.Replicas, owner.Cluster.Groups = 1, 1
-	startsReady(t, owner, Start{Bootstrap: true})
+	startsReady(t, owner, Options{Bootstrap: true})
 	stopped := valid(t)
 	stopped.NodeID = "somebody-else"
 	dir, err := store.OpenDir(stopped.DataDir)
@@ -51,7 +51,7 @@ func TestRefusedDevLeavesNoSecret(t *testing.T) {
 			tt.change(&c)
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
-			n, err := New(ctx, c, Start{Bootstrap: true, Dev: true}, slog.New(slog.DiscardHandler))
+			n, err := New(ctx, c, Options{Bootstrap: true, Dev: true}, slog.New(slog.DiscardHandler))
 			if err == nil {
 				_ = n.Stop(ctx)
 				t.Fatal("it started")

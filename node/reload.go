@@ -39,7 +39,7 @@ func printOf(contents ...[]byte) fingerprint {
 }
 
 // addSource reads the files for the first time, and has them watched.
-func (n *process) addSource(s *source) error {
+func (n *base) addSource(s *source) error {
 	n.sources = append(n.sources, s)
 	contents, err := s.read()
 	if err != nil {
@@ -100,7 +100,7 @@ func (s *source) again() bool {
 }
 
 // watch begins to look at the files that may be renewed.
-func (n *process) watch() {
+func (n *base) watch() {
 	n.background("files", func(ctx context.Context) {
 		tick := time.NewTicker(lookEvery)
 		defer tick.Stop()
@@ -127,7 +127,7 @@ func (n *process) watch() {
 }
 
 // Reload looks at the files of certificates and secrets at once. It does not wait.
-func (n *process) Reload() {
+func (n *base) Reload() {
 	select {
 	case n.reload <- struct{}{}:
 	default: // it is about to

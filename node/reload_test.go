@@ -27,7 +27,7 @@ func renewed(t *testing.T, conf TLS) (*Node, *bytes.Buffer) {
 	log := new(bytes.Buffer)
 	c := valid(t)
 	c.TLS = conf
-	n := newNode(c, Start{}, slog.New(slog.NewTextHandler(log, nil)))
+	n := newNode(c, Options{}, slog.New(slog.NewTextHandler(log, nil)))
 	if err := n.openCertificates(); err != nil {
 		t.Fatal(err)
 	}

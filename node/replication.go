@@ -94,7 +94,7 @@ func (n *Node) openReplication(listener net.Listener) (rpc net.Listener, err err
 	purge := jobs.Purge{Within: n.cfg.Storage.EraseWithin, Level: n.level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
 	n.background("purge", purge.Run)
 	n.background("follower of the search index", n.search.Run)
-	trim := jobs.Trim{
+	trim := jobs.Retention{
 		Every: min(trimEvery, n.cfg.Storage.EraseWithin/4), Level: n.level, Led: n.host.Led, Propose: n.host.Propose, Logger: n.log,
 		View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
 	}
@@ -104,17 +104,17 @@ func (n *Node) openReplication(listener net.Listener) (rpc net.Listener, err err
 	return split, nil
 }
 
-// hearer learns from other nodes who leads, and of newer maps.
-type hearer interface {
+// pingHandler learns from other nodes who leads, and of newer maps.
+type pingHandler interface {
 	Heard(node shard.NodeID, epoch uint64, led []shard.GroupID)
 	FetchMap(node shard.NodeID)
 }
 
 // connectPeers opens the connections to other nodes, and the router between those and the local replicas.
-func (n *process) connectPeers(cfg peer.Config, id peer.Identity, h hearer, local router.Local, answer answerFunc) (err error) {
+func (n *base) connectPeers(cfg peer.Config, id peer.Identity, h pingHandler, local router.Local, answer answerFunc) (err error) {
 	n.pool = peer.NewPool(cfg, peer.PoolDeps{
 		Identity: id, Dial: n.dialer(peer.ALPN), Guard: n.guard(), Heard: h.Heard, Logger: n.log, Tracer: n.tracer,
-		Follows: func() *fanout.Follows { return n.follows }, Presence: func() *presence.Front { return n.present },
+		Follows: func() *fanout.Follows { return n.follows }, Presence: func() *presence.Tracker { return n.present },
 	})
 	n.onStop("peer connections", n.pool.Close)
 	n.router, err = router.New(router.DefaultConfig(), router.Deps{
@@ -127,7 +127,7 @@ func (n *process) connectPeers(cfg peer.Config, id peer.Identity, h hearer, loca
 	return err
 }
 
-func (n *process) startFollows(local *fanout.Moves) {
+func (n *base) startFollows(local *fanout.Moves) {
 	n.follows = fanout.NewFollows(local, n.pool.Follow)
 	n.background("follows", n.follows.Run)
 	n.onStop("follows of new leaders", n.router.Watch(n.follows.Renew))

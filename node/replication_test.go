@@ -12,7 +12,7 @@ import (
 // bare makes a node of a cluster that has a directory, and nothing in it.
 func bare(t *testing.T, c Config) *Node {
 	t.Helper()
-	n := newNode(c, Start{}, slog.New(slog.DiscardHandler))
+	n := newNode(c, Options{}, slog.New(slog.DiscardHandler))
 	t.Cleanup(func() {
 		if err := n.stopParts(context.WithoutCancel(t.Context())); err != nil {
 			t.Errorf("stop: %v", err)

@@ -30,7 +30,7 @@ type appends struct {
 	stop         func()
 }
 
-func startAppends(t *testing.T, all []*process) *appends {
+func startAppends(t *testing.T, all []*base) *appends {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
@@ -58,20 +58,20 @@ func startAppends(t *testing.T, all []*process) *appends {
 }
 
 // threeAndFrontend starts a cluster, and gives its processes.
-func threeAndFrontend(t *testing.T, first Config) []*process {
+func threeAndFrontend(t *testing.T, first Config) []*base {
 	t.Helper()
 	first.Cluster.Groups = 2
-	n1 := mustEnrol(t, first, Start{Bootstrap: true})
-	all := []*process{&n1.process}
+	n1 := mustEnrol(t, first, Options{Bootstrap: true})
+	all := []*base{&n1.base}
 	for _, id := range []string{"n2", "n3"} {
-		all = append(all, &mustEnrol(t, joining(first, id, n1.JoinToken()), via(n1.addrs.Peer)).process)
+		all = append(all, &mustEnrol(t, joining(first, id, n1.JoinToken()), via(n1.addrs.Peer)).base)
 	}
 	awaitHealth(t, all[0])
-	return append(all, &startFrontend(t, first, n1.addrs.Peer).process)
+	return append(all, &startFrontend(t, first, n1.addrs.Peer).base)
 }
 
 // awaitTrust waits for the end of a change, at a version of the trust, and until all processes reach all nodes.
-func awaitTrust(t *testing.T, all []*process, version uint64) {
+func awaitTrust(t *testing.T, all []*base, version uint64) {
 	t.Helper()
 	until(t, fmt.Sprint("version ", version, " of the trust"), func() error {
 		for _, p := range all {

@@ -30,7 +30,7 @@ type Running struct {
 
 // writeRunFile says where the running node is reached; it goes when the node
 // stops.
-func (n *process) writeRunFile() error {
+func (n *base) writeRunFile() error {
 	b, err := json.Marshal(Running{
 		PID: os.Getpid(), Node: n.self, URL: n.addrs.ClientURL(), Client: n.addrs.Client, Peer: n.addrs.Peer, Debug: n.addrs.Debug,
 	})

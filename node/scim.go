@@ -46,14 +46,14 @@ func (c Config) startableSCIM() (err error) {
 	for at, i := range c.Auth.Issuers {
 		if i.SCIMTokenFile != "" {
 			_, s := i.scimSource(at)
-			err = errors.Join(err, new(process).addSource(s))
+			err = errors.Join(err, new(base).addSource(s))
 		}
 	}
 	return err
 }
 
 // scimRoute serves the issuers that push people.
-func (n *process) scimRoute() (api.Route, error) {
+func (n *base) scimRoute() (api.Route, error) {
 	var providers []*scim.Provider
 	for at, i := range n.cfg.Auth.Issuers {
 		if i.SCIMTokenFile == "" {

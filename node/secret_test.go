@@ -15,7 +15,7 @@ import (
 func TestWeakSecrets(t *testing.T) {
 	t.Parallel()
 	const weak = "20 bytes of a secret"
-	run := func(c Config, how Start) (string, error) {
+	run := func(c Config, how Options) (string, error) {
 		var log bytes.Buffer
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()
@@ -27,15 +27,15 @@ func TestWeakSecrets(t *testing.T) {
 	}
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas, c.Auth.Secret = 1, 1, weak
-	if _, err := run(c, Start{Bootstrap: true}); err == nil || !strings.Contains(err.Error(), "want at least 32") {
+	if _, err := run(c, Options{Bootstrap: true}); err == nil || !strings.Contains(err.Error(), "want at least 32") {
 		t.Errorf("a new cluster: %v, want a refusal", err)
 	}
 	c.Auth.Secret = `{\rtf1\ansi correct horse battery staple 1234}`
-	if _, err := run(c, Start{Bootstrap: true, Dev: true}); err == nil || !strings.Contains(err.Error(), "RTF") {
+	if _, err := run(c, Options{Bootstrap: true, Dev: true}); err == nil || !strings.Contains(err.Error(), "RTF") {
 		t.Errorf("a new cluster with a document: %v, want a refusal", err)
 	}
 	c.Auth.Secret = weak
-	for _, how := range []Start{{Bootstrap: true, Dev: true}, {Bootstrap: true}} { // the second time it is there
+	for _, how := range []Options{{Bootstrap: true, Dev: true}, {Bootstrap: true}} { // the second time it is there
 		if log, err := run(c, how); err != nil || !strings.Contains(log, "level=WARN") || !strings.Contains(log, "auth.secret") {
 			t.Errorf("%+v: %v, want a warning in\n%s", how, err, log)
 		}

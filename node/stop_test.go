@@ -148,7 +148,7 @@ func TestStopWithoutRunFile(t *testing.T) {
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
-	startsReady(t, c, Start{Bootstrap: true}) // its clean-up fails on an error of the stop
+	startsReady(t, c, Options{Bootstrap: true}) // its clean-up fails on an error of the stop
 	if err := os.Remove(filepath.Join(c.DataDir, RunFile)); err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // startTraces comes before all parts that make spans, so that it stops after them.
-func (n *process) startTraces(ctx context.Context) (err error) {
+func (n *base) startTraces(ctx context.Context) (err error) {
 	if n.tracer, err = trace.New(ctx, n.cfg.Trace, string(n.self), n.how.Version, n.log); err == nil {
 		n.run("traces", func(ctx context.Context) error { n.tracer.Close(ctx); return nil })
 	}

@@ -146,7 +146,7 @@ func TestTracesWithoutCollector(t *testing.T) {
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 1, 1
 	c.Trace.Endpoint, c.Trace.OneIn = other.Addresses().ClientURL(), 1
-	n, err := New(t.Context(), c, Start{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	n, err := New(t.Context(), c, Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,7 +38,7 @@ const (
 // waitingRoom serves both ports of a node until it has a cluster, and then gives them back open.
 type waitingRoom struct {
 	n       *Node
-	lobby   *membership.Lobby
+	lobby   *membership.Bootstrapper
 	own     *auth.HS256
 	running sync.WaitGroup
 	stop    func() // nil unless it serves
@@ -72,7 +72,7 @@ func (n *Node) newWaitingRoom(ctx context.Context, bound *ports, secret string) 
 
 func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	ctx, cancel := context.WithCancel(ctx)
-	clients, peers := lent{bound.client.(*net.TCPListener)}, lent{bound.peer.(*net.TCPListener)}
+	clients, peers := sharedListener{bound.client.(*net.TCPListener)}, sharedListener{bound.peer.(*net.TCPListener)}
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(rw http.ResponseWriter, _ *http.Request) { answerText(rw, http.StatusOK, "ok") })
@@ -165,14 +165,14 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 	return Initialized{Cluster: plan.Cluster, JoinToken: plan.Token}, nil
 }
 
-// lent is a listener that outlives whoever closes it. Connections that come meanwhile wait in the kernel.
-type lent struct{ *net.TCPListener }
+// sharedListener is a listener that outlives whoever closes it. Connections that come meanwhile wait in the kernel.
+type sharedListener struct{ *net.TCPListener }
 
 // Close ends Accept.
-func (l lent) Close() error { return l.SetDeadline(time.Unix(1, 0)) }
+func (l sharedListener) Close() error { return l.SetDeadline(time.Unix(1, 0)) }
 
 // Accept implements [net.Listener].
-func (l lent) Accept() (net.Conn, error) {
+func (l sharedListener) Accept() (net.Conn, error) {
 	c, err := l.TCPListener.Accept()
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		err = net.ErrClosed
@@ -180,4 +180,4 @@ func (l lent) Accept() (net.Conn, error) {
 	return c, err
 }
 
-func (l lent) giveBack() { _ = l.SetDeadline(time.Time{}) } // fails only when it is closed
+func (l sharedListener) giveBack() { _ = l.SetDeadline(time.Time{}) } // fails only when it is closed

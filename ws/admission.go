@@ -78,10 +78,10 @@ func (s *Server) tooSoon(r *http.Request) error {
 	} else if connected == 0 {
 		return nil
 	}
-	return session.Later(chat.RateLimited, fmt.Sprintf("too many %s came from this address; the limit is %v", what, rate), max(guessed, connected))
+	return session.RetryAfter(chat.RateLimited, fmt.Sprintf("too many %s came from this address; the limit is %v", what, rate), max(guessed, connected))
 }
 
 func (s *Server) errRoom() error {
 	const format = "this node sends its clients to others, or has no room: it takes %d connections, %d of them before their hello"
-	return session.Later(chat.Busy, fmt.Sprintf(format, s.cfg.ConnectionsMax, s.cfg.GreetingsMax), retryLeast+rand.N(retrySpan))
+	return session.RetryAfter(chat.Busy, fmt.Sprintf(format, s.cfg.ConnectionsMax, s.cfg.GreetingsMax), retryLeast+rand.N(retrySpan))
 }

@@ -132,7 +132,7 @@ func (a *app) runBackup(cmd *cobra.Command, f *backupFlags, args []string) error
 	return a.takeBackup(ctx, place, newBackupSource(c), f)
 }
 
-func (a *app) takeBackup(ctx context.Context, place *backup.Place, src backup.Source, f *backupFlags) error {
+func (a *app) takeBackup(ctx context.Context, place *backup.Repository, src backup.Source, f *backupFlags) error {
 	var unwritten error
 	took := func(b *backup.Full) { unwritten = a.writeTaken(b, f.asJSON) }
 	switch {

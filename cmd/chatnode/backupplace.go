@@ -26,7 +26,7 @@ func identityFlag(fs *pflag.FlagSet) {
 }
 
 // openPlace opens the backups at dest, with the keys of the command's [identityFlag].
-func (a *app) openPlace(cmd *cobra.Command, dest string, o backup.Options) (*backup.Place, error) {
+func (a *app) openPlace(cmd *cobra.Command, dest string, o backup.Options) (*backup.Repository, error) {
 	files, err := cmd.Flags().GetStringArray("identity")
 	if err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func listBackups(c *backup.Catalog) []listedBackup {
 	return list
 }
 
-func (a *app) listBackups(ctx context.Context, place *backup.Place, asJSON bool) error {
+func (a *app) listBackups(ctx context.Context, place *backup.Repository, asJSON bool) error {
 	c, err := place.List(ctx)
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ type verifiedBackups struct {
 	Uploads  *backup.FileCount `json:"restored_files,omitempty"`
 }
 
-func (a *app) verifyBackups(ctx context.Context, place *backup.Place, f *backupFlags) (err error) {
+func (a *app) verifyBackups(ctx context.Context, place *backup.Repository, f *backupFlags) (err error) {
 	if f.deep { // a key that is missing shows now, and not after everything was read
 		if _, err := place.Point(ctx, time.Time{}); chat.CodeOf(err) == chat.Invalid {
 			return err
@@ -150,7 +150,7 @@ func (a *app) verifyBackups(ctx context.Context, place *backup.Place, f *backupF
 }
 
 // rehearse restores the newest moment into a directory that it removes again, and checks that.
-func rehearse(ctx context.Context, place *backup.Place, v *verifiedBackups) (err error) {
+func rehearse(ctx context.Context, place *backup.Repository, v *verifiedBackups) (err error) {
 	point, err := place.Point(ctx, time.Time{})
 	if err != nil {
 		return err
@@ -199,7 +199,7 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 	return a.printf("sound: it has all that was acknowledged before %s\n", backup.Moment(v.Until))
 }
 
-func (a *app) prune(ctx context.Context, place *backup.Place, f *backupFlags) error {
+func (a *app) prune(ctx context.Context, place *backup.Repository, f *backupFlags) error {
 	removed, err := place.Prune(ctx, time.Duration(f.keep))
 	switch {
 	case err != nil && removed.Bytes == 0:

@@ -57,7 +57,7 @@ func (a *app) hasBrowser() bool {
 }
 
 func chooseProvider(ctx context.Context, c *caller, id string) (sso.Button, error) {
-	var ways sso.Ways
+	var ways sso.Methods
 	if err := c.get(ctx, "/v1/sign-in", &ways); err != nil && chat.CodeOf(err) != chat.NotFound { // older nodes have no such route
 		return sso.Button{}, err
 	}

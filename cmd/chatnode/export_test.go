@@ -17,7 +17,7 @@ func TestExportCommands(t *testing.T) {
 	cfg.NodeID, cfg.DataDir, cfg.Auth.Secret = "n1", filepath.Join(t.TempDir(), "n1"), strings.Repeat("s", 32)
 	cfg.Listen = node.Listen{Client: "127.0.0.1:0", Peer: "127.0.0.1:0"}
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
-	n, err := node.New(t.Context(), cfg, node.Start{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	n, err := node.New(t.Context(), cfg, node.Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ on at any other one. It needs the nodes' token secret, and their peer addresses.
 				return usageError("frontend: say whose clients to serve: --peer HOST:PORT, with the peer address of a node")
 			}
 			return a.serve(cmd.Context(), cfg, loaded, func(ctx context.Context, log *slog.Logger) (service, error) {
-				f, err := node.NewFrontend(ctx, cfg, node.Start{Peers: cfg.Cluster.Peers, Version: buildOf().Version}, log)
+				f, err := node.NewFrontend(ctx, cfg, node.Options{Peers: cfg.Cluster.Peers, Version: buildOf().Version}, log)
 				if err != nil {
 					return nil, err
 				}

@@ -42,7 +42,9 @@ is. With an empty one:
 --peer also says where members are reached when all have new addresses.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func(peers []string) (node.Start, error) { return node.Start{Bootstrap: bootstrap, Peers: peers}, nil })
+			return a.serveNode(cmd, func(peers []string) (node.Options, error) {
+				return node.Options{Bootstrap: bootstrap, Peers: peers}, nil
+			})
 		},
 	}
 	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "make a new cluster when the data directory is empty")
@@ -59,11 +61,11 @@ the cluster's join token (printed by chatnode start --bootstrap) in a file or in
 CHATNODE_CLUSTER_JOIN_TOKEN. A directory that has joined already is started as it is.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func(peers []string) (node.Start, error) {
+			return a.serveNode(cmd, func(peers []string) (node.Options, error) {
 				if len(peers) == 0 {
-					return node.Start{}, usageError("join: say whom to join: --peer HOST:PORT")
+					return node.Options{}, usageError("join: say whom to join: --peer HOST:PORT")
 				}
-				return node.Start{JoinPeers: peers}, nil
+				return node.Options{JoinPeers: peers}, nil
 			})
 		},
 	}
@@ -80,7 +82,7 @@ data is in a temporary directory, which is removed when the node stops. Without 
 one and keeps it in the data directory; no other command starts a node without a secret.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func([]string) (node.Start, error) { return node.Start{Bootstrap: true, Dev: true}, nil })
+			return a.serveNode(cmd, func([]string) (node.Options, error) { return node.Options{Bootstrap: true, Dev: true}, nil })
 		},
 	}
 	def := node.Default()
@@ -96,7 +98,7 @@ one and keeps it in the data directory; no other command starts a node without a
 }
 
 // serveNode runs a node until the context ends or the node fails. begin says what the command makes of the peers.
-func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Start, error)) error {
+func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Options, error)) error {
 	cfg, loaded, err := a.loadNode(cmd)
 	if err != nil {
 		return err
@@ -264,7 +266,7 @@ func applyMemory(log *slog.Logger, m node.Memory) {
 
 // announce prints what a person or a script needs to use the node. Without the
 // token a cluster never grows, and nobody can give it again.
-func (a *app) announce(ctx context.Context, n *node.Node, how node.Start) error {
+func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) error {
 	if token := n.JoinToken(); token != "" && !how.Dev {
 		if err := a.printf("join token (shown once; other nodes need it): %s\n", token); err != nil {
 			return fmt.Errorf("the join token cannot be printed (the next start tries again): %w", err)

@@ -23,7 +23,7 @@ func (m *Machine) beginBackfill() error {
 
 func (m *Machine) setBackfill(next []byte) error {
 	key := rows.BackfillKey(m.tx.Group)
-	return m.tx.W.Set(key, fsm.Seal(key, next))
+	return m.tx.W.Set(key, fsm.AppendChecksum(key, next))
 }
 
 // backfill applies [Backfill]. The answer has data while there is more to do.

@@ -26,7 +26,7 @@ func UseRowsBeforeBlocks(t *testing.T, s fsm.Writer, group uint32, conv chat.Con
 	room := rows.PrefixOf(group, conv)
 	p := &room
 	write := func(key, val []byte) {
-		if err := s.Set(key, fsm.Seal(key, val)); err != nil {
+		if err := s.Set(key, fsm.AppendChecksum(key, val)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -122,7 +122,7 @@ func FuzzRow(f *testing.F) {
 		}); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Set(key, fsm.Seal(key, append([]byte(nil), content...))); err != nil {
+		if err := s.Set(key, fsm.AppendChecksum(key, append([]byte(nil), content...))); err != nil {
 			t.Fatal(err)
 		}
 		_ = readAll(s)

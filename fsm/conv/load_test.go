@@ -130,7 +130,7 @@ func TestVerifyChecksSummaries(t *testing.T) {
 	for i := range len(val) - fsm.SumBytes {
 		bad := slices.Clone(val[:len(val)-fsm.SumBytes])
 		bad[i] ^= 1
-		s.equal("set", s.log.Store.Set(key, fsm.Seal(key, bad)), nil)
+		s.equal("set", s.log.Store.Set(key, fsm.AppendChecksum(key, bad)), nil)
 		if _, err := verify.Group(s.log.Store, group); err == nil {
 			t.Errorf("a change of byte %d went unnoticed", i)
 		}

@@ -126,7 +126,7 @@ func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error
 
 // put writes a row.
 func (m *Machine) put(key []byte, row rows.Row) error {
-	m.row = fsm.Seal(key, rows.Append(m.row[:0], row))
+	m.row = fsm.AppendChecksum(key, rows.Append(m.row[:0], row))
 	return m.tx.W.Set(key, m.row)
 }
 

@@ -379,7 +379,7 @@ func TestPlaceTakenByAnotherID(t *testing.T) {
 		t.Fatal(err)
 	}
 	val[1] = 'G' // as if the ids "G" and "g" had the same hashes
-	if err := s.Set(row, fsm.Seal(row, val)); err != nil {
+	if err := s.Set(row, fsm.AppendChecksum(row, val)); err != nil {
 		t.Fatal(err)
 	}
 	l.Machine.Reset()

@@ -212,7 +212,7 @@ func TestRowOfBeforeRefusals(t *testing.T) {
 		t.Fatalf("the row of the conversation: %v, %v", ok, err)
 	}
 	before := bytes.Clone(row[:len(row)-fsm.SumBytes-1])
-	if err := s.Set(own, fsm.Seal(own, before)); err != nil {
+	if err := s.Set(own, fsm.AppendChecksum(own, before)); err != nil {
 		t.Fatal(err)
 	}
 	l.Machine.Reset()

@@ -432,7 +432,7 @@ func TestListOfMembersIsBounded(t *testing.T) {
 	}
 	for n := range reads.MemberRowsMax + 1000 {
 		k := fmt.Appendf(bytes.Clone(dee[:22]), "ann-%06d", n) // between ann and bob
-		if err := s.Set(k, fsm.Seal(k, bytes.Clone(row))); err != nil {
+		if err := s.Set(k, fsm.AppendChecksum(k, bytes.Clone(row))); err != nil {
 			t.Fatal(err)
 		}
 	}

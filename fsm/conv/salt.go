@@ -42,7 +42,7 @@ func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 	}
 	for i, val := range unpacked {
 		key := h.Prefix.EntryKey(nil, first+chat.Seq(i))
-		if err := m.tx.W.Set(key, fsm.Seal(key, val)); err != nil {
+		if err := m.tx.W.Set(key, fsm.AppendChecksum(key, val)); err != nil {
 			return err
 		}
 	}

@@ -165,7 +165,7 @@ func TestVerifyChecksPackedRuns(t *testing.T) {
 	s.fill(32, 1)
 	fails := func(key, content []byte) bool {
 		_, was := s.entryRow(rows.LastSeq(key))
-		s.equal("set", s.log.Store.Set(key, fsm.Seal(key, content)), nil)
+		s.equal("set", s.log.Store.Set(key, fsm.AppendChecksum(key, content)), nil)
 		_, err := verify.Group(s.log.Store, group)
 		s.equal("set", s.log.Store.Set(key, was), nil)
 		return err != nil
@@ -208,7 +208,7 @@ func FuzzPackedRow(f *testing.F) {
 	p := rows.PrefixOf(group, "g")
 	key := p.EntryKey(nil, 17)
 	f.Fuzz(func(t *testing.T, content []byte) {
-		_, entry, _, err := new(rows.Unpacker).Entry(key, fsm.Seal(key, slices.Clone(content)))
+		_, entry, _, err := new(rows.Unpacker).Entry(key, fsm.AppendChecksum(key, slices.Clone(content)))
 		if err != nil {
 			return
 		}

@@ -43,7 +43,7 @@ func TestVerifyFindsWhatChecksumsDoNot(t *testing.T) {
 		}
 		bad := bytes.Clone(val)
 		bad[kindSpot(kind)] ^= 1
-		if err := s.Set(k, fsm.Seal(k, bad)); err != nil {
+		if err := s.Set(k, fsm.AppendChecksum(k, bad)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := verify.Group(s, group); err == nil {
@@ -81,7 +81,7 @@ func TestVerifyHoldsFeedsAgainstEntries(t *testing.T) {
 		}
 		if val := bytes.Clone(v[:len(v)-fsm.SumBytes]); len(val) > 0 {
 			val[1] ^= 3 // behind the index: a seq, the length of an id, a role
-			if err := changed.Set(k, fsm.Seal(k, val)); err != nil {
+			if err := changed.Set(k, fsm.AppendChecksum(k, val)); err != nil {
 				return false, err
 			}
 			if _, err := verify.Group(changed, group); err == nil {
@@ -96,7 +96,7 @@ func TestVerifyHoldsFeedsAgainstEntries(t *testing.T) {
 		t.Errorf("only %d rows were looked at", rows)
 	}
 	extra := append(fsm.AppendPrefix(nil, group, fsm.AreaMark), "nobody"...)
-	if err := changed.Set(extra, fsm.Seal(extra, nil)); err != nil {
+	if err := changed.Set(extra, fsm.AppendChecksum(extra, nil)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := verify.Group(changed, group); err == nil {
@@ -131,7 +131,7 @@ func TestVerifyFindsAMemoryThatFails(t *testing.T) {
 		v, _, _ := s.Get(k)
 		v = bytes.Clone(v[:len(v)-fsm.SumBytes])
 		v[len(v)-fromEnd] = to(v[len(v)-fromEnd])
-		if err := s.Set(k, fsm.Seal(k, v)); err != nil {
+		if err := s.Set(k, fsm.AppendChecksum(k, v)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -147,7 +147,7 @@ func TestVerifyFindsAMemoryThatFails(t *testing.T) {
 	}
 	bend(32, 7, func(byte) byte { return 17 })
 	for k, v := range ids {
-		if body, err := fsm.Open([]byte(k), v); err == nil && body[0] < 17 {
+		if body, err := fsm.VerifyChecksum([]byte(k), v); err == nil && body[0] < 17 {
 			if err := s.Delete([]byte(k)); err != nil {
 				t.Fatal(err)
 			}

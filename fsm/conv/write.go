@@ -52,7 +52,7 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 			return fsm.Result{}, err
 		}
 	}
-	m.val = fsm.Seal(key, val)
+	m.val = fsm.AppendChecksum(key, val)
 	if err := m.tx.W.Set(key, m.val); err != nil {
 		return fsm.Result{}, err
 	}

@@ -112,7 +112,7 @@ func recordKey(n uint64) []byte { return binary.BigEndian.AppendUint64(key(rowAu
 // eachRecord visits the records behind a number, until fn returns false.
 func eachRecord(r fsm.Reader, after uint64, newestFirst bool, fn func(*Record) bool) error {
 	return r.Scan(append(recordKey(after), 0), key(rowAudit+1, ""), newestFirst, func(k, v []byte) (bool, error) {
-		val, err := fsm.Open(k, v)
+		val, err := fsm.VerifyChecksum(k, v)
 		if err != nil {
 			return false, err
 		}

@@ -138,7 +138,7 @@ func Fingerprint(r fsm.Reader) (chat.Hash, error) {
 	lower := fsm.AppendPrefix(nil, uint32(shard.Meta), fsm.AreaGroup)
 	upper := fsm.AppendPrefix(nil, uint32(shard.Meta), fsm.AreaEnd)
 	err := r.Scan(lower, upper, false, func(k, v []byte) (bool, error) {
-		val, err := fsm.Open(k, v)
+		val, err := fsm.VerifyChecksum(k, v)
 		if err == nil {
 			hashField(h, k[fsm.GroupBytes:])
 			hashField(h, val)

@@ -42,13 +42,13 @@ func get(r fsm.Reader, key []byte) (val []byte, ok bool, err error) {
 	if err != nil || !ok {
 		return nil, false, err
 	}
-	if val, err = fsm.Open(key, val); err != nil {
+	if val, err = fsm.VerifyChecksum(key, val); err != nil {
 		return nil, false, err
 	}
 	return slices.Clone(val), true, nil
 }
 
-func set(w fsm.Writer, key, val []byte) error { return w.Set(key, fsm.Seal(key, val)) }
+func set(w fsm.Writer, key, val []byte) error { return w.Set(key, fsm.AppendChecksum(key, val)) }
 
 // cluster is the row about the whole.
 type cluster struct {
@@ -97,7 +97,7 @@ func corrupt(err error) error {
 // rows calls fn for every sealed row of one kind.
 func rows(r fsm.Reader, kind byte, fn func(val []byte) error) error {
 	return r.Scan(key(kind, ""), key(kind+1, ""), false, func(k, v []byte) (bool, error) {
-		val, err := fsm.Open(k, v)
+		val, err := fsm.VerifyChecksum(k, v)
 		if err != nil {
 			return false, err
 		}

@@ -42,7 +42,7 @@ type Row struct {
 type Activate struct {
 	Move  uint64
 	Sum   Sum
-	Clock uint64 // the source's [fsm.Holding.Base] plus an index of its log that is not before the freeze
+	Clock uint64 // the source's [fsm.SlotOwnership.Base] plus an index of its log that is not before the freeze
 }
 
 // Drop deletes rows that the group hides.

@@ -1,7 +1,7 @@
 // Package move is the part of a group that gives slots to another group and takes them from one, while both run.
-// Package shard/mover proposes its commands; [fsm.Holding] is the state that they change.
+// Package shard/mover proposes its commands; [fsm.SlotOwnership] is the state that they change.
 //
-// The source's rows go into the target's log page by page, and to their final keys, where [fsm.Holding.Hides] keeps them
+// The source's rows go into the target's log page by page, and to their final keys, where [fsm.SlotOwnership.Hides] keeps them
 // from readers. What changes meanwhile follows by the source's journal. The source then freezes the slots, a last page
 // brings the rest, and the target activates them if its [Sum] of rows equals the source's.
 //

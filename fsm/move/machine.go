@@ -127,7 +127,7 @@ func (s step) begin(c *Begin) (fsm.Result, error) {
 		return res, nil
 	}
 	if c.Step == fsm.Cleaned && c.Move != 0 && !was.Moving() {
-		h := fsm.Holding{Served: c.Held, Move: c.Move, Step: c.Step, Slots: c.Slots}
+		h := fsm.SlotOwnership{Served: c.Held, Move: c.Move, Step: c.Step, Slots: c.Slots}
 		if was != nil {
 			h.Served, h.Base = was.Served, was.Base
 		}
@@ -148,7 +148,7 @@ func (s step) begin(c *Begin) (fsm.Result, error) {
 	case !listed: // the backfill goes through the rows of all slots, hidden or frozen
 		return fsm.Refuse(chat.Busy, "the group still lists its old conversations after an upgrade"), nil
 	}
-	h := fsm.Holding{Served: c.Held, Move: c.Move, Step: c.Step, Slots: c.Slots}
+	h := fsm.SlotOwnership{Served: c.Held, Move: c.Move, Step: c.Step, Slots: c.Slots}
 	if was != nil {
 		h.Base = was.Base
 	}

@@ -83,7 +83,7 @@ func TestGoldenRows(t *testing.T) {
 	source, target := newGroup(t, 1), newGroup(t, 2)
 	source.must(move.Begin{Move: 7, Step: fsm.Sending, Slots: tea, Held: tea}, conv.SetMark{Conv: "tea", User: "ann", Mask: rows.Pinned})
 	mark := rows.MarkKey(nil, 2, "ann", "other")
-	former := move.Row{Key: mark[fsm.GroupBytes:], Value: fsm.Seal(mark, rows.Append(nil, &rows.Mark{Index: 300}))}
+	former := move.Row{Key: mark[fsm.GroupBytes:], Value: fsm.AppendChecksum(mark, rows.Append(nil, &rows.Mark{Index: 300}))}
 	target.must(move.Begin{Move: 7, Step: fsm.Receiving, Slots: other, Held: tea})
 	target.must(move.Import{Move: 7, To: move.Position{Pages: 1}, Rows: []move.Row{former}})
 	var got strings.Builder
@@ -115,7 +115,7 @@ func TestRefusals(t *testing.T) {
 	activated := []fsm.Command{receive, move.Activate{Move: 7}}
 	row := func(conv string) []move.Row {
 		key := rows.RetainedKey(1, chat.ConvID(conv))
-		return []move.Row{{Key: key[fsm.GroupBytes:], Value: fsm.Seal(key, nil)}}
+		return []move.Row{{Key: key[fsm.GroupBytes:], Value: fsm.AppendChecksum(key, nil)}}
 	}
 	page := func(n, index uint64, conv string) move.Import {
 		return move.Import{Move: 7, To: move.Position{Pages: n, Index: index}, Rows: row(conv)}

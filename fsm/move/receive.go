@@ -31,12 +31,12 @@ func open(r fsm.Reader, key []byte) (content []byte, ok bool, err error) {
 	if err != nil || !ok {
 		return nil, false, err
 	}
-	content, err = fsm.Open(key, val)
+	content, err = fsm.VerifyChecksum(key, val)
 	return content, err == nil, err
 }
 
 func (s step) set(key, content []byte) error {
-	return s.W.Set(key, fsm.Seal(key, slices.Clip(content)))
+	return s.W.Set(key, fsm.AppendChecksum(key, slices.Clip(content)))
 }
 
 func (s step) importRows(c *Import) (fsm.Result, error) {
@@ -81,7 +81,7 @@ func (s step) unfit(r Row) bool {
 	case r.Key[0] == fsm.AreaMark:
 		err = rows.Decode(key, r.Value, new(rows.Mark))
 	default:
-		_, err = fsm.Open(key, r.Value)
+		_, err = fsm.VerifyChecksum(key, r.Value)
 	}
 	return err != nil
 }

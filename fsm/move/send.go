@@ -26,7 +26,7 @@ type View interface {
 type Source struct {
 	View    View
 	Group   uint32
-	Holding *fsm.Holding // as the view has it
+	Holding *fsm.SlotOwnership // as the view has it
 }
 
 // Page is the next [Import] of a copy.
@@ -156,7 +156,7 @@ func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	return s.scan(fsm.RangesOf(s.Group, &s.Holding.Slots), from, func(key, val []byte) (bool, error) {
 		moves, err := s.moves(key)
 		if moves {
-			val, err = fsm.Open(key, val)
+			val, err = fsm.VerifyChecksum(key, val)
 			sum.add(key[fsm.GroupBytes:], val)
 		}
 		return true, err

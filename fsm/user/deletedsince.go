@@ -18,7 +18,7 @@ func AllDeleted(r fsm.Reader, group uint32) (deleted []chat.UserID, err error) {
 		if len(k) != keyBytes || k[keyBytes-1] != kindAccount {
 			return true, nil
 		}
-		val, err := fsm.Open(k, v)
+		val, err := fsm.VerifyChecksum(k, v)
 		if err != nil {
 			return false, err
 		}

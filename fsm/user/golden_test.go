@@ -127,7 +127,7 @@ func TestGoldenRows(t *testing.T) {
 	}
 	var got []string
 	err := l.rows.Scan(fsm.AppendPrefix(nil, group, fsm.AreaUser), fsm.AppendPrefix(nil, group, fsm.AreaEnd), false, func(k, v []byte) (bool, error) {
-		val, err := fsm.Open(k, v)
+		val, err := fsm.VerifyChecksum(k, v)
 		got = append(got, fmt.Sprintf("%x=%x", k[fsm.GroupBytes:], val))
 		return true, err
 	})

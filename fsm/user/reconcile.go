@@ -51,7 +51,7 @@ func RecountTargets(w fsm.Writer, group uint32) error {
 // scanArea visits the rows of an area, with their values checked.
 func scanArea(r fsm.Reader, group uint32, area byte, fn func(key, val []byte) error) error {
 	return r.Scan(fsm.AppendPrefix(nil, group, area), fsm.AppendPrefix(nil, group, area+1), false, func(key, val []byte) (bool, error) {
-		val, err := fsm.Open(key, val)
+		val, err := fsm.VerifyChecksum(key, val)
 		if err != nil {
 			return false, err
 		}

@@ -215,7 +215,7 @@ func (ro roster) numbers(term string, after uint64, most int) (all []uint64, err
 		return all, err
 	}
 	err = ro.r.Scan(ro.termKey(term, after+1), ro.termKey(term, math.MaxUint64), false, func(k, v []byte) (bool, error) {
-		_, err := fsm.Open(k, v)
+		_, err := fsm.VerifyChecksum(k, v)
 		all = append(all, numberOf(k))
 		return len(all) < most, err
 	})

@@ -114,7 +114,7 @@ func (ro roster) eachListed(q *RosterQuery, take func(val []byte) (bool, error))
 
 func scanRows(r fsm.Reader, lower, upper []byte, fn func(key, val []byte) (more bool, err error)) error {
 	return r.Scan(lower, upper, false, func(k, v []byte) (bool, error) {
-		val, err := fsm.Open(k, v)
+		val, err := fsm.VerifyChecksum(k, v)
 		if err != nil {
 			return false, err
 		}

@@ -36,7 +36,7 @@ type DebugAnswer struct {
 	Content []byte `json:"content"`
 }
 
-// recallDebug, before the name of a part, is a kind of [Past.Recall]. Its argument is the seconds of a profile.
+// recallDebug, before the name of a part, is a kind of [History.Recall]. Its argument is the seconds of a profile.
 const recallDebug = "debug "
 
 func (a *admin) debug(r *http.Request) (any, error) {
@@ -60,7 +60,7 @@ func (a *admin) debug(r *http.Request) (any, error) {
 	return json.RawMessage(b), err
 }
 
-func (p Past) debug(ctx context.Context, part string, seconds int64) (DebugAnswer, error) {
+func (p History) debug(ctx context.Context, part string, seconds int64) (DebugAnswer, error) {
 	var out bytes.Buffer
 	var err error
 	switch part {

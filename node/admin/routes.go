@@ -40,7 +40,7 @@ type Deps struct {
 	Copies   *Copies   // nil for a front-end
 	Archives *Archives // the same
 	Files    *gateway.Service
-	Past     Past // of this process
+	Past     History // of this process
 	Recall   func(ctx context.Context, node shard.NodeID, kind string, arg int64) ([]byte, error)
 	Verifier *auth.Verifier
 	Accounts *account.Service

@@ -15,21 +15,21 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Past is what a node remembers, as it and others ask for it.
-type Past struct {
+// History is what a node remembers, as it and others ask for it.
+type History struct {
 	Events   *Events
 	Samples  *Samples
 	Settings func() map[string]any // without secrets
 }
 
-// The kinds of [Past.Recall].
+// The kinds of [History.Recall].
 const (
 	recallEvents = "events" // after a time in Unix milliseconds
 	recallSeries = "series" // of so many hours
 )
 
 // Recall gives what this node remembers, as JSON for another one.
-func (p Past) Recall(kind string, arg int64) ([]byte, error) {
+func (p History) Recall(kind string, arg int64) ([]byte, error) {
 	switch kind {
 	case recallEvents:
 		return json.Marshal(p.Events.Since(time.UnixMilli(arg)))

@@ -162,7 +162,7 @@ func (c *checker) look(g *GroupReport) error {
 	}
 	g.Applied, g.Term = st.Applied()
 	g.Erasures = st.Erasures().Waiting
-	promise, _ := c.dir.Promise(g.Group)
+	promise, _ := c.dir.Watermark(g.Group)
 	if err := c.lookLog(g, st, promise); err != nil {
 		return err
 	}
@@ -189,7 +189,7 @@ func (c *checker) look(g *GroupReport) error {
 	return nil
 }
 
-func (c *checker) lookLog(g *GroupReport, st *store.GroupState, promise store.Promise) error {
+func (c *checker) lookLog(g *GroupReport, st *store.GroupState, promise store.Watermark) error {
 	log, err := c.Logs.Group(g.Group)
 	if err != nil {
 		return err

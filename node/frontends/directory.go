@@ -1,5 +1,5 @@
 // Package frontends knows which front-ends run. Each tells every store node of itself, again
-// and again, on the stream that it has open there; only their addresses are stored, by the [Herald].
+// and again, on the stream that it has open there; only their addresses are stored, by the [AddressAnnouncer].
 //
 // Invariants:
 //

@@ -39,7 +39,7 @@ func MovedText(cluster, peer string) []byte {
 // KeptFile lies in a node's data directory, and has the front-ends that it knew.
 const KeptFile = "frontends"
 
-// Limits of a [Herald].
+// Limits of a [AddressAnnouncer].
 const (
 	keptMax     = 1024
 	forgetAfter = 10 * time.Minute // that a front-end is missing while others report
@@ -48,9 +48,9 @@ const (
 	callsMax    = 16 // at once
 )
 
-// Herald remembers the front-ends of a node over a restart, and tells them when it has come back at another address.
+// AddressAnnouncer remembers the front-ends of a node over a restart, and tells them when it has come back at another address.
 // When all nodes move at once, nobody else is left whom a front-end could ask.
-type Herald struct {
+type AddressAnnouncer struct {
 	Dir    string
 	Fronts *Directory
 	Moved  func() Moved // the node's present address
@@ -64,7 +64,7 @@ type kept struct {
 }
 
 // Run works until ctx ends.
-func (h *Herald) Run(ctx context.Context) {
+func (h *AddressAnnouncer) Run(ctx context.Context) {
 	was, peer, began := h.read(), h.Moved().Peer, mono.Now()
 	seen := make(map[string]int64)
 	for _, url := range was.Sockets {
@@ -97,7 +97,7 @@ func (h *Herald) Run(ctx context.Context) {
 	}
 }
 
-func (h *Herald) read() (k kept) {
+func (h *AddressAnnouncer) read() (k kept) {
 	b, err := os.ReadFile(filepath.Join(h.Dir, KeptFile))
 	if err == nil {
 		err = json.Unmarshal(b, &k)
@@ -109,14 +109,14 @@ func (h *Herald) read() (k kept) {
 	return k
 }
 
-func (h *Herald) write(k kept) {
+func (h *AddressAnnouncer) write(k kept) {
 	b, _ := json.Marshal(k) // it has nothing that JSON lacks
 	if err := store.ReplaceFile(h.Dir, KeptFile, b); err != nil {
 		h.Logger.Warn("the list of front-ends cannot be kept: they are not told if this node moves", "err", err)
 	}
 }
 
-func (h *Herald) tellAll(ctx context.Context, sockets []string) {
+func (h *AddressAnnouncer) tellAll(ctx context.Context, sockets []string) {
 	body, _ := json.Marshal(h.Moved()) // it has nothing that JSON lacks
 	// Who listens need not be verified: it learns nothing secret, and its answer is not read.
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}

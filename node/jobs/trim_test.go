@@ -31,7 +31,7 @@ func TestTrimInTurns(t *testing.T) {
 			logs[g] = l
 		}
 		var trimmed []shard.GroupID
-		trim := Trim{
+		trim := Retention{
 			Every: time.Minute, Level: func() fsm.Level { return fsm.Level2 }, Logger: slog.New(slog.DiscardHandler),
 			Led:  func() []shard.GroupID { return []shard.GroupID{shard.Meta, 1, 2} },
 			View: func(g shard.GroupID) (View, error) { return view{logs[g].Store}, nil },

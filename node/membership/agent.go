@@ -41,7 +41,7 @@ type Agent struct {
 	own     shard.Node // as the map shall know it
 	reserve *store.Reserve
 	fatal   func(error)
-	finder  *finder
+	finder  *peerResolver
 	holder  *holder
 	failed  map[shard.GroupID]string  // what was logged last of groups that cannot follow
 	present atomic.Pointer[shard.Map] // the newest map, with the members where they were found
@@ -49,7 +49,7 @@ type Agent struct {
 	blockedAt time.Time // when damage began to hold up merging or applying; zero while none does
 	flushed   uint64    // see [Agent.flushTrust]
 
-	hearing
+	mapWatcher
 	metaIdx atomic.Uint64 // index of the newest entry of the meta group seen here
 
 	adopting sync.Mutex // one at a time: the founder adopts besides the agent
@@ -63,7 +63,7 @@ type Agent struct {
 func NewAgent(d Deps, reserve *store.Reserve, fatal func(error)) (*Agent, error) {
 	own, err := d.record()
 	return &Agent{
-		Deps: d, own: own, reserve: reserve, fatal: fatal, failed: make(map[shard.GroupID]string), hearing: newHearing(d.Logger), holder: newHolder(&d),
+		Deps: d, own: own, reserve: reserve, fatal: fatal, failed: make(map[shard.GroupID]string), mapWatcher: newHearing(d.Logger), holder: newHolder(&d),
 	}, err
 }
 

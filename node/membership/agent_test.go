@@ -301,7 +301,7 @@ func TestRemovedReplicaGoesAfterACrash(t *testing.T) {
 				t.Fatal(err)
 			}
 			for g, want := range map[shard.GroupID]bool{1: false, 2: true} {
-				_, promised := n.Dir.Promise(g)
+				_, promised := n.Dir.Watermark(g)
 				logged := slices.Contains(n.logs.Groups(), g)
 				gs, err := n.State.Group(g)
 				if err != nil {

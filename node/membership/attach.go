@@ -28,7 +28,7 @@ const attachGrace = 200 * time.Millisecond
 // Attached is a front-end's view of the cluster that it uses, and is no member of.
 type Attached struct {
 	Deps
-	hearing
+	mapWatcher
 	id      *peer.Identity
 	fatal   func(error)
 	present atomic.Pointer[shard.Map]
@@ -44,7 +44,7 @@ type Attached struct {
 // Attach asks the peers that the operator has named, and those of a map that was kept, to let
 // this front-end use their cluster, until one does, all refuse, or the time is over.
 func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration, fatal func(error)) (*Attached, error) {
-	a := &Attached{Deps: d, hearing: newHearing(d.Logger), id: id, fatal: fatal, holder: newHolder(&d)}
+	a := &Attached{Deps: d, mapWatcher: newHearing(d.Logger), id: id, fatal: fatal, holder: newHolder(&d)}
 	var kept *shard.Map
 	if d.Dir != nil {
 		var err error

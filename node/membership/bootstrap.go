@@ -45,11 +45,11 @@ func (d *Deps) record() (own shard.Node, err error) {
 
 // Config says how a node becomes part of a cluster.
 type Config struct {
-	AnyID       bool     // nobody has chosen the node id: that of the directory goes before it
-	AutoID      bool     // an empty directory adds some digits to the node id
-	Lobby       *Lobby   // where the node waits when the directory is empty and it has peers; nil for not at all
-	Bootstrap   bool     // make a cluster when the directory is empty
-	JoinPeers   []string // join the cluster of one of these when it is empty
+	AnyID       bool          // nobody has chosen the node id: that of the directory goes before it
+	AutoID      bool          // an empty directory adds some digits to the node id
+	Lobby       *Bootstrapper // where the node waits when the directory is empty and it has peers; nil for not at all
+	Bootstrap   bool          // make a cluster when the directory is empty
+	JoinPeers   []string      // join the cluster of one of these when it is empty
 	JoinTimeout time.Duration
 	Groups      int                      // of conversations in a new cluster
 	HasToken    bool                     // the operator has given a join token
@@ -174,7 +174,7 @@ func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 		r.unusedToken("the cluster was begun with one")
 		return &p, nil
 	}
-	if _, begun := r.Dir.Promise(shard.Meta); begun || p.Given {
+	if _, begun := r.Dir.Watermark(shard.Meta); begun || p.Given {
 		return &p, nil
 	}
 	err := r.useToken(&p)

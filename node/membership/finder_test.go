@@ -46,11 +46,11 @@ func saying(self shard.Node, others ...shard.Node) peer.Met {
 
 // finderOf makes the finder of n1, which is at "new1", in a cluster whose map has the
 // nodes at "old1" to "old3". present is what it gives to those who dial.
-func finderOf(t *testing.T, p *places, up map[shard.NodeID]bool, named ...string) (f *finder, present func() map[shard.NodeID]string) {
+func finderOf(t *testing.T, p *places, up map[shard.NodeID]bool, named ...string) (f *peerResolver, present func() map[shard.NodeID]string) {
 	t.Helper()
 	var latest *shard.Map
 	p.asked = make(map[string]int)
-	f = &finder{
+	f = &peerResolver{
 		own: member("n1", "new1"), named: named,
 		up: func(id shard.NodeID) bool { return up[id] }, meet: p.meet, log: slog.New(slog.DiscardHandler),
 		wake: make(chan struct{}, 1), secret: func() string { return "" },

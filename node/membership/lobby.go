@@ -27,13 +27,13 @@ const (
 	lobbyJoinTime = 5 * time.Second  // at one peer
 )
 
-// Lobby is where a node with an empty directory stays until one of its peers has a cluster, which it joins,
+// Bootstrapper is where a node with an empty directory stays until one of its peers has a cluster, which it joins,
 // or until an operator has it make one. It never makes one by itself.
 //
 // A node makes a cluster only after it has marked itself as founding, and then every peer has proven that it
 // waits and is not founding. Of two nodes that try at once at least one sees the other's mark, so nodes that
 // name each other never make two (docs/adr/0062-nodes-wait-for-init.md).
-type Lobby struct {
+type Bootstrapper struct {
 	// Open begins to serve other nodes and operators. It is called only if the node has to wait.
 	Open func() (peer.Prover, error)
 	// Told is called whenever the reason for waiting changes.
@@ -53,22 +53,24 @@ type founded struct {
 }
 
 // NewLobby makes a lobby; set its functions before [Resolve] gets it.
-func NewLobby() *Lobby {
-	l := &Lobby{orders: make(chan chan<- founded), left: make(chan struct{})}
+func NewLobby() *Bootstrapper {
+	l := &Bootstrapper{orders: make(chan chan<- founded), left: make(chan struct{})}
 	_, _ = rand.Read(l.id[:]) // ends the process when the system gives nothing
 	l.why.Store(new(string))
 	return l
 }
 
 // Waiter is what the node says to its peers.
-func (l *Lobby) Waiter() peer.Waiter { return peer.Waiter{ID: l.id, Founding: l.founding.Load()} }
+func (l *Bootstrapper) Waiter() peer.Waiter {
+	return peer.Waiter{ID: l.id, Founding: l.founding.Load()}
+}
 
 // Why says what the node waits for.
-func (l *Lobby) Why() string { return *l.why.Load() }
+func (l *Bootstrapper) Why() string { return *l.why.Load() }
 
 // Init has the node make a cluster. It returns when that is decided and on disk. The plan is Given unless the
 // node has drawn the join token, which then is shown nowhere else.
-func (l *Lobby) Init(ctx context.Context) (datadir.Plan, error) {
+func (l *Bootstrapper) Init(ctx context.Context) (datadir.Plan, error) {
 	answer := make(chan founded, 1)
 	select {
 	case l.orders <- answer:

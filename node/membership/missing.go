@@ -26,7 +26,7 @@ func (a *Agent) TellMissing(ctx context.Context) {
 	wg.Wait()
 }
 
-func (f *finder) whyMissing(ctx context.Context, m *shard.Node) string {
+func (f *peerResolver) whyMissing(ctx context.Context, m *shard.Node) string {
 	const elsewhere = " (if it has another address now, name that with --peer)"
 	short, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

@@ -113,7 +113,7 @@ func (a *Agent) Resume(m *shard.Map) error {
 		a.follow(m)
 		return nil
 	}
-	if _, ok := a.Dir.Promise(shard.Meta); !ok {
+	if _, ok := a.Dir.Watermark(shard.Meta); !ok {
 		return nil
 	}
 	if _, unfinished, err := datadir.ReadPlan(a.Dir.Path()); unfinished || err != nil {

@@ -34,7 +34,7 @@ type PoolDeps struct {
 	// nobody.
 	Follows func() *fanout.Follows
 	// Presence is the front of this process; nil for none.
-	Presence func() *presence.Front
+	Presence func() *presence.Tracker
 	Logger   *slog.Logger
 	Tracer   *trace.Tracer // nil for none
 }

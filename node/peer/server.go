@@ -48,8 +48,8 @@ type ServerDeps struct {
 	Control  Control
 	Copies   Copies
 	Archives Archives
-	Fronts   Directory       // nil for none
-	Homes    *presence.Homes // nil for none
+	Fronts   Directory        // nil for none
+	Homes    *presence.Owners // nil for none
 	// Typing tells who has a conversation open that a user writes there, if he may; nil for nobody.
 	Typing func(conv chat.ConvID, user chat.UserID)
 	// Meet is told where a node of the cluster says that it is reached, and gives the

@@ -191,7 +191,7 @@ func (r *building) place(ctx context.Context, groups []*store.GroupState) error 
 		return r.loadAndRegroup(ctx, groups)
 	}
 	err := r.load(groups, func(g *store.GroupState) (fsm.Level, error) {
-		return loadGroup(ctx, r.src, g, func(uint64, *fsm.Holding) error { return errMoved })
+		return loadGroup(ctx, r.src, g, func(uint64, *fsm.SlotOwnership) error { return errMoved })
 	})
 	if !errors.Is(err, errMoved) {
 		return err

@@ -46,7 +46,7 @@ func (r *building) restoreFiles(ctx context.Context, state *store.GroupState) er
 			if err == nil && restored && f.Where == rows.InBucket {
 				f.Where = rows.OnNodes
 				key := f.Key.Row(group)
-				err = batch.Set(key, fsm.Seal(key, rows.Append(nil, f)))
+				err = batch.Set(key, fsm.AppendChecksum(key, rows.Append(nil, f)))
 			}
 			if err != nil {
 				batch.Close()

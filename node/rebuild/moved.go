@@ -26,14 +26,14 @@ type holder struct {
 // claim is a copy of a slot.
 type claim struct {
 	holder
-	age uint64 // as [fsm.Holding.Age]; 0 for the copy in a group that never took part in a move
+	age uint64 // as [fsm.SlotOwnership.Age]; 0 for the copy in a group that never took part in a move
 }
 
 // claims has the newest copy of each slot.
 type claims [shard.Slots]claim
 
 // add notes the copies that a holder has of some slots.
-func (c *claims) add(by holder, h *fsm.Holding, slots shard.SlotSet) {
+func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	for s := range slots.All() {
 		if h.Age() >= c[s].age {
 			c[s] = claim{by, h.Age()}
@@ -56,8 +56,8 @@ func (c *claims) released() (all []holder) {
 
 // load is [loadGroup], and notes which slots the group has had.
 func (c *claims) load(ctx context.Context, src Source, state *store.GroupState) (fsm.Level, error) {
-	var last *fsm.Holding
-	level, err := loadGroup(ctx, src, state, func(index uint64, h *fsm.Holding) error {
+	var last *fsm.SlotOwnership
+	level, err := loadGroup(ctx, src, state, func(index uint64, h *fsm.SlotOwnership) error {
 		if last != nil && last.Step == fsm.Frozen && h.Step != fsm.Frozen {
 			c.add(holder{state.ID(), index}, last, last.Shown().Minus(h.Shown()))
 		}

@@ -24,7 +24,7 @@ import (
 type tea struct {
 	*backuptest.Cluster
 	t            *testing.T
-	place        *backup.Place
+	place        *backup.Repository
 	first, other shard.GroupID // of tea at the start
 	ids          uint64
 }

@@ -156,7 +156,7 @@ func describe(w fsm.Writer, group uint32, level fsm.Level, hasFeeds bool) error 
 		next, err = rows.NextConv(w, fsm.AppendPrefix(nil, group, fsm.AreaConv))
 	}
 	key := rows.BackfillKey(group)
-	return errors.Join(err, w.Set(key, fsm.Seal(key, next)), fsm.WriteLevel(w, group, level), user.RecountTargets(w, group), recountFiles(w, group))
+	return errors.Join(err, w.Set(key, fsm.AppendChecksum(key, next)), fsm.WriteLevel(w, group, level), user.RecountTargets(w, group), recountFiles(w, group))
 }
 
 // recountFiles writes what the files of each user, and of all, come to in a group.
@@ -173,7 +173,7 @@ func recountFiles(w fsm.Writer, group uint32) error {
 	for of, u := range sums {
 		key := rows.UsageKey(group, rows.UsageOfUser, of)
 		if err == nil && u.Files > 0 {
-			err = w.Set(key, fsm.Seal(key, rows.Append(nil, &u)))
+			err = w.Set(key, fsm.AppendChecksum(key, rows.Append(nil, &u)))
 		}
 	}
 	return err

@@ -136,7 +136,7 @@ func TestRegroupRefuses(t *testing.T) {
 	} {
 		w, dir := newWorld(t, 1, fsm.Level3), t.TempDir()
 		b, key := w.groups[0].state.Begin(), []byte("\x00\x00\x00\x01"+tt.row)
-		check(t, b.Set(key, fsm.Seal(key, nil)))
+		check(t, b.Set(key, fsm.AppendChecksum(key, nil)))
 		check(t, b.Commit(w.index+1, worldTerm))
 		_, err := Build(t.Context(), w, Options{DataDir: dir, Node: "r1", Log: "segment", Groups: tt.groups})
 		if left, _ := os.ReadDir(dir); chat.CodeOf(err) != tt.code || len(left) > 0 {

@@ -16,7 +16,7 @@ import (
 
 // loadGroup installs the snapshot of a group and replays its tail. It gives the level that the group has then. held, unless
 // nil, is told of the group's holding at each index, if it has one.
-func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.Holding) error) (fsm.Level, error) {
+func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.SlotOwnership) error) (fsm.Level, error) {
 	in, err := state.NewInstall()
 	if err != nil {
 		return 0, err
@@ -86,7 +86,7 @@ func (r replayer) apply(e Entry) error {
 	return b.Commit(e.Index, e.Term)
 }
 
-func (r replayer) tell(held func(index uint64, h *fsm.Holding) error) error {
+func (r replayer) tell(held func(index uint64, h *fsm.SlotOwnership) error) error {
 	if held == nil {
 		return nil
 	}

@@ -37,7 +37,7 @@ func (f *Finding) Lost() bool { return f.From == "" && !f.FromBackup }
 
 // replica is the copy of a group in one directory.
 type replica struct {
-	raftgroup.Remains
+	raftgroup.OfflineState
 	node  shard.NodeID
 	state *store.GroupState
 	log   store.GroupLog
@@ -64,7 +64,7 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best
 			sound = append(sound, r.node)
 		}
 		// What can be read of a damaged log is still the beginning of a real one, and may be more than any other has.
-		if best == nil || r.Compare(&best.Remains) > 0 {
+		if best == nil || r.Compare(&best.OfflineState) > 0 {
 			best = r
 		}
 	}
@@ -103,8 +103,8 @@ func (d *survivor) examine(ctx context.Context, g shard.GroupID) (r *replica, er
 	if r.log, err = d.Logs.Group(g); err != nil {
 		return r, err
 	}
-	promise, _ := d.Dir.Promise(g)
-	if r.Remains, err = raftgroup.Examine(r.log, r.state, promise); err != nil {
+	promise, _ := d.Dir.Watermark(g)
+	if r.OfflineState, err = raftgroup.Examine(r.log, r.state, promise); err != nil {
 		return r, err
 	}
 	if d.Damage != nil {
@@ -124,7 +124,7 @@ func (r *replica) measure(ctx context.Context) error {
 	r.bytes = r.TailBytes
 	err = v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaGroup), fsm.AppendPrefix(nil, g, fsm.AreaEnd), false, func(key, val []byte) (bool, error) {
 		r.bytes += uint64(len(key) + len(val))
-		if _, err := fsm.Open(key, val); err != nil {
+		if _, err := fsm.VerifyChecksum(key, val); err != nil {
 			return false, err
 		}
 		return true, ctx.Err()

@@ -103,7 +103,7 @@ type Grant struct {
 
 // askAll asks all groups that have users and conversations the same, and has each of these in one answer.
 func (s *Service) askAll(ctx context.Context, op string, request func() ([]byte, error)) ([]router.GroupRead, error) {
-	return router.Steady(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) { return s.askGroups(ctx, op, m.Holders(), request) })
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) { return s.askGroups(ctx, op, m.Holders(), request) })
 }
 
 // askGroups asks groups the same, which all have to answer.

@@ -123,7 +123,7 @@ func (s *Service) AddKey(ctx context.Context, u chat.UserID, name string, scopes
 
 // Accounts lists all accounts, in no order.
 func (s *Service) Accounts(ctx context.Context) ([]user.Account, error) {
-	return router.Steady(s.deps.Store, func(m *shard.Map) ([]user.Account, error) { return s.accountsIn(ctx, m.Holders()) })
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]user.Account, error) { return s.accountsIn(ctx, m.Holders()) })
 }
 
 func (s *Service) accountsIn(ctx context.Context, groups []shard.GroupID) (all []user.Account, err error) {

@@ -81,7 +81,7 @@ func (s *Service) Finish(ctx context.Context, led []shard.GroupID) error {
 
 // leave ends the memberships of a deleted user.
 func (s *Service) leave(ctx context.Context, u chat.UserID) error {
-	_, failed := router.Steady(s.deps.Store, func(m *shard.Map) (_ struct{}, failed error) {
+	_, failed := router.WithStableMap(s.deps.Store, func(m *shard.Map) (_ struct{}, failed error) {
 		for _, g := range m.Holders() {
 			failed = cmp.Or(failed, s.leaveGroup(ctx, u, g))
 		}

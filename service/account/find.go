@@ -110,7 +110,7 @@ func byGroup(m *shard.Map, keys []fsm.UserKey) map[shard.GroupID][]fsm.UserKey {
 
 // readSome sends the requests that ask makes by the map, and calls take with the answers that come in time.
 func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.GroupRead, error), take func(answer []byte) error) (partial bool, err error) {
-	parts, err := router.Steady(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) {
+	parts, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) {
 		parts, err := ask(m)
 		if err != nil {
 			return nil, err

@@ -19,7 +19,7 @@ func (s *Service) HasLevel3() bool { return s.deps.Store.Level() >= fsm.Level3 }
 
 // Conversations lists, by id, all of which a user is or was a member. It fails unless every group answers.
 func (s *Service) Conversations(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
-	return router.Steady(s.deps.Store, func(m *shard.Map) ([]chat.ConvID, error) { return s.conversationsIn(ctx, m.Holders(), u) })
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]chat.ConvID, error) { return s.conversationsIn(ctx, m.Holders(), u) })
 }
 
 func (s *Service) conversationsIn(ctx context.Context, groups []shard.GroupID, u chat.UserID) (all []chat.ConvID, err error) {

@@ -19,7 +19,7 @@ func (s *Service) Profiles(ctx context.Context, users []chat.UserID) (map[chat.U
 	if err := s.needLevel3(op); err != nil {
 		return nil, err
 	}
-	return router.Steady(s.deps.Store, func(m *shard.Map) (map[chat.UserID][]byte, error) { return s.profiles(ctx, op, m, users) })
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID][]byte, error) { return s.profiles(ctx, op, m, users) })
 }
 
 func (s *Service) profiles(ctx context.Context, op string, m *shard.Map, users []chat.UserID) (map[chat.UserID][]byte, error) {

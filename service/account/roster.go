@@ -76,7 +76,7 @@ func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 	case o.Gone:
 		err = r.s.releaseAddress(ctx, o.User)
 	case o.Active: // providers scramble the names of those who have left
-		err = r.s.Provision(ctx, o.User, Colleague{Name: o.Name, Address: o.Address})
+		err = r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address})
 	}
 	switch chat.CodeOf(err) {
 	case chat.OK, chat.Conflict: // which says that a later order has come first

@@ -64,7 +64,7 @@ func hasParts(sizes map[string]int64, dir string, parts []Part) error {
 }
 
 // listFulls finds the full backups by their objects alone, the oldest first.
-func (p *Place) listFulls(ctx context.Context) (all []*Full, err error) {
+func (p *Repository) listFulls(ctx context.Context) (all []*Full, err error) {
 	list, err := p.objects.list(ctx, fullDir)
 	byName := map[string]*Full{}
 	for _, o := range list {
@@ -82,7 +82,7 @@ func (p *Place) listFulls(ctx context.Context) (all []*Full, err error) {
 }
 
 // readManifest fills in a full backup. Damage is no error of it.
-func (p *Place) readManifest(ctx context.Context, l label, f *Full) error {
+func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) error {
 	at := slices.IndexFunc(f.objects, func(o object) bool { return o.name == f.dir()+manifestFile })
 	if f.Cut = at < 0; f.Cut {
 		return nil
@@ -111,12 +111,12 @@ type Catalog struct {
 	Fulls      []*Full     // the oldest first
 	Increments []Increment // the same
 
-	label  label
+	label  repoConfig
 	drafts []object // of increments that were never finished
 }
 
 // List finds out what a place has. It reads manifests and names, and needs no key.
-func (p *Place) List(ctx context.Context) (*Catalog, error) {
+func (p *Repository) List(ctx context.Context) (*Catalog, error) {
 	l, err := p.openLabel(ctx, opRead)
 	if err != nil {
 		return nil, err
@@ -125,7 +125,7 @@ func (p *Place) List(ctx context.Context) (*Catalog, error) {
 	return c, p.explain(opRead, err)
 }
 
-func (p *Place) catalog(ctx context.Context, l label) (c *Catalog, err error) {
+func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err error) {
 	c = &Catalog{Cluster: l.Cluster, Encrypted: l.encrypted(), label: l}
 	if c.Fulls, err = p.listFulls(ctx); err != nil {
 		return nil, err
@@ -159,7 +159,7 @@ func (c *Catalog) newest() *Full {
 
 // firstBehind finds the first increment that may have entries which a full backup lacks. Their times only say where to
 // look, since two machines may have made them.
-func (p *Place) firstBehind(ctx context.Context, c *Catalog, f *Full) (int, error) {
+func (p *Repository) firstBehind(ctx context.Context, c *Catalog, f *Full) (int, error) {
 	i, _ := slices.BinarySearchFunc(c.Increments, f.Started, func(inc Increment, t time.Time) int { return inc.Time.Compare(t) })
 	for ; i > 0; i-- {
 		h, err := p.readHeader(ctx, c.label, c.Increments[i-1])

@@ -106,7 +106,7 @@ func (s salt) hide(sum []byte) []byte {
 }
 
 // newKey derives the salt from the public keys, which the place does not have, so that every run finds it again.
-func (p *Place) newKey(cluster string) (*Key, salt, error) {
+func (p *Repository) newKey(cluster string) (*Key, salt, error) {
 	if len(p.o.Recipients) == 0 {
 		return nil, nil, nil
 	}
@@ -122,7 +122,7 @@ func (p *Place) newKey(cluster string) (*Key, salt, error) {
 }
 
 // openKey gives the salt of a key, which may be nil. It thus shows that the identities open what has that key.
-func (p *Place) openKey(k *Key) (salt, error) {
+func (p *Repository) openKey(k *Key) (salt, error) {
 	if k == nil {
 		return nil, nil
 	}
@@ -137,7 +137,7 @@ func (p *Place) openKey(k *Key) (salt, error) {
 }
 
 // encrypting encrypts what is written to it, if there are recipients.
-func (p *Place) encrypting(to io.Writer) (io.WriteCloser, error) {
+func (p *Repository) encrypting(to io.Writer) (io.WriteCloser, error) {
 	if len(p.o.Recipients) == 0 {
 		return nopCloser{to}, nil
 	}
@@ -148,7 +148,7 @@ type nopCloser struct{ io.Writer }
 
 func (nopCloser) Close() error { return nil }
 
-func (p *Place) encrypt(plain []byte) ([]byte, error) {
+func (p *Repository) encrypt(plain []byte) ([]byte, error) {
 	if len(p.o.Recipients) == 0 {
 		return plain, nil
 	}
@@ -162,11 +162,11 @@ func (p *Place) encrypt(plain []byte) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-func (p *Place) decrypting(from io.Reader) (io.Reader, error) {
+func (p *Repository) decrypting(from io.Reader) (io.Reader, error) {
 	return age.Decrypt(from, p.o.Identities...)
 }
 
-func (p *Place) decrypt(stored []byte) ([]byte, error) {
+func (p *Repository) decrypt(stored []byte) ([]byte, error) {
 	r, err := p.decrypting(bytes.NewReader(stored))
 	if err != nil {
 		return nil, err

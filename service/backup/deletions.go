@@ -114,7 +114,7 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch str
 		return err
 	}
 	var seen uint64 // the last move whose frozen slots were looked at
-	err = d.newest.build(ctx, newest, func(h *fsm.Holding, timeMS int64) error {
+	err = d.newest.build(ctx, newest, func(h *fsm.SlotOwnership, timeMS int64) error {
 		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < d.since.UnixMilli() {
 			return nil
 		}
@@ -173,7 +173,7 @@ type laterConv struct {
 }
 
 // build brings an empty state to the point, and calls passed with each state on the way.
-func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func(h *fsm.Holding, timeMS int64) error) error {
+func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func(h *fsm.SlotOwnership, timeMS int64) error) error {
 	in, err := state.NewInstall()
 	if err != nil {
 		return err

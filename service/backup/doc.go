@@ -9,7 +9,7 @@
 //	B2  Nothing is written over another backup, and a run that fails removes what it has made, but for uploaded
 //	    files: the next run needs them.
 //	B3  What a manifest names was checked on its way in, down to each row, and is checked on its way out.
-//	B4  An uploaded file lies once in a place, under a name made of its hash. Only [Place.Prune] removes one.
+//	B4  An uploaded file lies once in a place, under a name made of its hash. Only [Repository.Prune] removes one.
 //	B5  A group's log is replayed without a gap, or not at all.
 //	B6  A place is encrypted or plain for good. Making and pruning backups needs no secret key.
 //	B7  There is no lock that a crash could leave behind.

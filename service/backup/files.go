@@ -65,7 +65,7 @@ func (s salt) nameOfSum(sum []byte) string {
 }
 
 // surveyRows checks the stream of a group, tells of the files that its rows name, and sets holding if it has one.
-func surveyRows(g shard.GroupID, visit func(rows.File), holding **fsm.Holding) *store.Survey {
+func surveyRows(g shard.GroupID, visit func(rows.File), holding **fsm.SlotOwnership) *store.Survey {
 	want := fsm.HoldingKey(uint32(g))
 	return store.NewSurvey().Visit(func(key, val []byte) error {
 		if bytes.Equal(key, want[fsm.GroupBytes:]) {
@@ -103,7 +103,7 @@ func uploadsOf(list []rows.File) (all []upload) {
 
 // fileCopier copies the files of one full backup, snapshot or increment.
 type fileCopier struct {
-	*Place
+	*Repository
 	src   Source
 	salt  salt
 	pace  *pacer
@@ -112,8 +112,8 @@ type fileCopier struct {
 	there sync.Map        // the sizes of objects that the place has, by name
 }
 
-func (p *Place) newFileCopier(src Source, s salt) *fileCopier {
-	return &fileCopier{Place: p, src: src, salt: s, pace: &p.pace, named: map[string]bool{}}
+func (p *Repository) newFileCopier(src Source, s salt) *fileCopier {
+	return &fileCopier{Repository: p, src: src, salt: s, pace: &p.pace, named: map[string]bool{}}
 }
 
 // survey finds what need not be copied.
@@ -131,7 +131,7 @@ func (c *fileCopier) copyAll(ctx context.Context, list []rows.File) error {
 		return nil
 	}
 	return inOrder(ctx, filesAhead, uploadsOf(list), func(ctx context.Context, u upload) (_ struct{}, err error) {
-		return struct{}{}, c.patiently(ctx, u.String(), func() error { return c.fetch(ctx, u) })
+		return struct{}{}, c.retry(ctx, u.String(), func() error { return c.fetch(ctx, u) })
 	}, func(u upload, _ struct{}, err error) error { return c.done(u, err) })
 }
 
@@ -222,7 +222,7 @@ func (c *fileCopier) names() []string { return slices.Sorted(maps.Keys(c.named))
 
 // writeNames lists the objects that a backup needs, so that pruning needs neither its rows nor a key.
 func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error) {
-	w := &partWriter{ctx: ctx, place: c.Place, dir: dir, series: namesSeries}
+	w := &partWriter{ctx: ctx, place: c.Repository, dir: dir, series: namesSeries}
 	for _, name := range c.names() {
 		if _, err := io.WriteString(w, name+"\n"); err != nil {
 			return nil, err
@@ -231,7 +231,7 @@ func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error)
 	return w.finish()
 }
 
-func (p *Place) readNames(ctx context.Context, dir string, parts []Part) ([]string, error) {
+func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) ([]string, error) {
 	var text strings.Builder
 	err := p.copyStream(ctx, stream{dir: dir, parts: parts}, &text)
 	return strings.Fields(text.String()), err
@@ -241,7 +241,7 @@ func (p *Place) readNames(ctx context.Context, dir string, parts []Part) ([]stri
 const previewBytesMax = 16 << 20
 
 // openFile reads an uploaded file. What is damaged fails with the code corrupt, at the latest where it should end.
-func (p *Place) openFile(ctx context.Context, o object, s salt) (io.ReadCloser, error) {
+func (p *Repository) openFile(ctx context.Context, o object, s salt) (io.ReadCloser, error) {
 	raw, err := p.objects.open(ctx, o.name, 0, o.size)
 	if err != nil {
 		return nil, err

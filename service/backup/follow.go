@@ -34,9 +34,9 @@ type Schedule struct {
 
 // follower adds increments to a place. One goroutine makes rounds.
 type follower struct {
-	*Place
+	*Repository
 	src     Source
-	label   label
+	label   repoConfig
 	archive string // its name to the nodes
 	key     *Key
 	salt    salt
@@ -55,9 +55,9 @@ type follower struct {
 
 // Increment saves what was acknowledged since the last backup, and says up to which moment all is saved then. A place
 // without a full backup gets one first.
-func (p *Place) Increment(ctx context.Context, src Source, took func(*Full)) (until time.Time, err error) {
+func (p *Repository) Increment(ctx context.Context, src Source, took func(*Full)) (until time.Time, err error) {
 	err = p.following(ctx, src, took, func(f *follower) error {
-		return p.patiently(ctx, "the log", func() error {
+		return p.retry(ctx, "the log", func() error {
 			r, err := f.catchUp(ctx)
 			if err == nil {
 				until = r.Started
@@ -70,7 +70,7 @@ func (p *Place) Increment(ctx context.Context, src Source, took func(*Full)) (un
 
 // Follow makes increments and full backups until ctx ends, and then a last increment. It outlasts failures of the
 // cluster and of the place, and ends before only with an error that an operator has to mend.
-func (p *Place) Follow(ctx context.Context, src Source, s Schedule) error {
+func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 	return p.explain(opTake, p.following(ctx, src, s.Took, func(f *follower) error {
 		var fulls sync.WaitGroup
 		defer fulls.Wait()
@@ -91,7 +91,7 @@ func (p *Place) Follow(ctx context.Context, src Source, s Schedule) error {
 }
 
 // following finds where the place is, and has the nodes keep their logs from there on while run runs.
-func (p *Place) following(ctx context.Context, src Source, took func(*Full), run func(*follower) error) error {
+func (p *Repository) following(ctx context.Context, src Source, took func(*Full), run func(*follower) error) error {
 	if err := p.Prunable(); err != nil { // what follows has to be pruned some day
 		return err
 	}
@@ -100,7 +100,7 @@ func (p *Place) following(ctx context.Context, src Source, took func(*Full), run
 		return err
 	}
 	host, _ := os.Hostname() // equal paths on two machines are two places
-	f := &follower{Place: p, src: src, archive: hexSum([]byte(host + " " + p.String()))[:16], level: m.Level, at: make([]section, len(m.Groups)-1)}
+	f := &follower{Repository: p, src: src, archive: hexSum([]byte(host + " " + p.String()))[:16], level: m.Level, at: make([]section, len(m.Groups)-1)}
 	f.held = make(map[shard.GroupID]held)
 	f.saw(m)
 	if f.label, _, err = p.admit(ctx, m.Cluster); err != nil {
@@ -113,7 +113,7 @@ func (p *Place) following(ctx context.Context, src Source, took func(*Full), run
 	if err != nil {
 		return err
 	}
-	if err := p.patiently(ctx, "keeping the logs", func() error { return src.Report(ctx, f.progress()) }); err != nil {
+	if err := p.retry(ctx, "keeping the logs", func() error { return src.Report(ctx, f.progress()) }); err != nil {
 		return err
 	}
 	var holding sync.WaitGroup

@@ -20,7 +20,7 @@ type held struct {
 }
 
 // holdBack keeps the snapshot of a group that has taken part in moves. m is a map from after it was taken.
-func (r *round) holdBack(s section, h *fsm.Holding, m *shard.Map) {
+func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	all := h.Shown()
 	for _, earlier := range r.held {
 		all = all.Union(earlier.shown)

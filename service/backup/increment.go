@@ -136,7 +136,7 @@ func (s *section) sound(g shard.GroupID) bool {
 	return s.Group == g && s.After <= s.Last && s.Plain >= 0 && s.Bytes >= 0 && s.Bytes <= storedBytesMax && (s.Bytes == 0 || len(s.SHA256) == 2*sha256.Size)
 }
 
-func (p *Place) readHeader(ctx context.Context, l label, inc Increment) (*header, error) {
+func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment) (*header, error) {
 	if inc.Cut || inc.size < lengthBytes {
 		return nil, damagef("%s has %d bytes and had %d", inc.name, inc.size, inc.Bytes)
 	}
@@ -161,11 +161,11 @@ func (p *Place) readHeader(ctx context.Context, l label, inc Increment) (*header
 }
 
 // eachHeader reads the headers of increments, and hands them to use in order.
-func (p *Place) eachHeader(ctx context.Context, l label, list []Increment, use func(Increment, *header, error) error) error {
+func (p *Repository) eachHeader(ctx context.Context, l repoConfig, list []Increment, use func(Increment, *header, error) error) error {
 	return inOrder(ctx, objectsAhead, list, func(ctx context.Context, inc Increment) (*header, error) { return p.readHeader(ctx, l, inc) }, use)
 }
 
-func (p *Place) readSegment(ctx context.Context, s *section) (tail.Segment, error) {
+func (p *Repository) readSegment(ctx context.Context, s *section) (tail.Segment, error) {
 	plain, err := p.unpack(ctx, s.at)
 	if err != nil {
 		return tail.Segment{}, err

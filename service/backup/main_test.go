@@ -37,7 +37,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func open(t *testing.T, dest string, o Options) *Place {
+func open(t *testing.T, dest string, o Options) *Repository {
 	t.Helper()
 	o.Getenv, o.pause = s3test.Getenv, time.Millisecond
 	p, err := Open(dest, o)
@@ -89,7 +89,7 @@ func tree(t *testing.T, dir string) []string {
 // scene is a cluster and its place, with a clock that goes on by a millisecond whenever it is read.
 type scene struct {
 	*backuptest.Cluster
-	*Place
+	*Repository
 	t     *testing.T
 	dest  string
 	clock atomic.Int64
@@ -113,7 +113,7 @@ func newScene(t *testing.T, groups int, dest string, o Options) *scene {
 
 func (s *scene) reopen(o Options) {
 	o.now = s.Now
-	s.Place = open(s.t, s.dest, o)
+	s.Repository = open(s.t, s.dest, o)
 }
 
 func newID() chat.ClientID { return chat.ClientID(uuid.New()) }
@@ -177,7 +177,7 @@ func (s *scene) restore(at time.Time) (*Point, *store.State) {
 	state := must(store.OpenState(s.t.TempDir(), store.StateOptions{CacheBytes: 1 << 20, BufferBytes: 1 << 20}))
 	s.t.Cleanup(func() { state.Close() })
 	for g := range s.convs {
-		if err := pt.build(s.t.Context(), must(state.Group(shard.GroupID(g+1))), func(*fsm.Holding, int64) error { return nil }); err != nil {
+		if err := pt.build(s.t.Context(), must(state.Group(shard.GroupID(g+1))), func(*fsm.SlotOwnership, int64) error { return nil }); err != nil {
 			s.t.Fatal(err)
 		}
 	}

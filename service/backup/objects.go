@@ -57,7 +57,7 @@ func ofPlace(err error) error {
 }
 
 // put writes an object.
-func (p *Place) put(ctx context.Context, name string, content []byte) error {
+func (p *Repository) put(ctx context.Context, name string, content []byte) error {
 	d, err := p.objects.create(name)
 	if err != nil {
 		return ofPlace(err)
@@ -70,7 +70,7 @@ func (p *Place) put(ctx context.Context, name string, content []byte) error {
 }
 
 // get reads a range of an object, which has to be there in full.
-func (p *Place) get(ctx context.Context, name string, offset, length int64) ([]byte, error) {
+func (p *Repository) get(ctx context.Context, name string, offset, length int64) ([]byte, error) {
 	r, err := p.objects.open(ctx, name, offset, length)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, damagef("%s is missing", name)

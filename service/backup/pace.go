@@ -19,14 +19,14 @@ import (
 // another leader to be elected, and for a node to be given up.
 const triesMax = 12
 
-// patiently does what may meet a node that has just died, until it is done or will not be.
-func (p *Place) patiently(ctx context.Context, what string, do func() error) error {
+// retry does what may meet a node that has just died, until it is done or will not be.
+func (p *Repository) retry(ctx context.Context, what string, do func() error) error {
 	for try := 1; ; try++ {
 		err := do()
 		if err != nil && ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if _, here := errors.AsType[placeError](err); err == nil || here || try == triesMax || !passing(err) {
+		if _, here := errors.AsType[placeError](err); err == nil || here || try == triesMax || !retryable(err) {
 			return err
 		}
 		p.o.Note(fmt.Sprintf("%s is asked for again: %s", what, humanize.Reason(err)))
@@ -36,13 +36,13 @@ func (p *Place) patiently(ctx context.Context, what string, do func() error) err
 	}
 }
 
-// passing reports whether asking again may help.
-func passing(err error) bool {
+// retryable reports whether asking again may help.
+func retryable(err error) bool {
 	return errors.Is(err, store.ErrIncomplete) || wire.FaultOf(chat.CodeOf(err)).Retry
 }
 
 // backOff is the pause after so many failures in a row.
-func (p *Place) backOff(failures int) time.Duration {
+func (p *Repository) backOff(failures int) time.Duration {
 	return min(p.o.pause<<min(failures-1, 5), 20*p.o.pause)
 }
 

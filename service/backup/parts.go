@@ -14,7 +14,7 @@ func hexSum(b []byte) string {
 }
 
 // pack compresses, and encrypts what is secret if there are recipients. The result may lie in scratch.
-func (p *Place) pack(scratch, plain []byte, secret bool) ([]byte, error) {
+func (p *Repository) pack(scratch, plain []byte, secret bool) ([]byte, error) {
 	packed := p.zip.EncodeAll(plain, scratch[:0])
 	if !secret {
 		return packed, nil
@@ -31,7 +31,7 @@ type stored struct {
 }
 
 // check reads packed bytes and compares their hash, which needs no key.
-func (p *Place) check(ctx context.Context, s stored) ([]byte, error) {
+func (p *Repository) check(ctx context.Context, s stored) ([]byte, error) {
 	b, err := p.get(ctx, s.name, s.offset, s.size)
 	if err == nil && hexSum(b) != s.sha256 {
 		return nil, damagef("%s is damaged", s.name)
@@ -40,7 +40,7 @@ func (p *Place) check(ctx context.Context, s stored) ([]byte, error) {
 }
 
 // unpack gives what was packed.
-func (p *Place) unpack(ctx context.Context, s stored) ([]byte, error) {
+func (p *Repository) unpack(ctx context.Context, s stored) ([]byte, error) {
 	b, err := p.check(ctx, s)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func (s stream) stored(part Part) stored {
 }
 
 // copyStream writes a stream. Nothing of a damaged part is written.
-func (p *Place) copyStream(ctx context.Context, s stream, to io.Writer) error {
+func (p *Repository) copyStream(ctx context.Context, s stream, to io.Writer) error {
 	return inOrder(ctx, partsAhead, s.parts,
 		func(ctx context.Context, part Part) ([]byte, error) { return p.unpack(ctx, s.stored(part)) },
 		func(_ Part, plain []byte, err error) error {
@@ -83,7 +83,7 @@ func (p *Place) copyStream(ctx context.Context, s stream, to io.Writer) error {
 // partWriter cuts a stream into parts. One is packed and stored while the next is filled.
 type partWriter struct {
 	ctx    context.Context //nolint:containedctx // Write has no parameter for it
-	place  *Place
+	place  *Repository
 	dir    string
 	series string // what the names of the parts begin with
 	secret bool
@@ -96,7 +96,7 @@ type partWriter struct {
 // partBuffer is the memory for one part. Fresh memory for each would take a third of the time of a backup.
 type partBuffer struct{ plain, packed []byte }
 
-func (p *Place) partBuffer() *partBuffer {
+func (p *Repository) partBuffer() *partBuffer {
 	select {
 	case b := <-p.spare:
 		return b
@@ -105,7 +105,7 @@ func (p *Place) partBuffer() *partBuffer {
 	}
 }
 
-func (p *Place) recycle(b *partBuffer) {
+func (p *Repository) recycle(b *partBuffer) {
 	b.plain = b.plain[:0]
 	select {
 	case p.spare <- b:

@@ -24,7 +24,7 @@ type Point struct {
 	Files      FileCount
 	Cut        []string // newer full backups that are not whole
 
-	place   *Place
+	place   *Repository
 	catalog *Catalog
 	at      time.Time // zero for the newest
 	groups  []groupPoint
@@ -45,7 +45,7 @@ type groupPoint struct {
 
 // Point finds what restores the cluster as it was at a moment, or as late as possible before it. The zero time is the
 // newest. The identities have to open it.
-func (p *Place) Point(ctx context.Context, at time.Time) (*Point, error) {
+func (p *Repository) Point(ctx context.Context, at time.Time) (*Point, error) {
 	c, err := p.List(ctx)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func (pt *Point) unlock() error {
 }
 
 // plan needs no key. Of two full backups that were made side by side, the increments may follow the earlier one only.
-func (p *Place) plan(ctx context.Context, c *Catalog, at time.Time) (*Point, error) {
+func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point, error) {
 	var cut []string
 	var failed error
 	for _, f := range slices.Backward(c.Fulls) {
@@ -131,7 +131,7 @@ func (e endsEarly) Error() string { return e.why.Error() }
 func (e endsEarly) Unwrap() error { return e.why }
 
 // broken says why the increments end too early, and how to get what is before.
-func (p *Place) broken(at time.Time, why error) error {
+func (p *Repository) broken(at time.Time, why error) error {
 	if !isDamage(why) {
 		return why
 	}
@@ -140,7 +140,7 @@ func (p *Place) broken(at time.Time, why error) error {
 		"the increments in %s cannot all be restored, %v: restore from another copy, or what came before with --at %s", p, why, Moment(end.before)), end)
 }
 
-func (p *Place) planFrom(ctx context.Context, c *Catalog, base *Full, at time.Time) (*Point, error) {
+func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at time.Time) (*Point, error) {
 	pt := &Point{Base: base, Level: base.Level, Files: base.Files, place: p, catalog: c, at: at, keys: map[string]*Key{}}
 	pt.use(base.Key)
 	for i, g := range base.Groups {
@@ -184,7 +184,7 @@ func (pt *Point) use(k *Key) {
 	}
 }
 
-func (p *Place) checkSections(ctx context.Context, h *header) error {
+func (p *Repository) checkSections(ctx context.Context, h *header) error {
 	for _, s := range h.Groups {
 		if s.Bytes > 0 {
 			if _, err := p.check(ctx, s.at); err != nil {

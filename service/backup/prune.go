@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Pruned is what [Place.Prune] has removed.
+// Pruned is what [Repository.Prune] has removed.
 type Pruned struct {
 	Backups    int   `json:"backups"`
 	Increments int   `json:"increments"`
@@ -18,9 +18,9 @@ type Pruned struct {
 	Bytes      int64 `json:"bytes"` // of all
 }
 
-// pruning is one run of [Place.Prune].
+// pruning is one run of [Repository.Prune].
 type pruning struct {
-	*Place
+	*Repository
 	*Catalog // what stays
 	out      Pruned
 	named    map[string]bool // files, and directories of snapshots
@@ -28,7 +28,7 @@ type pruning struct {
 
 // Prune removes what no moment of the last keep needs; with 0 all backups stay. Then it removes the uploaded files that
 // none names, unless one is being made (busy) or cannot be read.
-func (p *Place) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
+func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 	if err := p.Prunable(); err != nil {
 		return Pruned{}, err
 	}
@@ -36,7 +36,7 @@ func (p *Place) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 	if err != nil {
 		return Pruned{}, err
 	}
-	r := &pruning{Place: p, named: map[string]bool{}}
+	r := &pruning{Repository: p, named: map[string]bool{}}
 	err = r.run(ctx, l, keep)
 	if isDamage(err) {
 		err = chat.Plain(opPrune, chat.Corrupt, "no uploaded file is removed, for "+err.Error()+": see chatnode backup verify", err)
@@ -45,14 +45,14 @@ func (p *Place) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 }
 
 // Prunable refuses a place from which nothing can be removed.
-func (p *Place) Prunable() error {
+func (p *Repository) Prunable() error {
 	if _, is := p.objects.(*tarFile); is {
 		return errOnlyFull(p.String())
 	}
 	return nil
 }
 
-func (r *pruning) run(ctx context.Context, l label, keep time.Duration) error {
+func (r *pruning) run(ctx context.Context, l repoConfig, keep time.Duration) error {
 	files, err := r.objects.list(ctx, filesDir) // first: what comes later belongs to a backup that may not show yet
 	if err != nil {
 		return err
@@ -210,7 +210,7 @@ func (r *pruning) settled() (t time.Time) {
 func (r *pruning) unchanged(ctx context.Context) error {
 	now, err := r.listFulls(ctx)
 	if err == nil && !slices.EqualFunc(now, r.Fulls, func(a, b *Full) bool { return a.Name == b.Name }) {
-		err = fault(opPrune, chat.Busy, "the backups in %s have changed meanwhile: prune again when none is being made", r.Place)
+		err = fault(opPrune, chat.Busy, "the backups in %s have changed meanwhile: prune again when none is being made", r.Repository)
 	}
 	return err
 }
@@ -222,7 +222,7 @@ func (r *pruning) drop(ctx context.Context, list []object) error {
 	return r.removeAll(ctx, list)
 }
 
-func (p *Place) removeAll(ctx context.Context, list []object) error {
+func (p *Repository) removeAll(ctx context.Context, list []object) error {
 	return inOrder(ctx, objectsAhead, list,
 		func(ctx context.Context, o object) (struct{}, error) {
 			return struct{}{}, p.objects.remove(ctx, o.name)
@@ -230,7 +230,7 @@ func (p *Place) removeAll(ctx context.Context, list []object) error {
 		func(_ object, _ struct{}, err error) error { return err })
 }
 
-func (p *Place) removeBelow(ctx context.Context, dir string) error {
+func (p *Repository) removeBelow(ctx context.Context, dir string) error {
 	list, err := p.objects.list(ctx, dir)
 	if err != nil {
 		return err

@@ -91,7 +91,7 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 // twice gives the source the chance to turn to another node.
 func twice(do func() error) error {
 	err := do()
-	if _, here := errors.AsType[placeError](err); err != nil && !here && passing(err) {
+	if _, here := errors.AsType[placeError](err); err != nil && !here && retryable(err) {
 		return do()
 	}
 	return err
@@ -233,7 +233,7 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	if err := files.survey(ctx); err != nil {
 		return err
 	}
-	var h *fsm.Holding
+	var h *fsm.SlotOwnership
 	if snap.Group, h, err = r.snapshot(ctx, r.src, snap.dir(), s.Group, files); err != nil {
 		return err
 	}

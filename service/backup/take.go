@@ -46,7 +46,7 @@ const (
 
 // taking is a full backup that is being made.
 type taking struct {
-	*Place
+	*Repository
 	src      Source
 	tar      *tarFile // nil for other places
 	labelled bool     // by this run
@@ -55,8 +55,8 @@ type taking struct {
 }
 
 // Take makes a full backup beside those that the place has.
-func (p *Place) Take(ctx context.Context, src Source) (*Full, error) {
-	t, started := &taking{Place: p, src: src}, p.now()
+func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
+	t, started := &taking{Repository: p, src: src}, p.now()
 	m, err := p.askMap(ctx, src)
 	if err != nil {
 		return nil, err
@@ -157,7 +157,7 @@ func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 			return "", err
 		}
 	}
-	return "", fault(opTake, chat.Busy, "too many backups begin in %s: try again", t.Place)
+	return "", fault(opTake, chat.Busy, "too many backups begin in %s: try again", t.Repository)
 }
 
 // nextStamp names a backup by the time, and in any case behind the last one: the clock may have been set back.
@@ -225,8 +225,8 @@ func (t *taking) fill(ctx context.Context, m *shard.Map, out *Manifest) error {
 	return nil
 }
 
-func (p *Place) askMap(ctx context.Context, src Source) (m *shard.Map, err error) {
-	err = p.patiently(ctx, "what there is", func() error {
+func (p *Repository) askMap(ctx context.Context, src Source) (m *shard.Map, err error) {
+	err = p.retry(ctx, "what there is", func() error {
 		m, err = src.Map(ctx)
 		return err
 	})
@@ -234,9 +234,9 @@ func (p *Place) askMap(ctx context.Context, src Source) (m *shard.Map, err error
 }
 
 // snapshot copies the state of a group into a directory, and the files that it names. It returns which slots that state has.
-func (p *Place) snapshot(ctx context.Context, src Source, dir string, g shard.GroupID, files *fileCopier) (out Group, h *fsm.Holding, err error) {
+func (p *Repository) snapshot(ctx context.Context, src Source, dir string, g shard.GroupID, files *fileCopier) (out Group, h *fsm.SlotOwnership, err error) {
 	var named []rows.File
-	err = p.patiently(ctx, fmt.Sprintf("group %d", g), func() error {
+	err = p.retry(ctx, fmt.Sprintf("group %d", g), func() error {
 		named, h = nil, nil
 		out, err = p.copyGroup(ctx, src, dir, g, surveyRows(g, func(f rows.File) { named = append(named, f) }, &h))
 		return err
@@ -248,7 +248,7 @@ func (p *Place) snapshot(ctx context.Context, src Source, dir string, g shard.Gr
 }
 
 // copyGroup takes the stream of a group once.
-func (p *Place) copyGroup(ctx context.Context, src Source, dir string, g shard.GroupID, survey *store.Survey) (Group, error) {
+func (p *Repository) copyGroup(ctx context.Context, src Source, dir string, g shard.GroupID, survey *store.Survey) (Group, error) {
 	select {
 	case p.stream <- struct{}{}:
 		defer func() { <-p.stream }()

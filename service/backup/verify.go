@@ -15,7 +15,7 @@ import (
 // faultsMax bounds the faults that are named.
 const faultsMax = 100
 
-// Verified is what [Place.Verify] has found.
+// Verified is what [Repository.Verify] has found.
 type Verified struct {
 	Backups    int       `json:"backups"` // full ones with a manifest
 	Increments int       `json:"increments"`
@@ -27,7 +27,7 @@ type Verified struct {
 }
 
 type verifying struct {
-	*Place
+	*Repository
 	*Catalog
 	out   Verified
 	named map[string]salt
@@ -35,12 +35,12 @@ type verifying struct {
 }
 
 // Verify reads all that the backups of a place name. Damage is no error of it.
-func (p *Place) Verify(ctx context.Context) (Verified, error) {
+func (p *Repository) Verify(ctx context.Context) (Verified, error) {
 	c, err := p.List(ctx)
 	if err != nil {
 		return Verified{}, err
 	}
-	v := &verifying{Place: p, Catalog: c, named: map[string]salt{}, salts: map[string]salt{}}
+	v := &verifying{Repository: p, Catalog: c, named: map[string]salt{}, salts: map[string]salt{}}
 	v.out = Verified{Increments: len(c.Increments), Locked: c.Encrypted && len(p.o.Identities) == 0, Cut: []string{}, Faults: []string{}}
 	for _, step := range []func(context.Context) error{v.frame, v.fulls, v.increments, v.files, v.newestPoint} {
 		if err := v.found(step(ctx)); err != nil {

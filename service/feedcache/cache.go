@@ -36,7 +36,7 @@ type owner struct {
 type kept struct {
 	*reads.List
 	at      store.Revision
-	holding *fsm.Holding
+	holding *fsm.SlotOwnership
 }
 
 // New makes an empty cache.

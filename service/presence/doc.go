@@ -1,7 +1,7 @@
 // Package presence knows who is online.
 //
-// It has two sides. A [Front] is where clients are connected: it counts their
-// heartbeats, and keeps what its clients have on their screens. The [Homes] of a node
+// It has two sides. A [Tracker] is where clients are connected: it counts their
+// heartbeats, and keeps what its clients have on their screens. The [Owners] of a node
 // are the tables of the groups that it leads: a user's home is the node that leads the
 // group of his id, and it alone decides what others see of him. Both talk over a
 // stream, which is the lease: there are no others. Nothing of this is on disk but when

@@ -19,7 +19,7 @@ const (
 
 // home is the table of one group on its leader.
 type home struct {
-	*Homes
+	*Owners
 	group shard.GroupID
 	begun int64
 

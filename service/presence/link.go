@@ -11,7 +11,7 @@ import (
 const waitingMax = 1 << 20
 
 // Link connects a front with the homes of the same process until ctx ends.
-func Link(ctx context.Context, node shard.NodeID, f *Front, h *Homes) {
+func Link(ctx context.Context, node shard.NodeID, f *Tracker, h *Owners) {
 	for ctx.Err() == nil {
 		ctx, cancel := context.WithCancel(ctx)
 		there, back := newPipe(cancel), newPipe(cancel)

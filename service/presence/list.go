@@ -13,7 +13,7 @@ import (
 // When it is asked again who may still be seen.
 const (
 	lookAgain  = 5 * time.Minute // where removals are heard of they count at once
-	lookDirect = time.Hour       // in direct conversations, where [Front.Blocked] says what may change
+	lookDirect = time.Hour       // in direct conversations, where [Tracker.Blocked] says what may change
 	lookSoon   = time.Second     // after nobody could say it of some users, and twice as long each time,
 	lookLatest = time.Minute     // up to this
 )
@@ -323,7 +323,7 @@ func (v *Viewer) forgetAll(conv chat.ConvID) {
 
 // Removed says that a user is no member of a conversation any more: nobody sees him there, and he sees
 // nobody.
-func (f *Front) Removed(conv chat.ConvID, user chat.UserID) {
+func (f *Tracker) Removed(conv chat.ConvID, user chat.UserID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for v := range f.lists[conv] {
@@ -339,7 +339,7 @@ func (f *Front) Removed(conv chat.ConvID, user chat.UserID) {
 }
 
 // heard is what FrontDeps.Heard says. The lock is not held.
-func (f *Front) heard(conv chat.ConvID) uint64 {
+func (f *Tracker) heard(conv chat.ConvID) uint64 {
 	if f.deps.Heard == nil || conv == "" {
 		return 0
 	}
@@ -347,7 +347,7 @@ func (f *Front) heard(conv chat.ConvID) uint64 {
 }
 
 // enlist notes who has a list of a conversation, to find him when somebody is removed from it.
-func (f *Front) enlist(conv chat.ConvID, v *Viewer) {
+func (f *Tracker) enlist(conv chat.ConvID, v *Viewer) {
 	if conv == "" {
 		return
 	}
@@ -357,7 +357,7 @@ func (f *Front) enlist(conv chat.ConvID, v *Viewer) {
 	f.lists[conv][v] = struct{}{}
 }
 
-func (f *Front) unlist(conv chat.ConvID, v *Viewer) {
+func (f *Tracker) unlist(conv chat.ConvID, v *Viewer) {
 	delete(f.lists[conv], v)
 	if len(f.lists[conv]) == 0 {
 		delete(f.lists, conv)

@@ -15,10 +15,10 @@ const closedFor = 10 * time.Second
 
 // Member is a connected device.
 type Member struct {
-	front    *Front
+	front    *Tracker
 	user     chat.UserID
 	device   chat.DeviceID
-	district *district
+	district *groupState
 	session  uint64
 
 	heard atomic.Int64 // when anything came last, as far as the front has looked
@@ -31,14 +31,14 @@ type Member struct {
 
 // Join says that a device is connected. Where nobody can be told, for want of a front or of a map of
 // the cluster, it gives nil, for which all methods of Member do nothing.
-func (f *Front) Join(user chat.UserID, device chat.DeviceID) *Member {
+func (f *Tracker) Join(user chat.UserID, device chat.DeviceID) *Member {
 	if f == nil {
 		return nil
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	user = chat.UserID(strings.Clone(string(user)))
-	d := f.district(user)
+	d := f.groupState(user)
 	if d == nil {
 		return nil
 	}
@@ -53,7 +53,7 @@ func (f *Front) Join(user chat.UserID, device chat.DeviceID) *Member {
 }
 
 // reach has a group looked after that the front has nothing of until now.
-func (f *Front) reach(d *district) {
+func (f *Tracker) reach(d *groupState) {
 	if d.home == nil {
 		f.LeadersChanged()
 	}

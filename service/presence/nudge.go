@@ -9,11 +9,11 @@ const (
 )
 
 // Nudge tells the devices of a user, at whichever front they listen, to read again what they share.
-func (f *Front) Nudge(user chat.UserID) { f.tell(user, nudged) }
+func (f *Tracker) Nudge(user chat.UserID) { f.tell(user, nudged) }
 
-// Listen calls fn after each [Front.Nudge] of a user, and whenever one may have been missed, until stop is called. fn runs under
+// Listen calls fn after each [Tracker.Nudge] of a user, and whenever one may have been missed, until stop is called. fn runs under
 // the front's lock: it must not block, and must not call the front.
-func (f *Front) Listen(user chat.UserID, fn func()) (stop func()) {
+func (f *Tracker) Listen(user chat.UserID, fn func()) (stop func()) {
 	if f == nil {
 		return func() {}
 	}

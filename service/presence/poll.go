@@ -16,7 +16,7 @@ type poller struct {
 
 // Poll says that a request of a user waits for what is new. He is online until the limit has passed after
 // the answer, at which answered is to be called.
-func (f *Front) Poll(user chat.UserID) (answered func()) {
+func (f *Tracker) Poll(user chat.UserID) (answered func()) {
 	if f == nil {
 		return func() {}
 	}
@@ -43,7 +43,7 @@ func (f *Front) Poll(user chat.UserID) (answered func()) {
 	}
 }
 
-func (f *Front) endPoll(p *poller) {
+func (f *Tracker) endPoll(p *poller) {
 	f.pollsMu.Lock()
 	defer f.pollsMu.Unlock()
 	if p.waiting == 0 && f.polls[p.member.user] == p {
@@ -53,7 +53,7 @@ func (f *Front) endPoll(p *poller) {
 }
 
 // SignedOut ends the presence that a user has by polling. Another device that still polls brings it back.
-func (f *Front) SignedOut(user chat.UserID) {
+func (f *Tracker) SignedOut(user chat.UserID) {
 	f.pollsMu.Lock()
 	defer f.pollsMu.Unlock()
 	if p := f.polls[user]; p != nil {

@@ -7,7 +7,7 @@ import (
 
 // Regroup has the front go by another map, in which the slots of some users have moved. Their new homes are told of them,
 // and of what this front shows of them, as after a change of leaders. Other users are not concerned.
-func (f *Front) Regroup(m *shard.Map) {
+func (f *Tracker) Regroup(m *shard.Map) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.deps.GroupOf = func(user chat.UserID) (shard.GroupID, error) { return m.GroupOfKey(string(user)), nil }
@@ -26,21 +26,21 @@ func (f *Front) Regroup(m *shard.Map) {
 	}
 }
 
-func (f *Front) moveMember(m *Member, now int64) {
+func (f *Tracker) moveMember(m *Member, now int64) {
 	if m.there() && m.until == 0 {
 		m.end(now, f.cfg.Limit) // and not at once: fronts with the older map still hear of the user there (P1)
 	}
 	delete(m.district.sessions, m.session)
-	m.district = f.district(m.user)
+	m.district = f.groupState(m.user)
 	m.district.sessions[m.session] = m
 	f.reach(m.district)
 	m.report(now)
 }
 
-func (f *Front) moveSubject(s *subject) {
+func (f *Tracker) moveSubject(s *subject) {
 	s.district.put(Item{Kind: Unwatch, Group: s.district.group, User: s.user})
 	delete(s.district.watched, s.user)
-	d := f.district(s.user)
+	d := f.groupState(s.user)
 	s.district, d.watched[s.user] = d, s
 	f.reach(d)
 	d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state})

@@ -10,7 +10,7 @@ import (
 const checksMax = 4096
 
 // Public reports whether everybody is known to be allowed to see a user online. It never waits.
-func (f *Front) Public(user chat.UserID) bool {
+func (f *Tracker) Public(user chat.UserID) bool {
 	if f == nil {
 		return true
 	}
@@ -22,7 +22,7 @@ func (f *Front) Public(user chat.UserID) bool {
 
 // Shows reports whether a user's setting lets a viewer see that the user is online; "" stands for any viewer.
 // It waits briefly for the user's home, and says no if that does not answer.
-func (f *Front) Shows(ctx context.Context, user, viewer chat.UserID, knows Knows) bool {
+func (f *Tracker) Shows(ctx context.Context, user, viewer chat.UserID, knows Knows) bool {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
 	f.mu.Lock()
@@ -38,8 +38,8 @@ func (f *Front) Shows(ctx context.Context, user, viewer chat.UserID, knows Knows
 	return reach == Everyone || reach == Contacts && viewer != "" && knows(ctx, user, viewer)
 }
 
-// IfShown calls signal if [Front.Shows] agrees. It never waits, so signal may run later on another goroutine.
-func (f *Front) IfShown(user, viewer chat.UserID, knows Knows, signal func()) {
+// IfShown calls signal if [Tracker.Shows] agrees. It never waits, so signal may run later on another goroutine.
+func (f *Tracker) IfShown(user, viewer chat.UserID, knows Knows, signal func()) {
 	if f.Public(user) {
 		signal()
 		return

@@ -41,13 +41,13 @@ type cluster struct {
 }
 
 type simStore struct {
-	homes *Homes
+	homes *Owners
 	ctx   context.Context
 	kill  context.CancelFunc
 }
 
 type simFront struct {
-	*Front
+	*Tracker
 	ctx  context.Context
 	kill context.CancelFunc
 }
@@ -91,7 +91,7 @@ func (c *cluster) addStore(id shard.NodeID) {
 
 func (c *cluster) addFront() {
 	ctx, kill := context.WithCancel(c.ctx)
-	f := &simFront{ctx: ctx, kill: kill, Front: NewFront(c.config(), FrontDeps{GroupOf: groupOf, Leader: c.leader})}
+	f := &simFront{ctx: ctx, kill: kill, Tracker: NewFront(c.config(), FrontDeps{GroupOf: groupOf, Leader: c.leader})}
 	c.fronts = append(c.fronts, f)
 	c.wg.Go(func() { f.Run(ctx) })
 	for id, s := range c.stores {
@@ -100,7 +100,7 @@ func (c *cluster) addFront() {
 		c.wg.Go(func() {
 			defer stop()
 			defer cancel()
-			Link(both, id, f.Front, s.homes)
+			Link(both, id, f.Tracker, s.homes)
 		})
 	}
 }

@@ -25,7 +25,7 @@ type May func(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []c
 
 // Viewer is one client that has users on its screen.
 type Viewer struct {
-	front *Front
+	front *Tracker
 	user  chat.UserID
 	knows Knows
 	may   May
@@ -45,7 +45,7 @@ type Viewer struct {
 }
 
 // View begins to follow what a client has on its screen.
-func (f *Front) View(user chat.UserID, knows Knows, may May, push func([]wire.Presence) bool) *Viewer {
+func (f *Tracker) View(user chat.UserID, knows Knows, may May, push func([]wire.Presence) bool) *Viewer {
 	return &Viewer{
 		front: f, user: user, knows: knows, may: may, push: push,
 		lists: make(map[chat.ConvID]*list), changed: make(map[chat.UserID]bool), hidden: make(map[chat.UserID]bool),
@@ -53,7 +53,7 @@ func (f *Front) View(user chat.UserID, knows Knows, may May, push func([]wire.Pr
 }
 
 // Look gives the states of users whom somebody may see, without following them.
-func (f *Front) Look(ctx context.Context, viewer chat.UserID, users []chat.UserID, knows Knows) []wire.Presence {
+func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.UserID, knows Knows) []wire.Presence {
 	f.mu.Lock()
 	subjects := f.subjects(users)
 	f.mu.Unlock()
@@ -62,10 +62,10 @@ func (f *Front) Look(ctx context.Context, viewer chat.UserID, users []chat.UserI
 
 // subjects gives what the front knows of users, and asks their homes about new ones. The
 // front's lock is held.
-func (f *Front) subjects(users []chat.UserID) []*subject {
+func (f *Tracker) subjects(users []chat.UserID) []*subject {
 	all := make([]*subject, 0, len(users))
 	for _, u := range users {
-		d := f.district(u)
+		d := f.groupState(u)
 		if d == nil {
 			continue
 		}
@@ -85,7 +85,7 @@ func (f *Front) subjects(users []chat.UserID) []*subject {
 }
 
 // answer waits a moment for what is not known yet.
-func (f *Front) answer(ctx context.Context, v *Viewer, subjects []*subject) []wire.Presence {
+func (f *Tracker) answer(ctx context.Context, v *Viewer, subjects []*subject) []wire.Presence {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
 	for _, s := range subjects {
@@ -95,7 +95,7 @@ func (f *Front) answer(ctx context.Context, v *Viewer, subjects []*subject) []wi
 }
 
 // await waits until the home has told of a user, or ctx ends.
-func (f *Front) await(ctx context.Context, s *subject) {
+func (f *Tracker) await(ctx context.Context, s *subject) {
 	f.mu.Lock()
 	told := s.told
 	f.mu.Unlock()
@@ -142,7 +142,7 @@ func (v *Viewer) setHidden(s *subject, hidden bool) (was bool) {
 }
 
 func (v *Viewer) subject(u chat.UserID) *subject {
-	if d := v.front.district(u); d != nil {
+	if d := v.front.groupState(u); d != nil {
 		return d.watched[u]
 	}
 	return nil

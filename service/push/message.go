@@ -73,7 +73,7 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 	if err != nil {
 		return nil, err
 	}
-	one, err := router.Steady(w.deps.Reader, func(m *shard.Map) ([]router.GroupRead, error) {
+	one, err := router.WithStableMap(w.deps.Reader, func(m *shard.Map) ([]router.GroupRead, error) {
 		one := []router.GroupRead{{Group: m.GroupOfKey(string(r.Conv)), Request: req}}
 		return one, w.deps.Reader.ReadEach(ctx, one, feedWait)
 	})

@@ -30,7 +30,7 @@ type feed struct {
 // it moves on.
 func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.GroupID]uint64) (feed, error) {
 	var reached map[shard.GroupID]uint64
-	f, err := router.Steady(r, func(m *shard.Map) (feed, error) {
+	f, err := router.WithStableMap(r, func(m *shard.Map) (feed, error) {
 		reached = maps.Clone(known)
 		return readGroups(ctx, r, m.Holders(), u, reached)
 	})

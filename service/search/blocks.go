@@ -161,7 +161,7 @@ func (u *update) writeBlock(block uint64) error {
 	}
 	write := func(part byte, postings []posting) error {
 		key := partKey(u.group, u.place, part, block)
-		u.value = fsm.Seal(key, u.packer.appendRow(u.value[:0], partScope(part), postings))
+		u.value = fsm.AppendChecksum(key, u.packer.appendRow(u.value[:0], partScope(part), postings))
 		return u.batch.Set(key, u.value)
 	}
 	if len(u.postings) <= postingsMax {
@@ -217,6 +217,6 @@ func (u *update) writeTail(from chat.Seq) error {
 	if len(u.postings) <= tailPostingsMax {
 		u.value = u.packer.appendRow(u.value, tailScope, sorted(u.postings))
 	}
-	u.value = fsm.Seal(key, u.value)
+	u.value = fsm.AppendChecksum(key, u.value)
 	return u.batch.Set(key, u.value)
 }

@@ -174,7 +174,7 @@ func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) e
 		if !b.wants(c, i) {
 			return true, nil
 		}
-		row, err := fsm.Open(k, val)
+		row, err := fsm.VerifyChecksum(k, val)
 		if err != nil {
 			return false, err
 		}

@@ -46,7 +46,7 @@ func readTail(r fsm.Reader, key []byte) (tail []byte, ok bool, err error) {
 	if err != nil || !ok {
 		return nil, false, err
 	}
-	tail, err = fsm.Open(key, val)
+	tail, err = fsm.VerifyChecksum(key, val)
 	return tail, true, err
 }
 
@@ -72,7 +72,7 @@ func (st *standing) write(b *store.Batch, g shard.GroupID, p reads.Place) error 
 	for _, v := range [...]chat.Seq{st.seen, st.low, st.high, st.first} {
 		row = binary.AppendUvarint(row, uint64(v))
 	}
-	return b.Set(key, fsm.Seal(key, row))
+	return b.Set(key, fsm.AppendChecksum(key, row))
 }
 
 func readStanding(s *store.GroupState, g shard.GroupID, p reads.Place) (st standing, err error) {
@@ -94,7 +94,7 @@ func standingOf(r fsm.Reader, g shard.GroupID, p reads.Place) (st standing, err 
 }
 
 func openStanding(key, val []byte) (st standing, err error) {
-	body, err := fsm.Open(key, val)
+	body, err := fsm.VerifyChecksum(key, val)
 	if err != nil {
 		return st, err
 	}

@@ -39,7 +39,7 @@ func slotAt(place []byte) shard.Slot { return shard.Slot(binary.BigEndian.Uint16
 
 // forgetLeft erases what the index has of slots that have left a group. It would not hear of texts that are deleted there.
 func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
-	var h *fsm.Holding
+	var h *fsm.SlotOwnership
 	err := x.look(g, func(v View) (err error) {
 		h, err = fsm.ReadHolding(v, uint32(g))
 		return err

@@ -85,7 +85,7 @@ func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool
 	// Part by part, since a scan across parts has the store sort all rows that it has in memory.
 	for part := byte(0); st.high > 0 && part < partCount && known && err == nil; part++ {
 		err = l.view.Scan(partKey(l.group, p, part, 0), partKey(l.group, p, part, blockOf(st.high)+1), false, func(k, val []byte) (bool, error) {
-			row, err := fsm.Open(k, val)
+			row, err := fsm.VerifyChecksum(k, val)
 			l.summarized += len(k) + len(row)
 			if known = len(row) > 0 && l.summarized < end; known {
 				add(row, partScope(part))

@@ -65,8 +65,8 @@ type Tails func(id chat.ConvID, live bool, moved func()) Tail
 
 var errNoMap = chat.E("route", chat.Unavailable, "this node does not know the cluster yet", nil)
 
-// Later refuses a request that the client may repeat after wait.
-func Later(code chat.Code, msg string, wait time.Duration) error {
+// RetryAfter refuses a request that the client may repeat after wait.
+func RetryAfter(code chat.Code, msg string, wait time.Duration) error {
 	return &chat.Error{Code: code, Msg: msg, RetryAfter: wait}
 }
 

@@ -48,7 +48,7 @@ func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), accountWait)
 	defer cancel()
-	batch, err := router.Steady(b, func(m *shard.Map) ([]router.GroupRead, error) {
+	batch, err := router.WithStableMap(b, func(m *shard.Map) ([]router.GroupRead, error) {
 		batch := make([]router.GroupRead, len(questions))
 		for i, q := range questions {
 			batch[i].Group = m.GroupOfKey(string(q.Conv))

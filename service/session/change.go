@@ -35,7 +35,7 @@ func (s *Session) change(req wire.Request, now time.Time) {
 // Changes carries out the requests that write and are not messages or marks, for the WebSocket and for HTTP.
 type Changes struct {
 	Backend  Backend
-	Presence *presence.Front
+	Presence *presence.Tracker
 	Wait     time.Duration // for a quorum
 }
 

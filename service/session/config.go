@@ -49,7 +49,7 @@ type Deps struct {
 	// Follow calls moved, which must not block, now and when the feed of a user may have
 	// changed in a group, or with [shard.Meta] in any, until stop is called.
 	Follow   func(user chat.UserID, moved func(shard.GroupID)) (stop func())
-	Presence *presence.Front
+	Presence *presence.Tracker
 	// Typing tells the others in a conversation that a user writes, if he may. It must not block.
 	Typing   func(conv chat.ConvID, user chat.UserID)
 	Backend  Backend

@@ -86,7 +86,7 @@ func deletedMember(b Backend, req wire.Request, caller chat.UserID) (chat.UserID
 	}
 	deleted, err := firstDeleted(b, users...)
 	if err != nil && owner {
-		return "", Later(chat.Busy, "the account of the new owner cannot be read now: try again", accountWait)
+		return "", RetryAfter(chat.Busy, "the account of the new owner cannot be read now: try again", accountWait)
 	}
 	return deleted, nil
 }
@@ -114,20 +114,20 @@ func retryOnly(cmd fsm.Command) fsm.Command {
 	return cmd
 }
 
-// directs remembers the direct conversations whose users were there at the last look, so that their messages need none.
-type directs struct {
+// peerCache remembers the direct conversations whose users were there at the last look, so that their messages need none.
+type peerCache struct {
 	mu    sync.RWMutex          // guards until; taken alone
 	until map[chat.ConvID]int64 // as mono.Now
 }
 
-func (d *directs) trusted(id chat.ConvID) bool {
+func (d *peerCache) trusted(id chat.ConvID) bool {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	until, ok := d.until[id]
 	return ok && mono.Now() < until
 }
 
-func (d *directs) trust(id chat.ConvID, span time.Duration) {
+func (d *peerCache) trust(id chat.ConvID, span time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.until == nil || len(d.until) >= directsMax {
@@ -137,7 +137,7 @@ func (d *directs) trust(id chat.ConvID, span time.Duration) {
 }
 
 // screen keeps a message to a deleted user out of the log. It returns the function that takes the result instead of done.
-func (d *directs) screen(b Backend, a *conv.Append, done func(fsm.Result, error)) func(fsm.Result, error) {
+func (d *peerCache) screen(b Backend, a *conv.Append, done func(fsm.Result, error)) func(fsm.Result, error) {
 	id := a.Conv
 	if !rows.IsDirect(id) || d.trusted(id) {
 		return done

@@ -42,7 +42,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	if req.Sealed { // who knew the feed without private conversations does not know it
 		scope = " sealed"
 	}
-	out, err := router.Steady(b, func(m *shard.Map) (wire.Feed, error) {
+	out, err := router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
 		if !m.SameSlots(left.by) { // a conversation that has moved would count in both groups
 			*left, groups = unreadSums{m, make(unread)}, nil
 		}

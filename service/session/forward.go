@@ -36,7 +36,7 @@ func (r *Registry) Forward(
 //
 // A source that is gone is no error here. An earlier attempt may have copied it, and only the log knows that.
 func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.Source, a *conv.Append) error {
-	if err := Permit(who, auth.Read, nil); err != nil { // a key that only sends could otherwise read by its copies
+	if err := Authorize(who, auth.Read, nil); err != nil { // a key that only sends could otherwise read by its copies
 		return err
 	}
 	reading, cancel := context.WithTimeout(ctx, sourceWait)

@@ -26,7 +26,7 @@ const (
 // for each group and second, however many they are.
 type Marks struct {
 	// Presence says whose deliveries others may hear of; nil means everybody's. It is set before the first Write.
-	Presence *presence.Front
+	Presence *presence.Tracker
 
 	backend Backend
 

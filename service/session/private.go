@@ -48,7 +48,7 @@ func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now ti
 	}
 	switch key, isKey := req.(*wire.KeyRequest); {
 	case isKey && len(key.Changes) > 0 && !who.Allows(auth.Manage):
-		return Permit(who, auth.Manage, nil)
+		return Authorize(who, auth.Manage, nil)
 	case chat.IsPrivate(id):
 		if err := cmp.Or(checkSealed(req), p.checkPrivate(req, who.User)); err != nil {
 			return err

@@ -37,7 +37,7 @@ type Registry struct {
 	sends  sync.Pool // of *wire.SendRequest
 
 	inDoubt inDoubt
-	directs directs
+	directs peerCache
 }
 
 type deviceKey struct {

@@ -51,7 +51,7 @@ func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.
 	limit, begun := cmp.Or(q.Limit, searchHits), mono.Now()
 	for range searchRounds {
 		q.Limit, q.Behind = limit-len(out.Hits), next
-		r, err := router.Steady(b, func(m *shard.Map) (r searched, err error) {
+		r, err := router.WithStableMap(b, func(m *shard.Map) (r searched, err error) {
 			groups := []shard.GroupID{m.GroupOfKey(string(q.Conv))}
 			if q.Conv == "" {
 				groups = m.Holders()

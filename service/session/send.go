@@ -224,7 +224,7 @@ func (s *Session) dropIdle(line *pipeline) {
 
 // busy refuses one more of something than may wait at once.
 func busy(limit int, what string) error {
-	return Later(chat.Busy, fmt.Sprintf("at most %d %s may wait for an answer", limit, what), 20*time.Millisecond)
+	return RetryAfter(chat.Busy, fmt.Sprintf("at most %d %s may wait for an answer", limit, what), 20*time.Millisecond)
 }
 
 func (p *pending) free() {

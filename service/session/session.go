@@ -228,7 +228,7 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 		}
 		switch {
 		case err == nil && !allowed:
-			s.failSend(req, Later(chat.RateLimited, fmt.Sprintf("a connection sends at most %d requests a second", s.cfg.ObjectsPerSecMax), time.Second))
+			s.failSend(req, RetryAfter(chat.RateLimited, fmt.Sprintf("a connection sends at most %d requests a second", s.cfg.ObjectsPerSecMax), time.Second))
 		case err == nil:
 			s.handle(req, st, now)
 		case d.Broken():
@@ -258,14 +258,14 @@ func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, afte
 	return s.state, s.in.objects <= s.cfg.ObjectsPerSecMax, now
 }
 
-// Permit refuses a request that the caller's key has no scope for, or that is one write too many.
-func Permit(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
+// Authorize refuses a request that the caller's key has no scope for, or that is one write too many.
+func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
 	if !who.Allows(scope) {
 		return chat.E("receive", chat.Forbidden, "this key lacks the scope "+scope.Names()[0], nil)
 	}
 	if scope != auth.Read {
 		if wait := writes.Take(string(who.User)); wait > 0 {
-			return Later(chat.RateLimited, "this user writes faster than the setting limits.writes allows: "+writes.String(), wait)
+			return RetryAfter(chat.RateLimited, "this user writes faster than the setting limits.writes allows: "+writes.String(), wait)
 		}
 	}
 	return nil
@@ -278,7 +278,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 		return
 	}
 	if scope := ScopeOf(req.Type()); scope != 0 {
-		if err := Permit(&s.who, scope, s.deps.Writes); err != nil {
+		if err := Authorize(&s.who, scope, s.deps.Writes); err != nil {
 			s.failSend(req, err)
 			return
 		}

@@ -82,7 +82,7 @@ func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvI
 			}
 		}
 	}
-	answers, err := router.Steady(s.backend, func(m *shard.Map) ([]*reads.Sharing, error) { return s.ask(ctx, m, ask) })
+	answers, err := router.WithStableMap(s.backend, func(m *shard.Map) ([]*reads.Sharing, error) { return s.ask(ctx, m, ask) })
 	if err != nil {
 		return seen, err
 	}

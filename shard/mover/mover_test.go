@@ -172,7 +172,7 @@ func TestWrongCopyIsGivenUp(t *testing.T) {
 		"a row is lost": func(all []move.Row) []move.Row { return all[1:] },
 		"a bit flips":   func(all []move.Row) []move.Row { all[0].Value[0] ^= 1; return all },
 		"a row is another": func(all []move.Row) []move.Row {
-			all[0].Value = fsm.Seal(append(make([]byte, fsm.GroupBytes), all[0].Key...), []byte("other"))
+			all[0].Value = fsm.AppendChecksum(append(make([]byte, fsm.GroupBytes), all[0].Key...), []byte("other"))
 			return all
 		},
 		"a row of an unknown area": func(all []move.Row) []move.Row { return append(all, move.Row{Key: []byte("\xf0")}) },

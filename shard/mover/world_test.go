@@ -156,7 +156,7 @@ func (w *world) look(r *replica, fn func(*store.View)) {
 	fn(v)
 }
 
-func (w *world) holding(g shard.GroupID) (h *fsm.Holding) {
+func (w *world) holding(g shard.GroupID) (h *fsm.SlotOwnership) {
 	w.look(w.groups[g], func(v *store.View) { h = v.Holding() })
 	return h
 }

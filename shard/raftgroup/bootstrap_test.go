@@ -65,7 +65,7 @@ type killedPromises struct {
 	k *killPoint
 }
 
-func (p killedPromises) SetPromise(g shard.GroupID, x store.Promise) error {
+func (p killedPromises) SetPromise(g shard.GroupID, x store.Watermark) error {
 	return p.k.do(func() error { return p.Promises.SetPromise(g, x) })
 }
 

@@ -9,7 +9,7 @@ import (
 // CheckLog verifies the log of a replica that does not run, by the rules of a start:
 // its mark, term and end against what the replica has promised, its entries against
 // the state, and the checksum of each. It changes nothing.
-func CheckLog(log store.GroupLog, state *store.GroupState, promise store.Promise) error {
+func CheckLog(log store.GroupLog, state *store.GroupState, promise store.Watermark) error {
 	mark, err := stableNumber(log, markKey)
 	if err != nil {
 		return err

@@ -78,8 +78,8 @@ func (c Config) Validate() error {
 // Promises keeps, apart from the log, what replicas have promised others;
 // *store.Dir is one.
 type Promises interface {
-	Promise(g shard.GroupID) (p store.Promise, ok bool)
-	SetPromise(g shard.GroupID, p store.Promise) error
+	Promise(g shard.GroupID) (p store.Watermark, ok bool)
+	SetPromise(g shard.GroupID, p store.Watermark) error
 	Forget(g shard.GroupID) error
 }
 

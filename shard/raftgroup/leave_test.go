@@ -18,7 +18,7 @@ type slowPromises struct {
 	asked, let chan struct{}
 }
 
-func (p *slowPromises) SetPromise(g shard.GroupID, x store.Promise) error {
+func (p *slowPromises) SetPromise(g shard.GroupID, x store.Watermark) error {
 	if p.armed.CompareAndSwap(true, false) {
 		close(p.asked)
 		<-p.let
@@ -63,7 +63,7 @@ func TestRemovedWhileItsLogIsCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-ended
-	if left, ok := m.place.Promise(1); ok {
+	if left, ok := m.place.Watermark(1); ok {
 		t.Errorf("a removed replica promises %+v", left)
 	}
 	if err := m.host.Start(1); err != nil {

@@ -35,7 +35,7 @@ func stableNumber(log store.GroupLog, key []byte) (uint64, error) {
 // checkMark refuses a log that is not the one of the replica's promise: votes
 // and acknowledged entries went with it, however far the state is. A new replica
 // marks its log before Raft writes to it.
-func (g *group) checkMark() (p store.Promise, err error) {
+func (g *group) checkMark() (p store.Watermark, err error) {
 	if g.host.deps.Promises == nil {
 		return p, nil
 	}
@@ -57,7 +57,7 @@ func (g *group) checkMark() (p store.Promise, err error) {
 // checkPromise compares what the replica has promised with the log's term and
 // with the last index that log and state have, and puts a new log's mark on
 // record. The state's term says nothing here: votes are in the log alone.
-func (g *group) checkPromise(p store.Promise, last uint64) error {
+func (g *group) checkPromise(p store.Watermark, last uint64) error {
 	if g.host.deps.Promises == nil {
 		return nil
 	}
@@ -65,11 +65,11 @@ func (g *group) checkPromise(p store.Promise, last uint64) error {
 	if err := p.Check(g.logs.term.Load(), last); err != nil {
 		return err
 	}
-	return g.promise(store.Promise{Mark: g.mark})
+	return g.promise(store.Watermark{Mark: g.mark})
 }
 
 // promise puts one on record, if need be when there is space for it.
-func (g *group) promise(p store.Promise) error {
+func (g *group) promise(p store.Watermark) error {
 	return g.host.deps.Reserve.Await(nil, "promise", func() error { return g.host.deps.Promises.SetPromise(g.id, p) })
 }
 
@@ -78,7 +78,7 @@ func (g *group) promiseVoter(term uint64) {
 	if g.host.deps.Promises == nil || g.promised.Load() {
 		return
 	}
-	if err := g.promise(store.Promise{Voter: true, Term: term, Mark: g.mark}); err != nil {
+	if err := g.promise(store.Watermark{Voter: true, Term: term, Mark: g.mark}); err != nil {
 		g.host.fatal.fail(fmt.Errorf("record the promise of group %d: %w", g.id, err))
 		return
 	}
@@ -109,7 +109,7 @@ func (g *group) promiseLog() {
 		return
 	}
 	applied, _ := g.machine.state.Applied()
-	err := g.promise(store.Promise{
+	err := g.promise(store.Watermark{
 		Voter: true, Term: g.logs.term.Load(), Index: min(applied, g.logs.log.DurableIndex()), Mark: g.mark,
 	})
 	if err != nil {

@@ -125,20 +125,20 @@ func TestRemovedReplicaReturns(t *testing.T) {
 	c := newCluster(t, 1, testConfig())
 	c.boot(1)
 	m := c.nodes[0]
-	before, ok := m.place.Promise(1)
+	before, ok := m.place.Watermark(1)
 	if !ok || before.Mark == 0 || !before.Voter {
 		t.Fatalf("promise %+v", before)
 	}
 	if err := m.host.Remove(1); err != nil {
 		t.Fatal(err)
 	}
-	if p, ok := m.place.Promise(1); ok {
+	if p, ok := m.place.Watermark(1); ok {
 		t.Errorf("a removed replica still promises %+v", p)
 	}
 	if err := m.host.Start(1); err != nil {
 		t.Fatal(err)
 	}
-	if p, _ := m.place.Promise(1); p.Mark == 0 || p.Mark == before.Mark || p.Voter {
+	if p, _ := m.place.Watermark(1); p.Mark == 0 || p.Mark == before.Mark || p.Voter {
 		t.Errorf("the new replica promises %+v, the one before %+v", p, before)
 	}
 }
@@ -169,7 +169,7 @@ func TestVoterBySnapshot(t *testing.T) {
 	}
 	late.start(1)
 	<-installed
-	if p, _ := late.place.Promise(1); !p.Voter {
+	if p, _ := late.place.Watermark(1); !p.Voter {
 		t.Errorf("installed as a voter, promised %+v", p)
 	}
 	c.put(1, "last")
@@ -177,17 +177,17 @@ func TestVoterBySnapshot(t *testing.T) {
 
 	// What a version before left: the state says voter, the promise does not.
 	late.host.Stop(1)
-	before, _ := late.place.Promise(1)
+	before, _ := late.place.Watermark(1)
 	if err := late.place.Forget(1); err != nil {
 		t.Fatal(err)
 	}
-	if err := late.place.SetPromise(1, store.Promise{Mark: before.Mark}); err != nil {
+	if err := late.place.SetPromise(1, store.Watermark{Mark: before.Mark}); err != nil {
 		t.Fatal(err)
 	}
 	if err := late.host.Start(1); err != nil {
 		t.Fatal(err)
 	}
-	if p, _ := late.place.Promise(1); !p.Voter {
+	if p, _ := late.place.Watermark(1); !p.Voter {
 		t.Errorf("started as a voter, promised %+v", p)
 	}
 	late.kill()

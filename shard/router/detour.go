@@ -20,10 +20,10 @@ func movePause(waited int64) int64 {
 	return min(max(waited/movePauseShare, int64(movePauseLeast)), int64(movePauseMost))
 }
 
-// detour holds the proposals of a slot that its group has refused as moved, or that the map gives to another group. They
+// parkedSlot holds the proposals of a slot that its group has refused as moved, or that the map gives to another group. They
 // go on in their order when none of them is in flight any more: to the slot's new group, or to the old one if the move was
 // given up. To find that out, the oldest is tried now and then. A detour is guarded by its group's mutex.
-type detour struct {
+type parkedSlot struct {
 	parked         list
 	since, probeAt int64 // as mono.Now
 	served         bool  // the group has taken the probe
@@ -31,21 +31,21 @@ type detour struct {
 }
 
 // divert returns the detour of a slot, and begins one if there is none. The mutex is held.
-func (g *group) divert(slot shard.Slot) *detour {
+func (g *group) divert(slot shard.Slot) *parkedSlot {
 	d := g.detours[slot]
 	if d == nil {
 		if g.detours == nil {
-			g.detours = make(map[shard.Slot]*detour)
+			g.detours = make(map[shard.Slot]*parkedSlot)
 		}
 		now := mono.Now()
-		d = &detour{since: now, probeAt: now + movePause(0)}
+		d = &parkedSlot{since: now, probeAt: now + movePause(0)}
 		g.detours[slot] = d
 	}
 	return d
 }
 
 // detourOf returns the detour that a proposal has to take, nil for none. The mutex is held.
-func (g *group) detourOf(p *proposal) *detour {
+func (g *group) detourOf(p *proposal) *parkedSlot {
 	if !p.to.keyed {
 		return nil
 	}
@@ -192,8 +192,8 @@ func (r *Router) DoubtMap() {
 	}
 }
 
-// doubts paces [Router.DoubtMap].
-type doubts struct {
+// mapRefresh paces [Router.DoubtMap].
+type mapRefresh struct {
 	mu          sync.Mutex // guards what follows; taken alone
 	of          *shard.Map
 	since, last int64 // as mono.Now

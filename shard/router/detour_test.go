@@ -302,7 +302,7 @@ func TestReadsOfAFrontEndWithAnOldMap(t *testing.T) {
 		}
 		move(2) // the front-end takes group 2 for empty, and does not ask it
 		list, _ := reads.FeedQuery{User: "u"}.Request()
-		parts, err := Steady(c.edge, func(m *shard.Map) ([]GroupRead, error) {
+		parts, err := WithStableMap(c.edge, func(m *shard.Map) ([]GroupRead, error) {
 			parts := ToEach(m.Holders(), list)
 			return parts, c.edge.ReadEach(t.Context(), parts, time.Second)
 		})

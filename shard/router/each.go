@@ -55,7 +55,7 @@ func (q GroupRead) wire() uint8 {
 // has, all get twice as long, and again, within Config.Deadline. What one of them refuses for
 // good is the error of all. A part that its leader's version does not know stays unanswered,
 // which is an error only if that goes for all of them. A part with a key follows its slot to
-// another group; for the others see [Steady].
+// another group; for the others see [WithStableMap].
 func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Duration) error {
 	if len(reads) == 0 {
 		return nil

@@ -25,7 +25,7 @@ type group struct {
 	closed  bool
 	waiting list
 	flying  list
-	detours map[shard.Slot]*detour
+	detours map[shard.Slot]*parkedSlot
 	seq     uint64
 	round   uint64 // of sending what waited
 	failing uint64 // the round in which an attempt failed last

@@ -12,9 +12,9 @@ import (
 
 const idlePoll = 250 * time.Millisecond
 
-// keep is the router's one goroutine: it sends what waits, notices new leaders
+// run is the router's one goroutine: it sends what waits, notices new leaders
 // and ends proposals at their deadline.
-func (r *Router) keep() {
+func (r *Router) run() {
 	defer close(r.stopped)
 	timer := time.NewTimer(idlePoll)
 	defer timer.Stop()

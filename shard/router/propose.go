@@ -161,7 +161,7 @@ func (g *group) finish(p *proposal, res fsm.Result, err error) {
 	g.r.unbook(o.to.group, len(o.cmd))
 	switch {
 	case err == nil && !o.reworded && (res.Code == chat.Conflict || res.Code == chat.Exists):
-		g.r.reword(&taken{o.to, o.cmd, time.Now().Add(-mono.Since(o.deadline)), res, o.done})
+		g.r.retryEquivalent(&taken{o.to, o.cmd, time.Now().Add(-mono.Since(o.deadline)), res, o.done})
 	case err == nil && res.Code == chat.Moved && gathers(o.cmd):
 		g.r.proposeApart(o.cmd, time.Now().Add(-mono.Since(o.deadline)), o.done)
 	default:

@@ -26,9 +26,9 @@ const (
 // plainText is what a message without a content type has.
 const plainText = "text/plain"
 
-// reword answers a command that was refused with res, for which there may be other
+// retryEquivalent answers a command that was refused with res, for which there may be other
 // words.
-func (r *Router) reword(p *taken) {
+func (r *Router) retryEquivalent(p *taken) {
 	p.cmd = conv.Unwrap(p.cmd) // other words can only find an entry that is there already
 	tag, _, err := fsm.Split(p.cmd)
 	switch {

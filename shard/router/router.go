@@ -22,7 +22,7 @@ type Router struct {
 	groups [shard.GroupsMax + 1]group
 	routes [shard.Slots]atomic.Uint32 // the group that has a slot's proposals; the keeper makes it follow the map
 	mapMu  sync.Mutex                 // one new map at a time
-	doubt  doubts
+	doubt  mapRefresh
 
 	flying *Room // for proposals in flight and waiting
 	bytes  *Room // for their commands
@@ -65,7 +65,7 @@ func New(cfg Config, deps Deps) (*Router, error) {
 		r.groups[i].round = 1 // no attempt of this one has failed
 	}
 	r.pool.New = func() any { return newProposal() }
-	go r.keep()
+	go r.run()
 	return r, nil
 }
 

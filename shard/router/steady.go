@@ -7,16 +7,16 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// steadyTries bounds how often [Steady] reads.
+// steadyTries bounds how often [WithStableMap] reads.
 const steadyTries = 16
 
 // Mapper knows the newest map, or nil. [Router] does.
 type Mapper interface{ Map() *shard.Map }
 
-// Steady is for reads that choose their groups by the map, or put the answers of several groups together. It calls read
+// WithStableMap is for reads that choose their groups by the map, or put the answers of several groups together. It calls read
 // again when a slot has changed its group meanwhile: that slot's rows may have been seen twice, or not at all. Together with
 // R8 the result has each slot once.
-func Steady[T any](maps Mapper, read func(m *shard.Map) (T, error)) (none T, err error) {
+func WithStableMap[T any](maps Mapper, read func(m *shard.Map) (T, error)) (none T, err error) {
 	for range steadyTries {
 		m := maps.Map()
 		if m == nil {

@@ -26,7 +26,7 @@ type Batch struct {
 	bytes  uint64
 	cfg    *configuration
 	erased []erased
-	held   *fsm.Holding // that it has written
+	held   *fsm.SlotOwnership // that it has written
 }
 
 // Begin starts a batch.

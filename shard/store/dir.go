@@ -35,7 +35,7 @@ type Dir struct {
 
 	mu       sync.Mutex // guards the rest
 	identity Identity
-	promises map[shard.GroupID]Promise
+	promises map[shard.GroupID]Watermark
 }
 
 // OpenDir makes the directory if there is none, takes its lock and reads what
@@ -90,7 +90,7 @@ func (d *Dir) loadIdentity() error {
 }
 
 func (d *Dir) loadPromises() error {
-	d.promises = make(map[shard.GroupID]Promise)
+	d.promises = make(map[shard.GroupID]Watermark)
 	b, err := os.ReadFile(filepath.Join(d.path, promiseFile))
 	switch {
 	case err == nil:

@@ -59,9 +59,9 @@ func TestIdentityAndPromises(t *testing.T) {
 		t.Errorf("Claim for another cluster = %v, want ErrIdentity", err)
 	}
 	err := errors.Join(
-		d.SetPromise(3, store.Promise{Voter: true, Term: 4, Index: 100, Mark: 7}),
-		d.SetPromise(3, store.Promise{Term: 5, Index: 50, Mark: 8}), // lowers nothing
-		d.SetPromise(4, store.Promise{Index: 1}),
+		d.SetPromise(3, store.Watermark{Voter: true, Term: 4, Index: 100, Mark: 7}),
+		d.SetPromise(3, store.Watermark{Term: 5, Index: 50, Mark: 8}), // lowers nothing
+		d.SetPromise(4, store.Watermark{Index: 1}),
 		d.Forget(4), d.Close())
 	if err != nil {
 		t.Fatal(err)
@@ -71,11 +71,11 @@ func TestIdentityAndPromises(t *testing.T) {
 	if want := (store.Identity{Cluster: "c1", Node: "n1", Level: fsm.Level1}); id != want {
 		t.Errorf("Identity = %+v, want %+v", id, want)
 	}
-	p, ok := d.Promise(3)
-	if want := (store.Promise{Voter: true, Term: 5, Index: 100, Mark: 7}); !ok || p != want {
+	p, ok := d.Watermark(3)
+	if want := (store.Watermark{Voter: true, Term: 5, Index: 100, Mark: 7}); !ok || p != want {
 		t.Errorf("Promise = %+v, want %+v", p, want)
 	}
-	if _, ok := d.Promise(4); ok || len(d.Promised()) != 1 {
+	if _, ok := d.Watermark(4); ok || len(d.Promised()) != 1 {
 		t.Errorf("Promised = %v, want the one group", d.Promised())
 	}
 	for _, tt := range []struct {

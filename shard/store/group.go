@@ -31,9 +31,9 @@ type GroupState struct {
 
 	pos       position
 	cfg       configuration
-	holding   *fsm.Holding // as the rows have it
-	gen       uint64       // rises when the byte count of pos begins anew
-	doubt     bool         // a snapshot was larger than the byte count of pos
+	holding   *fsm.SlotOwnership // as the rows have it
+	gen       uint64             // rises when the byte count of pos begins anew
+	doubt     bool               // a snapshot was larger than the byte count of pos
 	erased    []erased
 	noted     bool   // the row of erased is in the tables
 	dirty     bool   // something was committed since the last freeze
@@ -125,7 +125,7 @@ func (g *GroupState) Configuration() (data []byte, index uint64) {
 }
 
 // Holding says which slots the group serves, as [View.Holding] does.
-func (g *GroupState) Holding() *fsm.Holding {
+func (g *GroupState) Holding() *fsm.SlotOwnership {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.holding

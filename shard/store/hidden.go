@@ -6,9 +6,9 @@ import "github.com/chatnode/chatnode/fsm"
 // to. Batches and snapshots have all rows.
 
 // Holding says which slots the group serves as of this view; nil for one that never took part in a move.
-func (v *View) Holding() *fsm.Holding { return v.mem.holding }
+func (v *View) Holding() *fsm.SlotOwnership { return v.mem.holding }
 
-// ShowHidden makes the view show the rows that [fsm.Holding.Hides], too.
+// ShowHidden makes the view show the rows that [fsm.SlotOwnership.Hides], too.
 func (v *View) ShowHidden() { v.hides = nil }
 
 // visible wraps fn so that it gets no hidden row.
@@ -21,7 +21,7 @@ func (v *View) visible(fn func(k, v []byte) (bool, error)) func(k, v []byte) (bo
 	}
 }
 
-func (g *GroupState) readHolding() (h *fsm.Holding, err error) {
+func (g *GroupState) readHolding() (h *fsm.SlotOwnership, err error) {
 	key := fsm.HoldingKey(uint32(g.id))
 	err = g.s.readRow(key, func(val []byte) (err error) {
 		h, err = fsm.DecodeHolding(key, val)

@@ -29,7 +29,7 @@ type memory struct {
 	seq   uint64 // number of the last layer that was frozen
 	index uint64 // applied
 
-	holding *fsm.Holding
+	holding *fsm.SlotOwnership
 }
 
 // memory gives the layers as they are now.

@@ -18,13 +18,13 @@ var _ fsm.Reader = (*View)(nil)
 type View struct {
 	g      *GroupState
 	mem    memory
-	tables *pebble.Iterator // Get and Scan take turns with it
-	narrow bool             // tables has the bounds of a scan
-	busy   bool             // a scan is running on tables
-	inner  *pebble.Iterator // the same snapshot, for Get during a scan; made on demand
-	turn   uint32           // see readers
-	hides  *fsm.Holding     // nil when it shows all rows
-	until  uint64           // see Extend
+	tables *pebble.Iterator   // Get and Scan take turns with it
+	narrow bool               // tables has the bounds of a scan
+	busy   bool               // a scan is running on tables
+	inner  *pebble.Iterator   // the same snapshot, for Get during a scan; made on demand
+	turn   uint32             // see readers
+	hides  *fsm.SlotOwnership // nil when it shows all rows
+	until  uint64             // see Extend
 }
 
 // View takes a snapshot for reading.

@@ -54,7 +54,7 @@ func start(t *testing.T, settings ...func(*node.Config)) *cluster {
 	for _, set := range settings {
 		set(&cfg)
 	}
-	n, err := node.New(t.Context(), cfg, node.Start{Bootstrap: true}, slog.New(slog.DiscardHandler))
+	n, err := node.New(t.Context(), cfg, node.Options{Bootstrap: true}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

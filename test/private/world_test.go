@@ -86,7 +86,7 @@ func (s *service) boot(t *testing.T) *service {
 	cfg.Auth.Secret, cfg.Private.Allow, cfg.Previews.Enabled = "a secret for tests only, of 32 bytes and more", "yes", false
 	cfg.Storage.ReserveBytes, cfg.Cluster.Groups, cfg.Cluster.Replicas = 1<<20, 2, 1
 	cfg.Storage.EraseWithin = cmp.Or(s.eraseWithin, cfg.Storage.EraseWithin)
-	n, err := node.New(t.Context(), cfg, node.Start{Bootstrap: true}, slog.New(slog.NewTextHandler(s.said, &slog.HandlerOptions{Level: slog.LevelDebug})))
+	n, err := node.New(t.Context(), cfg, node.Options{Bootstrap: true}, slog.New(slog.NewTextHandler(s.said, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,7 +23,7 @@ func (g *Group) savedID(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byt
 }
 
 func (g *Group) put(w fsm.Writer, key []byte, row rows.Row) error {
-	g.key, g.val = key, fsm.Seal(key, rows.Append(g.val[:0], row))
+	g.key, g.val = key, fsm.AppendChecksum(key, rows.Append(g.val[:0], row))
 	return w.Set(key, g.val)
 }
 

@@ -114,7 +114,7 @@ func (e *Stored) Checkpoint() (p Checkpoint, err error) {
 // OpenEntry verifies an entry row and returns a cursor at its entry, which may be packed.
 func OpenEntry(key, val []byte) (seq chat.Seq, form byte, c flat.Cursor[[]byte], err error) {
 	seq, ok := seqOf(key)
-	body, err := fsm.Open(key, val)
+	body, err := fsm.VerifyChecksum(key, val)
 	if err != nil {
 		return seq, 0, c, err
 	}

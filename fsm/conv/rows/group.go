@@ -21,7 +21,7 @@ func ReadBackfill(r fsm.Reader, group uint32) (next []byte, begun bool, err erro
 	key := BackfillKey(group)
 	next, begun, err = r.Get(key)
 	if begun && err == nil {
-		next, err = fsm.Open(key, next)
+		next, err = fsm.VerifyChecksum(key, next)
 	}
 	return slices.Clone(next), begun && err == nil, err
 }

@@ -74,7 +74,7 @@ func Append(dst []byte, row Row) []byte {
 
 // Decode verifies the checksum of a stored value and reads it into a zero row.
 func Decode(key, val []byte, row Row) error {
-	body, err := fsm.Open(key, val)
+	body, err := fsm.VerifyChecksum(key, val)
 	if err != nil {
 		return err
 	}

@@ -167,7 +167,7 @@ func (v *verifier) checkRows() error {
 	}
 	for _, kind := range kinds {
 		err := v.r.Scan(v.prefix.Key(nil, kind), v.prefix.Key(nil, kind+1), false, func(k, val []byte) (bool, error) {
-			body, err := fsm.Open(k, val)
+			body, err := fsm.VerifyChecksum(k, val)
 			if want, ok := v.want[string(k)]; err == nil && (!ok || !bytes.Equal(body, rows.Append(nil, want))) {
 				err = v.broken("a row says what the entries tell", "key", hex.EncodeToString(k))
 			}

@@ -28,7 +28,7 @@ const group = 1
 type Store struct {
 	m       *shard.Map
 	now     func() time.Time
-	guesses account.Guesses
+	guesses account.LoginThrottle
 	people  usersearch.Directory
 
 	mu   sync.Mutex // guards what follows

@@ -36,7 +36,7 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 	if known, err := s.deps.Accounts.Known(ctx, u); err == nil && known.Flags&(user.Disabled|user.Deleted) != 0 {
 		return "", because{Disabled, fmt.Errorf("%s is disabled or deleted here", u)}
 	}
-	who := account.Colleague{Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access)}
+	who := account.ExternalProfile{Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access)}
 	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
 		who.Admin = &admin
 	}

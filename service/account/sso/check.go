@@ -214,7 +214,7 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 		return
 	}
 	if was.Admin && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
-		err = s.deps.Accounts.Provision(ctx, u, account.Colleague{Admin: new(false)})
+		err = s.deps.Accounts.Provision(ctx, u, account.ExternalProfile{Admin: new(false)})
 		s.deps.Log.InfoContext(ctx, "an administrator has left admin_groups, and has to sign in again", "user", u, "err", err)
 	}
 	if unfit := p.Require.Admit(claims); unfit != nil {

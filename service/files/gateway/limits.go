@@ -83,7 +83,7 @@ func (s *Service) Usage(ctx context.Context, user chat.UserID) (sum reads.FileUs
 	if err != nil {
 		return sum, false, err
 	}
-	parts, err := router.Steady(s.deps.Backend, func(m *shard.Map) ([]router.GroupRead, error) {
+	parts, err := router.WithStableMap(s.deps.Backend, func(m *shard.Map) ([]router.GroupRead, error) {
 		parts := router.ToEach(m.Holders(), req)
 		return parts, s.deps.Backend.ReadEach(ctx, parts, usageWait)
 	})

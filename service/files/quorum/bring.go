@@ -22,7 +22,7 @@ func (s *Spread) Bring(ctx context.Context, set, others []Replica, key files.Key
 		return false, nil
 	}
 	best := slices.MaxFunc(have, func(a, b held) int { return compareProgress(&a.value, &b.value) })
-	u, err := s.survey(ctx, set, key, by, false)
+	u, err := s.stat(ctx, set, key, by, false)
 	if err != nil || u.Exists() && (u.Upload != best.value.Upload || compareProgress(&u.State, &best.value) >= 0) {
 		return false, err
 	}

@@ -23,9 +23,9 @@ type held = answer[Replica, files.State]
 
 // Find asks the replicas how far a user's upload is.
 func (s *Spread) Find(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (*Upload, error) {
-	u, err := s.survey(ctx, set, key, by, false)
+	u, err := s.stat(ctx, set, key, by, false)
 	if err == nil && u.Done {
-		_, err = u.level(ctx)
+		_, err = u.repair(ctx)
 	}
 	return u, err
 }
@@ -33,11 +33,11 @@ func (s *Spread) Find(ctx context.Context, set []Replica, key files.Key, by chat
 // Claim is [Spread.Find] for a message. If the upload is finished, a majority has promised to keep it.
 func (s *Spread) Claim(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (files.State, error) {
 	for range 2 {
-		u, err := s.survey(ctx, set, key, by, true)
+		u, err := s.stat(ctx, set, key, by, true)
 		if err != nil || !u.Done || len(u.peers(u.have, &u.State)) >= u.need() {
 			return u.State, err
 		}
-		if _, err := u.level(ctx); err != nil {
+		if _, err := u.repair(ctx); err != nil {
 			return u.State, err
 		}
 	}
@@ -56,7 +56,7 @@ func (u *Upload) peers(have []held, at *files.State) (list []Replica) {
 	return list
 }
 
-func (s *Spread) survey(ctx context.Context, set []Replica, key files.Key, by chat.UserID, claim bool) (u *Upload, err error) {
+func (s *Spread) stat(ctx context.Context, set []Replica, key files.Key, by chat.UserID, claim bool) (u *Upload, err error) {
 	u = &Upload{s: s, set: set}
 	agreed := func(have []held) int {
 		return slices.IndexFunc(have, func(h held) bool { return h.value.Done && h.value.By == by && len(u.peers(have, &h.value)) >= u.need() })
@@ -84,8 +84,8 @@ func (s *Spread) survey(ctx context.Context, set []Replica, key files.Key, by ch
 	return u, nil
 }
 
-// level returns the replicas that are at the upload's mark, and first brings as many there as a majority needs.
-func (u *Upload) level(ctx context.Context) (there []Replica, err error) {
+// repair returns the replicas that are at the upload's mark, and first brings as many there as a majority needs.
+func (u *Upload) repair(ctx context.Context) (there []Replica, err error) {
 	if u.Mark.Offset == 0 && !u.Done {
 		for _, h := range u.have {
 			there = append(there, h.of)
@@ -153,7 +153,7 @@ func (u *Upload) Restart() { u.Mark = files.Mark{} }
 // Append goes on with an unfinished upload. What it has read of body is kept even if reading fails. digest, if given, is the
 // SHA-256 that the finished file must have; if it has another, the upload is given up.
 func (u *Upload) Append(ctx context.Context, body io.Reader, digest *chat.Hash) error {
-	there, err := u.level(ctx)
+	there, err := u.repair(ctx)
 	if err != nil {
 		return err
 	}

@@ -169,7 +169,7 @@ func (k *Keeper) pruneGroup(m *shard.Map, id shard.GroupID, keep func(files.Name
 // compare looks at all files of a group.
 func (k *Keeper) compare(m *shard.Map, id shard.GroupID, resets int) error {
 	named := map[files.Name]wanted{}
-	var h *fsm.Holding
+	var h *fsm.SlotOwnership
 	err := k.read(id, resets, func(v View) (err error) {
 		if h, err = fsm.ReadHolding(v, uint32(id)); err != nil {
 			return err

@@ -155,7 +155,7 @@ func (r *rig) writeIn(group uint32, content string, where rows.Where) {
 		must(0, r.rows.Delete(key))
 		must(0, r.rows.Set(f.Key.Erased(group), nil))
 	} else {
-		must(0, r.rows.Set(key, fsm.Seal(key, rows.Append(nil, f))))
+		must(0, r.rows.Set(key, fsm.AppendChecksum(key, rows.Append(nil, f))))
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// finder finds the members that are not where the map says. The map learns of new
+// peerResolver finds the members that are not where the map says. The map learns of new
 // addresses from the leader of the meta group; when so many nodes have new ones that
 // nobody is elected, they have to find each other first.
 //
@@ -21,7 +21,7 @@ import (
 // gave. A member is taken to be at an address when whoever listens there says to be
 // it, with the id, the cluster and the directory that the map knows, over the same
 // connections, with the same certificates, as all that nodes say to each other.
-type finder struct {
+type peerResolver struct {
 	own      shard.Node // as others reach it
 	named    []string   // peers that the operator named
 	up       func(shard.NodeID) bool
@@ -57,8 +57,8 @@ type finding struct {
 	was  string // its peer address in the map then
 }
 
-func newFinder(a *Agent) *finder {
-	return &finder{
+func newFinder(a *Agent) *peerResolver {
+	return &peerResolver{
 		own: a.own, named: a.Peers, up: a.Pool.Up,
 		meet: func(ctx context.Context, addr string, have uint64) (peer.Met, error) {
 			id, _ := a.Dir.Identity()
@@ -79,11 +79,11 @@ func (a *Agent) Find(ctx context.Context) { a.finder.run(ctx) }
 // node reaches them.
 func (a *Agent) Meet(from shard.Node) []shard.Node { return a.finder.heard(from) }
 
-func (f *finder) run(ctx context.Context) { lookAgain(ctx, f.wake, f.look) }
+func (f *peerResolver) run(ctx context.Context) { lookAgain(ctx, f.wake, f.look) }
 
 // follow takes a newer map. What it says of a member after that one was found is newer
 // than the finding.
-func (f *finder) follow(m *shard.Map) {
+func (f *peerResolver) follow(m *shard.Map) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.m = m
@@ -102,7 +102,7 @@ func (f *finder) follow(m *shard.Map) {
 }
 
 // presentLocked is the map with the members where they are.
-func (f *finder) presentLocked() *shard.Map {
+func (f *peerResolver) presentLocked() *shard.Map {
 	if len(f.found) == 0 {
 		return f.m
 	}
@@ -118,7 +118,7 @@ func (f *finder) presentLocked() *shard.Map {
 
 // heard is told where a node says that it is reached, and gives all members where this
 // node reaches them. What it is told is looked at before it is believed.
-func (f *finder) heard(from shard.Node) []shard.Node {
+func (f *peerResolver) heard(from shard.Node) []shard.Node {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.m == nil {
@@ -147,7 +147,7 @@ func (f *finder) heard(from shard.Node) []shard.Node {
 
 // look asks whoever may know, and whoever these name, once. It reports whether every
 // member is where this node and the others look for it.
-func (f *finder) look(ctx context.Context) bool {
+func (f *peerResolver) look(ctx context.Context) bool {
 	first := f.contacts()
 	s := search{f: f, asked: make(map[string]bool), places: make(chan struct{}, askMax)}
 	for _, addr := range first {
@@ -158,7 +158,7 @@ func (f *finder) look(ctx context.Context) bool {
 }
 
 // contacts are the addresses to ask, none when all is well.
-func (f *finder) contacts() []string {
+func (f *peerResolver) contacts() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.m == nil {
@@ -195,7 +195,7 @@ func (f *finder) contacts() []string {
 }
 
 // met takes what the node at addr said, and gives the addresses to ask next.
-func (f *finder) met(addr string, met peer.Met) (next []string) {
+func (f *peerResolver) met(addr string, met peer.Met) (next []string) {
 	if met.Map != nil {
 		f.newer(met.Map)
 	}
@@ -231,7 +231,7 @@ func (f *finder) met(addr string, met peer.Met) (next []string) {
 }
 
 // compareLocked tells the operator when a member verifies tokens otherwise.
-func (f *finder) compareLocked(met peer.Met) {
+func (f *peerResolver) compareLocked(met peer.Met) {
 	same := met.Secret == "" || met.Secret == f.secret()
 	if !same && f.others[met.ID] != met.Secret {
 		f.log.Warn("a node takes other tokens than this one: its auth.secret or auth.audience is another", "node", met.ID)
@@ -244,7 +244,7 @@ func (f *finder) compareLocked(met peer.Met) {
 }
 
 // placeLocked notes where a member is.
-func (f *finder) placeLocked(known *shard.Node, n shard.Node) {
+func (f *peerResolver) placeLocked(known *shard.Node, n shard.Node) {
 	old, ok := f.found[n.ID]
 	switch {
 	case n.Peer == known.Peer && !ok, ok && n.Peer == old.node.Peer:
@@ -260,7 +260,7 @@ func (f *finder) placeLocked(known *shard.Node, n shard.Node) {
 
 // search is one look: every address is asked once, a bounded number at a time.
 type search struct {
-	f      *finder
+	f      *peerResolver
 	places chan struct{}
 	wg     sync.WaitGroup
 
@@ -294,7 +294,7 @@ func (s *search) ask(ctx context.Context, addr string) {
 	})
 }
 
-func (f *finder) epoch() uint64 {
+func (f *peerResolver) epoch() uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.m == nil {
@@ -305,7 +305,7 @@ func (f *finder) epoch() uint64 {
 
 // missing are the members that are not reached, with the addresses where they are looked
 // for.
-func (f *finder) missing() []shard.Node {
+func (f *peerResolver) missing() []shard.Node {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.m == nil {

@@ -38,8 +38,8 @@ type Facts struct {
 	Seen  uint64 // the minute in which he was online last, 0 for unknown
 }
 
-// Homes are the tables of the groups that this node leads.
-type Homes struct {
+// Owners are the tables of the groups that this node leads.
+type Owners struct {
 	cfg  Config
 	deps HomesDeps
 
@@ -47,13 +47,13 @@ type Homes struct {
 	groups map[shard.GroupID]*home
 }
 
-// NewHomes makes the homes of a node; [Homes.Run] lets time pass for them.
-func NewHomes(cfg Config, deps HomesDeps) *Homes {
-	return &Homes{cfg: cfg, deps: deps, groups: make(map[shard.GroupID]*home)}
+// NewHomes makes the homes of a node; [Owners.Run] lets time pass for them.
+func NewHomes(cfg Config, deps HomesDeps) *Owners {
+	return &Owners{cfg: cfg, deps: deps, groups: make(map[shard.GroupID]*home)}
 }
 
 // lead gives the table of a group, nil when this node does not lead it.
-func (h *Homes) lead(g shard.GroupID) *home {
+func (h *Owners) lead(g shard.GroupID) *home {
 	if !h.deps.Leads(g) {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (h *Homes) lead(g shard.GroupID) *home {
 	t := h.groups[g]
 	if t == nil {
 		t = &home{
-			Homes: h, group: g, begun: h.cfg.Now(), users: make(map[chat.UserID]*record),
+			Owners: h, group: g, begun: h.cfg.Now(), users: make(map[chat.UserID]*record),
 			fronts: make(map[uint64]*reporter), seen: make(map[chat.UserID]uint64),
 		}
 		h.groups[g] = t
@@ -70,7 +70,7 @@ func (h *Homes) lead(g shard.GroupID) *home {
 	return t
 }
 
-func (h *Homes) list() []*home {
+func (h *Owners) list() []*home {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return slices.Collect(maps.Values(h.groups))
@@ -78,7 +78,7 @@ func (h *Homes) list() []*home {
 
 // Resign drops the tables of the groups that this node does not lead any more, and says so
 // to the fronts. It is called after leadership was lost.
-func (h *Homes) Resign() {
+func (h *Owners) Resign() {
 	for _, t := range h.list() {
 		if h.deps.Leads(t.group) {
 			continue
@@ -103,7 +103,7 @@ const (
 )
 
 // Run lets time pass until ctx ends.
-func (h *Homes) Run(ctx context.Context) {
+func (h *Owners) Run(ctx context.Context) {
 	n := 0
 	for range mono.Ticks(ctx, lookEvery) {
 		now := h.cfg.Now()
@@ -118,7 +118,7 @@ func (h *Homes) Run(ctx context.Context) {
 }
 
 // Active gives the devices at which a user is now, as far as the home of his group knows.
-func (h *Homes) Active(g shard.GroupID, user chat.UserID) (devices []chat.DeviceID) {
+func (h *Owners) Active(g shard.GroupID, user chat.UserID) (devices []chat.DeviceID) {
 	t := h.lead(g)
 	if t == nil {
 		return nil
@@ -149,7 +149,7 @@ func (h *home) saveSeen() {
 
 // Caller is a front that is connected to the homes of this node.
 type Caller struct {
-	homes  *Homes
+	homes  *Owners
 	stream Stream
 
 	mu     sync.Mutex // one item at a time
@@ -157,7 +157,7 @@ type Caller struct {
 }
 
 // Connect begins to listen to a front.
-func (h *Homes) Connect(s Stream) *Caller {
+func (h *Owners) Connect(s Stream) *Caller {
 	return &Caller{homes: h, stream: s, groups: make(map[shard.GroupID]*reporter)}
 }
 

@@ -72,11 +72,11 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// Guesses counts wrong passwords for the groups that a node leads. The zero value is ready.
-type Guesses struct{ failures auth.Failures }
+// LoginThrottle counts wrong passwords for the groups that a node leads. The zero value is ready.
+type LoginThrottle struct{ failures auth.Failures }
 
 // Answer takes a request of [GuessKind], and appends the answer to dst.
-func (g *Guesses) Answer(dst, req []byte, now time.Time) ([]byte, error) {
+func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	address, outcome := string(rest), auth.Outcome(h.Options[1])
 	if err != nil || outcome > auth.Right {

@@ -24,9 +24,9 @@ const (
 	Cleaned   Step = 8 // nothing is left to drop
 )
 
-// Holding says which slots a group serves, by its own log. It is not changed once it is made. A group that never took
+// SlotOwnership says which slots a group serves, by its own log. It is not changed once it is made. A group that never took
 // part in a move has none, and serves whatever the map sends to it: the methods take nil for that.
-type Holding struct {
+type SlotOwnership struct {
 	Served shard.SlotSet
 
 	// Base plus an index of the group's log is greater than every such sum that the rows of its slots had in earlier groups.
@@ -39,7 +39,7 @@ type Holding struct {
 }
 
 // Walk implements [Walker].
-func (h *Holding) Walk(f *Codec) {
+func (h *SlotOwnership) Walk(f *Codec) {
 	Slots(f, 1, &h.Served)
 	Uint(f, 2, &h.Base, math.MaxInt64)
 	Uint(f, 3, &h.Move, math.MaxUint64)
@@ -61,22 +61,22 @@ func Slots(c *Codec, num int, v *shard.SlotSet) {
 }
 
 // Serves reports whether the group takes commands and answers reads about a slot.
-func (h *Holding) Serves(s shard.Slot) bool { return h == nil || h.Served.Has(s) }
+func (h *SlotOwnership) Serves(s shard.Slot) bool { return h == nil || h.Served.Has(s) }
 
-// ServesKey is [Holding.Serves] for the slot of an id.
-func (h *Holding) ServesKey(id string) bool { return h == nil || h.Served.Has(shard.SlotOf(id)) }
+// ServesKey is [SlotOwnership.Serves] for the slot of an id.
+func (h *SlotOwnership) ServesKey(id string) bool { return h == nil || h.Served.Has(shard.SlotOf(id)) }
 
 // Moving reports whether the group has yet to finish its part of a move.
-func (h *Holding) Moving() bool { return h != nil && h.Step != Activated && h.Step != Cleaned }
+func (h *SlotOwnership) Moving() bool { return h != nil && h.Step != Activated && h.Step != Cleaned }
 
 // HidesSlots reports whether the group may have rows of the move's slots that are not its own.
-func (h *Holding) HidesSlots() bool {
+func (h *SlotOwnership) HidesSlots() bool {
 	return h != nil && (h.Step == Receiving || h.Step == Aborted || h.Step == Released)
 }
 
 // Hides reports whether readers must not see a row: it is one of the move itself, or of a slot that is not the group's.
 // The key begins with the group.
-func (h *Holding) Hides(key []byte) bool {
+func (h *SlotOwnership) Hides(key []byte) bool {
 	if !h.Moving() || len(key) <= GroupBytes {
 		return false
 	}
@@ -90,7 +90,7 @@ func (h *Holding) Hides(key []byte) bool {
 	return moves && h.Slots.Has(slot)
 }
 
-// HoldingKey is the key of a group's [Holding].
+// HoldingKey is the key of a group's [SlotOwnership].
 func HoldingKey(group uint32) []byte { return append(AppendPrefix(nil, group, AreaGroup), 'M') }
 
 // IsHoldingKey reports whether key is the [HoldingKey] of some group.
@@ -99,12 +99,12 @@ func IsHoldingKey(key []byte) bool {
 }
 
 // DecodeHolding decodes the stored row.
-func DecodeHolding(key, val []byte) (*Holding, error) {
-	body, err := Open(key, val)
+func DecodeHolding(key, val []byte) (*SlotOwnership, error) {
+	body, err := VerifyChecksum(key, val)
 	if err != nil {
 		return nil, err
 	}
-	h, err := Read[Holding](body)
+	h, err := Read[SlotOwnership](body)
 	if err != nil {
 		return nil, chat.E("read slots", chat.Corrupt, "the row of the group's slots is malformed", err)
 	}
@@ -112,8 +112,8 @@ func DecodeHolding(key, val []byte) (*Holding, error) {
 }
 
 // ReadHolding reads which slots a group serves. It costs nothing where r is a view of the store, which keeps it at hand.
-func ReadHolding(r Reader, group uint32) (*Holding, error) {
-	if v, ok := r.(interface{ Holding() *Holding }); ok {
+func ReadHolding(r Reader, group uint32) (*SlotOwnership, error) {
+	if v, ok := r.(interface{ Holding() *SlotOwnership }); ok {
 		return v.Holding(), nil
 	}
 	key := HoldingKey(group)
@@ -145,8 +145,8 @@ type SlotPart interface {
 	SlotsChanged(b *Tx, c SlotChange) error
 }
 
-// Holding is the present one of the group, which may be nil.
-func (b *Tx) Holding() *Holding { return b.holding }
+// SlotOwnership is the present one of the group, which may be nil.
+func (b *Tx) Holding() *SlotOwnership { return b.holding }
 
 // Serves reports whether the group takes commands about an id. The key of a command is checked before a part gets it; one that
 // changes the rows of other ids, too, asks for each of them first.
@@ -169,12 +169,12 @@ func (b *Tx) EraseCommand() {
 }
 
 // Hold makes h the group's holding, and tells the parts.
-func (b *Tx) Hold(h *Holding) error {
+func (b *Tx) Hold(h *SlotOwnership) error {
 	if err := b.end(); err != nil { // what they have yet to write belongs to the step before
 		return err
 	}
 	key := HoldingKey(b.Group)
-	if err := b.W.Set(key, Seal(key, Write(nil, *h))); err != nil {
+	if err := b.W.Set(key, AppendChecksum(key, Write(nil, *h))); err != nil {
 		return err
 	}
 	b.holding = h

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// team is the replicas that still follow one request.
-type team struct {
+// writeSet is the replicas that still follow one request.
+type writeSet struct {
 	s       *Spread
 	need    int
 	writers []files.Writer
@@ -23,8 +23,8 @@ type team struct {
 
 func closeWriter(w files.Writer, _ files.State) { w.Close() }
 
-func (s *Spread) begin(ctx context.Context, set []Replica, need int, u files.Upload, from files.Mark) (*team, error) {
-	t := &team{s: s, need: need, state: files.State{Upload: u, Mark: from}}
+func (s *Spread) begin(ctx context.Context, set []Replica, need int, u files.Upload, from files.Mark) (*writeSet, error) {
+	t := &writeSet{s: s, need: need, state: files.State{Upload: u, Mark: from}}
 	r := ask(s, set, func(r Replica) (files.Writer, error) { return r.Begin(ctx, u, from) }, func(_ Replica, w files.Writer) {
 		if w != nil {
 			w.Close()
@@ -40,7 +40,7 @@ func (s *Spread) begin(ctx context.Context, set []Replica, need int, u files.Upl
 	return t, err
 }
 
-func (t *team) close() {
+func (t *writeSet) close() {
 	for _, w := range t.writers {
 		w.Close()
 	}
@@ -48,7 +48,7 @@ func (t *team) close() {
 
 // await ends the pending round, and leaves out who has failed or is slow. It does not end with the request: what came
 // before a client's line broke is worth keeping.
-func (t *team) await(ctx context.Context) (last files.State, err error) {
+func (t *writeSet) await(ctx context.Context) (last files.State, err error) {
 	if t.pending == nil {
 		return last, nil
 	}
@@ -61,7 +61,7 @@ func (t *team) await(ctx context.Context) (last files.State, err error) {
 }
 
 // write starts to send a piece, and gives its buffer back when the last replica is done with it.
-func (t *team) write(buf []byte, n int) {
+func (t *writeSet) write(buf []byte, n int) {
 	var users atomic.Int64
 	users.Store(int64(len(t.writers)))
 	t.pending = ask(t.s, t.writers, func(w files.Writer) (files.State, error) {
@@ -73,7 +73,7 @@ func (t *team) write(buf []byte, n int) {
 	}, closeWriter)
 }
 
-func (t *team) sync(ctx context.Context, m files.Mark) error {
+func (t *writeSet) sync(ctx context.Context, m files.Mark) error {
 	if _, err := t.await(ctx); err != nil {
 		return err
 	}
@@ -86,7 +86,7 @@ func (t *team) sync(ctx context.Context, m files.Mark) error {
 }
 
 // pump sends body until it ends or the offset end is reached. There check has to accept the mark before it is written.
-func (t *team) pump(ctx context.Context, body io.Reader, end int64, check func(files.Mark) error) (err error) {
+func (t *writeSet) pump(ctx context.Context, body io.Reader, end int64, check func(files.Mark) error) (err error) {
 	hash, offset, marked := t.state.Mark.Resume(), t.state.Mark.Offset, mono.Now()
 	t.s.buffers.users.Add(1)
 	defer t.s.buffers.users.Add(-1)

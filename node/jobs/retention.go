@@ -14,9 +14,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Trim takes texts away that their conversations do not keep any longer, and those of
+// Retention takes texts away that their conversations do not keep any longer, and those of
 // conversations that were deleted, in the groups that this node leads.
-type Trim struct {
+type Retention struct {
 	Every   time.Duration // how late it may be
 	Level   func() fsm.Level
 	Led     func() []shard.GroupID
@@ -29,7 +29,7 @@ type Trim struct {
 const trimListMax = 1000
 
 // Run works until ctx ends.
-func (t *Trim) Run(ctx context.Context) {
+func (t *Retention) Run(ctx context.Context) {
 	look := time.NewTicker(t.Every)
 	defer look.Stop()
 	for {
@@ -46,7 +46,7 @@ func (t *Trim) Run(ctx context.Context) {
 
 // round trims the groups for as long as there is something to trim, up to the time of the next look.
 // Each conversation gets one command at a time, so that none waits for another with a long history.
-func (t *Trim) round(ctx context.Context) {
+func (t *Retention) round(ctx context.Context) {
 	groups := t.Led()
 	for begun := mono.Now(); len(groups) > 0 && mono.Since(begun) < t.Every; {
 		groups = slices.DeleteFunc(groups, func(g shard.GroupID) bool {
@@ -67,7 +67,7 @@ func (t *Trim) round(ctx context.Context) {
 
 // group gives the conversations of a group the commands that they need now. more is false when they
 // need none, or one has failed.
-func (t *Trim) group(ctx context.Context, g shard.GroupID) (more bool, err error) {
+func (t *Retention) group(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	for after, last := chat.ConvID(""), false; !last; {
 		var due []conv.Trim
 		if due, after, last, err = t.due(g, after); err != nil {
@@ -84,7 +84,7 @@ func (t *Trim) group(ctx context.Context, g shard.GroupID) (more bool, err error
 }
 
 // due reads what the next conversations need, and goes on with those that were deleted at the end.
-func (t *Trim) due(g shard.GroupID, after chat.ConvID) (due []conv.Trim, next chat.ConvID, last bool, err error) {
+func (t *Retention) due(g shard.GroupID, after chat.ConvID) (due []conv.Trim, next chat.ConvID, last bool, err error) {
 	v, err := t.View(g)
 	if err != nil {
 		return nil, "", false, err

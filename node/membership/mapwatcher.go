@@ -20,8 +20,8 @@ const (
 	fetchTimeout    = 3 * time.Second
 )
 
-// hearing is how a process learns from the pings of nodes who leads, and of newer maps.
-type hearing struct {
+// mapWatcher is how a process learns from the pings of nodes who leads, and of newer maps.
+type mapWatcher struct {
 	router *router.Router
 	pool   *peer.Pool
 	log    *slog.Logger
@@ -29,15 +29,15 @@ type hearing struct {
 	ahead  atomic.Pointer[shard.NodeID] // a node that has a newer map, nil when none is known
 }
 
-func newHearing(log *slog.Logger) hearing {
-	return hearing{log: log, wake: make(chan struct{}, 1)}
+func newHearing(log *slog.Logger) mapWatcher {
+	return mapWatcher{log: log, wake: make(chan struct{}, 1)}
 }
 
 // connect gives it its parts, before any node is heard.
-func (h *hearing) connect(r *router.Router, p *peer.Pool) { h.router, h.pool = r, p }
+func (h *mapWatcher) connect(r *router.Router, p *peer.Pool) { h.router, h.pool = r, p }
 
 // Wake makes the process look. It does not block.
-func (h *hearing) Wake() { wake(h.wake) }
+func (h *mapWatcher) Wake() { wake(h.wake) }
 
 func wake(c chan<- struct{}) {
 	select {
@@ -47,7 +47,7 @@ func wake(c chan<- struct{}) {
 }
 
 // Heard is told, by other nodes' pings, of their maps and what they lead.
-func (h *hearing) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID) {
+func (h *mapWatcher) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID) {
 	for _, g := range led {
 		h.router.LeaderChanged(g, node)
 	}
@@ -57,13 +57,13 @@ func (h *hearing) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID) {
 }
 
 // FetchMap has a node asked for its map. It does not block.
-func (h *hearing) FetchMap(node shard.NodeID) {
+func (h *mapWatcher) FetchMap(node shard.NodeID) {
 	h.ahead.Store(&node)
 	h.Wake()
 }
 
 // fetch asks the node that is known to have a newer map; nil when there is none.
-func (h *hearing) fetch(ctx context.Context) *shard.Map {
+func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	node := h.ahead.Swap(nil)
 	if node == nil {
 		return nil

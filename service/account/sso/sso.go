@@ -98,15 +98,15 @@ type Button struct {
 	Name string `json:"name"`
 }
 
-// Ways says how people sign in here.
-type Ways struct {
+// Methods says how people sign in here.
+type Methods struct {
 	Passwords bool     `json:"passwords"`
 	Providers []Button `json:"providers"`
 }
 
-// Ways lists the providers in the order of the configuration.
-func (s *Service) Ways() Ways {
-	w := Ways{Passwords: s.deps.Accounts.TakesPasswords(), Providers: []Button{}}
+// Methods lists the providers in the order of the configuration.
+func (s *Service) Methods() Methods {
+	w := Methods{Passwords: s.deps.Accounts.TakesPasswords(), Providers: []Button{}}
 	for _, p := range s.providers {
 		w.Providers = append(w.Providers, Button{p.ID, p.Name})
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Colleague is what an identity provider says about somebody. An empty field changes nothing.
-type Colleague struct {
+// ExternalProfile is what an identity provider says about somebody. An empty field changes nothing.
+type ExternalProfile struct {
 	Name    string
 	Address string
 	Picture []byte // within the limits of [chat.PictureBytesMax]
@@ -35,7 +35,7 @@ func (s *Service) Identity(ctx context.Context, u chat.UserID) (user.Identity, e
 
 // Provision brings an account in line with its provider, and makes it if there is none. A name or picture that the user has
 // chosen stays. Repeating it after an error completes it.
-func (s *Service) Provision(ctx context.Context, u chat.UserID, c Colleague) error {
+func (s *Service) Provision(ctx context.Context, u chat.UserID, c ExternalProfile) error {
 	if err := s.AllowsProviders(); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (s *Service) Provision(ctx context.Context, u chat.UserID, c Colleague) err
 }
 
 // followProfile sets the name and the picture where they are still the provider's.
-func (s *Service) followProfile(ctx context.Context, u chat.UserID, c Colleague, id *user.Identity) error {
+func (s *Service) followProfile(ctx context.Context, u chat.UserID, c ExternalProfile, id *user.Identity) error {
 	if c.Name == "" && c.Picture == nil {
 		return nil
 	}

@@ -29,11 +29,11 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// process is what a [Node] and a [Frontend] have in common: the parts that serve clients, what
+// base is what a [Node] and a [Frontend] have in common: the parts that serve clients, what
 // they need of the configuration, and the order in which all parts stop.
-type process struct {
+type base struct {
 	cfg     Config
-	how     Start
+	how     Options
 	log     *slog.Logger
 	self    shard.NodeID
 	cluster string // its id
@@ -46,8 +46,8 @@ type process struct {
 	dir         *store.Dir // nil for a front-end without one
 	addrs       Addresses
 	secretFile  string
-	guesses     account.Guesses          // for the groups that it leads
-	secretMarks atomic.Pointer[[]string] // see [process.mark]
+	guesses     account.LoginThrottle    // for the groups that it leads
+	secretMarks atomic.Pointer[[]string] // see [base.mark]
 	verifier    *auth.Verifier
 	accounts    *account.Service
 	company     *sso.Service
@@ -57,20 +57,20 @@ type process struct {
 	certs       certificates
 	keys        *certs.Keyring // the cluster's certificates; nil beside the operator's
 	sources     []*source      // what files give that may be renewed
-	reload      chan struct{}  // [process.Reload]
+	reload      chan struct{}  // [base.Reload]
 	metrics     meters
 	tracer      *trace.Tracer // nil while no traces are made
-	past        admin.Past    // what the console asks for
+	past        admin.History // what the console asks for
 	files       fdbudget.Shares
 
 	view     view
 	pool     *peer.Pool
 	router   *router.Router
 	follows  *fanout.Follows
-	present  *presence.Front
+	present  *presence.Tracker
 	typing   func(conv chat.ConvID, user chat.UserID) // tells the node that leads the conversation
 	hub      *fanout.Hub
-	front    *front
+	front    *clientServer
 	sessions *session.Registry
 	routes   []api.Route // of the client port, that only this kind of process has
 	uploads  uploads
@@ -92,14 +92,14 @@ type view interface {
 	TellMissing(ctx context.Context)
 }
 
-func newProcess(cfg Config, how Start, log *slog.Logger) process {
+func newProcess(cfg Config, how Options, log *slog.Logger) base {
 	events, metrics := admin.RememberEvents(log.Handler()), meters{obs.NewRegistry(how.Version)}
 	log = slog.New(events)
-	return process{
+	return base{
 		cfg: cfg, how: how, log: log, self: shard.NodeID(cfg.NodeID), started: time.Now(), keys: newKeyring(cfg.TLS),
 		failed: make(chan error, 1), reload: make(chan struct{}, 1), serving: make(chan struct{}),
 		metrics: metrics, files: fdbudget.Share(fdbudget.Limit()),
-		past: admin.Past{Events: events, Samples: admin.NewSamples(metrics.Registry, log), Settings: cfg.shareable},
+		past: admin.History{Events: events, Samples: admin.NewSamples(metrics.Registry, log), Settings: cfg.shareable},
 	}
 }
 
@@ -111,12 +111,12 @@ type part struct {
 
 // run keeps a part that runs now; it is stopped before all that came
 // earlier.
-func (n *process) run(name string, stop func(ctx context.Context) error) {
+func (n *base) run(name string, stop func(ctx context.Context) error) {
 	n.parts = append(n.parts, part{name, stop})
 }
 
 // background runs fn until the node stops, and waits for it then.
-func (n *process) background(name string, fn func(ctx context.Context)) {
+func (n *base) background(name string, fn func(ctx context.Context)) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { fn(ctx) })
@@ -124,18 +124,18 @@ func (n *process) background(name string, fn func(ctx context.Context)) {
 }
 
 // onStop is run for a part whose stop cannot fail.
-func (n *process) onStop(name string, stop func()) {
+func (n *base) onStop(name string, stop func()) {
 	n.run(name, func(context.Context) error { stop(); return nil })
 }
 
 // abort stops what a failed start has left running.
-func (n *process) abort(ctx context.Context, cause error) error {
+func (n *base) abort(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.cfg.StopAfter)
 	defer cancel()
 	return errors.Join(cause, n.stopParts(ctx))
 }
 
-func (n *process) stopParts(ctx context.Context) error {
+func (n *base) stopParts(ctx context.Context) error {
 	var errs []error
 	for _, p := range slices.Backward(n.parts) {
 		begin := time.Now()
@@ -149,18 +149,18 @@ func (n *process) stopParts(ctx context.Context) error {
 }
 
 // fatal ends the process: whoever runs it is told the reason.
-func (n *process) fatal(err error) {
+func (n *base) fatal(err error) {
 	n.once.Do(func() { n.failed <- err })
 }
 
 // Failed gives the error that the process cannot go on after.
-func (n *process) Failed() <-chan error { return n.failed }
+func (n *base) Failed() <-chan error { return n.failed }
 
 // Addresses are where the process is reached.
-func (n *process) Addresses() Addresses { return n.addrs }
+func (n *base) Addresses() Addresses { return n.addrs }
 
 // Secret signs tokens. It may be replaced.
-func (n *process) Secret() *auth.HS256 { return n.own.Load() }
+func (n *base) Secret() *auth.HS256 { return n.own.Load() }
 
 // SecretFile holds the secret that signs tokens, "" when it came otherwise.
-func (n *process) SecretFile() string { return n.secretFile }
+func (n *base) SecretFile() string { return n.secretFile }

@@ -10,10 +10,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Promise is what the replica of a group on this node has told others, kept
+// Watermark is what the replica of a group on this node has told others, kept
 // apart from the log: a log that has less than its replica promised was lost or
 // replaced by an old copy, and must not vote.
-type Promise struct {
+type Watermark struct {
 	Voter bool   // it was a voter of the group
 	Term  uint64 // its log reached this term
 	Index uint64 // its log reached this index, durably
@@ -27,7 +27,7 @@ var ErrPromise = chat.E("check promise", chat.Corrupt,
 
 // Check compares the promise with what a log holds: its last index (or the
 // applied index of the state, when that is higher) and its term.
-func (p Promise) Check(term, last uint64) error {
+func (p Watermark) Check(term, last uint64) error {
 	if !p.Voter && p.Index == 0 || term >= p.Term && last >= p.Index {
 		return nil
 	}
@@ -37,15 +37,15 @@ func (p Promise) Check(term, last uint64) error {
 // CheckMark compares the mark of the promise with the one that a log bears, 0
 // for none. A log that was emptied by its own replica still bears it; one whose
 // files were removed or exchanged does not, whatever the state has.
-func (p Promise) CheckMark(mark uint64) error {
+func (p Watermark) CheckMark(mark uint64) error {
 	if p.Mark == 0 || p.Mark == mark {
 		return nil
 	}
 	return fmt.Errorf("the log bears the mark %016x, promised was %016x: %w", mark, p.Mark, ErrPromise)
 }
 
-// Promise gives the promise of a group's replica; ok is false when it made none.
-func (d *Dir) Promise(g shard.GroupID) (p Promise, ok bool) {
+// Watermark gives the promise of a group's replica; ok is false when it made none.
+func (d *Dir) Watermark(g shard.GroupID) (p Watermark, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	p, ok = d.promises[g]
@@ -64,7 +64,7 @@ func (d *Dir) Promised() []shard.GroupID {
 // durable up to p.Index before. A promise is coarse on purpose: it is raised
 // when the replica becomes a voter, when its log is cut, and at a graceful
 // stop, not with every entry.
-func (d *Dir) SetPromise(g shard.GroupID, p Promise) error {
+func (d *Dir) SetPromise(g shard.GroupID, p Watermark) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	old, had := d.promises[g]
@@ -98,10 +98,10 @@ func (d *Dir) Forget(g shard.GroupID) error {
 func (d *Dir) ForgetAll() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.writePromises(map[shard.GroupID]Promise{})
+	return d.writePromises(map[shard.GroupID]Watermark{})
 }
 
-func (d *Dir) writePromises(next map[shard.GroupID]Promise) error {
+func (d *Dir) writePromises(next map[shard.GroupID]Watermark) error {
 	if err := ReplaceFile(d.path, promiseFile, appendPromises(nil, next)); err != nil {
 		return chat.E("write promise", chat.Internal, "the file of promises cannot be written", err)
 	}
@@ -116,7 +116,7 @@ const (
 
 // appendPromises appends: magic, per group {group u32, voter u8, term u64,
 // index u64, mark u64} in the order of groups, CRC-32C of all before it.
-func appendPromises(b []byte, all map[shard.GroupID]Promise) []byte {
+func appendPromises(b []byte, all map[shard.GroupID]Watermark) []byte {
 	start := len(b)
 	b = append(b, promiseMagic...)
 	for _, g := range slices.Sorted(maps.Keys(all)) {
@@ -134,16 +134,16 @@ func appendPromises(b []byte, all map[shard.GroupID]Promise) []byte {
 	return binary.BigEndian.AppendUint32(b, crcOf(b[start:]))
 }
 
-func readPromises(b []byte) (map[shard.GroupID]Promise, error) {
+func readPromises(b []byte) (map[shard.GroupID]Watermark, error) {
 	body := len(b) - 4
 	n := body - len(promiseMagic)
 	if n < 0 || n%promiseBytes != 0 || string(b[:len(promiseMagic)]) != promiseMagic ||
 		binary.BigEndian.Uint32(b[body:]) != crcOf(b[:body]) {
 		return nil, Corrupt("the file of promises", nil)
 	}
-	all := make(map[shard.GroupID]Promise, n/promiseBytes)
+	all := make(map[shard.GroupID]Watermark, n/promiseBytes)
 	for rest := b[len(promiseMagic):body]; len(rest) > 0; rest = rest[promiseBytes:] {
-		all[shard.GroupID(binary.BigEndian.Uint32(rest))] = Promise{
+		all[shard.GroupID(binary.BigEndian.Uint32(rest))] = Watermark{
 			Voter: rest[4] == 1,
 			Term:  binary.BigEndian.Uint64(rest[5:]),
 			Index: binary.BigEndian.Uint64(rest[13:]),

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Remains is how far a replica that does not run has come, committed or not.
-type Remains struct {
+// OfflineState is how far a replica that does not run has come, committed or not.
+type OfflineState struct {
 	Index, Term uint64         // of its last entry that can be read
 	Time        time.Time      // when the leader appended that entry; zero if the log does not have it
 	Voters      []shard.NodeID // by its newest configuration
@@ -21,12 +21,12 @@ type Remains struct {
 }
 
 // Compare orders replicas as an election does: the greater one has every committed entry that the other has.
-func (r *Remains) Compare(other *Remains) int {
+func (r *OfflineState) Compare(other *OfflineState) int {
 	return cmp.Or(cmp.Compare(r.Term, other.Term), cmp.Compare(r.Index, other.Index))
 }
 
 // Examine reads the log of a replica that does not run, up to its end or its first damaged entry. It changes nothing.
-func Examine(log store.GroupLog, state *store.GroupState, promise store.Promise) (r Remains, err error) {
+func Examine(log store.GroupLog, state *store.GroupState, promise store.Watermark) (r OfflineState, err error) {
 	r.Damage = CheckLog(log, state, promise)
 	r.Index, r.Term = state.Applied()
 	members, _ := state.Configuration()

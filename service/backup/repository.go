@@ -51,8 +51,8 @@ type Options struct {
 	patience time.Duration // with a bucket that says nothing
 }
 
-// Place is where the backups of one cluster lie.
-type Place struct {
+// Repository is where the backups of one cluster lie.
+type Repository struct {
 	o       Options
 	objects objects
 	zip     *zstd.Encoder
@@ -63,12 +63,12 @@ type Place struct {
 }
 
 // Open opens a directory, a file whose name ends in .tar, or an address s3://…, none of which has to exist yet.
-func Open(dest string, o Options) (p *Place, err error) {
+func Open(dest string, o Options) (p *Repository, err error) {
 	o.Note, o.pause = serial(o.Note), cmp.Or(o.pause, 250*time.Millisecond)
 	if o.now == nil {
 		o.now = time.Now
 	}
-	p = &Place{o: o, pace: pacer{rate: o.Rate}, stream: make(chan struct{}, 1), spare: make(chan *partBuffer, 2)}
+	p = &Repository{o: o, pace: pacer{rate: o.Rate}, stream: make(chan struct{}, 1), spare: make(chan *partBuffer, 2)}
 	info, absent := os.Stat(dest)
 	switch scheme, _, isURL := strings.Cut(dest, "://"); {
 	case isURL && scheme == "s3":
@@ -91,32 +91,32 @@ func Open(dest string, o Options) (p *Place, err error) {
 }
 
 // Close frees connections and files.
-func (p *Place) Close() {
+func (p *Repository) Close() {
 	p.objects.close()
 	p.unzip.Close()
 }
 
 // String names the place for a person.
-func (p *Place) String() string { return p.objects.locate("") }
+func (p *Repository) String() string { return p.objects.locate("") }
 
-func (p *Place) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
+func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
 
-// label is the content of placeFile: whose backups lie in the place.
-type label struct {
+// repoConfig is the content of placeFile: whose backups lie in the place.
+type repoConfig struct {
 	Format  int    `json:"format"`
 	Cluster string `json:"cluster"`
 }
 
-func (l label) encode() []byte {
+func (l repoConfig) encode() []byte {
 	return fmt.Appendf(nil, "{\"format\": %d, \"cluster\": %q}\n", l.Format, l.Cluster)
 }
 
-func (l label) encrypted() bool { return l.Format == formatEncrypted }
+func (l repoConfig) encrypted() bool { return l.Format == formatEncrypted }
 
 const labelBytesMax = 4 << 10
 
 // readLabel says whose backups the place has. text is nil when nothing is there, or nothing yet.
-func (p *Place) readLabel(ctx context.Context, op string) (l label, text []byte, err error) {
+func (p *Repository) readLabel(ctx context.Context, op string) (l repoConfig, text []byte, err error) {
 	found, others, err := p.objects.top(ctx)
 	switch {
 	case err != nil:
@@ -141,7 +141,7 @@ func (p *Place) readLabel(ctx context.Context, op string) (l label, text []byte,
 }
 
 // openLabel is the first step of all that reads a place.
-func (p *Place) openLabel(ctx context.Context, op string) (label, error) {
+func (p *Repository) openLabel(ctx context.Context, op string) (repoConfig, error) {
 	l, text, err := p.readLabel(ctx, op)
 	if err == nil && text == nil {
 		err = fault(op, chat.NotFound, "there is no backup in %s: give the place that chatnode backup was given", p)
@@ -150,8 +150,8 @@ func (p *Place) openLabel(ctx context.Context, op string) (label, error) {
 }
 
 // admit refuses a place that has backups of another kind than those of this cluster and these recipients would be.
-func (p *Place) admit(ctx context.Context, cluster string) (want label, labelled bool, err error) {
-	want = label{formatPlain, cluster}
+func (p *Repository) admit(ctx context.Context, cluster string) (want repoConfig, labelled bool, err error) {
+	want = repoConfig{formatPlain, cluster}
 	if len(p.o.Recipients) > 0 {
 		want.Format = formatEncrypted
 	}
@@ -169,7 +169,7 @@ func (p *Place) admit(ctx context.Context, cluster string) (want label, labelled
 }
 
 // claim says in the place whose backups it has, where nothing says so yet.
-func (p *Place) claim(ctx context.Context, cluster string) (l label, made bool, err error) {
+func (p *Repository) claim(ctx context.Context, cluster string) (l repoConfig, made bool, err error) {
 	l, labelled, err := p.admit(ctx, cluster)
 	if err != nil || labelled {
 		return l, false, err
@@ -194,7 +194,7 @@ func isDamage(err error) bool {
 }
 
 // explain says what to do about an error.
-func (p *Place) explain(op string, err error) error {
+func (p *Repository) explain(op string, err error) error {
 	switch {
 	case store.IsNoSpace(err):
 		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("there is no room for the backup in %s: free some space, or give a place on a larger disk", p), err)

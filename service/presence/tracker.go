@@ -18,20 +18,20 @@ const (
 
 // FrontDeps is what a front stands on.
 type FrontDeps struct {
-	GroupOf func(user chat.UserID) (shard.GroupID, error) // until [Front.Regroup]
+	GroupOf func(user chat.UserID) (shard.GroupID, error) // until [Tracker.Regroup]
 	Leader  func(g shard.GroupID) (shard.NodeID, bool)    // as far as this process knows
-	// Heard gives a number that stays as long as [Front.Removed] is called for everybody who is removed from
+	// Heard gives a number that stays as long as [Tracker.Removed] is called for everybody who is removed from
 	// a conversation, and 0 when it is not. It may be nil.
 	Heard func(conv chat.ConvID) uint64
 }
 
-// Front is the side of presence where clients are connected.
-type Front struct {
+// Tracker is the side of presence where clients are connected.
+type Tracker struct {
 	cfg    Config
 	deps   FrontDeps
 	id     uint64
 	wake   chan struct{}
-	checks chan struct{} // a token for each signal that [Front.IfShown] holds back
+	checks chan struct{} // a token for each signal that [Tracker.IfShown] holds back
 
 	pollsMu sync.Mutex // guards polls; mu may be taken under it
 	polls   map[chat.UserID]*poller
@@ -39,12 +39,12 @@ type Front struct {
 	mu     sync.Mutex // guards all that follows, and the members and viewers
 	last   uint64     // number of the newest session
 	links  map[shard.NodeID]Stream
-	groups map[shard.GroupID]*district
+	groups map[shard.GroupID]*groupState
 	lists  map[chat.ConvID]map[*Viewer]struct{} // who has one of a conversation
 }
 
-// district is what a front has in one group.
-type district struct {
+// groupState is what a front has in one group.
+type groupState struct {
 	group    shard.GroupID
 	home     Stream // that was told of all, nil while there is none
 	synced   bool   // and has said so
@@ -57,28 +57,28 @@ type district struct {
 // subject is a user whom the front shows to somebody, or has shown lately.
 type subject struct {
 	user      chat.UserID
-	district  *district
+	district  *groupState
 	state     State
 	reach     Reach
 	seen      uint64
 	viewers   map[*Viewer]struct{}
-	listeners map[*func()]struct{} // see [Front.Listen]
+	listeners map[*func()]struct{} // see [Tracker.Listen]
 	left      int64                // when the last one looked away
 	asked     int64                // when the home was asked to look again who may see him, 0 for never
 	told      chan struct{}        // closed when the state is known first; nil while nobody waits
 }
 
-// NewFront makes the front of a process; [Front.Run] keeps it in touch with the homes.
-func NewFront(cfg Config, deps FrontDeps) *Front {
-	return &Front{
+// NewFront makes the front of a process; [Tracker.Run] keeps it in touch with the homes.
+func NewFront(cfg Config, deps FrontDeps) *Tracker {
+	return &Tracker{
 		cfg: cfg, deps: deps, id: rand.Uint64(), wake: make(chan struct{}, 1), checks: make(chan struct{}, checksMax),
-		links: make(map[shard.NodeID]Stream), groups: make(map[shard.GroupID]*district),
+		links: make(map[shard.NodeID]Stream), groups: make(map[shard.GroupID]*groupState),
 		lists: make(map[chat.ConvID]map[*Viewer]struct{}), polls: make(map[chat.UserID]*poller),
 	}
 }
 
 // Linked says that a stream to the homes of a node has begun.
-func (f *Front) Linked(node shard.NodeID, s Stream) {
+func (f *Tracker) Linked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	f.links[node] = s
 	f.mu.Unlock()
@@ -86,7 +86,7 @@ func (f *Front) Linked(node shard.NodeID, s Stream) {
 }
 
 // Unlinked says that it has ended. What its homes have told stands until others know better.
-func (f *Front) Unlinked(node shard.NodeID, s Stream) {
+func (f *Tracker) Unlinked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.links[node] == s {
@@ -99,7 +99,7 @@ func (f *Front) Unlinked(node shard.NodeID, s Stream) {
 	}
 }
 
-func (f *Front) lose(d *district) {
+func (f *Tracker) lose(d *groupState) {
 	d.home, d.synced = nil, false
 	if d.lost == 0 {
 		d.lost = f.cfg.Now()
@@ -107,7 +107,7 @@ func (f *Front) lose(d *district) {
 }
 
 // LeadersChanged has the front look for the homes of all groups.
-func (f *Front) LeadersChanged() {
+func (f *Tracker) LeadersChanged() {
 	select {
 	case f.wake <- struct{}{}:
 	default:
@@ -115,7 +115,7 @@ func (f *Front) LeadersChanged() {
 }
 
 // Run keeps the front in touch with the homes until ctx ends.
-func (f *Front) Run(ctx context.Context) {
+func (f *Tracker) Run(ctx context.Context) {
 	look := time.NewTicker(retryAfter)
 	defer look.Stop()
 	for {
@@ -144,7 +144,7 @@ func (f *Front) Run(ctx context.Context) {
 }
 
 // align tells all to the home of a group, if that is another one than before.
-func (f *Front) align(d *district, now int64) {
+func (f *Tracker) align(d *groupState, now int64) {
 	node, ok := f.deps.Leader(d.group)
 	next := f.links[node]
 	if !ok || next == nil || next == d.home || now < d.retry {
@@ -170,28 +170,28 @@ func (f *Front) align(d *district, now int64) {
 	}
 }
 
-func (d *district) put(it Item) {
+func (d *groupState) put(it Item) {
 	if d.home != nil {
 		d.home.Put(it)
 	}
 }
 
-// district gives the group of a user, in touch with its home if there is one.
-func (f *Front) district(user chat.UserID) *district {
+// groupState gives the group of a user, in touch with its home if there is one.
+func (f *Tracker) groupState(user chat.UserID) *groupState {
 	g, err := f.deps.GroupOf(user)
 	if err != nil {
 		return nil
 	}
 	d := f.groups[g]
 	if d == nil {
-		d = &district{group: g, lost: f.cfg.Now(), sessions: make(map[uint64]*Member), watched: make(map[chat.UserID]*subject)}
+		d = &groupState{group: g, lost: f.cfg.Now(), sessions: make(map[uint64]*Member), watched: make(map[chat.UserID]*subject)}
 		f.groups[g] = d
 	}
 	return d
 }
 
 // Receive handles an item of the homes behind a stream.
-func (f *Front) Receive(s Stream, it Item) {
+func (f *Tracker) Receive(s Stream, it Item) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	d := f.groups[it.Group]
@@ -216,7 +216,7 @@ func (f *Front) Receive(s Stream, it Item) {
 }
 
 // show takes the state of a user, and tells those who look at him.
-func (f *Front) show(s *subject, it *Item) {
+func (f *Tracker) show(s *subject, it *Item) {
 	if it.Session != 0 || s.told != nil { // before its first answer the home has passed nothing on
 		s.nudge()
 	}
@@ -243,24 +243,24 @@ func (f *Front) show(s *subject, it *Item) {
 }
 
 // Refresh has the home of a user look again at what is stored of him, since it has changed.
-func (f *Front) Refresh(user chat.UserID) { f.tell(user, 0) }
+func (f *Tracker) Refresh(user chat.UserID) { f.tell(user, 0) }
 
 // Blocked says that a user has blocked another one, or does so no more: who sees him in a direct
 // conversation asks again.
-func (f *Front) Blocked(user chat.UserID) { f.tell(user, visibilityChanged) }
+func (f *Tracker) Blocked(user chat.UserID) { f.tell(user, visibilityChanged) }
 
 // ContactChanged says that a user has added or removed a contact, which may change who sees that user.
-func (f *Front) ContactChanged(user chat.UserID) { f.tell(user, visibilityChanged) }
+func (f *Tracker) ContactChanged(user chat.UserID) { f.tell(user, visibilityChanged) }
 
 // tell repeats to the home of a user that he is watched. Whoever watches him, at any front, is told of it
 // when change is not 0.
-func (f *Front) tell(user chat.UserID, change uint64) {
+func (f *Tracker) tell(user chat.UserID, change uint64) {
 	if f == nil {
 		return
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if d := f.district(user); d != nil {
+	if d := f.groupState(user); d != nil {
 		f.subjects([]chat.UserID{user})
 		d.watched[user].asked = f.cfg.Now()
 		d.put(Item{Kind: Watch, Group: d.group, User: user, State: d.watched[user].state, Session: change})
@@ -268,11 +268,11 @@ func (f *Front) tell(user chat.UserID, change uint64) {
 }
 
 // stale reports whether the home of a group has not been heard for a while.
-func (f *Front) stale(d *district) bool {
+func (f *Tracker) stale(d *groupState) bool {
 	return d.lost != 0 && f.cfg.Now()-d.lost > int64(f.cfg.Limit)
 }
 
 // presence is what a viewer sees of a subject.
-func (f *Front) presence(s *subject) wire.Presence {
+func (f *Tracker) presence(s *subject) wire.Presence {
 	return wire.Presence{User: s.user, State: s.state, SeenMS: int64(s.seen) * time.Minute.Milliseconds(), Stale: f.stale(s.district)}
 }

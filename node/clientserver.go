@@ -34,8 +34,8 @@ const (
 	debuggersMax   = 8
 )
 
-// front is what clients talk to.
-type front struct {
+// clientServer is what clients talk to.
+type clientServer struct {
 	http *http.Server
 	api  *api.Server
 	ws   *ws.Server
@@ -48,7 +48,7 @@ type front struct {
 
 // startFront starts the hub, the sessions' transport and the client port, which has the
 // operators' routes, too.
-func (n *process) startFront(ctx context.Context, client net.Listener, feeds fanout.Feeds, operators admin.Deps) error {
+func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout.Feeds, operators admin.Deps) error {
 	b, conf := backend{n.router}, n.clientTLS()
 	base := context.WithoutCancel(ctx)
 	n.hub = fanout.NewHub(base, fanout.DefaultConfig(), fanout.Deps{
@@ -103,7 +103,7 @@ func (n *process) startFront(ctx context.Context, client net.Listener, feeds fan
 		socket.Close()
 		return err
 	}
-	f := &front{
+	f := &clientServer{
 		limit: port.Stats().Max, perSecond: n.cfg.Drain.PerSecond, api: handler, ws: socket, done: make(chan struct{}),
 		http: clientServer(limits.behind(handler), conf, n.log),
 	}
@@ -129,7 +129,7 @@ func clientServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Serv
 	}
 }
 
-func (f *front) serve(l net.Listener, conf *tls.Config, fatal func(error)) {
+func (f *clientServer) serve(l net.Listener, conf *tls.Config, fatal func(error)) {
 	defer close(f.done)
 	if conf != nil {
 		l = tls.NewListener(l, conf)
@@ -141,7 +141,7 @@ func (f *front) serve(l net.Listener, conf *tls.Config, fatal func(error)) {
 
 // handler puts the routes of the client port together. One router serves them
 // all, so that they name requests and refuse paths and methods alike.
-func (n *process) handler(
+func (n *base) handler(
 	deps *session.Deps, socket *ws.Server, pages *origin.Guard, port *connlimit.Listener, limits rates, operators admin.Deps,
 ) (*api.Server, error) {
 	operators.ReserveBytes = n.cfg.Storage.ReserveBytes
@@ -162,7 +162,7 @@ func (n *process) handler(
 	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: n.storeNodes, Frontends: operators.Frontends}
 	n.background("origins of the cluster", failover.Run)
 	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(n.whoTakesClients(failover.Refresh))})
-	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: n.company.Ways(), Peers: failover.Peers})
+	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: n.company.Methods(), Peers: failover.Peers})
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +182,7 @@ func (n *process) handler(
 	})
 }
 
-func (n *process) serveReady(w http.ResponseWriter, _ *http.Request) {
+func (n *base) serveReady(w http.ResponseWriter, _ *http.Request) {
 	if n.router != nil && n.router.Unreachable() != nil { // a node that waits for a cluster has no router
 		answerText(w, http.StatusServiceUnavailable, "not ready: this front-end reaches no node of the cluster")
 		return
@@ -201,7 +201,7 @@ func answerText(w http.ResponseWriter, status int, text string) {
 }
 
 // serveDebug serves profiles on loopback.
-func (n *process) serveDebug(l net.Listener) {
+func (n *base) serveDebug(l net.Listener) {
 	if l == nil {
 		return
 	}
