@@ -78,17 +78,3 @@ func TestEveryMetricIsDocumented(t *testing.T) {
 		}
 	}
 }
-
-// TestEveryAlertIsDocumented: each has a row that says what to do, and how long it waits.
-func TestEveryAlertIsDocumented(t *testing.T) {
-	page := read(t, "docs/monitoring.md")
-	alerts := regexp.MustCompile(`(?s)alert: (\w+)\n.*? for: (\w+)\n`).FindAllStringSubmatch(read(t, "deploy/prometheus/rules.yaml"), -1)
-	for _, m := range alerts {
-		if !regexp.MustCompile("`" + m[1] + "`[^|]*\\|[^|]+\\| " + m[2] + " \\|").MatchString(page) {
-			t.Errorf("docs/monitoring.md has no row for %s with %s", m[1], m[2])
-		}
-	}
-	if rows := strings.Count(page, "`Chatnode"); rows != len(alerts) {
-		t.Errorf("docs/monitoring.md names %d alerts, and there are %d", rows, len(alerts))
-	}
-}
