@@ -105,7 +105,7 @@ func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout
 	}
 	f := &clientServer{
 		limit: port.Stats().Max, perSecond: n.cfg.Drain.PerSecond, api: handler, ws: socket, done: make(chan struct{}),
-		http: clientServer(limits.behind(handler), conf, n.log),
+		http: newHTTPServer(limits.behind(handler), conf, n.log),
 	}
 	n.front = f
 	port.Bound(f.http, requests)
@@ -114,9 +114,9 @@ func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout
 	return nil
 }
 
-// clientServer bounds what a client may take its time for. Sockets are taken out of
+// newHTTPServer bounds what a client may take its time for. Sockets are taken out of
 // it when they open, and have limits of their own.
-func clientServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Server {
+func newHTTPServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler:           h,
 		ReadHeaderTimeout: headerTimeout,

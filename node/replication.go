@@ -147,7 +147,7 @@ func (n *Node) openHost(listener net.Listener) error {
 	n.host, err = raftgroup.Open(cfg, raftgroup.Deps{
 		Cluster: n.cluster, NodeID: n.self, Logs: n.stores.Logs, State: n.stores.State, Machine: n.machine,
 		Listener: listener, Dial: n.dialer(peer.ALPNRaft), Addresses: n.agent.Address, Placed: n.agent.Placed, VerifyPeer: n.guard().Verify,
-		Promises: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.raft(), Tracer: n.tracer,
+		Watermarks: n.dir, Reserve: n.reserve, Fatal: n.fatal, Logger: n.log, Metrics: n.metrics.raft(), Tracer: n.tracer,
 	})
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 func TestAnswersThatNobodyReads(t *testing.T) {
 	t.Parallel()
 	ended := make(chan error, 1)
-	s := clientServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	s := newHTTPServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		page := make([]byte, 1<<20)
 		for { // more than the buffers of both sides hold
 			if _, err := w.Write(page); err != nil {

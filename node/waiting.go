@@ -79,7 +79,7 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	mux.HandleFunc("GET /readyz", w.n.serveReady)
 	mux.HandleFunc("/", w.serve)
 	conf := w.n.clientTLS()
-	server := clientServer(mux, conf, w.n.log)
+	server := newHTTPServer(mux, conf, w.n.log)
 	server.SetKeepAlivesEnabled(false) // the next request may be for the node that serves
 	seated := w.n.seats(clients, "client", waitingSeats, waitingSeats)
 	seated.Bound(server, waitingSeats)

@@ -69,7 +69,7 @@ func run(t *testing.T, path string) *running {
 			}
 			return fsm.New(uint32(g), conv.New())
 		},
-		Promises: dir, Reserve: reserve, Fatal: a.fatal, Logger: log,
+		Watermarks: dir, Reserve: reserve, Fatal: a.fatal, Logger: log,
 	})
 	must(err)
 	pool := peer.NewPool(peer.DefaultConfig(), peer.PoolDeps{

@@ -84,7 +84,7 @@ func (r remnant) write(t *testing.T, w *world) string {
 		batch := batchOf(index, fsmtest.Epoch, fsmtest.Send("tea", "ann", newID(100+index), "later"))
 		check(t, log.Append([]store.LogEntry{{Index: index, Term: term, Data: batch, AppendedAtNS: fsmtest.Epoch * 1e6}}))
 	}
-	check(t, dir.SetPromise(tea, store.Watermark{Index: r.promised}))
+	check(t, dir.SetWatermark(tea, store.Watermark{Index: r.promised}))
 	if r.photo != nil {
 		path := filepath.Join(dir.Join("files"), photoCopy.Name().Path())
 		check(t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, r.photo, 0o600)))

@@ -71,7 +71,7 @@ func (g *group) bootstrap(c raft.Configuration, state *store.GroupState) error {
 	}
 	applied, _ := state.Applied()
 	last := max(g.logs.log.LastIndex(), applied)
-	if g.host.deps.Promises != nil {
+	if g.host.deps.Watermarks != nil {
 		if err := promise.Check(term, last); err != nil {
 			return err
 		}

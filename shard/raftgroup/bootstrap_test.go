@@ -60,13 +60,13 @@ func (g killedGroup) Append(entries []store.LogEntry) error {
 	return g.k.do(func() error { return g.GroupLog.Append(entries) })
 }
 
-type killedPromises struct {
-	Promises
+type killedWatermarks struct {
+	Watermarks
 	k *killPoint
 }
 
-func (p killedPromises) SetPromise(g shard.GroupID, x store.Watermark) error {
-	return p.k.do(func() error { return p.Promises.SetPromise(g, x) })
+func (p killedWatermarks) SetWatermark(g shard.GroupID, x store.Watermark) error {
+	return p.k.do(func() error { return p.Watermarks.SetWatermark(g, x) })
 }
 
 // found is what the founder of a group does at every start.
@@ -87,7 +87,7 @@ func TestBootstrapIsCompleted(t *testing.T) {
 			m := c.nodes[0]
 			k := &killPoint{left: i + 1}
 			c.wrap = func(_ shard.NodeID, l store.Log) store.Log { return killedLog{l, k} }
-			c.deps = func(_ *member, d *Deps) { d.Promises = killedPromises{d.Promises, k} }
+			c.deps = func(_ *member, d *Deps) { d.Watermarks = killedWatermarks{d.Watermarks, k} }
 			m.start()
 			err := m.found(1)
 			if k.left != 0 || err == nil {

@@ -309,7 +309,7 @@ func (m *member) tryStart(groups ...shard.GroupID) (err error) {
 	c.at[m.id] = ln.Addr().String()
 	c.mu.Unlock()
 	deps := Deps{
-		Cluster: c.name, NodeID: m.id, Logs: m.logs, State: m.state, Logger: log, Listener: ln, Promises: m.place,
+		Cluster: c.name, NodeID: m.id, Logs: m.logs, State: m.state, Logger: log, Listener: ln, Watermarks: m.place,
 		Machine: func(g shard.GroupID) fsm.Machine {
 			if c.mach != nil {
 				return c.mach(m, g)

@@ -75,11 +75,11 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Promises keeps, apart from the log, what replicas have promised others;
+// Watermarks keeps, apart from the log, what replicas have promised others;
 // *store.Dir is one.
-type Promises interface {
-	Promise(g shard.GroupID) (p store.Watermark, ok bool)
-	SetPromise(g shard.GroupID, p store.Watermark) error
+type Watermarks interface {
+	Watermark(g shard.GroupID) (p store.Watermark, ok bool)
+	SetWatermark(g shard.GroupID, p store.Watermark) error
 	Forget(g shard.GroupID) error
 }
 
@@ -97,7 +97,7 @@ type Deps struct {
 	Addresses  func(shard.NodeID) string                  // where a node's peer port is now
 	Placed     func(shard.GroupID, shard.NodeID) bool     // whether the map gives a node a replica; nil: not known
 	VerifyPeer func(id shard.NodeID, conn net.Conn) error // nil: names are taken as given
-	Promises   Promises                                   // nil: none are kept
+	Watermarks Watermarks                                 // nil: none are kept
 	Reserve    *store.Reserve                             // where writes wait for space; may be nil
 	Fatal      func(error)                                // the node has to end; called at most once
 	Logger     *slog.Logger

@@ -308,8 +308,8 @@ func (g *group) stop() {
 // wipeGroup removes all of a group from this node. The promise goes first: one
 // without its log would refuse the group for ever, were it to come back.
 func wipeGroup(h *Host, id shard.GroupID) error {
-	if h.deps.Promises != nil {
-		if err := h.deps.Promises.Forget(id); err != nil {
+	if h.deps.Watermarks != nil {
+		if err := h.deps.Watermarks.Forget(id); err != nil {
 			return err
 		}
 	}

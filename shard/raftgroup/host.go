@@ -225,8 +225,8 @@ func (h *Host) Holds(g shard.GroupID) (bool, error) {
 	if h.group(g) != nil {
 		return true, nil
 	}
-	if h.deps.Promises != nil {
-		if _, ok := h.deps.Promises.Promise(g); ok {
+	if h.deps.Watermarks != nil {
+		if _, ok := h.deps.Watermarks.Watermark(g); ok {
 			return true, nil
 		}
 	}

@@ -13,17 +13,17 @@ import (
 
 // slowPromises are promises of which one can be held before it is written.
 type slowPromises struct {
-	Promises
+	Watermarks
 	armed      atomic.Bool
 	asked, let chan struct{}
 }
 
-func (p *slowPromises) SetPromise(g shard.GroupID, x store.Watermark) error {
+func (p *slowPromises) SetWatermark(g shard.GroupID, x store.Watermark) error {
 	if p.armed.CompareAndSwap(true, false) {
 		close(p.asked)
 		<-p.let
 	}
-	return p.Promises.SetPromise(g, x)
+	return p.Watermarks.SetWatermark(g, x)
 }
 
 // TestRemovedWhileItsLogIsCut: a cut promises how far the log has come. When the replica
@@ -33,7 +33,7 @@ func TestRemovedWhileItsLogIsCut(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, testConfig())
 	p := &slowPromises{asked: make(chan struct{}), let: make(chan struct{})}
-	c.deps = func(_ *member, d *Deps) { p.Promises, d.Promises = d.Promises, p }
+	c.deps = func(_ *member, d *Deps) { p.Watermarks, d.Watermarks = d.Watermarks, p }
 	c.boot(1)
 	c.fill(1, 20, "a")
 	m := c.nodes[0]

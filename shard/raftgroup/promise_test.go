@@ -181,7 +181,7 @@ func TestVoterBySnapshot(t *testing.T) {
 	if err := late.place.Forget(1); err != nil {
 		t.Fatal(err)
 	}
-	if err := late.place.SetPromise(1, store.Watermark{Mark: before.Mark}); err != nil {
+	if err := late.place.SetWatermark(1, store.Watermark{Mark: before.Mark}); err != nil {
 		t.Fatal(err)
 	}
 	if err := late.host.Start(1); err != nil {

@@ -17,7 +17,7 @@ const (
 func (g *group) restWhileNew() func(began time.Time) {
 	left := restsMax
 	return func(began time.Time) {
-		if g.host.deps.Promises == nil || g.promised.Load() || left <= 0 {
+		if g.host.deps.Watermarks == nil || g.promised.Load() || left <= 0 {
 			return
 		}
 		rest := min(time.Since(began), restMax)

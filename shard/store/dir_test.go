@@ -59,9 +59,9 @@ func TestIdentityAndPromises(t *testing.T) {
 		t.Errorf("Claim for another cluster = %v, want ErrIdentity", err)
 	}
 	err := errors.Join(
-		d.SetPromise(3, store.Watermark{Voter: true, Term: 4, Index: 100, Mark: 7}),
-		d.SetPromise(3, store.Watermark{Term: 5, Index: 50, Mark: 8}), // lowers nothing
-		d.SetPromise(4, store.Watermark{Index: 1}),
+		d.SetWatermark(3, store.Watermark{Voter: true, Term: 4, Index: 100, Mark: 7}),
+		d.SetWatermark(3, store.Watermark{Term: 5, Index: 50, Mark: 8}), // lowers nothing
+		d.SetWatermark(4, store.Watermark{Index: 1}),
 		d.Forget(4), d.Close())
 	if err != nil {
 		t.Fatal(err)

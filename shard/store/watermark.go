@@ -59,12 +59,12 @@ func (d *Dir) Promised() []shard.GroupID {
 	return slices.Sorted(maps.Keys(d.promises))
 }
 
-// SetPromise raises the promise of a group's replica and is durable when it
+// SetWatermark raises the promise of a group's replica and is durable when it
 // returns. What would lower it, or change its mark, is left as it is. The caller makes the log
 // durable up to p.Index before. A promise is coarse on purpose: it is raised
 // when the replica becomes a voter, when its log is cut, and at a graceful
 // stop, not with every entry.
-func (d *Dir) SetPromise(g shard.GroupID, p Watermark) error {
+func (d *Dir) SetWatermark(g shard.GroupID, p Watermark) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	old, had := d.promises[g]

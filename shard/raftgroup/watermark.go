@@ -36,10 +36,10 @@ func stableNumber(log store.GroupLog, key []byte) (uint64, error) {
 // and acknowledged entries went with it, however far the state is. A new replica
 // marks its log before Raft writes to it.
 func (g *group) checkMark() (p store.Watermark, err error) {
-	if g.host.deps.Promises == nil {
+	if g.host.deps.Watermarks == nil {
 		return p, nil
 	}
-	p, _ = g.host.deps.Promises.Promise(g.id)
+	p, _ = g.host.deps.Watermarks.Watermark(g.id)
 	g.mark, err = stableNumber(g.logs.log, markKey)
 	if err != nil {
 		return p, err
@@ -58,7 +58,7 @@ func (g *group) checkMark() (p store.Watermark, err error) {
 // with the last index that log and state have, and puts a new log's mark on
 // record. The state's term says nothing here: votes are in the log alone.
 func (g *group) checkPromise(p store.Watermark, last uint64) error {
-	if g.host.deps.Promises == nil {
+	if g.host.deps.Watermarks == nil {
 		return nil
 	}
 	g.promised.Store(p.Voter)
@@ -70,12 +70,12 @@ func (g *group) checkPromise(p store.Watermark, last uint64) error {
 
 // promise puts one on record, if need be when there is space for it.
 func (g *group) promise(p store.Watermark) error {
-	return g.host.deps.Reserve.Await(nil, "promise", func() error { return g.host.deps.Promises.SetPromise(g.id, p) })
+	return g.host.deps.Reserve.Await(nil, "promise", func() error { return g.host.deps.Watermarks.SetWatermark(g.id, p) })
 }
 
 // promiseVoter records that this replica votes, before it can.
 func (g *group) promiseVoter(term uint64) {
-	if g.host.deps.Promises == nil || g.promised.Load() {
+	if g.host.deps.Watermarks == nil || g.promised.Load() {
 		return
 	}
 	if err := g.promise(store.Watermark{Voter: true, Term: term, Mark: g.mark}); err != nil {
@@ -96,7 +96,7 @@ func (g *group) promiseIn(c raft.Configuration) error {
 		return err
 	}
 	g.promiseVoter(term)
-	if g.host.deps.Promises != nil && !g.promised.Load() {
+	if g.host.deps.Watermarks != nil && !g.promised.Load() {
 		return errors.New("the promise of a voter cannot be recorded")
 	}
 	return nil
@@ -105,7 +105,7 @@ func (g *group) promiseIn(c raft.Configuration) error {
 // promiseLog records how far the durable log has come. Raft may be at writing another
 // term: what is promised before it is durable would not be there after a crash.
 func (g *group) promiseLog() {
-	if g.host.deps.Promises == nil || !g.promised.Load() {
+	if g.host.deps.Watermarks == nil || !g.promised.Load() {
 		return
 	}
 	applied, _ := g.machine.state.Applied()
