@@ -1,22 +1,23 @@
-# The same on every node. As it comes it is right for one node that only this machine reaches.
-# All settings: /usr/share/doc/chatnode/docs/configuration.md. `chatnode config` shows and checks them.
+# Use the same file on every node. Unchanged, it configures a single node that listens on loopback only.
+# All settings are listed in /usr/share/doc/chatnode/docs/reference/configuration.md.
+# Run `chatnode config` to print and validate the effective settings.
 node_id: auto
 data_dir: /var/lib/chatnode
 storage:
-  ballast_bytes: 268435456 # delete /var/lib/chatnode/ballast when the disk is too full for a start
+  ballast_bytes: 268435456 # if the disk is too full for the node to start, delete /var/lib/chatnode/ballast
 auth:
   secret_file: /etc/chatnode/auth.secret
 cluster:
   join_token_file: /etc/chatnode/join.token
-  # For several machines name them all, as [chat1:7401, chat2:7401, chat3:7401], and use the lines below.
+  # For a cluster, list every node, such as [chat1:7401, chat2:7401, chat3:7401], and uncomment listen and advertise.
   peers: [127.0.0.1:7401]
 
-# {host} is the name of the machine, without its domain.
+# {host} expands to the machine's host name without the domain.
 #listen: {client: "0.0.0.0:7400", peer: "0.0.0.0:7401"}
 #advertise: {client: "{host}.example.org:7400", peer: "{host}:7401"}
 
-# Beyond this machine clients need TLS,
+# A client port that is reachable from other machines requires TLS. Either configure a certificate:
 #tls: {client_cert: /etc/chatnode/client.pem, client_key: /etc/chatnode/client.key}
-# or a proxy with TLS, and a closed network behind it.
+# Or terminate TLS at a reverse proxy that reaches the nodes over a private network:
 #insecure: true
 #proxies: [10.0.0.0/8]

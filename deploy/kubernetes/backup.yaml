@@ -1,5 +1,5 @@
-# A daily backup to S3. Make the secret chatnode-backup with DEST, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,
-# and set suspend to false.
+# A daily full backup to S3. To enable it, create the Secret chatnode-backup with the keys DEST, AWS_ACCESS_KEY_ID
+# and AWS_SECRET_ACCESS_KEY, and set suspend to false. To encrypt backups, add --recipient and an age public key to args.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -17,7 +17,7 @@ spec:
         spec:
           restartPolicy: Never
           automountServiceAccountToken: false
-          enableServiceLinks: false # they would be taken for settings: CHATNODE_PORT
+          enableServiceLinks: false # chatnode would read variables such as CHATNODE_PORT as settings
           securityContext:
             runAsNonRoot: true
             runAsUser: 65532

@@ -7,7 +7,7 @@ cluster:
   join_token_file: /run/secrets/chatnode/join.token
 log: {format: json}
 
-# TLS of clients ends at the ingress. Between nodes it is on all the same.
+# The ingress terminates client TLS. Nodes still use mutual TLS with each other.
 insecure: true
-# The network of the ingress's pods. Without it all clients have one address for the limits of sign-in.
+# The network of the ingress pods. If it is not set, sign-in rate limits treat all clients as one IP address.
 #proxies: [10.0.0.0/8]

@@ -1,4 +1,4 @@
-# Three nodes. docs/install.md says how to apply this.
+# A three-node cluster. For instructions, see docs/operations/docker-and-kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: chatnode
@@ -6,7 +6,7 @@ resources:
   - nodes.yaml
   - services.yaml
   - backup.yaml
-configMapGenerator: # a change of the file restarts the nodes, one at a time
+configMapGenerator: # applying a changed chatnode.yaml triggers a rolling restart
   - name: chatnode
     files: [chatnode.yaml]
 images:

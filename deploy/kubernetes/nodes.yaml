@@ -5,8 +5,8 @@ metadata:
 spec:
   serviceName: chatnode-nodes
   replicas: 3
-  podManagementPolicy: Parallel # no node is ready before a majority runs
-  minReadySeconds: 20 # to catch up before the next one restarts
+  podManagementPolicy: Parallel # no node becomes ready until a majority is running
+  minReadySeconds: 20 # lets a restarted node catch up before the next one restarts
   selector:
     matchLabels: {app.kubernetes.io/name: chatnode, app.kubernetes.io/component: node}
   template:
@@ -15,7 +15,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
-      enableServiceLinks: false # they would be taken for settings: CHATNODE_PORT
+      enableServiceLinks: false # chatnode would read variables such as CHATNODE_PORT as settings
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -40,11 +40,11 @@ spec:
           image: chatnode
           args: [start, --config, /etc/chatnode/chatnode.yaml]
           env:
-            - {name: CHATNODE_AUTH_SECRET_FILE, value: /run/secrets/chatnode/auth.secret} # for kubectl exec, too
+            - {name: CHATNODE_AUTH_SECRET_FILE, value: /run/secrets/chatnode/auth.secret} # also used by commands run with kubectl exec
           ports:
             - {name: client, containerPort: 7400}
             - {name: peer, containerPort: 7401}
-          startupProbe: # a start may have to copy damaged replicas anew
+          startupProbe: # allows an hour, because startup may have to copy corrupt replicas from other nodes
             httpGet: {path: /healthz, port: client}
             periodSeconds: 2
             failureThreshold: 1800

@@ -1,5 +1,8 @@
-# Restores the newest backup into the volume of the first node, before the nodes exist. It is not part of
-# kustomization.yaml: give it your image, and apply it by itself.
+# Restores the latest backup into the first node's volume. Run it while the StatefulSet does not exist.
+# This file is not part of kustomization.yaml, so set the image here and pass the namespace:
+#   kubectl -n chatnode apply -f restore.yaml
+# An encrypted backup also needs --identity and a volume with the private key. For the full procedure, see
+# docs/operations/docker-and-kubernetes.md.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -19,7 +22,7 @@ spec:
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
-      enableServiceLinks: false # they would be taken for settings: CHATNODE_PORT
+      enableServiceLinks: false # chatnode would read variables such as CHATNODE_PORT as settings
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

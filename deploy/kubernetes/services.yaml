@@ -1,4 +1,4 @@
-# For clients: point an ingress at it.
+# The Service for clients. Point your ingress at it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -8,7 +8,7 @@ spec:
   ports:
     - {name: client, port: 7400, targetPort: client, appProtocol: http}
 ---
-# The names by which nodes find each other, before any is ready.
+# A headless Service that gives each node a DNS name, so that nodes can find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,5 +1,5 @@
-# Alerts for chatnode. Scrape all nodes and front-ends of one cluster in one job; the job's name is free.
-# What to do about each alert: docs/monitoring.md#alerts
+# Prometheus alerting rules for chatnode. Scrape all nodes and front-ends of a cluster in one job, with any job name.
+# For what to do about each alert, see docs/operations/monitoring.md#alerts.
 groups:
   - name: chatnode
     rules:
@@ -10,7 +10,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No node or front-end is scraped any more."
+          summary: "Prometheus cannot scrape any chatnode node or front-end."
 
       - alert: ChatnodeNodeDown
         expr: max by (job, member) (chatnode_member_up) == 0
@@ -26,42 +26,42 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not reach node {{ $labels.member }}, which runs."
+          summary: "{{ $labels.instance }} cannot reach node {{ $labels.member }}, although that node is running."
 
       - alert: ChatnodeNotReady
         expr: chatnode_ready == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} takes no clients."
+          summary: "{{ $labels.instance }} is not ready and is not accepting clients."
 
       - alert: ChatnodeFrontendCutOff
         expr: chatnode_members_reached == 0 and chatnode_members > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Front-end {{ $labels.instance }} reaches no node."
+          summary: "Front-end {{ $labels.instance }} cannot reach any node."
 
       - alert: ChatnodeGroupWithoutLeader
         expr: max by (job, group) (chatnode_group_has_leader) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Group {{ $labels.group }} has no leader: its conversations stand still."
+          summary: "Raft group {{ $labels.group }} has no leader and cannot accept writes."
 
       - alert: ChatnodeReplicasMissing
         expr: max by (job, group) (chatnode_group_voters_wanted - chatnode_group_voters) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} lacks voting replicas."
+          summary: "Raft group {{ $labels.group }} has fewer reachable voting replicas than it should have."
 
       - alert: ChatnodeTooFewNodes
         expr: max by (job) (chatnode_members) < max by (job) (chatnode_replicas_wanted)
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The cluster has fewer nodes than it shall keep replicas."
+          summary: "The cluster has fewer nodes than the replication factor (cluster.replicas)."
 
       - alert: ChatnodeReplicaBehind
         expr: |-
@@ -70,35 +70,35 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The replica of group {{ $labels.group }} on {{ $labels.instance }} is more than two minutes behind."
+          summary: "The replica of Raft group {{ $labels.group }} on {{ $labels.instance }} is more than two minutes behind."
 
       - alert: ChatnodeReplicaDamaged
         expr: chatnode_replicas_damaged > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has damaged files."
+          summary: "{{ $labels.instance }} has replicas with corrupt data files."
 
       - alert: ChatnodeLeadersChange
         expr: sum by (job) (increase(chatnode_leaderships_won_total[15m])) > 4 * max by (job) (chatnode_groups)
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Leaders change again and again."
+          summary: "Raft leader elections are unusually frequent."
 
       - alert: ChatnodeDiskFull
         expr: chatnode_disk_free_bytes < chatnode_disk_reserve_bytes
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} is below its reserve: groups that it leads take no messages."
+          summary: "Free disk space on {{ $labels.instance }} is below storage.reserve_bytes. The Raft groups that it leads reject writes."
 
       - alert: ChatnodeDiskFillsUp
         expr: predict_linear(chatnode_disk_free_bytes[6h], 4 * 86400) < chatnode_disk_reserve_bytes
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reaches its reserve within four days."
+          summary: "Free disk space on {{ $labels.instance }} is predicted to fall below storage.reserve_bytes within four days."
 
       - alert: ChatnodeRequestsFail
         expr: |-
@@ -107,42 +107,42 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "More than 5 % of the requests to {{ $labels.instance }} fail."
+          summary: "More than 5% of the requests to {{ $labels.instance }} fail with a server error."
 
       - alert: ChatnodeRequestsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, kind, le) (rate(chatnode_request_seconds_bucket[5m]))) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One {{ $labels.kind }} in a hundred at {{ $labels.instance }} takes more than a second."
+          summary: "The p99 latency of {{ $labels.kind }} requests on {{ $labels.instance }} is above 1 second."
 
       - alert: ChatnodeCommitsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(chatnode_commit_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "One commit in a hundred on {{ $labels.instance }} takes more than 250 ms."
+          summary: "The p99 Raft commit latency on {{ $labels.instance }} is above 250 ms."
 
       - alert: ChatnodeConnectionsRunOut
         expr: chatnode_client_connections / chatnode_client_connections_max > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has used 90 % of its connections."
+          summary: "{{ $labels.instance }} is using more than 90% of its client connection limit."
 
       - alert: ChatnodeMixedVersions
         expr: count by (job) (count by (job, version) (chatnode_build_info)) > 1
         for: 1d
         labels: {severity: warning}
         annotations:
-          summary: "Several versions have been running for a day."
+          summary: "The cluster has been running more than one chatnode version for a day."
 
       - alert: ChatnodeCertificateEnds
         expr: chatnode_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The certificate {{ $labels.certificate }} of {{ $labels.instance }} ends within 14 days."
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires within 14 days."
 
       - alert: ChatnodeBackupOld
         expr: time() - max by (job) (chatnode_backup_last_success_timestamp_seconds) > 26 * 3600
@@ -156,18 +156,18 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} keeps deleted texts longer than storage.erase_within."
+          summary: "{{ $labels.instance }} has not purged deleted messages from disk within storage.erase_within."
 
       - alert: ChatnodeFilesMissing
         expr: chatnode_files_missing > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} lacks copies of uploaded files."
+          summary: "{{ $labels.instance }} is missing its copies of some attachments."
 
       - alert: ChatnodePushWaits
         expr: chatnode_push_oldest_seconds{kind!="hook"} > 600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Notices by {{ $labels.kind }} have waited ten minutes on {{ $labels.instance }}."
+          summary: "Push notifications ({{ $labels.kind }}) on {{ $labels.instance }} have been waiting for more than ten minutes."

@@ -1,5 +1,5 @@
-# promtool test rules deploy/prometheus/rules_test.yaml
-# Each alert is silent at first, then fires; series that must not fire stand beside the one that must.
+# Run with: promtool test rules deploy/prometheus/rules_test.yaml
+# Each test checks that the alert is inactive at first and fires later. The input also has series that must not fire.
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -14,7 +14,7 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {job: chat, severity: critical}
-            exp_annotations: {summary: "No node or front-end is scraped any more."}
+            exp_annotations: {summary: "Prometheus cannot scrape any chatnode node or front-end."}
 
   - name: NodeDown
     interval: 1m
@@ -42,7 +42,7 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, member: n2, severity: warning}
-            exp_annotations: {summary: "n1 does not reach node n2, which runs."}
+            exp_annotations: {summary: "n1 cannot reach node n2, although that node is running."}
 
   - name: NotReady
     interval: 1m
@@ -55,7 +55,7 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 takes no clients."}
+            exp_annotations: {summary: "n1 is not ready and is not accepting clients."}
 
   - name: FrontendCutOff
     interval: 1m
@@ -68,7 +68,7 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: critical}
-            exp_annotations: {summary: "Front-end n1 reaches no node."}
+            exp_annotations: {summary: "Front-end n1 cannot reach any node."}
 
   - name: GroupWithoutLeader
     interval: 1m
@@ -82,7 +82,7 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels: {job: chat, group: "1", severity: critical}
-            exp_annotations: {summary: "Group 1 has no leader: its conversations stand still."}
+            exp_annotations: {summary: "Raft group 1 has no leader and cannot accept writes."}
 
   - name: ReplicasMissing
     interval: 1m
@@ -97,7 +97,7 @@ tests:
         eval_time: 11m
         exp_alerts:
           - exp_labels: {job: chat, group: "1", severity: warning}
-            exp_annotations: {summary: "Group 1 lacks voting replicas."}
+            exp_annotations: {summary: "Raft group 1 has fewer reachable voting replicas than it should have."}
 
   - name: TooFewNodes
     interval: 1m
@@ -110,7 +110,7 @@ tests:
         eval_time: 61m
         exp_alerts:
           - exp_labels: {job: chat, severity: warning}
-            exp_annotations: {summary: "The cluster has fewer nodes than it shall keep replicas."}
+            exp_annotations: {summary: "The cluster has fewer nodes than the replication factor (cluster.replicas)."}
 
   - name: ReplicaBehind
     interval: 1m
@@ -124,7 +124,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, group: "1", severity: warning}
-            exp_annotations: {summary: "The replica of group 1 on n1 is more than two minutes behind."}
+            exp_annotations: {summary: "The replica of Raft group 1 on n1 is more than two minutes behind."}
 
   - name: ReplicaDamaged
     interval: 1m
@@ -136,7 +136,7 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 has damaged files."}
+            exp_annotations: {summary: "n1 has replicas with corrupt data files."}
 
   - name: LeadersChange
     interval: 1m
@@ -149,7 +149,7 @@ tests:
         eval_time: 30m
         exp_alerts:
           - exp_labels: {job: chat, severity: warning}
-            exp_annotations: {summary: "Leaders change again and again."}
+            exp_annotations: {summary: "Raft leader elections are unusually frequent."}
 
   - name: DiskFull
     interval: 1m
@@ -162,7 +162,7 @@ tests:
         eval_time: 3m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: critical}
-            exp_annotations: {summary: "n1 is below its reserve: groups that it leads take no messages."}
+            exp_annotations: {summary: "Free disk space on n1 is below storage.reserve_bytes. The Raft groups that it leads reject writes."}
 
   - name: DiskFillsUp
     interval: 1m
@@ -177,7 +177,7 @@ tests:
         eval_time: 70m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 reaches its reserve within four days."}
+            exp_annotations: {summary: "Free disk space on n1 is predicted to fall below storage.reserve_bytes within four days."}
 
   - name: RequestsFail
     interval: 1m
@@ -192,7 +192,7 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: critical}
-            exp_annotations: {summary: "More than 5 % of the requests to n1 fail."}
+            exp_annotations: {summary: "More than 5% of the requests to n1 fail with a server error."}
 
   - name: RequestsSlow
     interval: 1m
@@ -206,7 +206,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, kind: read, severity: warning}
-            exp_annotations: {summary: "One read in a hundred at n1 takes more than a second."}
+            exp_annotations: {summary: "The p99 latency of read requests on n1 is above 1 second."}
 
   - name: CommitsSlow
     interval: 1m
@@ -220,7 +220,7 @@ tests:
         eval_time: 15m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "One commit in a hundred on n1 takes more than 250 ms."}
+            exp_annotations: {summary: "The p99 Raft commit latency on n1 is above 250 ms."}
 
   - name: ConnectionsRunOut
     interval: 1m
@@ -233,7 +233,7 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 has used 90 % of its connections."}
+            exp_annotations: {summary: "n1 is using more than 90% of its client connection limit."}
 
   - name: MixedVersions
     interval: 1m
@@ -246,7 +246,7 @@ tests:
         eval_time: 1441m
         exp_alerts:
           - exp_labels: {job: chat, severity: warning}
-            exp_annotations: {summary: "Several versions have been running for a day."}
+            exp_annotations: {summary: "The cluster has been running more than one chatnode version for a day."}
 
   - name: CertificateEnds
     interval: 1m
@@ -259,7 +259,7 @@ tests:
         eval_time: 11m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, certificate: client, severity: warning}
-            exp_annotations: {summary: "The certificate client of n1 ends within 14 days."}
+            exp_annotations: {summary: "The client certificate of n1 expires within 14 days."}
 
   - name: BackupOld
     interval: 1m
@@ -285,7 +285,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 keeps deleted texts longer than storage.erase_within."}
+            exp_annotations: {summary: "n1 has not purged deleted messages from disk within storage.erase_within."}
 
   - name: FilesMissing
     interval: 1m
@@ -297,7 +297,7 @@ tests:
         eval_time: 61m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, severity: warning}
-            exp_annotations: {summary: "n1 lacks copies of uploaded files."}
+            exp_annotations: {summary: "n1 is missing its copies of some attachments."}
 
   - name: PushWaits
     interval: 1m
@@ -310,4 +310,4 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, kind: fcm, severity: warning}
-            exp_annotations: {summary: "Notices by fcm have waited ten minutes on n1."}
+            exp_annotations: {summary: "Push notifications (fcm) on n1 have been waiting for more than ten minutes."}
