@@ -7,6 +7,7 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -18,10 +19,17 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
+// document returns the concatenated guides and API reference pages.
 func document(t *testing.T) string {
 	t.Helper()
 	var all strings.Builder
-	pages := []string{"../docs/protocol.md", "../docs/messages.md", "../docs/conversations.md", "../docs/notifications.md", "../docs/http.md", "../docs/errors.md"}
+	pages, err := filepath.Glob("../docs/guides/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("found no guides: %v", err)
+	}
+	for _, name := range []string{"websocket-api.md", "http-api.md", "errors.md", "limits.md"} {
+		pages = append(pages, "../docs/reference/"+name)
+	}
 	for _, page := range pages {
 		text, err := os.ReadFile(page)
 		if err != nil {
@@ -32,7 +40,7 @@ func document(t *testing.T) string {
 	return all.String()
 }
 
-// objects gives the objects of a frame one by one.
+// objects splits a frame into its JSON objects.
 func objects(t *testing.T, frame string) (out []string) {
 	t.Helper()
 	if !strings.HasPrefix(frame, "[") {
@@ -50,8 +58,8 @@ func objects(t *testing.T, frame string) (out []string) {
 
 var sample = regexp.MustCompile("(?s)```json ([a-z ]+)\n(.*?)\n```")
 
-// TestDocumentedFrames decodes every sample of the protocol, writes it again
-// and wants the same JSON.
+// TestDocumentedFrames checks that every documented sample survives decoding and
+// re-encoding, and that every frame type has a sample.
 func TestDocumentedFrames(t *testing.T) {
 	types := make(map[wire.Type]bool)
 	for _, m := range sample.FindAllStringSubmatch(document(t), -1) {
@@ -129,11 +137,11 @@ func TestDocumentedCodes(t *testing.T) {
 		want = append(want, fmt.Sprintf("%s %d %d %s %s", f.Code, f.HTTP, f.Close, retry, f.Title))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("docs/errors.md against the table (-table +document):\n%s", diff)
+		t.Errorf("docs/reference/errors.md differs from wire.Faults (-code +document):\n%s", diff)
 	}
 }
 
-// TestEveryCodeHasARow reads the constants of package chat.
+// TestEveryCodeHasARow checks that wire.Faults lists every error code that package chat declares.
 func TestEveryCodeHasARow(t *testing.T) {
 	f, err := parser.ParseFile(token.NewFileSet(), "../chat/code.go", nil, 0)
 	if err != nil {
@@ -193,14 +201,14 @@ func TestDocumentedLimits(t *testing.T) {
 	l := wire.DefaultLimits()
 	text := document(t)
 	for _, want := range []string{
-		fmt.Sprintf("| bytes in one client frame | %d KiB |", l.FrameBytes>>10),
-		fmt.Sprintf("| objects in one client frame | %d |", l.FrameObjects),
-		fmt.Sprintf("| nesting depth | %d |", wire.DepthMax),
-		fmt.Sprintf("| text | %d,%03d characters and %d KiB |", l.TextRunes/1000, l.TextRunes%1000, l.TextBytes>>10),
-		fmt.Sprintf("| page | %d entries and %d MiB |", l.PageEntries, l.PageBytes>>20),
+		fmt.Sprintf("| Size of a client frame | %d KiB |", l.FrameBytes>>10),
+		fmt.Sprintf("| Objects per client frame | %d |", l.FrameObjects),
+		fmt.Sprintf("| JSON nesting depth | %d |", wire.DepthMax),
+		fmt.Sprintf("| Message text | %d,%03d characters and %d KiB |", l.TextRunes/1000, l.TextRunes%1000, l.TextBytes>>10),
+		fmt.Sprintf("| History page | %d entries and %d MiB |", l.PageEntries, l.PageBytes>>20),
 	} {
 		if !strings.Contains(text, want) {
-			t.Errorf("docs/protocol.md does not say %q", want)
+			t.Errorf("docs/reference/limits.md does not contain %q", want)
 		}
 	}
 }

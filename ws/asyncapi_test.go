@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,8 +15,8 @@ import (
 	"github.com/chatnode/chatnode/ws"
 )
 
-// TestAsyncAPI holds the served document against the types of frames and
-// against every sample of docs/protocol.md and the pages that it leads to.
+// TestAsyncAPI checks that the served document describes every frame type, and that
+// the samples in the WebSocket API reference and the guides match its schemas.
 func TestAsyncAPI(t *testing.T) {
 	rec := httptest.NewRecorder()
 	ws.AsyncAPI().ServeHTTP(rec, httptest.NewRequest("GET", "/v1/asyncapi.json", nil))
@@ -45,7 +46,11 @@ func TestAsyncAPI(t *testing.T) {
 		}
 	}
 	var samples [][]string
-	for _, page := range []string{"../docs/protocol.md", "../docs/messages.md", "../docs/conversations.md", "../docs/notifications.md"} {
+	guides, err := filepath.Glob("../docs/guides/*.md")
+	if err != nil || len(guides) == 0 {
+		t.Fatalf("found no guides: %v", err)
+	}
+	for _, page := range append(guides, "../docs/reference/websocket-api.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/node"
 )
 
-// TestSchemasNameTheLimitOfTitles: below level 3 the limit is one of bytes, which maxLength,
-// of characters, cannot say.
+// TestSchemasNameTheLimitOfTitles checks that the schemas and the documentation state both title limits.
+// Below feature level 3 the limit is in bytes, which maxLength cannot express because it counts characters.
 func TestSchemasNameTheLimitOfTitles(t *testing.T) {
 	type schema struct {
 		MaxLength   int
@@ -36,8 +37,13 @@ func TestSchemasNameTheLimitOfTitles(t *testing.T) {
 			t.Errorf("%s: the title is %+v, want at most %s", file, *title, want)
 		}
 	}
-	if page := read(t, "docs/protocol.md"); !strings.Contains(page, fmt.Sprintf("| title | %d characters; %d bytes", chat.TitleRunesMax, chat.TitleBytesMax)) {
-		t.Error("docs/protocol.md does not have the limit of titles")
+	for page, want := range map[string]string{
+		"docs/reference/limits.md":   fmt.Sprintf(`\| Conversation title \| %d characters \|`, chat.TitleRunesMax),
+		"docs/operations/upgrade.md": fmt.Sprintf(`(?i)title[^.]*\b%d\sbytes`, chat.TitleBytesMax),
+	} {
+		if !regexp.MustCompile(want).MatchString(read(t, page)) {
+			t.Errorf("%s does not state the title limit: no match for %s", page, want)
+		}
 	}
 }
 
