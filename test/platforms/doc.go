@@ -1,3 +1,3 @@
-// Package platforms holds the test of the table in docs/operations.md that says what
-// builds for which system and processor. It has no code of its own.
+// Package platforms tests the table of supported operating systems and CPU architectures in
+// docs/operations/install.md. It contains only tests.
 package platforms

@@ -35,16 +35,16 @@ var (
 	name     = regexp.MustCompile("`([a-z0-9]+)`")
 )
 
-// TestPlatforms: what the table of docs/operations.md calls built does, with all that it
-// imports, and the rest does not. Types are checked and nothing is compiled, which takes
-// seconds for a platform instead of minutes.
+// TestPlatforms checks that the programs marked "yes" in the table of docs/operations/install.md
+// build with all their dependencies, and that the others do not. It type-checks instead of
+// compiling, which takes seconds per platform instead of minutes.
 func TestPlatforms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("reads the source of every dependency for each platform")
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(300)) // collecting would take as long as checking
 	readTree(t)
-	page, err := os.ReadFile(filepath.Join(root, "docs", "operations.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "operations", "install.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,9 +88,9 @@ func check(t *testing.T, system, processor string, cells []string) {
 		faults := faultsOf(loaded[at])
 		switch told := strings.HasPrefix(cells[i], "yes"); {
 		case told && len(faults) > 0:
-			t.Errorf("docs/operations.md says that %s builds, but:\n%s", column, strings.Join(faults[:min(len(faults), 10)], "\n"))
+			t.Errorf("docs/operations/install.md says that %s builds, but:\n%s", column, strings.Join(faults[:min(len(faults), 10)], "\n"))
 		case !told && len(faults) == 0:
-			t.Errorf("docs/operations.md says that %s does not build, but it does", column)
+			t.Errorf("docs/operations/install.md says that %s does not build, but it does", column)
 		}
 	}
 }
