@@ -1,3 +1,5 @@
+//go:build e2e
+
 // Package clients lets programs of three kinds talk over real nodes: a page in
 // Chromium with the browser's own WebSocket, a Node program with package ws, and
 // the Go SDK. What one of them sees, all see, in the same order.
@@ -5,7 +7,6 @@ package clients
 
 import (
 	"context"
-	"os"
 	"testing"
 	"time"
 
@@ -16,16 +17,6 @@ import (
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-// absent skips a test for the want of a tool, loudly, and fails it in CI where
-// the tools belong to the machine.
-func absent(t *testing.T, tool string) {
-	t.Helper()
-	if os.Getenv("CI") != "" {
-		t.Fatalf("%s is absent from this CI machine", tool)
-	}
-	t.Skipf("SKIPPED, NOT TESTED: %s is absent", tool)
-}
 
 // within bounds a wait.
 func within(t *testing.T) context.Context {

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package clients
 
 import (
@@ -14,6 +16,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -84,7 +87,7 @@ func readUntil(t *testing.T, s *client.Subscription, text string) (chat.Seq, err
 func TestClientsAfterARestore(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("node"); err != nil {
-		absent(t, "node")
+		require.Missing(t, "node")
 	}
 	c := clustertest.Start(t, clustertest.Config{Groups: 1})
 	ctx, cancel := context.WithTimeout(t.Context(), 4*clustertest.Patience) // it spans eight starts of processes

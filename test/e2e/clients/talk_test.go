@@ -1,3 +1,5 @@
+//go:build e2e
+
 package clients
 
 import (
@@ -17,6 +19,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -151,7 +154,7 @@ func chromium(t *testing.T) context.Context {
 		}
 	}
 	if path == "" {
-		absent(t, "Chromium")
+		require.Missing(t, "Chromium")
 	}
 	options := []chromedp.ExecAllocatorOption{
 		chromedp.ExecPath(path), // no profile in t.TempDir: children of the browser still write there after its end, which fails the test
@@ -206,7 +209,7 @@ func nodeWS(t *testing.T) string {
 	t.Helper()
 	for _, tool := range []string{"node", "npm"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			absent(t, tool)
+			require.Missing(t, tool)
 		}
 	}
 	dir := t.TempDir()

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package filetools
 
 import (
@@ -19,15 +21,6 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const tea chat.ConvID = "tea"
-
-// absent skips a test for the want of a tool, and fails it in CI, where the tools belong to the machine.
-func absent(t *testing.T, tool string) {
-	t.Helper()
-	if os.Getenv("CI") != "" {
-		t.Fatalf("%s is absent from this CI machine", tool)
-	}
-	t.Skipf("SKIPPED, NOT TESTED: %s is absent", tool)
-}
 
 // noise is the same for the same seed.
 func noise(seed string, size int) []byte {

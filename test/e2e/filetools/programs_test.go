@@ -1,3 +1,5 @@
+//go:build e2e
+
 package filetools
 
 import (
@@ -14,6 +16,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -24,7 +27,7 @@ var tusJS []byte
 func program(t *testing.T, dir, name string, args ...string) ([]byte, error) {
 	t.Helper()
 	if _, err := exec.LookPath(name); err != nil {
-		absent(t, name)
+		require.Missing(t, name)
 	}
 	var errs bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), name, args...)
@@ -36,11 +39,11 @@ func program(t *testing.T, dir, name string, args ...string) ([]byte, error) {
 	return out, err
 }
 
-// documentedNginx runs the configuration that docs/configuration.md shows, without TLS, and returns the base URL. Unless
+// documentedNginx runs the configuration that docs/operations/reverse-proxy.md shows, without TLS, and returns the base URL. Unless
 // anySize is set, it keeps nginx's own limit of 1 MiB for a request.
 func documentedNginx(t *testing.T, n *clustertest.Node, anySize bool) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/configuration.md")
+	page, err := os.ReadFile("../../../docs/operations/reverse-proxy.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +59,7 @@ func documentedNginx(t *testing.T, n *clustertest.Node, anySize bool) string {
 	}
 	nginx, err := launch.Nginx(t.Context(), t.TempDir(), address, 1, conf)
 	if errors.Is(err, launch.ErrNoNginx) {
-		absent(t, "nginx")
+		require.Missing(t, "nginx")
 	}
 	if err != nil {
 		t.Fatal(err)

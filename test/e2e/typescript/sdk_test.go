@@ -1,3 +1,5 @@
+//go:build e2e
+
 package typescript
 
 import (
@@ -12,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -32,12 +35,7 @@ func TestSDK(t *testing.T) {
 func install(t *testing.T) string {
 	t.Helper()
 	for _, tool := range []string{"node", "npm"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			if os.Getenv("CI") != "" {
-				t.Fatalf("%s is absent from this CI machine", tool)
-			}
-			t.Skipf("SKIPPED, NOT TESTED: %s is absent", tool)
-		}
+		require.Program(t, tool)
 	}
 	dir := t.TempDir()
 	for _, name := range []string{"package.json", "package-lock.json", ".npmrc", "tsconfig.json", "src", "test"} {

@@ -1,3 +1,5 @@
+//go:build e2e
+
 package web
 
 import (
@@ -5,7 +7,6 @@ import (
 	_ "embed"
 	"encoding/json"
 	"errors"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
@@ -19,6 +20,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"go.uber.org/goleak"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -26,15 +28,6 @@ import (
 //
 //go:embed testdata/person.js
 var personJS string
-
-// absent ends a test whose tool this machine lacks.
-func absent(t *testing.T, tool string) {
-	t.Helper()
-	if os.Getenv("CI") != "" {
-		t.Fatalf("%s is absent from this CI machine", tool)
-	}
-	t.Skipf("SKIPPED, NOT TESTED: %s is absent", tool)
-}
 
 // stopChromium is set once the browser runs.
 var stopChromium = func() {}
@@ -90,7 +83,7 @@ func chromium(t *testing.T) context.Context {
 	t.Helper()
 	ctx, err := startChromium()
 	if errors.Is(err, exec.ErrNotFound) {
-		absent(t, "Chromium")
+		require.Missing(t, "Chromium")
 	}
 	if err != nil {
 		t.Fatalf("Chromium does not start: %v", err)

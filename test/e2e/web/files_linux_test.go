@@ -1,3 +1,5 @@
+//go:build e2e
+
 package web
 
 // sendsAPhoto has an engine shrink and upload a photo, and then show it.

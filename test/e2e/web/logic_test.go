@@ -1,16 +1,20 @@
+//go:build e2e
+
 package web
 
 import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // TestLogic runs the tests of the page's modules that need no browser.
 func TestLogic(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("node"); err != nil {
-		absent(t, "Node.js")
+		require.Missing(t, "Node.js")
 	}
 	files, err := filepath.Glob("../../../web/test/*.test.js")
 	if err != nil || len(files) == 0 {

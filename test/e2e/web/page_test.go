@@ -1,3 +1,5 @@
+//go:build e2e
+
 package web
 
 import (
@@ -12,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -131,7 +134,7 @@ var readAxe = sync.OnceValues(func() ([]byte, error) {
 func axe(t *testing.T) string {
 	t.Helper()
 	if installed("npm") == "" || installed("make") == "" {
-		absent(t, "npm or make")
+		require.Missing(t, "npm or make")
 	}
 	script, err := readAxe()
 	if err != nil {

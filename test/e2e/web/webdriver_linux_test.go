@@ -1,3 +1,5 @@
+//go:build e2e
+
 package web
 
 import (
@@ -17,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -42,7 +45,7 @@ var (
 func spawn(t *testing.T, env []string, program string, args ...string) io.Reader {
 	t.Helper()
 	if installed(program) == "" {
-		absent(t, program)
+		require.Missing(t, program)
 	}
 	home := t.TempDir()
 	cmd := exec.Command(program, args...)

@@ -1,0 +1,32 @@
+// Package require decides what happens to a test when the machine lacks something that the test
+// needs, such as a browser, Node.js or the git history.
+package require
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+)
+
+// Env is the environment variable that turns a missing tool into a test failure. CI sets it after
+// installing the tools, so that a broken installation cannot silently disable tests.
+const Env = "CHATNODE_REQUIRE_TOOLS"
+
+// Missing skips the test because what is unavailable. If [Env] is set to 1, it fails the test instead.
+func Missing(tb testing.TB, what string) {
+	tb.Helper()
+	if os.Getenv(Env) == "1" {
+		tb.Fatalf("this test needs %s, which is missing (%s=1 turns the skip into a failure)", what, Env)
+	}
+	tb.Skipf("SKIPPED: this test needs %s, which is missing", what)
+}
+
+// Program returns the path of the named program. It calls [Missing] if the program is not on the PATH.
+func Program(tb testing.TB, name string) string {
+	tb.Helper()
+	path, err := exec.LookPath(name)
+	if err != nil {
+		Missing(tb, name)
+	}
+	return path
+}
