@@ -21,7 +21,6 @@ import (
 	"github.com/chatnode/chatnode/internal/obs"
 	"github.com/chatnode/chatnode/internal/permanent"
 	"github.com/chatnode/chatnode/node"
-	"github.com/chatnode/chatnode/service/account"
 )
 
 func (a *app) startCommand() *cobra.Command {
@@ -70,30 +69,6 @@ CHATNODE_CLUSTER_JOIN_TOKEN. A directory that has joined already is started as i
 		},
 	}
 	nodeFlags(cmd.Flags(), node.Default())
-	return cmd
-}
-
-func (a *app) devCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "dev",
-		Short: "Run one node to try things: no set-up, everything on",
-		Long: `dev runs a cluster of one node, with the same code as a real one. Without --data-dir the
-data is in a temporary directory, which is removed when the node stops. Without a secret it makes
-one and keeps it in the data directory; no other command starts a node without a secret.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.serveNode(cmd, func([]string) (node.Options, error) { return node.Options{Bootstrap: true, Dev: true}, nil })
-		},
-	}
-	def := node.Default()
-	def.NodeID = "dev"
-	def.Cluster.Replicas = 1
-	def.Log.Level = "warn"
-	def.Auth.Registration = account.Open
-	def.Auth.Findable = "everyone"
-	def.Memory.HugePages = false // mostly idle, on a machine that has other uses for its memory
-	nodeFlags(cmd.Flags(), def)
-	cmd.Flags().Lookup("peer").Hidden = true
 	return cmd
 }
 

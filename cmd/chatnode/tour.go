@@ -27,8 +27,8 @@ const (
 		"- the details, at the top, have an **invitation link** for your colleagues"
 )
 
-// greet fills the first conversation of a dev node, once. The guide leaves it at the end: as a member who never reads, they
-// would keep every message from showing as read.
+// greet creates and fills the sample conversation of a dev node if it does not exist yet. The guide then leaves it, because a
+// member who never reads would prevent every message from being shown as read.
 func greet(ctx context.Context, base string, scheme *auth.HS256) error {
 	guide, err := dialAs(ctx, base, scheme, devHost)
 	if err != nil {
@@ -44,7 +44,7 @@ func greet(ctx context.Context, base string, scheme *auth.HS256) error {
 	}
 	_, left := guide.Leave(ctx, devConv)
 	switch err = cmp.Or(err, left); chat.CodeOf(err) {
-	case chat.Exists, chat.NotFound, chat.Forbidden, chat.LastOwner: // it is done, or people have made something else of it
+	case chat.Exists, chat.NotFound, chat.Forbidden, chat.LastOwner: // an earlier start created it, or users have changed it since
 		return nil
 	}
 	return err
@@ -58,7 +58,7 @@ func dialAs(ctx context.Context, base string, scheme *auth.HS256, user chat.User
 	return client.Dial(ctx, []string{base}, client.StaticToken(token), client.DefaultConfig())
 }
 
-// tour shows a mention, formatted text, a picture, a reaction, a thread and a pinned message.
+// tour shows a mention, formatted text, an image, a reaction, a thread and a pinned message.
 func tour(ctx context.Context, base string, scheme *auth.HS256, guide *client.Client) error {
 	bob, err := dialAs(ctx, base, scheme, devGuest)
 	if err != nil {
@@ -75,7 +75,7 @@ func tour(ctx context.Context, base string, scheme *auth.HS256, guide *client.Cl
 	}
 	say(guide, client.Message{Text: tourHello, Mentions: []chat.UserID{devUser}})
 	tiles := client.Message{Text: "New tiles for the kitchen. The kettle is on, who wants tea?"}
-	// A disk that is too full for files is no reason to do without the rest.
+	// If the upload fails, for example because the disk is nearly full, send the message without the image.
 	if picture, failed := uploadTiles(ctx, bob); failed == nil {
 		tiles.Attachments = []chat.Attachment{picture}
 	}

@@ -12,18 +12,18 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-// Who is there on a dev node, so that there is somebody to talk to.
+// The sample users and the sample conversation of a dev node.
 const (
 	devUser  chat.UserID = "ann" // the administrator
 	devGuest chat.UserID = "bob"
-	devHost  chat.UserID = "guide" // shows what there is, and leaves
+	devHost  chat.UserID = "guide" // posts the introduction and then leaves the conversation
 
 	devConv chat.ConvID = "welcome"
 	devWait             = time.Minute
 )
 
-// welcome makes a conversation of two users on a dev node, once, and gives lines with a link for
-// each, new ones at every start.
+// welcome creates the sample users and their conversation if they do not exist yet. It returns lines to print, with a new
+// single-use sign-in link for each user.
 func welcome(ctx context.Context, n *node.Node) (lines string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, devWait)
 	defer cancel()
@@ -36,7 +36,7 @@ func welcome(ctx context.Context, n *node.Node) (lines string, err error) {
 	for _, who := range []struct {
 		user chat.UserID
 		word string
-	}{{devUser, "open  "}, {devGuest, "as bob"}} { // the first becomes the administrator
+	}{{devUser, "as ann"}, {devGuest, "as bob"}} { // the first becomes the administrator
 		var answer admin.UserAnswer
 		req := admin.UserRequest{User: who.user, Ticket: true}
 		err := c.post(ctx, usersPath, req, &answer)
@@ -46,13 +46,13 @@ func welcome(ctx context.Context, n *node.Node) (lines string, err error) {
 		switch chat.CodeOf(err) {
 		case chat.OK:
 		case chat.NotFound, chat.Forbidden:
-			continue // somebody has tried what it is to be deleted, or disabled
+			continue // the sample user has been deleted or disabled
 		default:
 			return "", err
 		}
-		// To the conversation itself, where something can be written at once.
+		// The link opens the sample conversation, so that the user can send a message right away.
 		link := strings.Replace(linkTo(base, linkTicket, answer.Ticket), "/#", "/c/"+string(devConv)+"#", 1)
 		lines += fmt.Sprintf("  %s   %s\n", who.word, link)
 	}
-	return lines + "           Each link signs in once; the next start prints new ones.\n", greet(ctx, base, scheme)
+	return lines + "           Open each link in a separate browser profile or private window. A link works only once.\n", greet(ctx, base, scheme)
 }
