@@ -21,7 +21,7 @@ import (
 var update = flag.Bool("update", false, "write golden files anew")
 
 const (
-	document   = "../../docs/format.md"
+	document   = "../../docs/internals/formats.md"
 	vectorsTop = "<!-- vectors: written by go test ./fsm/conv -update, checked by go test ./fsm/conv -->\n"
 	vectorsEnd = "<!-- end of vectors -->\n"
 )

@@ -168,24 +168,27 @@ func TestEveryRowHasASlot(t *testing.T) {
 			seen++
 		}
 	}
-	doc, err := os.ReadFile("../../docs/rows.md")
+	doc, err := os.ReadFile("../../docs/internals/key-layout.md")
 	check(t, err)
-	top, rest, _ := strings.Cut(string(doc), "\n## ")
-	for _, m := range regexp.MustCompile(`(?m)^\| (0x\w\w) \|`).FindAllStringSubmatch(top, -1) {
+	section := func(heading string) string {
+		_, text, _ := strings.Cut(string(doc), "\n## "+heading+"\n")
+		text, _, _ = strings.Cut(text, "\n## ")
+		return text
+	}
+	documented := regexp.MustCompile(`(?m)^\| (0x\w\w) \|`).FindAllStringSubmatch(section("Key areas"), -1)
+	for _, m := range documented {
 		area, err := strconv.ParseUint(m[1], 0, 8)
 		check(t, err)
-		known(area, "docs/rows.md")
+		known(area, "docs/internals/key-layout.md")
 	}
-	_, rest, _ = strings.Cut(rest, "## The whole group")
-	rest, _, _ = strings.Cut(rest, "\n## ")
-	found := regexp.MustCompile("(?:\n\\||,) `([A-Za-z])`").FindAllStringSubmatch(rest, -1)
+	found := regexp.MustCompile("(?:\n\\||,) `([A-Za-z])`").FindAllStringSubmatch(section("Per-group rows"), -1)
 	for _, m := range found {
 		if !hasRule(fsm.AreaGroup, m[1][0]) {
-			t.Errorf("row %s of docs/rows.md is not in the table letters", m[1])
+			t.Errorf("row %s of docs/internals/key-layout.md is not in the table letters", m[1])
 		}
 	}
-	if seen < 15 || len(found) < 10 {
-		t.Errorf("only %d areas and %d letters were found: this test reads the wrong places", seen, len(found))
+	if seen < 15 || len(documented) < 15 || len(found) < 10 {
+		t.Errorf("found only %d areas in the code, and %d areas and %d letters in the page: this test reads the wrong places", seen, len(documented), len(found))
 	}
 }
 

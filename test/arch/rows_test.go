@@ -20,7 +20,7 @@ type row struct {
 }
 
 // rows is searched for the longest path that fits. The rank's first digit is
-// the row of docs/architecture.md; the second orders packages within it.
+// the layer in docs/internals/architecture.md; the second orders packages within it.
 var rows = []row{
 	{path: "chat", rank: 0},
 	{path: "merkle", rank: 1},
@@ -117,14 +117,16 @@ func TestRows(t *testing.T) {
 	}
 }
 
-// TestRowsAreDocumented: docs/architecture.md has each package in its row, or one above or below it.
+// TestRowsAreDocumented checks that the architecture page lists each package, or a parent or subpackage of it, in the right layer.
 func TestRowsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(root(), "docs", "architecture.md"))
+	page, err := os.ReadFile(filepath.Join(root(), "docs", "internals", "architecture.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, layers, _ := strings.Cut(string(page), "\n## Package layers\n")
+	layers, _, _ = strings.Cut(layers, "\n## ")
 	listed := make(map[string][]string)
-	for _, line := range regexp.MustCompile(`(?m)^\| (\d) \| ([^|]+) \|`).FindAllStringSubmatch(string(page), -1) {
+	for _, line := range regexp.MustCompile(`(?m)^\| (\d) \| ([^|]+) \|`).FindAllStringSubmatch(layers, -1) {
 		for _, name := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(line[2], -1) {
 			listed[line[1]] = append(listed[line[1]], strings.TrimSuffix(name[1], "/…"))
 		}
@@ -133,7 +135,7 @@ func TestRowsAreDocumented(t *testing.T) {
 		number := strconv.Itoa(r.rank / 10)
 		near := func(name string) bool { return within(r.path, name) || within(name, r.path) }
 		if !strings.HasSuffix(r.path, "test") && !slices.ContainsFunc(listed[number], near) {
-			t.Errorf("docs/architecture.md does not have %s in row %s of its table", r.path, number)
+			t.Errorf("docs/internals/architecture.md does not list %s in layer %s under \"Package layers\"", r.path, number)
 		}
 	}
 }

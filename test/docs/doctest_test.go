@@ -144,21 +144,6 @@ func TestNamedFilesExist(t *testing.T) {
 	}
 }
 
-// TestNamedFunctionsExist: docs/orientation.md follows a message through functions that are
-// where it says.
-func TestNamedFunctionsExist(t *testing.T) {
-	row := regexp.MustCompile("(?m)^\\| \\d+ \\| `(\\w+)` \\| \\[([^\\]]+)\\]")
-	steps := row.FindAllStringSubmatch(read(t, "docs/orientation.md"), -1)
-	if len(steps) != 10 {
-		t.Errorf("docs/orientation.md follows a message through %d functions, want 10", len(steps))
-	}
-	for _, m := range steps {
-		if !regexp.MustCompile(`(?m)^func (\([^)]*\) )?` + m[1] + `\(`).MatchString(read(t, m[2])) {
-			t.Errorf("docs/orientation.md names the function %s of %s, which does not exist: name the one that does its work now", m[1], m[2])
-		}
-	}
-}
-
 // TestMakeTargetsExist: what a page tells to make can be made.
 func TestMakeTargetsExist(t *testing.T) {
 	exists := make(map[string]bool)

@@ -1,0 +1,22 @@
+package docs
+
+import (
+	"regexp"
+	"testing"
+)
+
+// TestNamedFunctionsExist checks that each function in the architecture page's table "The path of a message"
+// is defined in the file that the table gives for it.
+func TestNamedFunctionsExist(t *testing.T) {
+	const page = "docs/internals/architecture.md"
+	row := regexp.MustCompile("(?m)^\\| \\d+ \\| `(\\w+)` \\| \\[([^\\]]+)\\]")
+	steps := row.FindAllStringSubmatch(read(t, page), -1)
+	if len(steps) != 10 {
+		t.Errorf("%s follows a message through %d functions, want 10", page, len(steps))
+	}
+	for _, m := range steps {
+		if !regexp.MustCompile(`(?m)^func (\([^)]*\) )?` + m[1] + `\(`).MatchString(read(t, m[2])) {
+			t.Errorf("%s lists the function %s in %s, which does not exist: list the function that replaced it", page, m[1], m[2])
+		}
+	}
+}
