@@ -51,7 +51,7 @@ func malformed(what string) error {
 
 // UnknownTag is the error for a command that this binary does not know.
 func UnknownTag(tag Tag) error {
-	return chat.E(opDecode, chat.UnknownType, fmt.Sprintf("command %d is not known to this version", tag), nil)
+	return chat.E(opDecode, chat.UnknownType, fmt.Sprintf("this version of chatnode does not support command %d: upgrade this node", tag), nil)
 }
 
 // CheckCommand reports whether b is a well-formed command that may be used at a
@@ -96,7 +96,7 @@ func checkRaise(holds Level, body []byte) error {
 	case err != nil:
 		return err
 	case c.To > LevelMax:
-		return chat.E(opDecode, chat.UnsupportedVer, "this version does not know that level", nil)
+		return chat.E(opDecode, chat.UnsupportedVer, "this version of chatnode does not support the requested feature level: upgrade this node", nil)
 	case c.To > holds:
 		return holds.tooLow(c.To) // the cluster goes first
 	}

@@ -131,7 +131,7 @@ func (f *Fields) Message() Fields {
 // Err is the fault that ended the reading, if there was one.
 func (f *Fields) Err() error {
 	if f.bad {
-		return malformed(fmt.Sprintf("field %d", f.Num))
+		return malformed(fmt.Sprintf("invalid field %d", f.Num))
 	}
 	return nil
 }

@@ -101,7 +101,8 @@ func (g *group) run(w Writer, index uint64, payload []byte) error {
 		return err
 	}
 	if batch.Level > LevelMax {
-		return invariant.Broken("this version can read the log", "level", batch.Level, "known", LevelMax, "index", index)
+		return invariant.Broken("the Raft log contains an entry of a feature level that this version does not support: upgrade this node",
+			"level", batch.Level, "known", LevelMax, "index", index)
 	}
 	if _, err := g.Level(w); err != nil {
 		return err
@@ -149,7 +150,7 @@ func (g *group) apply(cmd []byte) (Result, error) {
 		return Result{}, err
 	}
 	if LevelOf(tag) > g.tx.Level {
-		return Refuse(chat.UnsupportedVer, "the group's level does not allow this command yet"), nil
+		return Refuse(chat.UnsupportedVer, "this operation requires a higher feature level than the Raft group has: see `chatnode upgrade`"), nil
 	}
 	if tag == TagRaiseLevel {
 		return g.raise(body)
@@ -179,7 +180,8 @@ func (g *group) raise(body []byte) (Result, error) {
 		}
 	}
 	if c.To > LevelMax {
-		return Result{}, invariant.Broken("this version can follow the group's level", "level", c.To, "known", LevelMax)
+		return Result{}, invariant.Broken("the Raft group was raised to a feature level that this version does not support: upgrade this node",
+			"level", c.To, "known", LevelMax)
 	}
 	g.tx.Level = c.To
 	return Result{}, WriteLevel(g.tx.W, g.tx.Group, c.To)

@@ -59,7 +59,7 @@ func AppendChecksum(key, val []byte) []byte {
 func VerifyChecksum(key, val []byte) ([]byte, error) {
 	n := len(val) - SumBytes
 	if n < 0 || len(key) < GroupBytes {
-		return nil, chat.E("read row", chat.Corrupt, "a stored row is too short for its checksum", nil)
+		return nil, chat.E("read row", chat.Corrupt, "a stored row is too short to contain a checksum", nil)
 	}
 	if RowSum(key, val[:n]) != binary.LittleEndian.Uint32(val[n:]) {
 		return nil, chat.E("read row", chat.Corrupt, "a stored row does not match its checksum", nil)

@@ -106,7 +106,7 @@ func DecodeHolding(key, val []byte) (*SlotOwnership, error) {
 	}
 	h, err := Read[SlotOwnership](body)
 	if err != nil {
-		return nil, chat.E("read slots", chat.Corrupt, "the row of the group's slots is malformed", err)
+		return nil, chat.E("read slots", chat.Corrupt, "the stored slot ownership of the Raft group is malformed", err)
 	}
 	return &h, nil
 }
@@ -124,7 +124,7 @@ func ReadHolding(r Reader, group uint32) (*SlotOwnership, error) {
 	return DecodeHolding(key, val)
 }
 
-const movedText = "this is moving to another group, or has moved: try again"
+const movedText = "the requested data is moving or has moved to another Raft group: try again"
 
 // ErrMoved refuses a read about a slot that the group does not serve.
 func ErrMoved() error { return chat.E("read", chat.Moved, movedText, nil) }

@@ -26,7 +26,7 @@ type ReadHeader struct {
 // Append appends the encoded header, unless the key is too long for it.
 func (h *ReadHeader) Append(dst []byte) ([]byte, error) {
 	if len(h.Key) > math.MaxUint8 {
-		return dst, chat.E("read", chat.Invalid, "an id has more than 255 bytes", nil)
+		return dst, chat.E("read", chat.Invalid, "an ID in the request is longer than 255 bytes", nil)
 	}
 	return flat.AppendStr8(append(dst, h.Wire, h.Kind, byte(h.Level), h.Options[0], h.Options[1]), h.Key), nil
 }
@@ -45,4 +45,4 @@ func CutReadHeader(req []byte) (h ReadHeader, rest []byte, err error) {
 }
 
 // ErrRead refuses a request that is malformed or unknown.
-func ErrRead() error { return chat.E("read", chat.Invalid, "malformed request", nil) }
+func ErrRead() error { return chat.E("read", chat.Invalid, "the read request is malformed", nil) }

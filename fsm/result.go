@@ -95,7 +95,7 @@ func (r Result) Append(dst []byte) []byte {
 	return dst
 }
 
-var errResult = errors.New("malformed result")
+var errResult = errors.New("the encoded command result is malformed")
 
 // ReadResult decodes exactly one result. Nothing of b is kept.
 func ReadResult(b []byte) (Result, error) {

@@ -62,7 +62,7 @@ func SlotOfRow(key []byte) (slot shard.Slot, moves bool, err error) {
 	}
 	if !moves && !rule.stays {
 		return 0, false, chat.Plain("move rows", chat.UnsupportedVer, fmt.Sprintf(
-			"this version cannot move rows that begin with %x to another group", key[:min(len(key), 2)]), nil)
+			"this version cannot move rows with key prefix %x to another Raft group", key[:min(len(key), 2)]), nil)
 	}
 	return slot, moves, nil
 }

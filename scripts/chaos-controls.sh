@@ -58,6 +58,6 @@ control earlyactivate move 'VIOLATED:.*(lost|ack|phantom|doubled)|is not among t
 control silentskip kill 'VIOLATED:.*gap'
 control staleread pause-leader 'VIOLATED:.*stale' --load 20s --calm 300ms
 # A node with a damaged log waits for the others to let it go, which cannot happen when all have one.
-control nofsync power-all 'VIOLATED:.*(lost|ack|phantom|replicas)|emptier than what the node has promised|stored bytes are damaged' \
+control nofsync power-all 'VIOLATED:.*(lost|ack|phantom|replicas)|missing data that the node had acknowledged|stored data is corrupt' \
   --node-env CHATNODE_CLUSTER_JOIN_TIMEOUT=10s
 echo "every control was caught"

@@ -48,12 +48,12 @@ func (m *Map) SlotCounts() []int {
 // check wants a group left for the slots without a reservation. groups includes the meta group.
 func (b *Balance) check(groups int) error {
 	if len(b.Reserved) > groups-2 {
-		return fmt.Errorf("%w: %d of %d groups are reserved", errMap, len(b.Reserved), groups)
+		return fmt.Errorf("%w: too many reserved groups (%d of %d)", errMap, len(b.Reserved), groups)
 	}
 	for i, r := range b.Reserved {
 		first, _ := b.SlotFor(r.Group)
 		if r.Slot >= Slots || r.Group == Meta || int64(r.Group) >= int64(groups) || first != r.Slot || i > 0 && b.Reserved[i-1].Slot >= r.Slot {
-			return fmt.Errorf("%w: reservation of group %d", errMap, r.Group)
+			return fmt.Errorf("%w: invalid reservation of group %d", errMap, r.Group)
 		}
 	}
 	return nil
@@ -78,7 +78,7 @@ func DecodeBalance(data []byte) (b Balance, err error) {
 			b.Wanted = v != 0
 		case 2:
 			if len(b.Reserved) == GroupsMax || v > math.MaxUint32 {
-				return fmt.Errorf("%w: reservations", errMap)
+				return fmt.Errorf("%w: too many reservations, or an invalid one", errMap)
 			}
 			b.Reserved = append(b.Reserved, Reservation{Slot: Slot(v >> 16), Group: GroupID(v & 0xffff)})
 		}

@@ -68,7 +68,7 @@ func AppendSlots(dst []byte, num protowire.Number, slots []GroupID) []byte {
 func AddRun(slots []GroupID, run uint64) ([]GroupID, error) {
 	n, g := run>>16, GroupID(run&0xffff)
 	if n == 0 || n > uint64(Slots-len(slots)) {
-		return nil, fmt.Errorf("%w: run of %d slots", errMap, n)
+		return nil, fmt.Errorf("%w: invalid run of %d slots", errMap, n)
 	}
 	for range n {
 		slots = append(slots, g)
@@ -79,7 +79,7 @@ func AddRun(slots []GroupID, run uint64) ([]GroupID, error) {
 // Decode reads an encoded map and checks it. The result shares no memory with b.
 func Decode(b []byte) (*Map, error) {
 	if len(b) > EncodedBytesMax {
-		return nil, fmt.Errorf("%w: %d bytes", errMap, len(b))
+		return nil, fmt.Errorf("%w: invalid size of %d bytes", errMap, len(b))
 	}
 	var m Map
 	slots := make([]GroupID, 0, Slots)
@@ -185,7 +185,7 @@ func DecodeNode(b []byte) (Node, error) {
 			n.Level = uint32(min(v, math.MaxUint32))
 		case 7:
 			if len(data) != len(n.Incarnation) {
-				return fmt.Errorf("%w: incarnation of %d bytes", errMap, len(data))
+				return fmt.Errorf("%w: node incarnation has an invalid length of %d bytes", errMap, len(data))
 			}
 			copy(n.Incarnation[:], data)
 		}
@@ -200,7 +200,7 @@ func EachField(b []byte, fn func(num protowire.Number, v uint64, data []byte) er
 	for len(b) > 0 {
 		num, typ, n := protowire.ConsumeTag(b)
 		if n < 0 {
-			return fmt.Errorf("%w: tag", errMap)
+			return fmt.Errorf("%w: invalid field tag", errMap)
 		}
 		b = b[n:]
 		var v uint64
@@ -211,10 +211,10 @@ func EachField(b []byte, fn func(num protowire.Number, v uint64, data []byte) er
 		case protowire.BytesType:
 			data, n = protowire.ConsumeBytes(b)
 		default:
-			return fmt.Errorf("%w: wire type %d", errMap, typ)
+			return fmt.Errorf("%w: unsupported wire type %d", errMap, typ)
 		}
 		if n < 0 {
-			return fmt.Errorf("%w: field %d is cut", errMap, num)
+			return fmt.Errorf("%w: field %d is truncated", errMap, num)
 		}
 		b = b[n:]
 		if err := fn(num, v, data); err != nil {

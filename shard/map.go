@@ -83,10 +83,10 @@ var errMap = errors.New("malformed placement map")
 
 func (m *Map) check() error {
 	if !ValidCluster(m.Cluster) {
-		return fmt.Errorf("%w: cluster id", errMap)
+		return fmt.Errorf("%w: invalid cluster ID", errMap)
 	}
 	if len(m.Groups) < 2 || len(m.Groups) > GroupsMax+1 || len(m.Nodes) > NodesMax {
-		return fmt.Errorf("%w: %d groups, %d nodes", errMap, len(m.Groups), len(m.Nodes))
+		return fmt.Errorf("%w: invalid number of groups (%d) or nodes (%d)", errMap, len(m.Groups), len(m.Nodes))
 	}
 	if err := m.Balance.check(len(m.Groups)); err != nil {
 		return err
@@ -96,7 +96,7 @@ func (m *Map) check() error {
 			return err
 		}
 		if i > 0 && m.Nodes[i-1].ID >= m.Nodes[i].ID {
-			return fmt.Errorf("%w: nodes are not in order", errMap)
+			return fmt.Errorf("%w: nodes are not sorted by ID", errMap)
 		}
 	}
 	for i := range m.Groups {
@@ -109,7 +109,7 @@ func (m *Map) check() error {
 	}
 	for s, g := range m.slots {
 		if g == Meta || int(g) >= len(m.Groups) {
-			return fmt.Errorf("%w: slot %d in group %d", errMap, s, g)
+			return fmt.Errorf("%w: slot %d is assigned to invalid group %d", errMap, s, g)
 		}
 	}
 	return m.Trust.check()
@@ -118,14 +118,14 @@ func (m *Map) check() error {
 func (m *Map) checkGroup(i int) error {
 	g := &m.Groups[i]
 	if g.ID != GroupID(i) || len(g.Replicas) > ReplicasMax {
-		return fmt.Errorf("%w: group %d at place %d with %d replicas", errMap, g.ID, i, len(g.Replicas))
+		return fmt.Errorf("%w: group %d at position %d with %d replicas has the wrong position or replica count", errMap, g.ID, i, len(g.Replicas))
 	}
 	for j, id := range g.Replicas {
 		if slices.Contains(g.Replicas[:j], id) {
-			return fmt.Errorf("%w: group %d has node %q twice", errMap, i, id)
+			return fmt.Errorf("%w: group %d lists node %q twice", errMap, i, id)
 		}
 		if _, ok := m.Node(id); !ok {
-			return fmt.Errorf("%w: group %d has unknown node %q", errMap, i, id)
+			return fmt.Errorf("%w: group %d lists unknown node %q", errMap, i, id)
 		}
 	}
 	return nil
@@ -135,15 +135,15 @@ func (m *Map) checkGroup(i int) error {
 func (n *Node) Check() error {
 	switch {
 	case !ValidNodeID(n.ID):
-		return fmt.Errorf("%w: node id", errMap)
+		return fmt.Errorf("%w: invalid node ID", errMap)
 	case n.Client == "" || !Printable(n.Client, AddrBytesMax):
-		return fmt.Errorf("%w: client address of node %q", errMap, n.ID)
+		return fmt.Errorf("%w: invalid client address of node %q", errMap, n.ID)
 	case n.Peer == "" || !Printable(n.Peer, AddrBytesMax):
-		return fmt.Errorf("%w: peer address of node %q", errMap, n.ID)
+		return fmt.Errorf("%w: invalid peer address of node %q", errMap, n.ID)
 	case !Printable(n.Zone, ZoneBytesMax):
-		return fmt.Errorf("%w: zone of node %q", errMap, n.ID)
+		return fmt.Errorf("%w: invalid zone of node %q", errMap, n.ID)
 	case n.State != Active && n.State != Leaving:
-		return fmt.Errorf("%w: state of node %q", errMap, n.ID)
+		return fmt.Errorf("%w: invalid state of node %q", errMap, n.ID)
 	}
 	return nil
 }

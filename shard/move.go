@@ -72,11 +72,11 @@ func (m *Map) checkMoves() error {
 		to, _ := m.MoveOf(mv.To)
 		switch {
 		case i >= MovesMax || mv.ID == 0 || mv.State < MoveCopying || mv.State > MoveAborting:
-			return fmt.Errorf("%w: move %d", errMap, mv.ID)
+			return fmt.Errorf("%w: invalid slot move %d", errMap, mv.ID)
 		case mv.From == mv.To || min(mv.From, mv.To) == Meta || int64(max(mv.From, mv.To)) >= int64(len(m.Groups)) || from != mv || to != mv:
-			return fmt.Errorf("%w: groups of move %d", errMap, mv.ID)
+			return fmt.Errorf("%w: invalid source or target group in slot move %d", errMap, mv.ID)
 		case mv.Slots.Len() == 0 || mv.Slots.Minus(m.SlotsOf(holder)).Len() > 0:
-			return fmt.Errorf("%w: slots of move %d", errMap, mv.ID)
+			return fmt.Errorf("%w: invalid slots in slot move %d", errMap, mv.ID)
 		}
 	}
 	return nil
@@ -101,7 +101,7 @@ func DecodeMoves(b []byte) (moves []Move, paused bool, err error) {
 	err = EachField(b, func(num protowire.Number, v uint64, data []byte) error {
 		switch {
 		case num == 1 && len(moves) == MovesMax:
-			return fmt.Errorf("%w: too many moves", errMap)
+			return fmt.Errorf("%w: too many slot moves", errMap)
 		case num == 1:
 			mv, err := decodeMove(data)
 			moves = append(moves, mv)

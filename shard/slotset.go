@@ -118,7 +118,7 @@ func DecodeSlotSet(b []byte) (set SlotSet, err error) {
 		least = last + 2
 	}
 	if len(b) > 0 {
-		return SlotSet{}, fmt.Errorf("%w: set of slots", errMap)
+		return SlotSet{}, fmt.Errorf("%w: invalid slot set", errMap)
 	}
 	return set, nil
 }

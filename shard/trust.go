@@ -50,7 +50,7 @@ func (t *Trust) SigningAuthority() []byte {
 
 func (t *Trust) check() error {
 	if t.Mode > TLSRequired || len(t.Authorities) > AuthoritiesMax || (t.Mode == TLSOff) != (t.SigningAuthority() == nil) {
-		return fmt.Errorf("%w: trust", errMap)
+		return fmt.Errorf("%w: invalid TLS settings", errMap)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func decodeTrust(b []byte) (t Trust, err error) {
 			t.Mode = TLSMode(min(v, math.MaxUint8))
 		case 3:
 			if len(t.Authorities) == AuthoritiesMax || len(data) == 0 || len(data) > AuthorityBytesMax {
-				return fmt.Errorf("%w: authorities", errMap)
+				return fmt.Errorf("%w: invalid certificate authorities", errMap)
 			}
 			t.Authorities = append(t.Authorities, slices.Clone(data))
 		case 4:

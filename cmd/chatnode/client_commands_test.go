@@ -66,7 +66,7 @@ func TestClientCommands(t *testing.T) {
 		{
 			name: "chat changes messages", user: "ann", args: []string{"chat", "room"},
 			stdin:  "/edit from my terminal\n/react #3 👍\n/reply yes, one\n/delete #2\n/edit\n/react #1 👍\n/quit\n",
-			stdout: []string{"say what", "there is no such message"},
+			stdout: []string{"say what", "the message does not exist"},
 		},
 		{name: "what became of them", user: "bob", args: []string{"tail", "room", "-n", "4"}, stdout: []string{
 			": from my terminal", "* ann reacted to #3: 👍", "ann (to #4): yes, one", "* ann deleted #2",

@@ -11,9 +11,9 @@ import (
 // Refusals that several commands share.
 var (
 	notFound     = fsm.Refuse(chat.NotFound, "")
-	badDevice    = fsm.Refuse(chat.Invalid, "the device id is malformed")
-	noMessage    = fsm.Refuse(chat.Invalid, "there is no such message")
-	fixedMembers = fsm.Refuse(chat.FixedMembers, "the members of a direct conversation do not change")
+	badDevice    = fsm.Refuse(chat.Invalid, "the device ID is malformed")
+	noMessage    = fsm.Refuse(chat.Invalid, "the message does not exist in this conversation")
+	fixedMembers = fsm.Refuse(chat.FixedMembers, "the members of a direct conversation cannot be changed")
 )
 
 // action is the first attempt of a command by which a user writes an entry other than a message.

@@ -20,7 +20,7 @@ import (
 // checked here and not at the edge, because here it cannot race with a removal.
 func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 	if len(v.Direct) > 0 && !isDirectOf(v.Conv, v.Sender, v.Direct) {
-		return fsm.Refuse(chat.Invalid, "the conversation is not the one between sender and peer"), nil
+		return fsm.Refuse(chat.Invalid, "the conversation ID does not match the direct conversation between the sender and the recipient"), nil
 	}
 	h, _, err := m.find(v.Conv)
 	if err != nil {
@@ -95,11 +95,11 @@ func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result,
 	case role == chat.NoRole:
 		return h.membersOnly(), nil
 	case role < chat.Writer:
-		return fsm.Refuse(chat.Forbidden, "readers of this conversation do not write"), nil
+		return fsm.Refuse(chat.Forbidden, "you have read-only access to this conversation"), nil
 	}
 	blocked, err := m.blocked(h, user)
 	if blocked {
-		res = fsm.Refuse(chat.Forbidden, "this user does not take messages from you")
+		res = fsm.Refuse(chat.Forbidden, "this user does not accept messages from you")
 	}
 	return res, err
 }
@@ -210,17 +210,17 @@ func checkMessage(v *AppendView) fsm.Result {
 	case !chat.ValidID(v.Device):
 		return badDevice
 	case !validContentType(v.ContentType):
-		return fsm.Refuse(chat.Invalid, "a content type has at most 64 characters of printable ASCII")
+		return fsm.Refuse(chat.Invalid, "the content type must be at most 64 printable ASCII characters")
 	case len(v.Text) == 0 && len(v.Attachments) == 0:
-		return fsm.Refuse(chat.Invalid, "the text is empty")
+		return fsm.Refuse(chat.Invalid, "the message is empty")
 	case len(v.Text) > chat.TextBytesMax:
-		return fsm.Refuse(chat.TooLarge, "the text has more than 400 KB")
+		return fsm.Refuse(chat.TooLarge, "the message is too long: the limit is 400 KB")
 	case !utf8.Valid(v.Text):
 		return fsm.Refuse(chat.InvalidUTF8, "")
 	case len(v.Mentions) > chat.MentionsMax:
-		return fsm.Refuse(chat.TooLarge, "a message mentions at most 50 users")
+		return fsm.Refuse(chat.TooLarge, "a message can mention at most 50 users")
 	case len(v.Text) > chat.TextRunesMax && !chat.IsPrivate(v.Conv) && utf8.RuneCount(v.Text) > chat.TextRunesMax:
-		return fsm.Refuse(chat.TooLarge, "the text has more than 99,999 characters")
+		return fsm.Refuse(chat.TooLarge, "the message is too long: the limit is 99,999 characters")
 	}
 	if res := checkCall(v); res.Refused() {
 		return res
@@ -230,7 +230,7 @@ func checkMessage(v *AppendView) fsm.Result {
 
 func checkAttachments(v *AppendView) fsm.Result {
 	if len(v.Attachments) > chat.AttachmentsMax {
-		return fsm.Refuse(chat.TooLarge, "a message has at most 10 attachments")
+		return fsm.Refuse(chat.TooLarge, "a message can have at most 10 attachments")
 	}
 	for i := range v.Attachments {
 		if code, msg := v.Attachments[i].Check(); code != chat.OK {
@@ -238,7 +238,7 @@ func checkAttachments(v *AppendView) fsm.Result {
 		}
 	}
 	if len(v.Attachments) > 0 && len(v.structure()) > chat.StructureBytesMax-threadBytes {
-		return fsm.Refuse(chat.TooLarge, "attachments and mentions have more than 16 KB: shorten what they say")
+		return fsm.Refuse(chat.TooLarge, "the message's attachment details and mentions exceed 16 KB: shorten the file names and descriptions, or send fewer")
 	}
 	return fsm.Result{}
 }

@@ -22,7 +22,7 @@ func (m *Machine) create(c *Create) (fsm.Result, error) {
 	case err != nil:
 		return fsm.Result{}, err
 	case taken:
-		return fsm.Refuse(chat.Exists, "choose another id"), nil
+		return fsm.Refuse(chat.Exists, "this conversation ID is not available: choose another"), nil
 	case h != nil:
 		return m.createAgain(h, c)
 	}
@@ -51,7 +51,7 @@ func (m *Machine) createAgain(h *hot, c *Create) (fsm.Result, error) {
 	if err != nil || seq != 0 {
 		return res, err // conflict
 	}
-	return fsm.Refuse(chat.Exists, "a conversation of this id exists"), nil
+	return fsm.Refuse(chat.Exists, "a conversation with this ID already exists"), nil
 }
 
 // normalize fills in the defaults of a creation and holds it to the limits. The
@@ -62,15 +62,15 @@ func normalize(c *Create, level fsm.Level, private bool) fsm.Result {
 	}
 	switch title := checkSettings(&chat.Settings{Title: c.Title}, level); {
 	case !level.ValidConvID(string(c.Conv)):
-		return fsm.Refuse(chat.Invalid, "the conversation id is malformed")
+		return fsm.Refuse(chat.Invalid, "the conversation ID is malformed")
 	case !level.ValidUserID(string(c.Creator)), !chat.ValidID(string(c.Device)):
-		return fsm.Refuse(chat.Invalid, "the creator's user or device id is malformed")
+		return fsm.Refuse(chat.Invalid, "the creator's user ID or device ID is malformed")
 	case c.Policy != chat.FromJoin && c.Policy != chat.AllHistory:
-		return fsm.Refuse(chat.Invalid, "the history policy is unknown")
+		return fsm.Refuse(chat.Invalid, "unknown history policy")
 	case title.Refused():
 		return title
 	case len(c.Members) > chat.MembersPerCommand:
-		return fsm.Refuse(chat.TooLarge, "a conversation starts with at most 100 members: add the others afterwards, 100 at a time")
+		return fsm.Refuse(chat.TooLarge, "a conversation can be created with at most 100 members: add the others afterwards, up to 100 at a time")
 	}
 	if level >= fsm.Level3 {
 		c.Title = chat.CleanName(c.Title)
@@ -90,29 +90,29 @@ func normalize(c *Create, level fsm.Level, private bool) fsm.Result {
 			c.MembersMax = most
 		}
 	default:
-		return fsm.Refuse(chat.Invalid, "the kind of conversation is unknown")
+		return fsm.Refuse(chat.Invalid, "unknown conversation kind: use direct, group or channel")
 	}
 	if private && (c.Kind != chat.Group || !chat.IsPrivateGroup(c.Conv)) {
-		return fsm.Refuse(chat.Invalid, "a private conversation is direct, or a group whose id is d~~ and a name without ~")
+		return fsm.Refuse(chat.Invalid, "a private conversation must be a direct conversation, or a group whose ID is d~~ followed by a name that contains no ~")
 	}
 	if !private && rows.IsReserved(c.Conv) {
-		return fsm.Refuse(chat.Invalid, "this id is kept for a direct conversation")
+		return fsm.Refuse(chat.Invalid, "this ID is reserved for a direct conversation: choose another")
 	}
 	if c.MembersMax > most {
-		return fsm.Refuse(chat.TooLarge, fmt.Sprintf("members_max of a %s is at most %d", c.Kind, most))
+		return fsm.Refuse(chat.TooLarge, fmt.Sprintf("members_max of a %s must be at most %d", c.Kind, most))
 	}
 	all := make([]chat.Change, 1, 1+len(c.Members))
 	all[0] = chat.Change{User: c.Creator, Role: chat.Owner}
 	for _, ch := range c.Members {
 		if !level.ValidUserID(string(ch.User)) || ch.Role < chat.Reader || ch.Role > chat.Owner {
-			return fsm.Refuse(chat.Invalid, "a member's id or role is malformed")
+			return fsm.Refuse(chat.Invalid, "a member has a malformed user ID or an invalid role")
 		}
 		if ch.User != c.Creator {
 			all = append(all, ch)
 		}
 	}
 	if hasDouble(all) {
-		return fsm.Refuse(chat.Invalid, "a user is named twice")
+		return fsm.Refuse(chat.Invalid, "the same user is listed more than once")
 	}
 	if len(all) > int(c.MembersMax) {
 		return tooManyMembers(c.MembersMax)
@@ -132,11 +132,11 @@ func normalizeDirect(c *Create, level fsm.Level, private bool) fsm.Result {
 	}
 	switch {
 	case len(others) != 1 || !level.ValidUserID(string(others[0].User)):
-		return fsm.Refuse(chat.Invalid, "a direct conversation has exactly two members")
+		return fsm.Refuse(chat.Invalid, "a direct conversation must have exactly two members")
 	case c.Conv != idOf(c.Creator, others[0].User):
-		return fsm.Refuse(chat.Invalid, "the id of a direct conversation follows from its two members")
+		return fsm.Refuse(chat.Invalid, "the ID of a direct conversation must be the one derived from its two members")
 	case c.Title != "" || c.MembersMax > chat.DirectMembers:
-		return fsm.Refuse(chat.Invalid, "a direct conversation has no title and no other member limit")
+		return fsm.Refuse(chat.Invalid, "a direct conversation cannot have a title or a custom member limit")
 	}
 	c.MembersMax, c.Policy = chat.DirectMembers, chat.FromJoin
 	c.Members = slices.Compact([]chat.Change{{User: c.Creator, Role: chat.Writer}, {User: others[0].User, Role: chat.Writer}})
@@ -160,7 +160,7 @@ func (m *Machine) begin(c *Create) (*hot, fsm.Result, error) {
 		Members: len(c.Members),
 	}
 	if _, ok, taken, err := rows.ReadConv(m.tx.W, &h.Prefix, string(c.Conv)); err != nil || ok || taken {
-		return nil, fsm.Refuse(chat.Exists, "choose another id"), err
+		return nil, fsm.Refuse(chat.Exists, "this conversation ID is not available: choose another"), err
 	}
 	h.ids = ids.NewMemory(&h.Tail)
 	for _, ch := range c.Members {

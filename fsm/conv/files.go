@@ -40,12 +40,12 @@ func (m *Machine) checkNewMessage(v *AppendView) (fsm.Result, error) {
 	uploads := rows.Uploads(v.Attachments)
 	for i, a := range uploads {
 		if a.SHA256 == "" || slices.ContainsFunc(uploads[:i], func(b chat.Attachment) bool { return b.File == a.File }) {
-			return fsm.Refuse(chat.Invalid, "a message names each of its files once, and with its hash"), nil
+			return fsm.Refuse(chat.Invalid, "each uploaded attachment must have its SHA-256 hash and appear only once in the message"), nil
 		}
 		key := rows.FileOf(v.Conv, &a)
 		for _, row := range [...][]byte{key.Row(m.tx.Group), key.Erased(m.tx.Group)} {
 			if _, taken, err := m.tx.W.Get(row); err != nil || taken {
-				return fsm.Refuse(chat.Exists, "this file belongs to another message: copy it, or upload it again with a new id"), err
+				return fsm.Refuse(chat.Exists, "this file is already attached to another message: copy it, or upload it again with a new ID"), err
 			}
 		}
 	}
@@ -70,7 +70,7 @@ func (m *Machine) dropFiles(h *hot, seq chat.Seq, attachments []chat.Attachment)
 	for _, a := range rows.Uploads(attachments) {
 		f, ok, err := rows.ReadFile(m.tx.W, m.tx.Group, rows.FileOf(h.ID, &a))
 		if err != nil || !ok {
-			return cmp.Or(err, rows.Corrupt("erase", "a file of a message has no row"))
+			return cmp.Or(err, rows.Corrupt("erase", "the metadata row of an attached file is missing"))
 		}
 		key := f.Key.Row(m.tx.Group)
 		err = cmp.Or(m.releaseFile(&f), m.tx.W.Delete(key), m.tx.W.Delete(h.Prefix.Numbered(rows.KindFiles, seq)), m.put(f.Key.Erased(m.tx.Group), nil))
@@ -178,7 +178,7 @@ func (m *Machine) moveFile(c *MoveFile) (res fsm.Result, err error) {
 	case c.To == rows.InBucket:
 		return res, m.moveToBucket(&f, kept)
 	case c.To != rows.Expired:
-		return fsm.Refuse(chat.Invalid, "a file moves to the bucket, or expires"), nil
+		return fsm.Refuse(chat.Invalid, "invalid file state: a file can only be moved to the bucket or expired"), nil
 	case !kept:
 		return res, nil
 	}

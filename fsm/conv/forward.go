@@ -12,7 +12,7 @@ import (
 // A forward is an [Append] whose text and origin the front has read from another conversation. That one may be in another
 // group, so the log cannot check the copy. It keeps the copy from being edited, and recognizes retries.
 
-var noSource = fsm.Refuse(chat.Invalid, "the message to forward was deleted, or is not one that you can read")
+var noSource = fsm.Refuse(chat.Invalid, "the message to forward has been deleted, or you do not have access to it")
 
 type origin chat.Origin
 

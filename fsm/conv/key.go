@@ -82,8 +82,8 @@ const (
 )
 
 var (
-	staleSeen  = fsm.Refuse(chat.StaleKey, "a newer entry has made a key or changed members: read the keys again")
-	wrongBoxes = fsm.Refuse(chat.Invalid, "boxes must name exactly those who are members afterwards")
+	staleSeen  = fsm.Refuse(chat.StaleKey, "the conversation's key or members have changed since you last read them: fetch the keys again and retry")
+	wrongBoxes = fsm.Refuse(chat.Invalid, "the wrapped keys (boxes) must cover exactly the users who are members after this change")
 )
 
 // check holds a statement to the limits.
@@ -91,13 +91,13 @@ func (s *Statement) check(conv chat.ConvID) fsm.Result {
 	ofUser, names := !chat.IsPrivate(conv), make(map[string]bool, len(s.Boxes))
 	switch {
 	case len(s.Text) > chat.StatementBytesMax, ofUser && (len(s.Text) > chat.UserStatementBytesMax || len(s.Boxes) > chat.UserBoxesMax):
-		return fsm.Refuse(chat.TooLarge, "a statement has at most 128 KiB; one about a user's keys 16 KiB and 34 boxes")
+		return fsm.Refuse(chat.TooLarge, "the key statement is too large: the limit is 128 KiB, or 16 KiB and 34 wrapped keys for a statement in a user's key log")
 	case s.Text == "" || !chat.IsBase64URL(s.Text) || ofUser && chat.PurposeOf(s.Text) == 0:
-		return fsm.Refuse(chat.Invalid, "the text is no statement")
+		return fsm.Refuse(chat.Invalid, "the text is not a valid key statement")
 	}
 	for _, b := range s.Boxes {
 		if !chat.ValidUserID(b.For) || names[b.For] || len(b.Box) > chat.BoxBytesMax || !chat.IsBase64URL(b.Box) {
-			return fsm.Refuse(chat.Invalid, "a box is malformed, or two are for the same reader")
+			return fsm.Refuse(chat.Invalid, "a wrapped key (box) is malformed, or two wrapped keys have the same recipient")
 		}
 		names[b.For] = true
 	}
@@ -130,7 +130,7 @@ func (m *Machine) createPrivate(c *CreatePrivate) (fsm.Result, error) {
 	}
 	if h != nil {
 		if first, err := rows.ReadEntry(m.tx.W, &h.Prefix, 2); err != nil || !c.wrote(&first.View) {
-			return fsm.Refuse(chat.Exists, "a conversation of this id exists"), err
+			return fsm.Refuse(chat.Exists, "a conversation with this ID already exists"), err
 		}
 		return m.createAgain(h, &c.Create)
 	}
@@ -186,7 +186,7 @@ func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	case !chat.ValidID(c.Device):
 		return badDevice, nil
 	case slices.Contains(c.Changes, chat.Change{User: a.user}):
-		return fsm.Refuse(chat.Invalid, "who makes a key knows it: leave by members"), nil
+		return fsm.Refuse(chat.Invalid, "you cannot leave in a request that creates a key, because you would know that key: use a members request"), nil
 	case c.Seen != a.h.Keys.Seen:
 		return staleSeen, nil
 	}
@@ -234,11 +234,11 @@ func (a *action) boxesFit(c *Key) (bool, error) {
 func (m *Machine) userKey(c *Key) (fsm.Result, error) {
 	switch res := c.check(c.Conv); {
 	case c.Sender == "" || chat.KeyLogUser(c.Conv) != c.Sender:
-		return fsm.Refuse(chat.Forbidden, "a user writes only the log of his own keys"), nil
+		return fsm.Refuse(chat.Forbidden, "you can write only to your own key log"), nil
 	case res.Refused():
 		return res, nil
 	case len(c.Changes) > 0:
-		return fsm.Refuse(chat.Invalid, "the log of a user's keys has no members"), nil
+		return fsm.Refuse(chat.Invalid, "a statement in a user's key log cannot change members"), nil
 	case !chat.ValidID(c.Device):
 		return badDevice, nil
 	}
@@ -281,16 +281,17 @@ func (m *Machine) beginUserKeys(c *Key) (fsm.Result, error) {
 func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 	urgent := p != chat.Routine
 	if count := h.Seq - 1; count >= statementsMax || !urgent && count >= statementsMax-statementsReserved {
-		return fsm.Refuse(chat.TooLarge, "this user has changed devices too often: 900 times, and 100 more to take some out or start anew"), nil
+		return fsm.Refuse(chat.TooLarge,
+			"this account has reached its lifetime limit of 900 device changes, plus 100 reserved for removing devices and resetting encryption"), nil
 	}
 	if p == chat.StartAnew {
 		if wait, err := m.waitForKey(h, dayMS, 1, func(e *rows.KeyEvent) bool { return e.Purpose == p }); err != nil || wait > 0 {
-			return fsm.RefuseFor(wait, "you can start anew once a day"), err
+			return fsm.RefuseFor(wait, "you can reset your encryption only once per day"), err
 		}
 	}
 	wait, err := m.waitForKey(h, dayMS, statementsPerDay, func(e *rows.KeyEvent) bool { return e.Purpose != 0 && (e.Purpose != chat.Routine) == urgent })
 	if err != nil || wait > 0 {
-		return fsm.RefuseFor(wait, "you can change your devices 20 times a day"), err
+		return fsm.RefuseFor(wait, "you can make at most 20 device changes per day"), err
 	}
 	return fsm.Result{}, nil
 }

@@ -249,7 +249,7 @@ func TestPageBytes(t *testing.T) {
 	}
 }
 
-const notFoundText = "history: not_found: no such conversation for this user"
+const notFoundText = "history: not_found: no such conversation, or you are not a member of it"
 
 // TestForgottenIDs walks over the memory of ids: what is in it is answered again,
 // what has left it is refused when its own time tells, and is new when not.
@@ -295,7 +295,7 @@ func TestForgottenIDs(t *testing.T) {
 		}
 		texts[after] = res[0].Msg
 	}
-	if got := texts[timed.ClientID]; got != "the id in after is older than 7 days, and may be forgotten: leave after out" {
+	if got := texts[timed.ClientID]; got != "the client ID in the `after` field is more than 7 days old and can no longer be checked: resend without `after`" {
 		t.Errorf("a predecessor of 9 days ago: told %q", got)
 	}
 	if got := texts[fsmtest.ID(now+9*day, 1000)]; got != "" {

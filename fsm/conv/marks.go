@@ -122,14 +122,14 @@ func (m *Machine) changeMark(c *SetMark) (fsm.Result, error) { return m.changeMa
 // changeMarkWith also changes what notifies the user, unless that is nil. Former members may change their marks, too.
 func (m *Machine) changeMarkWith(c *SetMark, notify *chat.Notify) (fsm.Result, error) {
 	if c.Mask&^ownFlags != 0 || c.Flags&^c.Mask != 0 || c.MutedUntilMS != 0 && !c.Mute || c.MutedUntilMS < 0 {
-		return fsm.Refuse(chat.Invalid, "no such setting of a conversation"), nil
+		return fsm.Refuse(chat.Invalid, "unknown or invalid personal setting for this conversation"), nil
 	}
 	direct := rows.IsDirect(c.Conv)
 	if c.Mask&rows.Blocks != 0 && !direct {
-		return fsm.Refuse(chat.Invalid, "only the other one of a direct conversation can be blocked"), nil
+		return fsm.Refuse(chat.Invalid, "blocking is available only in direct conversations"), nil
 	}
 	if c.Flags&(rows.Blocks|rows.Unread) != 0 && m.isSaved(c.Conv, c.User) {
-		return fsm.Refuse(chat.Invalid, "saved messages are never unread or blocked"), nil
+		return fsm.Refuse(chat.Invalid, "your saved messages cannot be blocked or marked as unread"), nil
 	}
 	h, _, err := m.find([]byte(c.Conv))
 	if err != nil {

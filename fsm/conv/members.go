@@ -24,7 +24,7 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 		return a.keep(a.h.membersOnly())
 	}
 	if c.needsKey() {
-		return fsm.Refuse(chat.Forbidden, "members of a private conversation come, and get roles, by the command key"), nil
+		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in a private conversation requires a new key: use the key request"), nil
 	}
 	return a.changeMembers(c.Changes, a.role)
 }
@@ -53,7 +53,7 @@ func (a *action) changeMembers(changes []chat.Change, by chat.Role) (res fsm.Res
 			inviters = append(inviters, ch.User)
 		}
 		if !stored[i].Change(h.Seq+1, ch.Role, h.Policy) {
-			return res, invariant.Broken("a member has an open interval", "conv", h.ID, "seq", h.Seq+1)
+			return res, invariant.Broken("a current member has no open membership interval", "conv", h.ID, "seq", h.Seq+1)
 		}
 		if err := m.setMember(h, ch.User, &stored[i]); err != nil {
 			return res, err
@@ -71,17 +71,17 @@ func (a *action) checkChanges(changes []chat.Change) fsm.Result {
 	case !chat.ValidID(a.device):
 		return badDevice
 	case len(changes) == 0:
-		return fsm.Refuse(chat.Invalid, "no changes")
+		return fsm.Refuse(chat.Invalid, "the request contains no member changes")
 	case len(changes) > chat.MembersPerCommand:
-		return fsm.Refuse(chat.TooLarge, "one command changes at most 100 members: send several")
+		return fsm.Refuse(chat.TooLarge, "one request can change at most 100 members: split it into several requests")
 	}
 	for _, ch := range changes {
 		if !a.m.tx.Level.ValidUserID(string(ch.User)) || ch.Role > chat.Owner {
-			return fsm.Refuse(chat.Invalid, "a member's id or role is malformed")
+			return fsm.Refuse(chat.Invalid, "a member has a malformed user ID or an invalid role")
 		}
 	}
 	if hasDouble(changes) {
-		return fsm.Refuse(chat.Invalid, "a user is named twice")
+		return fsm.Refuse(chat.Invalid, "the same user is listed more than once")
 	}
 	return fsm.Result{}
 }
@@ -100,7 +100,7 @@ func (a *action) plan(p *planned, by chat.Role, changes []chat.Change, stored []
 		var typ chat.EntryType
 		switch {
 		case ch.Role == chat.NoRole && was == chat.NoRole:
-			return fsm.Refuse(chat.NotMember, "a user to remove is no member")
+			return fsm.Refuse(chat.NotMember, "a user you are trying to remove is not a member")
 		case ch.Role == chat.NoRole:
 			typ = chat.MemberRemoved
 			p.members--
@@ -108,12 +108,12 @@ func (a *action) plan(p *planned, by chat.Role, changes []chat.Change, stored []
 			typ = chat.MemberAdded
 			p.members++
 		case was == ch.Role:
-			return fsm.Refuse(chat.AlreadyMember, "a user has this role already")
+			return fsm.Refuse(chat.AlreadyMember, "one of the users already has the requested role")
 		default:
 			typ = chat.RoleChanged
 		}
 		if p.typ != 0 && p.typ != typ {
-			return fsm.Refuse(chat.Invalid, "a command adds, removes or changes roles, not several of these")
+			return fsm.Refuse(chat.Invalid, "one request can either add members, remove members or change roles: send a separate request for each")
 		}
 		p.typ = typ
 		if was == chat.Owner {
@@ -123,23 +123,23 @@ func (a *action) plan(p *planned, by chat.Role, changes []chat.Change, stored []
 			p.owners++
 		}
 		if leaving := typ == chat.MemberRemoved && ch.User == a.user; !leaving && !mayChange(by, typ, was, ch.Role) {
-			return fsm.Refuse(chat.Forbidden, "your role does not allow this")
+			return fsm.Refuse(chat.Forbidden, "your role does not allow this change to the members")
 		}
 		if a.m.tx.Level < fsm.Level3 && typ == chat.MemberAdded && len(stored[i].Intervals) >= chat.RejoinsMax {
-			return fsm.Refuse(chat.MemberLimit, "a user can be added 64 times until the cluster is upgraded to level 3")
+			return fsm.Refuse(chat.MemberLimit, "this user has been added 64 times, which is the limit until the cluster is upgraded to feature level 3")
 		}
 	}
 	switch {
 	case p.members > int(a.h.MembersMax):
 		return tooManyMembers(a.h.MembersMax)
 	case p.members > 0 && p.owners == 0:
-		return fsm.Refuse(chat.LastOwner, "name another owner first")
+		return fsm.Refuse(chat.LastOwner, "a conversation must keep at least one owner: make another member an owner first")
 	}
 	return fsm.Result{}
 }
 
 func tooManyMembers(most uint32) fsm.Result {
-	return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("this conversation has room for %d members (members_max, set when it is created)", most))
+	return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("this conversation is limited to %d members (members_max, set when it was created)", most))
 }
 
 // mayChange says what a role may do to others: an owner everything, an admin

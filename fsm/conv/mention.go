@@ -113,18 +113,18 @@ func (h *hot) mayCall(v *AppendView, role chat.Role) fsm.Result {
 	if v.Everyone == "" || chat.MayAddressEveryone(h.Kind, role, h.Members) {
 		return fsm.Result{}
 	}
-	return fsm.Refuse(chat.Forbidden, "in a channel, and in a group of more than 50, only admins use @all and @here")
+	return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in channels and in groups with more than 50 members")
 }
 
 // checkCall refuses what no state would allow.
 func checkCall(v *AppendView) fsm.Result {
 	switch {
 	case v.ThreadOnly && v.Target == 0:
-		return fsm.Refuse(chat.Invalid, "only an answer can stay in its thread")
+		return fsm.Refuse(chat.Invalid, "only a reply can be thread-only: specify the message that it replies to")
 	case v.Everyone != "" && v.ThreadOnly:
-		return fsm.Refuse(chat.Invalid, "an answer with @all or @here has to show in the conversation, too")
+		return fsm.Refuse(chat.Invalid, "a reply that uses @all or @here must also be shown in the conversation, not only in its thread")
 	case v.Everyone != "" && rows.IsDirect(chat.ConvID(v.Conv)):
-		return fsm.Refuse(chat.Invalid, "@all and @here are for groups and channels")
+		return fsm.Refuse(chat.Invalid, "@all and @here can be used only in groups and channels")
 	}
 	return fsm.Result{}
 }

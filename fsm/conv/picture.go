@@ -33,7 +33,7 @@ func (c *SetPicture) Walk(f *fsm.Codec) {
 // setPicture applies [SetPicture].
 func (m *Machine) setPicture(c *SetPicture) (fsm.Result, error) {
 	if len(c.Picture) == 0 || len(c.Picture) > chat.PictureBytesMax {
-		return fsm.Refuse(chat.Invalid, "a picture has 1 byte to 128 KiB"), nil
+		return fsm.Refuse(chat.Invalid, "the image must not be empty or larger than 128 KiB"), nil
 	}
 	change := Alter{Conv: c.Conv, Actor: c.Actor, Device: c.Device, ClientID: c.ClientID, Fields: chat.AlterAvatar}
 	change.Avatar = chat.PicturePath(c.Conv, chat.PictureVersion(c.Picture))

@@ -81,13 +81,13 @@ func (m *Machine) setPreview(c *SetPreview) (fsm.Result, error) {
 	case chat.IsPrivate(c.Conv):
 		return notSealed, nil
 	case c.Preview != chat.LinkPreview{} && !c.Preview.Valid():
-		return fsm.Refuse(chat.Invalid, "the preview is malformed"), nil
+		return fsm.Refuse(chat.Invalid, "the link preview is malformed"), nil
 	case msg == nil:
 		return a.keep(noMessage)
 	case msg.Erased != 0:
-		return a.refuse(chat.Invalid, "this message was deleted")
+		return a.refuse(chat.Invalid, "this message has been deleted")
 	case msg.sender != a.user:
-		return a.refuse(chat.Forbidden, "only who sent a message takes its preview away")
+		return a.refuse(chat.Forbidden, "only the sender of a message can remove its link preview")
 	}
 	return a.replacePreview(msg, &c.Preview)
 }

@@ -38,7 +38,7 @@ func (m *Machine) checkNewID(h *hot, user []byte, id *chat.ClientID) (fsm.Result
 	if list[i].Code == chat.NotFound { // in the words of a conversation that does not exist
 		return notFound, nil
 	}
-	return fsm.Refuse(list[i].Code, "refused before under this client id; send again with a new one"), nil
+	return fsm.Refuse(list[i].Code, "an earlier request with this client ID was rejected: send it again with a new client ID"), nil
 }
 
 // mask hides a refusal from a user who never was a member, who could tell by it that the conversation exists (V8).
@@ -58,7 +58,7 @@ func (m *Machine) refuse(h *hot, user []byte, id *chat.ClientID, res fsm.Result)
 		return res, nil
 	}
 	if !slices.Contains(rows.KeptCodes[:], res.Code) {
-		return fsm.Result{}, invariant.Broken("a refusal by the state has a number", "code", res.Code)
+		return fsm.Result{}, invariant.Broken("a rejection that must be stored has an error code that cannot be stored", "code", res.Code)
 	}
 	var list rows.Refusals
 	key := rows.Named(&h.Prefix, rows.KindRefused, user)
@@ -83,7 +83,7 @@ func (m *Machine) refuse(h *hot, user []byte, id *chat.ClientID, res fsm.Result)
 // is there, unless it is open and he reads it anyway.
 func (h *hot) membersOnly() fsm.Result {
 	if h.Open {
-		return fsm.Refuse(chat.Forbidden, "only members do this")
+		return fsm.Refuse(chat.Forbidden, "only members can do this: join the conversation first")
 	}
 	return notFound
 }
@@ -103,7 +103,7 @@ func (m *Machine) countRefuser(h *hot, key []byte) error {
 		return err
 	}
 	if gone == nil {
-		return invariant.Broken("users with refusals have rows", "conv", h.ID, "count", h.Refusers)
+		return invariant.Broken("the conversation counts users with stored rejections, but has no rejection rows", "conv", h.ID, "count", h.Refusers)
 	}
 	return m.tx.W.Delete(gone[0])
 }

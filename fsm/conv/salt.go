@@ -31,7 +31,7 @@ func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 	first := rows.RunStart(seq)
 	err := rows.ScanEntries(m.tx.W, &h.Prefix, first, first+rows.CheckpointEvery-1, false, func(e *rows.Stored) (bool, error) {
 		if e.Seq != first+chat.Seq(len(unpacked)) {
-			return false, rows.Corrupt("unpack entries", "an entry is missing")
+			return false, rows.Corrupt("unpack entries", "a stored entry is missing")
 		}
 		err := seed.Follow(e)
 		unpacked = append(unpacked, append(rows.AppendStored([]byte{e.Form}, &e.View), e.Rest...))

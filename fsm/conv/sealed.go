@@ -11,7 +11,7 @@ import (
 // command, and a key that is stale stays so: the same id may then come again with a text under the right one.
 
 var (
-	notSealed = fsm.Refuse(chat.Forbidden, "a private conversation takes only what an SDK has sealed")
+	notSealed = fsm.Refuse(chat.Forbidden, "a private conversation accepts only end-to-end encrypted content: send it with an SDK")
 	staleKey  = fsm.Refuse(chat.StaleKey, "")
 )
 
@@ -49,9 +49,9 @@ func (h *hot) checkSealedAct(c *Act) fsm.Result {
 	case !chat.ValidID(c.Device):
 		return badDevice
 	case len(text) > chat.TextBytesMax || c.Type != chat.Edit && len(text) > chat.SealedActBytesMax:
-		return fsm.Refuse(chat.TooLarge, "a sealed text has at most 400 KB, a reaction or deletion 1 KB")
+		return fsm.Refuse(chat.TooLarge, "the encrypted content is too large: the limit is 400 KB for a message and 1 KB for a reaction or deletion")
 	case c.Type < chat.Edit || c.Type > chat.React:
-		return fsm.Refuse(chat.Invalid, "a message can be edited, erased and reacted to")
+		return fsm.Refuse(chat.Invalid, "unsupported action on a message: it must be an edit, a reaction, or a deletion without text")
 	case c.Type != chat.Edit && text == "":
 		return fsm.Result{}
 	case c.Type == chat.React:

@@ -40,7 +40,8 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 	leaf := m.scratch.Hash(string(h.ID), seq, v)
 	m.nodes = h.Tree.AppendNodes(leaf, rows.NodeLevel, m.nodes[:0])
 	if h.Tree.Size() != uint64(seq) {
-		return fsm.Result{}, invariant.Broken("the tree has a leaf per entry", "conv", h.ID, "leaves", h.Tree.Size(), "seq", seq)
+		return fsm.Result{}, invariant.Broken("the number of Merkle tree leaves does not match the number of entries",
+			"conv", h.ID, "leaves", h.Tree.Size(), "seq", seq)
 	}
 	if !v.ClientID.IsZero() {
 		h.ids.Add(rows.RecentID{ID: v.ClientID, Sender: sender, Seq: seq})
@@ -114,7 +115,7 @@ func (m *Machine) appendCheckpoint(val []byte, h *hot, seq chat.Seq, timeMS int6
 	}
 	peaks := h.Tree.Peaks()
 	if want := bits.TrailingZeros64(uint64(seq)) - rows.NodeLevel + 1; len(m.nodes) != want {
-		return nil, invariant.Broken("a checkpoint completes its nodes", "conv", h.ID, "seq", seq, "nodes", len(m.nodes))
+		return nil, invariant.Broken("the Merkle tree produced the wrong number of nodes for a checkpoint", "conv", h.ID, "seq", seq, "nodes", len(m.nodes))
 	}
 	cp := rows.Checkpoint{Nodes: m.nodes, Peaks: peaks[:len(peaks)-1], IDState: h.IDState}
 	return cp.Append(val), nil
@@ -127,7 +128,7 @@ func (m *Machine) notify(h *hot, seq chat.Seq, written *rows.View) error {
 	c := flat.Cursor[string]{Rest: string(m.val)}
 	v := rows.ParseEntry(&c)
 	if c.Bad {
-		return invariant.Broken("an entry just written can be read", "conv", h.ID, "seq", seq)
+		return invariant.Broken("an entry that was just encoded cannot be decoded", "conv", h.ID, "seq", seq)
 	}
 	rows.Fill(e, &v)
 	m.tx.Sink.Appended(e, members{m, h})
@@ -178,7 +179,7 @@ func (m *Machine) ackAgain(h *hot, seq, size chat.Seq, same sameEntry) (fsm.Resu
 		return fsm.Result{}, err
 	}
 	if same != nil && !same(&e.View) {
-		return fsm.Refuse(chat.Conflict, "the client id was used for something else"), nil
+		return fsm.Refuse(chat.Conflict, "this client ID was already used for a different request: use a new client ID"), nil
 	}
 	if e.Erased() {
 		m.eraseCommand(h)

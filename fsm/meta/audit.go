@@ -92,7 +92,7 @@ func (c Audit) inner() (fsm.Command, error) {
 	}
 	tag, body, err := fsm.Split(c.Command)
 	if err != nil || tag == fsm.TagAudit || tag == fsm.TagBootstrap || fsm.LevelOf(tag) > fsm.LevelOf(fsm.TagAudit) {
-		return nil, chat.E("decode meta command", chat.Invalid, "this command cannot be audited", nil)
+		return nil, chat.E("decode meta command", chat.Invalid, "this command cannot be recorded in the audit log", nil)
 	}
 	return decode(tag, body)
 }
@@ -124,7 +124,7 @@ func eachRecord(r fsm.Reader, after uint64, newestFirst bool, fn func(*Record) b
 func applyAudit(tx *fsm.Tx, d Audit, c cluster) (res fsm.Result, err error) {
 	rec := d.Record
 	if rec.ID == "" || rec.Action == "" || rec != rec.Clipped() {
-		return fsm.Refuse(chat.Invalid, "the record of the audit is malformed"), nil
+		return fsm.Refuse(chat.Invalid, "the audit log record is malformed"), nil
 	}
 	var recent []Record // the newest first
 	err = eachRecord(tx.W, 0, true, func(r *Record) bool {

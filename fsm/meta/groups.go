@@ -142,7 +142,7 @@ func applyGrowth(w fsm.Writer, cmd fsm.Command) (res fsm.Result, changed bool, e
 
 func (g *growth) add(d AddGroups) fsm.Result {
 	if len(d.Groups) == 0 {
-		return fsm.Refuse(chat.Invalid, "add at least one group")
+		return fsm.Refuse(chat.Invalid, "the number of Raft groups to add must be at least 1")
 	}
 	if int64(d.First)+int64(len(d.Groups)) == int64(len(g.m.Groups)) {
 		return fsm.Result{} // repeated, or another has asked for as many at the same moment
@@ -154,21 +154,21 @@ func (g *growth) add(d AddGroups) fsm.Result {
 // found checks new groups, and notes them.
 func (g *growth) found(first shard.GroupID, groups []NewGroup) fsm.Result {
 	if int64(first) != int64(len(g.m.Groups)) {
-		return fsm.Refuse(chat.Conflict, "the number of groups has changed meanwhile")
+		return fsm.Refuse(chat.Conflict, "the number of Raft groups changed during the request: try again")
 	}
 	if len(g.m.Groups)-1+len(groups) > shard.GroupsMax {
-		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster has at most %d groups", shard.GroupsMax))
+		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d Raft groups", shard.GroupsMax))
 	}
 	for _, group := range groups {
 		if len(group.Founders) == 0 {
-			return fsm.Refuse(chat.Invalid, "a group has 1 to 9 replicas")
+			return fsm.Refuse(chat.Invalid, "a Raft group must have 1 to 9 replicas")
 		}
 		for i, id := range group.Founders {
 			if slices.Contains(group.Founders[:i], id) {
-				return fsm.Refuse(chat.Invalid, "a node holds at most one replica of a group")
+				return fsm.Refuse(chat.Invalid, "a node can hold at most one replica of each Raft group")
 			}
 			if n, ok := g.m.Node(id); !ok || n.State != shard.Active {
-				return fsm.Refuse(chat.Conflict, "a node that should begin a group has left, or is leaving")
+				return fsm.Refuse(chat.Conflict, "a node chosen for a new Raft group has left the cluster or is leaving it: try again")
 			}
 		}
 	}
@@ -179,7 +179,7 @@ func (g *growth) found(first shard.GroupID, groups []NewGroup) fsm.Result {
 func (g *growth) reserve(d Reserve) fsm.Result {
 	if has, ok := g.balance.GroupFor(d.Slot); ok {
 		if has != d.Group {
-			return fsm.Refuse(chat.Exists, "another group is reserved for this slot")
+			return fsm.Refuse(chat.Exists, "another Raft group is already reserved for this slot")
 		}
 		return fsm.Result{}
 	}
@@ -191,11 +191,11 @@ func (g *growth) reserve(d Reserve) fsm.Result {
 			return res
 		}
 	case !exists || d.Group == shard.Meta:
-		return fsm.Refuse(chat.NotFound, "no such group")
+		return fsm.Refuse(chat.NotFound, "the Raft group does not exist")
 	case taken:
-		return fsm.Refuse(chat.Conflict, "the group is reserved for another slot")
+		return fsm.Refuse(chat.Conflict, "the Raft group is already reserved for another slot")
 	case len(g.balance.Reserved)+2 >= len(g.m.Groups):
-		return fsm.Refuse(chat.Conflict, "no group would be left for the other slots")
+		return fsm.Refuse(chat.Conflict, "this reservation would leave no Raft group for the other slots: add a group first")
 	}
 	g.balance.Reserved = append(g.balance.Reserved, shard.Reservation{Slot: d.Slot, Group: d.Group})
 	slices.SortFunc(g.balance.Reserved, func(a, b shard.Reservation) int { return cmp.Compare(a.Slot, b.Slot) })
@@ -216,14 +216,14 @@ func (g *growth) steer(d SteerBalance) fsm.Result {
 		b.Wanted = true
 	case FinishBalance:
 		if b.Wanted && d.Epoch != g.m.Epoch {
-			return fsm.Refuse(chat.Conflict, "the map has changed meanwhile")
+			return fsm.Refuse(chat.Conflict, "the placement map changed during the request: try again")
 		}
 		b.Wanted = false
 	case CancelBalance:
 		b.Wanted = false
 		b.Reserved = slices.DeleteFunc(b.Reserved, func(r shard.Reservation) bool { return g.m.GroupOf(r.Slot) != r.Group })
 	default:
-		return fsm.Refuse(chat.Invalid, "no such action")
+		return fsm.Refuse(chat.Invalid, "unknown balancing action")
 	}
 	return fsm.Result{}
 }

@@ -43,13 +43,13 @@ func (Machine) Raise(tx *fsm.Tx, to fsm.Level) (fsm.Result, error) {
 		return fsm.Result{}, err
 	}
 	if behind {
-		return fsm.Refuse(chat.UnsupportedVer, "a node runs a version that cannot read this level"), nil
+		return fsm.Refuse(chat.UnsupportedVer, "a node runs a version that does not support this feature level: upgrade all nodes first"), nil
 	}
 	return fsm.Result{}, c.changed(tx.W)
 }
 
 func notBootstrapped() fsm.Result {
-	return fsm.Refuse(chat.NotFound, "the cluster is not bootstrapped")
+	return fsm.Refuse(chat.NotFound, "the cluster has not been bootstrapped yet")
 }
 
 // Apply implements [fsm.Part].
@@ -113,14 +113,14 @@ func apply(tx *fsm.Tx, cmd fsm.Command, c cluster) (res fsm.Result, err error) {
 
 func applyClaim(w fsm.Writer, d ClaimAdmin) (fsm.Result, error) {
 	if !chat.ValidUserID(string(d.User)) {
-		return fsm.Refuse(chat.Invalid, "malformed user id"), nil
+		return fsm.Refuse(chat.Invalid, "the user ID is malformed"), nil
 	}
 	val, ok, err := get(w, key(rowAdmin, ""))
 	switch {
 	case err != nil || ok && string(val) == string(d.User):
 		return fsm.Result{}, err
 	case ok:
-		return fsm.Refuse(chat.Exists, "there is a first administrator"), nil
+		return fsm.Refuse(chat.Exists, "the cluster already has its first administrator"), nil
 	}
 	return fsm.Result{}, set(w, key(rowAdmin, ""), []byte(d.User))
 }
@@ -160,11 +160,11 @@ func applyBootstrap(w fsm.Writer, b Bootstrap, c cluster, known bool) (fsm.Resul
 		if c.id == b.Cluster {
 			return fsm.Result{}, nil
 		}
-		return fsm.Refuse(chat.Exists, "this group belongs to another cluster"), nil
+		return fsm.Refuse(chat.Exists, "this Raft group belongs to another cluster"), nil
 	}
 	b.Founder.State = shard.Active
 	if b.Groups < 1 || b.Groups > shard.GroupsMax || !shard.ValidCluster(b.Cluster) || b.Founder.Check() != nil {
-		return fsm.Refuse(chat.Invalid, "cluster id, number of groups or founder is malformed"), nil //nolint:nilerr // a refusal is a result
+		return fsm.Refuse(chat.Invalid, "invalid cluster ID, number of Raft groups or first node"), nil //nolint:nilerr // a refusal is a result
 	}
 	if err := set(w, key(rowNode, string(b.Founder.ID)), b.Founder.Append(nil)); err != nil {
 		return fsm.Result{}, err
@@ -191,23 +191,23 @@ func applyReplicas(w fsm.Writer, d SetReplicas) (fsm.Result, bool, error) {
 		return fsm.Result{}, false, err
 	}
 	if !ok {
-		return fsm.Refuse(chat.NotFound, "no such group"), false, nil
+		return fsm.Refuse(chat.NotFound, "the Raft group does not exist"), false, nil
 	}
 	if slices.Equal(g.Replicas, d.Replicas) {
 		return fsm.Result{}, false, nil
 	}
 	if g.Epoch != d.Epoch {
-		return fsm.Refuse(chat.Conflict, "the group's replicas were changed meanwhile"), false, nil
+		return fsm.Refuse(chat.Conflict, "the replicas of the Raft group changed during the request: try again"), false, nil
 	}
 	if len(d.Replicas) < 1 || len(d.Replicas) > shard.ReplicasMax {
-		return fsm.Refuse(chat.Invalid, "a group has 1 to 9 replicas"), false, nil
+		return fsm.Refuse(chat.Invalid, "a Raft group must have 1 to 9 replicas"), false, nil
 	}
 	for i, id := range d.Replicas {
 		if slices.Contains(d.Replicas[:i], id) {
-			return fsm.Refuse(chat.Invalid, "a node holds at most one replica of a group"), false, nil
+			return fsm.Refuse(chat.Invalid, "a node can hold at most one replica of each Raft group"), false, nil
 		}
 		if _, ok, err := readNode(w, id); err != nil || !ok {
-			return fsm.Refuse(chat.NotFound, "no such node"), false, err
+			return fsm.Refuse(chat.NotFound, "the node is not part of this cluster"), false, err
 		}
 	}
 	g.Replicas, g.Epoch = d.Replicas, g.Epoch+1

@@ -111,7 +111,7 @@ func applyMoves(w fsm.Writer, cmd fsm.Command) (res fsm.Result, changed bool, er
 		}
 	case EndMove:
 		if i := find(d.ID); i >= 0 && m.Moves[i].State == shard.MoveCopying {
-			res = fsm.Refuse(chat.Invalid, "a move is switched or aborted before it ends")
+			res = fsm.Refuse(chat.Invalid, "a slot move cannot end while it is still copying: it must be switched or aborted first")
 		} else if i >= 0 {
 			m.Moves = slices.Delete(m.Moves, i, i+1)
 		}
@@ -129,19 +129,19 @@ func beginMove(m *shard.Map, d *BeginMove) fsm.Result {
 	_, targetMoves := m.MoveOf(d.To)
 	switch {
 	case d.From == d.To || d.From == shard.Meta || d.To == shard.Meta || d.Slots.Len() == 0:
-		return fsm.Refuse(chat.Invalid, "a move needs slots, and two different groups other than 0")
+		return fsm.Refuse(chat.Invalid, "a slot move needs at least one slot and two different Raft groups, neither of which is group 0")
 	case !hasTarget:
-		return fsm.Refuse(chat.NotFound, "no such group")
+		return fsm.Refuse(chat.NotFound, "the Raft group does not exist")
 	case sourceMoves && ofSource.To == d.To && ofSource.Slots == d.Slots && ofSource.State != shard.MoveAborting:
 		return fsm.Result{}
 	case d.Slots.Minus(m.SlotsOf(d.From)).Len() > 0:
-		return fsm.Refuse(chat.Conflict, "not all of these slots are in the group that is to give them")
+		return fsm.Refuse(chat.Conflict, "some of these slots do not belong to the source Raft group")
 	case m.MovesPaused:
-		return fsm.Refuse(chat.Busy, "moves are paused")
+		return fsm.Refuse(chat.Busy, "slot moves are paused")
 	case sourceMoves || targetMoves:
-		return fsm.Refuse(chat.Busy, "one of the two groups takes part in another move")
+		return fsm.Refuse(chat.Busy, "the source or target Raft group is already involved in another slot move")
 	case len(m.Moves) == shard.MovesMax:
-		return fsm.Refuse(chat.Busy, fmt.Sprintf("%d moves are under way already", shard.MovesMax))
+		return fsm.Refuse(chat.Busy, fmt.Sprintf("the limit of %d concurrent slot moves has been reached: wait until one finishes", shard.MovesMax))
 	}
 	m.Moves = append(m.Moves, shard.Move{ID: m.Epoch + 1, From: d.From, To: d.To, Slots: d.Slots, State: shard.MoveCopying})
 	return fsm.Result{}

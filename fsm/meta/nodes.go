@@ -11,28 +11,28 @@ import (
 func addNode(w fsm.Writer, level fsm.Level, n shard.Node) (fsm.Result, bool, error) {
 	n.State = shard.Active
 	if n.Check() != nil {
-		return fsm.Refuse(chat.Invalid, "the node's id, addresses or zone are malformed"), false, nil //nolint:nilerr // a refusal is a result
+		return fsm.Refuse(chat.Invalid, "the node's ID, addresses or zone are malformed"), false, nil //nolint:nilerr // a refusal is a result
 	}
 	if _, gone, err := get(w, key(rowRemoved, string(n.ID))); err != nil || gone {
-		return fsm.Refuse(chat.Exists, "this node id was removed from the cluster; join with another one and an empty data directory"), false, err
+		return fsm.Refuse(chat.Exists, "this node ID was removed from the cluster: join with a new node ID and an empty data directory"), false, err
 	}
 	old, ok, err := readNode(w, n.ID)
 	if err != nil {
 		return fsm.Result{}, false, err
 	}
 	if ok && old.Incarnation != n.Incarnation {
-		return fsm.Refuse(chat.Exists, "this node id is in use by another data directory; choose another one"), false, nil
+		return fsm.Refuse(chat.Exists, "this node ID is in use by another data directory: choose a different node ID"), false, nil
 	}
 	if ok {
 		n.State = old.State
 	} else if full, err := nodesFull(w); err != nil || full {
-		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster has at most %d nodes", shard.NodesMax)), false, err
+		return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("a cluster can have at most %d nodes", shard.NodesMax)), false, err
 	}
 	if taken, err := addressTaken(w, &n); err != nil || taken {
-		return fsm.Refuse(chat.Conflict, "another node has this peer address"), false, err
+		return fsm.Refuse(chat.Conflict, "another node already uses this peer address"), false, err
 	}
 	if fsm.Level(n.Level) < level {
-		return fsm.Refuse(chat.UnsupportedVer, "this node's version is older than the cluster's level: run one as new as that of the other nodes"), false, nil
+		return fsm.Refuse(chat.UnsupportedVer, "this node's version does not support the cluster's feature level: upgrade this node"), false, nil
 	}
 	if ok && old == n {
 		return fsm.Result{}, false, nil
@@ -46,17 +46,17 @@ func applyUpdate(w fsm.Writer, level fsm.Level, d UpdateNode) (fsm.Result, bool,
 		return fsm.Result{}, false, err
 	}
 	if !ok || old.Incarnation != d.Node.Incarnation {
-		return fsm.Refuse(chat.NotFound, "this node is no member of the cluster"), false, nil
+		return fsm.Refuse(chat.NotFound, "this node is not part of the cluster"), false, nil
 	}
 	d.Node.State = old.State
 	if d.Node.Check() != nil {
 		return fsm.Refuse(chat.Invalid, "the node's addresses or zone are malformed"), false, nil //nolint:nilerr // a refusal is a result
 	}
 	if taken, err := addressTaken(w, &d.Node); err != nil || taken {
-		return fsm.Refuse(chat.Conflict, "another node has this peer address"), false, err
+		return fsm.Refuse(chat.Conflict, "another node already uses this peer address"), false, err
 	}
 	if fsm.Level(d.Node.Level) < level {
-		return fsm.Refuse(chat.UnsupportedVer, "this node's version is older than the cluster's level: run one as new as that of the other nodes"), false, nil
+		return fsm.Refuse(chat.UnsupportedVer, "this node's version does not support the cluster's feature level: upgrade this node"), false, nil
 	}
 	if old == d.Node {
 		return fsm.Result{}, false, nil
@@ -66,11 +66,11 @@ func applyUpdate(w fsm.Writer, level fsm.Level, d UpdateNode) (fsm.Result, bool,
 
 func applyState(w fsm.Writer, d SetNodeState) (fsm.Result, bool, error) {
 	if d.State != shard.Active && d.State != shard.Leaving {
-		return fsm.Refuse(chat.Invalid, "no such state of a node"), false, nil
+		return fsm.Refuse(chat.Invalid, "unknown node state"), false, nil
 	}
 	n, ok, err := readNode(w, d.ID)
 	if err != nil || !ok {
-		return fsm.Refuse(chat.NotFound, "no such node"), false, err
+		return fsm.Refuse(chat.NotFound, "the node is not part of this cluster"), false, err
 	}
 	if n.State == d.State {
 		return fsm.Result{}, false, nil
@@ -89,7 +89,7 @@ func applyRemove(w fsm.Writer, d RemoveNode) (fsm.Result, bool, error) {
 		if err != nil || gone {
 			return fsm.Result{}, false, err
 		}
-		return fsm.Refuse(chat.NotFound, "no such node"), false, nil
+		return fsm.Refuse(chat.NotFound, "the node is not part of this cluster"), false, nil
 	}
 	var holds bool
 	err = rows(w, rowGroup, func(val []byte) error {
@@ -101,7 +101,7 @@ func applyRemove(w fsm.Writer, d RemoveNode) (fsm.Result, bool, error) {
 		return fsm.Result{}, false, err
 	}
 	if holds {
-		return fsm.Refuse(chat.Conflict, "the node still holds replicas; let it leave first"), false, nil
+		return fsm.Refuse(chat.Conflict, "the node still holds replicas: wait until they have moved to other nodes before removing it"), false, nil
 	}
 	if err := w.Delete(key(rowNode, string(d.ID))); err != nil {
 		return fsm.Result{}, false, err

@@ -107,7 +107,7 @@ func answerMap(dst []byte, r fsm.Reader) ([]byte, error) {
 	case err != nil:
 		return dst, err
 	case !ok:
-		return dst, chat.E("read map", chat.NotFound, "the cluster is not bootstrapped", nil)
+		return dst, chat.E("read map", chat.NotFound, "the cluster has not been bootstrapped yet", nil)
 	}
 	return m.Append(dst), nil
 }

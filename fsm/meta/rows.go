@@ -91,7 +91,7 @@ func corrupt(err error) error {
 	if err == nil {
 		return nil
 	}
-	return chat.E("read meta row", chat.Corrupt, "a stored row cannot be read", err)
+	return chat.E("read meta row", chat.Corrupt, "a stored row of cluster metadata cannot be decoded", err)
 }
 
 // rows calls fn for every sealed row of one kind.

@@ -121,7 +121,7 @@ func FindToken(r fsm.Reader, id string) (h TokenHash, ok bool, err error) {
 
 func applyCreateToken(tx *fsm.Tx, d CreateToken) (fsm.Result, error) {
 	if d.LifeMS < TokenLifeMinMS || d.LifeMS > TokenLifeMaxMS || d.For != "" && !shard.ValidNodeID(d.For) {
-		return fsm.Refuse(chat.Invalid, "a join token lasts from a minute to 30 days, and is for a well-formed node id or for any"), nil
+		return fsm.Refuse(chat.Invalid, "a join token must be valid for between 1 minute and 30 days, and its node ID, if set, must be well-formed"), nil
 	}
 	row := tokenRow{Token{ID: d.Token.ID(), ExpiresMS: tx.TimeMS + d.LifeMS, For: d.For}, d.Token}
 	all, err := readTokens(tx.W)
@@ -138,7 +138,8 @@ func applyCreateToken(tx *fsm.Tx, d CreateToken) (fsm.Result, error) {
 		}
 	}
 	if open >= TokensOpenMax || len(all)-len(expired) >= tokensMax {
-		return fsm.Refuse(chat.Conflict, fmt.Sprintf("a cluster has at most %d unused join tokens, and %d in all: revoke some", TokensOpenMax, tokensMax)), nil
+		return fsm.Refuse(chat.Conflict,
+			fmt.Sprintf("a cluster can have at most %d unused join tokens and %d in total: revoke some first", TokensOpenMax, tokensMax)), nil
 	}
 	for _, id := range expired {
 		if err := tx.W.Delete(key(rowToken, id)); err != nil {
@@ -150,7 +151,7 @@ func applyCreateToken(tx *fsm.Tx, d CreateToken) (fsm.Result, error) {
 
 func applyRevokeToken(w fsm.Writer, d RevokeToken) (fsm.Result, error) {
 	if _, ok, err := readToken(w, d.ID); err != nil || !ok {
-		return fsm.Refuse(chat.NotFound, "no such join token: chatnode join-token list shows their ids"), err
+		return fsm.Refuse(chat.NotFound, "no such join token: run `chatnode join-token list` to see the token IDs"), err
 	}
 	return fsm.Result{}, w.Delete(key(rowToken, d.ID))
 }
@@ -166,11 +167,12 @@ func applyJoin(tx *fsm.Tx, d JoinNode, c cluster) (fsm.Result, bool, error) {
 	case err != nil || !ok || !d.Token.equal(t.hash):
 		return fsm.Refuse(chat.BadToken, UnknownToken), false, err
 	case t.UsedBy != "" && t.UsedBy != d.Node.ID:
-		return fsm.Refuse(chat.Forbidden, fmt.Sprintf("the join token was used by node %s: chatnode join-token create makes another one", t.UsedBy)), false, nil
+		return fsm.Refuse(chat.Forbidden,
+			fmt.Sprintf("the join token was used by node %s and cannot be reused: create a new one with `chatnode join-token create`", t.UsedBy)), false, nil
 	case t.ExpiresMS <= tx.TimeMS:
-		return fsm.Refuse(chat.Forbidden, "the join token has expired: chatnode join-token create makes another one"), false, nil
+		return fsm.Refuse(chat.Forbidden, "the join token has expired: create a new one with `chatnode join-token create`"), false, nil
 	case t.For != "" && t.For != d.Node.ID:
-		return fsm.Refuse(chat.Forbidden, fmt.Sprintf("the join token is for node %s: give that --node-id, or make another token", t.For)), false, nil
+		return fsm.Refuse(chat.Forbidden, fmt.Sprintf("the join token is valid only for node %s: use that --node-id, or create a new token", t.For)), false, nil
 	}
 	res, changed, err := addNode(tx.W, tx.Level, d.Node)
 	if err != nil || res.Refused() {
@@ -181,4 +183,4 @@ func applyJoin(tx *fsm.Tx, d JoinNode, c cluster) (fsm.Result, bool, error) {
 }
 
 // UnknownToken is what a node is told whose join token the cluster does not have.
-const UnknownToken = "the join token is not this cluster's"
+const UnknownToken = "the join token is not valid for this cluster"

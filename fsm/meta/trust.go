@@ -113,9 +113,9 @@ func applyAuthority(w fsm.Writer, d AddAuthority) (fsm.Result, bool, error) {
 	case err != nil || t.find(d.Authority.Certificate) >= 0:
 		return fsm.Result{}, false, err
 	case slices.Min(sizes) == 0 || slices.Max(sizes) > shard.AuthorityBytesMax:
-		return fsm.Refuse(chat.Invalid, "the authority is malformed"), false, nil
+		return fsm.Refuse(chat.Invalid, "the certificate authority's certificate or key is empty or too large"), false, nil
 	case t.version != d.From || t.mode != shard.TLSOff && (t.mode != shard.TLSRequired || len(t.authorities) > 1):
-		return fsm.Refuse(chat.Conflict, "the certificates are being changed already: chatnode certs says how far that is"), false, nil
+		return fsm.Refuse(chat.Conflict, "a certificate change is already in progress: run `chatnode certs` to see its status"), false, nil
 	case t.mode == shard.TLSRequired:
 		t.exposed = false
 	case d.Founding:

@@ -41,7 +41,7 @@ func (Machine) End(*fsm.Tx) error { return nil }
 // Raise implements [fsm.Part]. Rows of two levels must not meet in one group, so the level waits for the move.
 func (Machine) Raise(tx *fsm.Tx, _ fsm.Level) (fsm.Result, error) {
 	if tx.Holding().Moving() {
-		return fsm.Refuse(chat.Busy, "the group takes part in a move of slots"), nil
+		return fsm.Refuse(chat.Busy, "the Raft group is involved in a slot move: try again when it has finished"), nil
 	}
 	return fsm.Result{}, nil
 }
@@ -115,7 +115,7 @@ func (m Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error)
 func (s step) at(move uint64, steps ...fsm.Step) (res fsm.Result, ok bool) {
 	h := s.Holding()
 	if h == nil || h.Move != move {
-		return fsm.Refuse(chat.Expired, "the group is not in this move"), false
+		return fsm.Refuse(chat.Expired, "the Raft group is not involved in this slot move"), false
 	}
 	return res, slices.Contains(steps, h.Step)
 }
@@ -140,13 +140,14 @@ func (s step) begin(c *Begin) (fsm.Result, error) {
 	case err != nil:
 		return fsm.Result{}, err
 	case c.Move == 0 || !sends && !receives:
-		return fsm.Refuse(chat.Invalid, "a group sends slots that it has, and receives others"), nil
+		return fsm.Refuse(chat.Invalid,
+			"invalid slot move: it needs an ID, and a Raft group can only send slots that it owns and receive slots that it does not own"), nil
 	case was.Moving():
-		return fsm.Refuse(chat.Busy, "the group has not finished its last move"), nil
+		return fsm.Refuse(chat.Busy, "the Raft group has not finished its previous slot move"), nil
 	case was != nil && was.Served != c.Held:
-		return fsm.Refuse(chat.Invalid, "the group has other slots than the map says"), nil
+		return fsm.Refuse(chat.Invalid, "the slots that the Raft group owns do not match the placement map"), nil
 	case !listed: // the backfill goes through the rows of all slots, hidden or frozen
-		return fsm.Refuse(chat.Busy, "the group still lists its old conversations after an upgrade"), nil
+		return fsm.Refuse(chat.Busy, "the Raft group is still indexing existing conversations after an upgrade"), nil
 	}
 	h := fsm.SlotOwnership{Served: c.Held, Move: c.Move, Step: c.Step, Slots: c.Slots}
 	if was != nil {
@@ -167,7 +168,7 @@ var follows = map[fsm.Step][]fsm.Step{
 
 func (s step) advance(c *Advance) (fsm.Result, error) {
 	if !slices.Contains(follows[c.From], c.To) {
-		return fsm.Refuse(chat.Invalid, "no move has this step"), nil
+		return fsm.Refuse(chat.Invalid, "unknown step of a slot move"), nil
 	}
 	if res, ok := s.at(c.Move, c.From); !ok {
 		return res, nil
@@ -190,7 +191,7 @@ func (s step) drop(c *Drop) (fsm.Result, error) {
 	keys := make([][]byte, len(c.Keys))
 	for i, k := range c.Keys {
 		if keys[i] = inGroup(s.Group, k); !s.Holding().Hides(keys[i]) {
-			return fsm.Refuse(chat.Invalid, "only hidden rows are dropped"), nil
+			return fsm.Refuse(chat.Invalid, "cannot delete a row of a slot that the Raft group still serves"), nil
 		}
 	}
 	var gone spans

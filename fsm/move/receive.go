@@ -53,7 +53,7 @@ func (s step) importRows(c *Import) (fsm.Result, error) {
 	}
 	if slices.ContainsFunc(c.Rows, s.unfit) {
 		s.EraseCommand()
-		return fsm.Refuse(chat.Invalid, "a row is damaged, or of a slot that does not move"), nil
+		return fsm.Refuse(chat.Invalid, "a received row is corrupt, or belongs to a slot that is not being moved"), nil
 	}
 	var replaced spans
 	for _, r := range c.Rows {
@@ -136,7 +136,7 @@ func (s step) activate(c *Activate) (fsm.Result, error) {
 		return res, err
 	}
 	if state.Sum != c.Sum {
-		return fsm.Refuse(chat.Corrupt, "the rows that have arrived are not those of the source"), nil
+		return fsm.Refuse(chat.Corrupt, "the checksum of the received rows does not match the source Raft group's"), nil
 	}
 	if err := cmp.Or(s.stampHeads(), s.stampFormer(), s.W.Delete(moveKey(s.Group, rowState))); err != nil {
 		return res, err

@@ -66,7 +66,7 @@ func (in *change) setActive(c SetActive) (fsm.Result, error) {
 	case in.Flags&Bot != 0:
 		return fsm.Refuse(chat.Forbidden, "this name belongs to a bot"), nil
 	case c.Stamp < last.stamp:
-		return fsm.Refuse(chat.Conflict, "the account has followed a later order"), nil
+		return fsm.Refuse(chat.Conflict, "a more recent provisioning update has already been applied to this account"), nil
 	case c.Active && last.disabled:
 		in.Flags, last.disabled = in.Flags&^Disabled, false
 	case !c.Active && in.Flags&Disabled == 0:

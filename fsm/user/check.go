@@ -115,7 +115,7 @@ func (c EndCheck) user() chat.UserID { return c.User }
 
 func (in *change) endCheck(c EndCheck) (fsm.Result, error) {
 	if len(c.Token) > LinkTokenBytesMax {
-		return overLimit("a refresh token has at most %d bytes", LinkTokenBytesMax), nil
+		return overLimit("the identity provider's refresh token is too large: the limit is %d bytes", LinkTokenBytesMax), nil
 	}
 	l, ok, err := in.findLink(c.Device)
 	switch {

@@ -106,9 +106,9 @@ func (c *draftCounts) of(d *draft) *uint64 {
 func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	switch {
 	case !chat.ValidConvID(c.Conv):
-		return fsm.Refuse(chat.Invalid, "malformed conversation id"), nil
+		return fsm.Refuse(chat.Invalid, "the conversation ID is malformed"), nil
 	case len(c.Text) > wire.DraftBytesMax:
-		return overLimit("a draft has at most %d bytes", wire.DraftBytesMax), nil
+		return overLimit("the draft is too large: the limit is %d bytes", wire.DraftBytesMax), nil
 	}
 	next := draft{Conv: c.Conv, Thread: c.Thread, Text: c.Text, Reply: c.Reply, TimeMS: in.TimeMS}
 	key := in.key(kindDraft, next.name())
@@ -123,7 +123,7 @@ func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	case had && old.Text == c.Text && old.Reply == c.Reply: // a retry, or another tab was faster
 		return old.result(), nil
 	case had && old.Version != c.Base, !had && c.Base != 0:
-		return fsm.Refuse(chat.Conflict, "another device has changed this draft: read the drafts, and give its version as base"), nil
+		return fsm.Refuse(chat.Conflict, "another device has changed this draft: fetch the drafts again and send the draft's current version as `base`"), nil
 	}
 	counts, _, err := find[draftCounts](in.W, in.key(kindDraft, ""))
 	if err != nil {
@@ -134,7 +134,7 @@ func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	}
 	switch {
 	case !next.cleared() && counts.open == DraftsMax:
-		return overLimit("a user has at most %d drafts: send or clear one first", DraftsMax), nil
+		return overLimit("you have reached the limit of %d drafts: send or discard one first", DraftsMax), nil
 	case next.cleared() && counts.cleared == ClearedDraftsMax:
 		err = in.forgetOldestCleared()
 	default:

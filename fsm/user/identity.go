@@ -49,7 +49,7 @@ func (in *change) setIdentity(c SetIdentity) (fsm.Result, error) {
 	row := fsm.Write(nil, c.Identity)
 	switch {
 	case !c.Identity.Known, len(row) > ProfileBytesMax:
-		return fsm.Refuse(chat.Invalid, "malformed identity"), nil
+		return fsm.Refuse(chat.Invalid, "the identity from the identity provider is missing or too large"), nil
 	case in.Flags&Bot != 0:
 		return fsm.Refuse(chat.Forbidden, "this name belongs to a bot"), nil
 	}

@@ -74,7 +74,7 @@ func (c MakeLinkedTicket) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
 func (in *change) makeLinkedTicket(c MakeLinkedTicket) (fsm.Result, error) {
 	if !c.Link.valid() {
-		return fsm.Refuse(chat.Invalid, "malformed link"), nil
+		return fsm.Refuse(chat.Invalid, "the link between the session and its single sign-on login is malformed"), nil
 	}
 	c.Link.ConfirmedMS, c.Link.AskedMS, c.Link.Asking = in.TimeMS, in.TimeMS, false
 	return in.keepTicket(c.Number, ticket{EndsMS: c.EndsMS, EveryMS: c.EveryMS, Link: fsm.Write(nil, c.Link)})
@@ -225,7 +225,7 @@ func (c EndLinked) user() chat.UserID { return c.User }
 
 func (in *change) endLinked(c EndLinked) (fsm.Result, error) {
 	if len(c.Name) != LinkNameBytes {
-		return fsm.Refuse(chat.Invalid, "malformed name of a link"), nil
+		return fsm.Refuse(chat.Invalid, "the identifier of the single sign-on login is malformed"), nil
 	}
 	all, err := in.links()
 	for _, l := range all {

@@ -34,9 +34,9 @@ func (c SetPicture) user() chat.UserID { return c.User }
 func (in *change) picture(c SetPicture) (fsm.Result, error) {
 	switch {
 	case len(c.Picture) > chat.PictureBytesMax:
-		return overLimit("a picture has at most %d bytes", chat.PictureBytesMax), nil
+		return overLimit("the image is too large: the limit is %d bytes", chat.PictureBytesMax), nil
 	case len(c.Picture) == 0 || !namesPicture(c.Profile, c.Picture):
-		return fsm.Refuse(chat.Invalid, "the profile does not name the picture"), nil
+		return fsm.Refuse(chat.Invalid, "the image is empty or does not match the avatar version in the profile"), nil
 	}
 	res, err := in.profile(SetProfile{User: c.User, Profile: c.Profile})
 	if err != nil || res.Refused() {

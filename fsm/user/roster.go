@@ -242,16 +242,16 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 	case err != nil:
 		return fsm.Result{}, err
 	case !had && (c.Remove || l.Stamp != 0):
-		return fsm.Refuse(chat.NotFound, "there is no such record"), nil
+		return fsm.Refuse(chat.NotFound, "the provisioned user does not exist"), nil
 	case c.Remove:
 	case l.ID.IsZero() || l.Key == "" || !chat.ValidUserID(string(l.User)) || slices.ContainsFunc(l.Terms, isUnique):
-		return fsm.Refuse(chat.Invalid, "malformed record"), nil
+		return fsm.Refuse(chat.Invalid, "the provisioned user record is malformed"), nil
 	case len(fsm.Write(nil, l)) > RecordBytesMax:
-		return overLimit("what is kept of one person has at most %d bytes", RecordBytesMax), nil
+		return overLimit("the provisioned user record is too large: the limit is %d bytes", RecordBytesMax), nil
 	case had && l.Stamp != old.Stamp:
-		return fsm.Refuse(chat.Conflict, "the record has been changed meanwhile"), nil
+		return fsm.Refuse(chat.Conflict, "the provisioned user was changed by another request: try again"), nil
 	case !had && counts.records == RecordsMax:
-		return overLimit("a provider can push at most %d people", RecordsMax), nil
+		return overLimit("an identity provider can provision at most %d users", RecordsMax), nil
 	default:
 		if res, err := ro.refuseTaken(&l); err != nil || res.Refused() {
 			return res, err
@@ -284,13 +284,13 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 
 // refuseTaken refuses a record whose key or user belongs to another one.
 func (ro roster) refuseTaken(l *Record) (fsm.Result, error) {
-	for _, unique := range [][2]string{{KeyTerm(l.Key), "this name"}, {userTerm(l.User), "the user id " + string(l.User)}} {
+	for _, unique := range [][2]string{{KeyTerm(l.Key), "this user name"}, {userTerm(l.User), "the user ID " + string(l.User)}} {
 		other, ok, err := ro.first(unique[0])
 		if err != nil {
 			return fsm.Result{}, err
 		}
 		if ok && other.ID != l.ID {
-			return fsm.Refuse(chat.Exists, unique[1]+" belongs to the person with the id "+other.ID.String()), nil
+			return fsm.Refuse(chat.Exists, unique[1]+" already belongs to the provisioned user with ID "+other.ID.String()), nil
 		}
 	}
 	return fsm.Result{}, nil

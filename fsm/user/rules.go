@@ -83,14 +83,14 @@ func ofGroup[C fsm.Command, P fsm.Walker[C]](apply func(*fsm.Tx, C) (fsm.Result,
 func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Result, error)) rule {
 	return ofGroup[C, P](func(tx *fsm.Tx, c C) (fsm.Result, error) {
 		if !chat.ValidUserID(string(c.user())) {
-			return fsm.Refuse(chat.Invalid, "malformed user id"), nil
+			return fsm.Refuse(chat.Invalid, "the user ID is malformed"), nil
 		}
 		account, known, err := findAccount(tx.W, tx.Group, c.user())
 		if err != nil {
 			return fsm.Result{}, err
 		}
 		if account.User != c.user() {
-			return fsm.Refuse(chat.Exists, "this name cannot be had: choose another"), nil
+			return fsm.Refuse(chat.Exists, "this name is not available: choose another"), nil
 		}
 		return apply(&change{tx, account, known}, c)
 	})
@@ -100,7 +100,7 @@ func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Resul
 func ofUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Result, error)) rule {
 	return ofAnyUser[C, P](func(in *change, c C) (fsm.Result, error) {
 		if in.Flags&Deleted != 0 {
-			return fsm.Refuse(chat.NotFound, "this user was deleted"), nil
+			return fsm.Refuse(chat.NotFound, "this user has been deleted"), nil
 		}
 		return apply(in, c)
 	})

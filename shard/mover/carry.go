@@ -40,7 +40,7 @@ func (j *job) carry(ctx context.Context) error {
 	}
 	if t.target.Step == fsm.Aborted {
 		if target, err = j.begin(ctx, j.To, fsm.Receiving); err != nil || target.Step != fsm.Cleaned {
-			return errors.Join(err, fmt.Errorf("group %d has yet to drop its copy", j.To))
+			return errors.Join(err, fmt.Errorf("target group %d has not deleted its partial copy yet", j.To))
 		}
 	}
 	if t.target.Step == fsm.Activated && j.deps.MayEnd != nil {
@@ -52,7 +52,7 @@ func (j *job) carry(ctx context.Context) error {
 		return err
 	}
 	j.tell(func(s *shard.MoveStatus) {
-		j.deps.Logger.Info("move of slots ended", "move", j.ID, "from", uint32(j.From), "to", uint32(j.To), "slots", j.Slots.String(),
+		j.deps.Logger.Info("slot move ended", "move", j.ID, "from", uint32(j.From), "to", uint32(j.To), "slots", j.Slots.String(),
 			"moved", t.target.Step == fsm.Activated, "bytes", s.Bytes, "pause_ms", s.PauseMS)
 	})
 	return nil
@@ -79,7 +79,7 @@ func (j *job) beginSource(ctx context.Context) (move.State, error) {
 	return move.State{Step: fsm.Cleaned}, j.clean(ctx)
 }
 
-var errJournalFull = chat.E("move slots", chat.TooLarge, "the target lacks too much of what was written meanwhile", nil)
+var errJournalFull = chat.E("move slots", chat.TooLarge, "too many writes to the moving slots have not been copied to the target Raft group yet", nil)
 
 func (j *job) checkJournal() error {
 	if j.cfg.JournalRowsMax == 0 {
@@ -97,7 +97,7 @@ func (j *job) checkJournal() error {
 }
 
 func (j *job) givenUp(why error) {
-	j.deps.Logger.Warn("a move of slots is given up", "move", j.ID, "from", uint32(j.From), "to", uint32(j.To), "err", why)
+	j.deps.Logger.Warn("aborting slot move", "move", j.ID, "from", uint32(j.From), "to", uint32(j.To), "err", why)
 }
 
 // switchOver follows the activation.
@@ -144,7 +144,7 @@ func (j *job) clean(ctx context.Context) error {
 		case err != nil || !s.Holding.Moving():
 			return err
 		case !dirty:
-			return fmt.Errorf("group %d has not ended its part yet", j.group)
+			return fmt.Errorf("group %d has not finished its part of the slot move yet", j.group)
 		case len(c.Keys) > 0:
 			if _, err = j.ask(ctx, j.group, c); err == nil {
 				j.waits(nil)
@@ -170,7 +170,7 @@ func (j *job) read() (move.Source, View, error) {
 	}
 	h, err := fsm.ReadHolding(v, uint32(j.group))
 	if err == nil && (h == nil || h.Move != j.ID) {
-		err = fmt.Errorf("group %d is not in this move", j.group)
+		err = fmt.Errorf("group %d is not involved in this slot move", j.group)
 	}
 	if err != nil {
 		return move.Source{}, nil, errors.Join(err, v.Close())

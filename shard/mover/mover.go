@@ -163,7 +163,7 @@ func (j *job) run(ctx context.Context) {
 			return
 		}
 		j.waits(err)
-		j.deps.Logger.Debug("a move of slots waits", "move", j.ID, "group", uint32(j.group), "err", err)
+		j.deps.Logger.Debug("slot move is waiting and will be retried", "move", j.ID, "group", uint32(j.group), "err", err)
 		if !mono.Sleep(ctx, wait) {
 			return
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-var errBehind = errors.New("the copy is catching up with what was written meanwhile")
+var errBehind = errors.New("the target is still catching up with writes made during the copy")
 
 // journalLookEvery is after how many pages of a copy that is behind its journal is counted.
 const journalLookEvery = 256
@@ -140,7 +140,7 @@ func (t *transfer) mayFreeze(ctx context.Context) error {
 	case err != nil:
 		return fmt.Errorf("group 0: %w", err)
 	case m.MovesPaused || isAborting(m, t.Move):
-		return errors.New("it was paused or given up just now")
+		return errors.New("the slot move has just been paused or aborted")
 	}
 	return nil
 }
@@ -234,7 +234,7 @@ func (t *transfer) count(ctx context.Context, s move.Source) (err error) {
 
 func (t *transfer) deliver(ctx context.Context, page *move.Page) error {
 	if page.To.Index < t.target.At.Index {
-		return fmt.Errorf("group %d has another leader", t.From)
+		return fmt.Errorf("source group %d has a new leader", t.From)
 	}
 	if page.Empty {
 		return nil

@@ -22,7 +22,7 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 			id, ok := p.best(set, g, "")
 			if !ok {
 				return nil, chat.E("add groups", chat.Conflict, fmt.Sprintf(
-					"a new group needs %d nodes that answer and have free disk space, and there are %d: start, remove or join nodes first", want, len(set)), nil)
+					"a new Raft group needs %d reachable nodes with free disk space, but has only %d: start, remove or add nodes first", want, len(set)), nil)
 			}
 			set = append(set, id)
 			p.load[id]++
@@ -50,7 +50,7 @@ func (p *planner) obstacle(from, to shard.GroupID, bytes int64) string {
 	for _, id := range []shard.GroupID{from, to} {
 		g := &p.v.Map.Groups[id]
 		if i := slices.IndexFunc(g.Replicas, func(n shard.NodeID) bool { return !p.up(n) }); i >= 0 {
-			return fmt.Sprintf("node %s does not answer", g.Replicas[i])
+			return fmt.Sprintf("node %s is unreachable", g.Replicas[i])
 		}
 		switch c, led := p.v.Group[id]; {
 		case !led:
@@ -58,7 +58,7 @@ func (p *planner) obstacle(from, to shard.GroupID, bytes int64) string {
 		case c.Level < p.v.Map.Level || p.beginning(g):
 			return fmt.Sprintf("group %d is being set up", id)
 		case len(g.Replicas) > p.copies(id) || len(c.Voters) < voters(len(g.Replicas), 0):
-			return fmt.Sprintf("a replica of group %d is being filled", id)
+			return fmt.Sprintf("a replica of group %d is still catching up", id)
 		}
 	}
 	for _, id := range p.v.Map.Groups[to].Replicas {

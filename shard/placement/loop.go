@@ -47,12 +47,12 @@ func (c Config) Validate() error {
 		"settle": c.Settle, "spread_every": c.SpreadEvery,
 	} {
 		if d <= 0 {
-			errs = append(errs, fmt.Errorf("%s: %v is not above 0", key, d))
+			errs = append(errs, fmt.Errorf("%s: must be greater than 0, got %v", key, d))
 		}
 	}
 	if c.Rules.Replicas < 1 || c.Rules.MetaVoters < 1 || c.Rules.MovesMax < 1 ||
 		c.Rules.Replicas >= shard.ReplicasMax || c.Rules.MetaVoters >= shard.ReplicasMax {
-		errs = append(errs, fmt.Errorf("replicas and voters must be within 1 and %d, moves at least 1", shard.ReplicasMax-1))
+		errs = append(errs, fmt.Errorf("replicas and voters must be between 1 and %d, and moves must be at least 1", shard.ReplicasMax-1))
 	}
 	return errors.Join(errs...)
 }
@@ -271,10 +271,10 @@ func (l *Loop) carryOut(ctx context.Context, v *View, s Step) (done bool) {
 		args = append(args, "replicas", s.Replicas)
 	}
 	if err != nil {
-		l.log.InfoContext(ctx, "placement step put off", append(args, "err", err)...)
+		l.log.InfoContext(ctx, "placement step postponed", append(args, "err", err)...)
 		return false
 	}
-	l.log.InfoContext(ctx, "placement step done", args...)
+	l.log.InfoContext(ctx, "placement step completed", args...)
 	return true
 }
 

@@ -38,7 +38,7 @@ func (l *Loop) moveSlots(ctx context.Context, v *View) {
 	defer cancel()
 	plan := PlanSlots(v, l.cfg.Rules, w, m.Balance.Wanted)
 	if plan.Done && m.Balance.Wanted && l.propose(ctx, meta.SteerBalance{Action: meta.FinishBalance, Epoch: m.Epoch}) == nil {
-		l.log.InfoContext(ctx, "the groups are even", "groups", len(m.Groups)-1)
+		l.log.InfoContext(ctx, "slots are balanced across Raft groups", "groups", len(m.Groups)-1)
 	}
 	if kept.begun == nil {
 		kept.begun = make(map[meta.BeginMove]time.Time)
@@ -49,7 +49,7 @@ func (l *Loop) moveSlots(ctx context.Context, v *View) {
 			continue
 		}
 		if err := l.propose(ctx, move); err != nil {
-			l.log.DebugContext(ctx, "move of slots put off", "from", uint32(move.From), "to", uint32(move.To), "err", err)
+			l.log.DebugContext(ctx, "slot move postponed", "from", uint32(move.From), "to", uint32(move.To), "err", err)
 			continue
 		}
 		kept.begun[move] = time.Now()

@@ -70,7 +70,7 @@ func (g *group) archiveFloor(leads bool) uint64 {
 // Mark names an entry of a log.
 type Mark struct{ Index, Term uint64 }
 
-var errLogCut = chat.E("read log", chat.Expired, "the log no longer has these entries", nil)
+var errLogCut = chat.E("read log", chat.Expired, "the requested entries have been truncated from the Raft log", nil)
 
 // ReadLog visits the batches that the local replica of g has applied behind an entry, until visit returns false. It
 // may keep them. last is the entry up to which the log was read, and all says whether that is all that was applied.
@@ -96,8 +96,8 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 		return after, false, errLogCut
 	}
 	if e, err := read(after.Index); err == nil && e.Term != after.Term {
-		return after, false, chat.E("read log", chat.Conflict, "the backup has entries that this cluster never had, "+
-			"so a data directory was put back to an earlier state: give the backup a new place", nil)
+		return after, false, chat.E("read log", chat.Conflict, "the backup contains Raft log entries that this cluster does not have, "+
+			"so a data directory must have been rolled back: use a new backup destination", nil)
 	}
 	last = after
 	for more := true; more && last.Index < applied; {

@@ -19,7 +19,7 @@ const bootstrapTerm = 1
 func configuration(self shard.NodeID, servers []Server) (c raft.Configuration, err error) {
 	for i, s := range servers {
 		if s.ID == "" || slices.ContainsFunc(servers[:i], func(o Server) bool { return o.ID == s.ID }) {
-			return c, fmt.Errorf("bootstrap: the node id %q is empty or doubled", s.ID)
+			return c, fmt.Errorf("bootstrap: node ID %q is empty or listed twice", s.ID)
 		}
 		suffrage := raft.Nonvoter
 		if s.Voter {
@@ -28,7 +28,7 @@ func configuration(self shard.NodeID, servers []Server) (c raft.Configuration, e
 		c.Servers = append(c.Servers, raft.Server{Suffrage: suffrage, ID: raft.ServerID(s.ID), Address: raft.ServerAddress(s.ID)})
 	}
 	if !hasVoter(c, raft.ServerID(self)) {
-		return c, errors.New("bootstrap: this node has to be one of the voters")
+		return c, errors.New("bootstrap: this node must be one of the voters")
 	}
 	return c, nil
 }

@@ -52,7 +52,7 @@ func usable(log store.GroupLog, state *store.GroupState) (last uint64, err error
 		return 0, nil
 	}
 	if first > applied+1 {
-		return 0, store.Corrupt(fmt.Sprintf("the log begins at %d and the state ends at %d: entries are missing", first, applied), nil)
+		return 0, store.Corrupt(fmt.Sprintf("Raft log entries are missing: the log starts at index %d, but the state ends at index %d", first, applied), nil)
 	}
 	if applied > 0 && first <= applied {
 		var e store.LogEntry

@@ -91,7 +91,7 @@ func (g *group) maybeCompact() {
 		return
 	}
 	if err := g.compact(first); err != nil && g.host.ctx.Err() == nil {
-		g.log.Info("the log was not compacted; it will be tried again", "err", err)
+		g.log.Info("Raft log compaction failed and will be retried", "err", err)
 	}
 }
 
@@ -102,7 +102,7 @@ const (
 	calmShare = 32
 )
 
-var errInstalling = errors.New("a snapshot is coming in")
+var errInstalling = errors.New("a snapshot is being installed")
 
 // compact makes the state durable and removes what is applied of the log before the entry
 // first. It does not wait for a snapshot that comes in, which may take minutes.

@@ -56,7 +56,7 @@ func (c Config) Validate() error {
 	var errs []error
 	atLeast := func(key string, v, low int64) {
 		if v < low {
-			errs = append(errs, fmt.Errorf("%s: %d is below %d", key, v, low))
+			errs = append(errs, fmt.Errorf("%s: %d is less than the minimum of %d", key, v, low))
 		}
 	}
 	atLeast("heartbeat", int64(c.Heartbeat), int64(20*time.Millisecond))
@@ -70,7 +70,7 @@ func (c Config) Validate() error {
 	atLeast("log_age_max", int64(c.LogAgeMax), int64(time.Second))
 	atLeast("slow_write", int64(c.SlowWrite), int64(10*time.Millisecond))
 	if c.StuckWrite < c.SlowWrite {
-		errs = append(errs, fmt.Errorf("stuck_write: %v is below slow_write = %v", c.StuckWrite, c.SlowWrite))
+		errs = append(errs, fmt.Errorf("stuck_write (%v) must not be less than slow_write (%v)", c.StuckWrite, c.SlowWrite))
 	}
 	return errors.Join(errs...)
 }

@@ -38,7 +38,7 @@ func (h *Host) Snapshot(g shard.GroupID) (*store.Snapshot, error) {
 func Adopt(logs store.Log, state *store.GroupState, self shard.NodeID) error {
 	index, term := state.Applied()
 	if index == 0 || term == 0 {
-		return fmt.Errorf("group %d has no state: %w", state.ID(), store.ErrIncomplete)
+		return fmt.Errorf("group %d has no stored state: %w", state.ID(), store.ErrIncomplete)
 	}
 	c, err := configuration(self, []Server{{ID: self, Voter: true}})
 	if err != nil {

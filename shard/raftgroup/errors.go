@@ -12,22 +12,22 @@ import (
 // ErrAmbiguous is wrapped by the error of a proposal that may or may not be in
 // the log. Proposing the same bytes again is safe, since they carry the client's
 // id.
-var ErrAmbiguous = errors.New("the outcome is not known")
+var ErrAmbiguous = errors.New("the operation may or may not have taken effect")
 
 const busyRetry = 20 * time.Millisecond
 
 var (
-	errNotLeader = chat.E("propose", chat.NotLeader, "another replica leads the group", nil)
-	errLost      = chat.E("propose", chat.Unavailable, "leadership was lost; it may have been appended: retry with the same id", ErrAmbiguous)
-	errBusy      = &chat.Error{Op: "propose", Code: chat.Busy, Msg: "too many proposals wait for the group", RetryAfter: busyRetry}
-	errStale     = &chat.Error{Op: "propose", Code: chat.Busy, Msg: "the group is too far behind; nothing was appended", RetryAfter: time.Second}
-	errTooLarge  = chat.E("propose", chat.TooLarge, "the command is over the limit of an entry", nil)
-	errNoGroup   = chat.E("raft group", chat.NotLeader, "this node has no replica of the group", nil)
-	errEmpty     = chat.E("raft group", chat.NotLeader, "the replica here has got nothing yet", nil)
-	errStopping  = chat.E("raft group", chat.NotLeader, "the replica is stopping", nil)
-	errOutcome   = errors.New("an entry with other results than commands")
-	errReadLost  = chat.E("read", chat.NotLeader, "no quorum confirmed the leadership", nil)
-	errReadBusy  = &chat.Error{Op: "read", Code: chat.Busy, Msg: "too many reads wait for the group", RetryAfter: busyRetry}
+	errNotLeader = chat.E("propose", chat.NotLeader, "this node is not the leader of the Raft group", nil)
+	errLost      = chat.E("propose", chat.Unavailable, "the leader changed; the write may or may not have been applied: retry with the same ID", ErrAmbiguous)
+	errBusy      = &chat.Error{Op: "propose", Code: chat.Busy, Msg: "too many writes are queued for the Raft group: try again later", RetryAfter: busyRetry}
+	errStale     = &chat.Error{Op: "propose", Code: chat.Busy, Msg: "the Raft group is overloaded; the write was not applied: retry", RetryAfter: time.Second}
+	errTooLarge  = chat.E("propose", chat.TooLarge, "the command exceeds the maximum size of a Raft log entry", nil)
+	errNoGroup   = chat.E("raft group", chat.NotLeader, "this node has no replica of the Raft group", nil)
+	errEmpty     = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group has not received any data yet", nil)
+	errStopping  = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group is stopping", nil)
+	errOutcome   = errors.New("applying a Raft log entry returned a different number of results than it has commands")
+	errReadLost  = chat.E("read", chat.NotLeader, "a quorum did not confirm that this node is still the leader", nil)
+	errReadBusy  = &chat.Error{Op: "read", Code: chat.Busy, Msg: "too many reads are queued for the Raft group: try again later", RetryAfter: busyRetry}
 )
 
 // proposeError sorts what Raft says of an entry: in no log, or not known.
@@ -39,6 +39,6 @@ func proposeError(err error) error {
 	case errors.Is(err, raft.ErrLeadershipLost):
 		return errLost
 	default:
-		return chat.E("propose", chat.Unavailable, "it may have been appended: retry with the same id", errors.Join(ErrAmbiguous, err))
+		return chat.E("propose", chat.Unavailable, "the write may or may not have been applied: retry with the same client ID", errors.Join(ErrAmbiguous, err))
 	}
 }

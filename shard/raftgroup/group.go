@@ -117,7 +117,7 @@ func (g *group) reconcile() error {
 		return err
 	}
 	if end := log.LastIndex(); last < end {
-		g.log.Warn("the log ends before the state, or contradicts it: dropping it", "last", end, "applied", applied)
+		g.log.Warn("discarding the Raft log because it ends before the applied state or conflicts with it", "last", end, "applied", applied)
 		if err := state.Barrier(); err != nil {
 			return err
 		}
@@ -270,7 +270,7 @@ func (g *group) halt() {
 		select {
 		case err := <-ended:
 			if err != nil {
-				g.log.Warn("raft did not stop cleanly", "err", err)
+				g.log.Warn("Raft did not stop cleanly", "err", err)
 			}
 		case <-g.logs.left: // the process ends
 		}

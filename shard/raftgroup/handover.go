@@ -53,13 +53,13 @@ func (h *Host) HandOver(ctx context.Context) {
 			case err == nil:
 				handed.Add(1)
 			case chat.CodeOf(err) != chat.NotLeader:
-				g.log.Warn("leadership not handed over", "err", err)
+				g.log.Warn("failed to transfer Raft leadership", "err", err)
 			}
 		})
 	}
 	wg.Wait()
 	if n := handed.Load(); n > 0 {
-		h.log.Info("leaderships handed over", "groups", n, "took_ms", time.Since(begin).Milliseconds())
+		h.log.Info("transferred the leadership of Raft groups to other nodes", "groups", n, "took_ms", time.Since(begin).Milliseconds())
 	}
 }
 
@@ -83,7 +83,7 @@ func (g *group) abandon() {
 	for to := g.successor(r, nil); to != ""; to = g.successor(r, declined) {
 		err := trans.TimeoutNow(raft.ServerID(to), raft.ServerAddress(to), nil, new(raft.TimeoutNowResponse))
 		if err != nil && g.host.ctx.Err() == nil {
-			g.log.Warn("cannot give the leadership away", "to", string(to), "err", err)
+			g.log.Warn("failed to transfer Raft leadership to the chosen node", "to", string(to), "err", err)
 		}
 		if !transport.Declined(err) {
 			return

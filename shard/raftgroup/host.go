@@ -78,7 +78,7 @@ func Open(cfg Config, deps Deps) (*Host, error) {
 		return nil, fmt.Errorf("raft host: %w", err)
 	}
 	if deps.Logs == nil || deps.State == nil || deps.Machine == nil {
-		return nil, errors.New("raft host: logs, state and machine are needed")
+		return nil, errors.New("raft host: the log store, state store and state machine are required")
 	}
 	if deps.Logger == nil {
 		deps.Logger = slog.New(slog.DiscardHandler)
@@ -162,11 +162,11 @@ func (h *Host) Bootstrap(g shard.GroupID, servers []Server) error {
 		return errStopping
 	}
 	if g > shard.GroupsMax {
-		return fmt.Errorf("group %d is over the limit of %d", g, shard.GroupsMax)
+		return fmt.Errorf("group ID %d exceeds the limit of %d", g, shard.GroupsMax)
 	}
 	if gr := h.groups[g].Load(); gr != nil {
 		if gr.logs.log.LastIndex() == 0 && gr.machine.applied.Load() == 0 {
-			return fmt.Errorf("bootstrap of group %d: its replica runs already and waits to be added", g)
+			return fmt.Errorf("cannot bootstrap group %d: its replica is already running and waiting to be added", g)
 		}
 		return nil
 	}
@@ -182,7 +182,7 @@ func (h *Host) Start(g shard.GroupID) error {
 		return errStopping
 	}
 	if g > shard.GroupsMax {
-		return fmt.Errorf("group %d is over the limit of %d", g, shard.GroupsMax)
+		return fmt.Errorf("group ID %d exceeds the limit of %d", g, shard.GroupsMax)
 	}
 	if h.groups[g].Load() != nil {
 		return nil
@@ -214,7 +214,7 @@ func (h *Host) Remove(g shard.GroupID) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.groups[g].Load() != nil {
-		return fmt.Errorf("group %d was started again", g)
+		return fmt.Errorf("group %d was restarted while it was being removed", g)
 	}
 	return wipeGroup(h, g)
 }

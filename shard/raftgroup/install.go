@@ -48,7 +48,7 @@ func (g *group) through(ctx context.Context, data io.Reader,
 	select {
 	case g.compacting <- struct{}{}:
 	default:
-		g.log.Debug("a snapshot waits for the end of a cut")
+		g.log.Debug("snapshot installation is waiting for Raft log truncation to finish")
 		select {
 		case g.compacting <- struct{}{}:
 		case <-ctx.Done():
@@ -92,7 +92,7 @@ func (g *group) replace(m *raft.InstallSnapshotRequest, data io.Reader) (*raft.I
 		return nil, err
 	}
 	if h, ok := in.Header(); !ok || h.Index != m.LastLogIndex || h.Term != m.LastLogTerm {
-		return nil, fmt.Errorf("the stream is not that of index %d term %d: %w", m.LastLogIndex, m.LastLogTerm, store.ErrCorrupt)
+		return nil, fmt.Errorf("the snapshot stream does not match the announced index %d and term %d: %w", m.LastLogIndex, m.LastLogTerm, store.ErrCorrupt)
 	}
 	if err := g.rebuild(m, in); err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (g *group) rebuild(m *raft.InstallSnapshotRequest, in *store.Install) error
 	g.halt()
 	have, err := g.holds(m.LastLogIndex, m.LastLogTerm)
 	if err == nil && !have {
-		g.log.Warn("the log contradicts the snapshot that was received: beginning anew from it")
+		g.log.Warn("the Raft log conflicts with the received snapshot; restarting the replica from the snapshot")
 		if err = g.machine.install(in); err == nil {
 			err = g.logs.DeleteRange(g.logs.log.FirstIndex(), g.logs.log.LastIndex())
 		}

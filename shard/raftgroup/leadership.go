@@ -149,7 +149,7 @@ func (t *tenure) lost() {
 		return
 	}
 	g.machine.attach(nil)
-	g.log.Info("no longer leading", "term", was.term)
+	g.log.Info("this node is no longer the leader of the Raft group", "term", was.term)
 	count(g.host.deps.Metrics.Lost)
 	t.leader = g.leader()
 	g.host.tell(Change{Group: g.id, Leader: t.leader, Term: was.term, Local: false})

@@ -148,7 +148,7 @@ func (f *machine) readLevel() error {
 // halt stops the group for good: to skip an entry is to diverge.
 func (f *machine) halt(logs []*raft.Log, err error) {
 	f.m.Reset()
-	f.halted = chat.E("apply", chat.CodeOf(err), fmt.Sprintf("group %d is halted before entries %d to %d",
+	f.halted = chat.E("apply", chat.CodeOf(err), fmt.Sprintf("Raft group %d has halted because it could not apply log entries %d to %d",
 		f.id, logs[0].Index, logs[len(logs)-1].Index), err)
 	f.fatal(f.halted)
 }
@@ -243,7 +243,7 @@ type persist struct{ f *machine }
 func (p persist) Persist(sink raft.SnapshotSink) error {
 	s, ok := sink.(*snapshotSink)
 	if !ok {
-		return fmt.Errorf("unexpected sink %T", sink)
+		return fmt.Errorf("unexpected snapshot sink type %T", sink)
 	}
 	if err := p.f.advance(s.meta); err != nil {
 		return err
@@ -291,10 +291,10 @@ func (f *machine) Restore(rc io.ReadCloser) error {
 	}
 	in, ok := rc.(*received)
 	if !ok {
-		return fmt.Errorf("unexpected snapshot %T", rc)
+		return fmt.Errorf("unexpected snapshot type %T", rc)
 	}
 	if h, _ := in.install.Header(); f.logged() >= h.Index {
-		return fmt.Errorf("the log has gone past the snapshot of index %d", h.Index)
+		return fmt.Errorf("the snapshot at index %d is outdated: the Raft log has already reached that index", h.Index)
 	}
 	return f.install(in.install)
 }

@@ -31,7 +31,7 @@ func (h *Host) change(ctx context.Context, g shard.GroupID, op string, fn func(r
 	}
 	gone, r := gr.gone.Load(), gr.raft.Load()
 	if r == nil || !gr.leads() {
-		return chat.E(op, chat.NotLeader, "ask the leader of the group", nil)
+		return chat.E(op, chat.NotLeader, "this node is not the leader of the Raft group: send the request to the leader", nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, changeDeadline)
 	defer cancel()
@@ -39,7 +39,7 @@ func (h *Host) change(ctx context.Context, g shard.GroupID, op string, fn func(r
 	case gr.changing <- struct{}{}:
 		defer func() { <-gr.changing }()
 	case <-ctx.Done():
-		return chat.E(op, chat.Timeout, "another change is not done", context.Cause(ctx))
+		return chat.E(op, chat.Timeout, "timed out waiting for another membership change to finish", context.Cause(ctx))
 	}
 	f, err := fn(r, members(r))
 	if f == nil {
@@ -48,12 +48,13 @@ func (h *Host) change(ctx context.Context, g shard.GroupID, op string, fn func(r
 	err = waitFuture(ctx, endWith(f, *gone))
 	switch {
 	case err == nil:
-		gr.log.Info("membership changed", "op", op, "index", f.Index())
+		gr.log.Info("Raft group membership changed", "op", op, "index", f.Index())
 		return nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress):
-		return chat.E(op, chat.NotLeader, "ask the leader of the group", err)
+		return chat.E(op, chat.NotLeader, "this node is not the leader of the Raft group: send the request to the leader", err)
 	default:
-		return chat.E(op, chat.Unavailable, "the outcome is not known: look at the configuration", errors.Join(ErrAmbiguous, err))
+		return chat.E(op, chat.Unavailable,
+			"the membership change may or may not have been applied: check the Raft group's current replicas", errors.Join(ErrAmbiguous, err))
 	}
 }
 
@@ -70,7 +71,7 @@ func find(servers []raft.Server, id shard.NodeID) (raft.Server, bool) {
 // left as it is.
 func (h *Host) AddNonvoter(ctx context.Context, g shard.GroupID, id shard.NodeID) error {
 	if !shard.ValidNodeID(id) {
-		return chat.E("add replica", chat.Invalid, "not a node id", nil)
+		return chat.E("add replica", chat.Invalid, "the node ID is invalid", nil)
 	}
 	return h.change(ctx, g, "add replica", func(r *raft.Raft, servers []raft.Server) (raft.IndexFuture, error) {
 		if _, ok := find(servers, id); ok {
@@ -80,7 +81,7 @@ func (h *Host) AddNonvoter(ctx context.Context, g shard.GroupID, id shard.NodeID
 	})
 }
 
-var errNotThere = chat.E("promote replica", chat.NotMember, "add it first", nil)
+var errNotThere = chat.E("promote replica", chat.NotMember, "the node must be added to the Raft group before it can be promoted", nil)
 
 // Promote waits until a replica has caught up and makes it a voter.
 func (h *Host) Promote(ctx context.Context, g shard.GroupID, id shard.NodeID) error {
@@ -102,7 +103,7 @@ func (h *Host) awaitCaughtUp(ctx context.Context, g shard.GroupID, id shard.Node
 	for {
 		gr := h.group(g)
 		if gr == nil || !gr.leads() {
-			return chat.E("promote replica", chat.NotLeader, "ask the leader of the group", nil)
+			return chat.E("promote replica", chat.NotLeader, "this node is not the leader of the Raft group: send the request to the leader", nil)
 		}
 		r, trans := gr.raft.Load(), gr.trans.Load()
 		if r != nil && trans != nil {
@@ -115,7 +116,7 @@ func (h *Host) awaitCaughtUp(ctx context.Context, g shard.GroupID, id shard.Node
 			}
 		}
 		if !mono.Sleep(ctx, catchUpPoll) {
-			return chat.E("promote replica", chat.Timeout, "it has not caught up", context.Cause(ctx))
+			return chat.E("promote replica", chat.Timeout, "the replica did not catch up with the leader in time", context.Cause(ctx))
 		}
 	}
 }
@@ -127,7 +128,7 @@ func (h *Host) RemoveServer(ctx context.Context, g shard.GroupID, id shard.NodeI
 		if err := h.TransferLeadership(ctx, g, ""); err != nil {
 			return err
 		}
-		return chat.E("remove replica", chat.NotLeader, "the leadership has moved: ask the new leader", nil)
+		return chat.E("remove replica", chat.NotLeader, "leadership has moved to another node: send the request to the new leader", nil)
 	}
 	return h.change(ctx, g, "remove replica", func(r *raft.Raft, servers []raft.Server) (raft.IndexFuture, error) {
 		if _, ok := find(servers, id); !ok {

@@ -42,16 +42,16 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 	case log.FirstIndex() > index || log.LastIndex() == 0:
 		return nil
 	case patient && gr.shared() < index:
-		return chat.E("cut log", chat.Busy, "a member of the group lacks entries", nil)
+		return chat.E("truncate log", chat.Busy, "a replica of the Raft group has not received all log entries yet", nil)
 	case patient && gr.archived() < index:
-		return chat.E("cut log", chat.Busy, "a backup lacks entries", nil)
+		return chat.E("truncate log", chat.Busy, "a backup has not read all log entries yet", nil)
 	case log.LastIndex() > index:
 	case r.State() == raft.Leader: // Raft wants an entry to remain
 		if err := endWith(r.Barrier(0), *gr.gone.Load()).Error(); err != nil {
 			return proposeError(err)
 		}
 	default:
-		return chat.E("cut log", chat.Busy, "the leader has not gone on yet", nil)
+		return chat.E("truncate log", chat.Busy, "the leader has not appended a newer log entry yet", nil)
 	}
 	if err := gr.compact(index + 1); err != nil {
 		return err

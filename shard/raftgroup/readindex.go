@@ -206,7 +206,7 @@ func (h *Host) ReadIndex(ctx context.Context, g shard.GroupID) error {
 	case err := <-answer:
 		return err
 	case <-ctx.Done():
-		return chat.E("read", chat.Timeout, "no quorum answered in time", context.Cause(ctx))
+		return chat.E("read", chat.Timeout, "timed out waiting for a quorum of the Raft group", context.Cause(ctx))
 	}
 }
 

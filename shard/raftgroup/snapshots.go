@@ -54,7 +54,7 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		s.received = nil
 		s.mu.Unlock()
 		if sink == nil || sink.ID() != id {
-			return nil, nil, fmt.Errorf("no snapshot %q", id)
+			return nil, nil, fmt.Errorf("snapshot %q not found", id)
 		}
 		return &sink.meta, &received{install: sink.install}, nil
 	}
@@ -129,7 +129,7 @@ func (k *snapshotSink) Close() error {
 	h, ok := k.install.Header()
 	if !ok || h.Index != k.meta.Index || h.Term != k.meta.Term {
 		k.install.Abort()
-		return fmt.Errorf("the stream is of index %d term %d, announced were %d and %d: %w",
+		return fmt.Errorf("the snapshot stream has index %d and term %d, but index %d and term %d were announced: %w",
 			h.Index, h.Term, k.meta.Index, k.meta.Term, store.ErrCorrupt)
 	}
 	if err := k.store.installing(k.meta.Configuration); err != nil {
@@ -170,7 +170,7 @@ func (r *received) Close() error {
 func decodeConfiguration(b []byte) (c raft.Configuration, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("configuration: %w", store.ErrCorrupt)
+			err = fmt.Errorf("decode Raft configuration: %w", store.ErrCorrupt)
 		}
 	}()
 	return raft.DecodeConfiguration(b), nil

@@ -30,7 +30,7 @@ func (h *Host) TransferLeadership(ctx context.Context, g shard.GroupID, to shard
 		}
 		gone, r, trans := gr.gone.Load(), gr.raft.Load(), gr.trans.Load()
 		if r == nil || trans == nil || r.State() != raft.Leader {
-			return chat.E("transfer leadership", chat.NotLeader, "this node does not lead the group", last)
+			return chat.E("transfer leadership", chat.NotLeader, "this node is not the leader of the Raft group", last)
 		}
 		target := to
 		switch {
@@ -38,11 +38,11 @@ func (h *Host) TransferLeadership(ctx context.Context, g shard.GroupID, to shard
 			return nil // it leads
 		case to == "":
 			if target = gr.successor(r, declined); target == "" {
-				return chat.E("transfer leadership", chat.Unavailable, "no other voter can be reached", last)
+				return chat.E("transfer leadership", chat.Unavailable, "no other voter of the Raft group is reachable", last)
 			}
 		case !slices.Contains(voters(r), to):
 			// Raft would have it stand for election all the same, and depose this one.
-			return chat.E("transfer leadership", chat.NotMember, "that node does not vote in the group", nil)
+			return chat.E("transfer leadership", chat.NotMember, "the target node is not a voter in the Raft group", nil)
 		case !gr.keepsUp(r, target):
 			last = errNoContact
 			continue
@@ -129,7 +129,7 @@ func (v *failedTransfers) waits(to shard.NodeID, term, durable uint64) bool {
 	return ok && t.term == term && durable <= t.durable
 }
 
-var errNoContact = errors.New("that node cannot be reached, or does not keep up")
+var errNoContact = errors.New("the target node is unreachable or too far behind")
 
 // keepsUp reports whether a transfer to a voter can end. Raft v1.7.3 hands each
 // transfer to the goroutine that replicates to its target. While that waits for a

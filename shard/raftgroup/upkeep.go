@@ -51,10 +51,10 @@ func (h *Host) upkeep() {
 		}
 		switch {
 		case min(slow, h.deps.Reserve.SinceWait()) > h.cfg.StuckWrite: // a full disk is no hanging one
-			h.fatal.fail(fmt.Errorf("a write to the log has not come back for %v: the disk hangs", slow.Round(time.Millisecond)))
+			h.fatal.fail(fmt.Errorf("a write to the Raft log has been blocked for %v: check the disk", slow.Round(time.Millisecond)))
 		case slow > h.cfg.SlowWrite && !leaving:
 			leaving = true
-			h.log.Error("log writes are slow: giving leaderships away", "waiting_ms", slow.Milliseconds())
+			h.log.Error("Raft log writes are slow; transferring leadership to other nodes", "waiting_ms", slow.Milliseconds())
 			h.wg.Go(h.abandonAll)
 		case slow < h.cfg.SlowWrite/2:
 			leaving = false

@@ -27,7 +27,7 @@ func stableNumber(log store.GroupLog, key []byte) (uint64, error) {
 		err = store.ErrCorrupt
 	}
 	if err != nil {
-		return 0, fmt.Errorf("stable value %s: %w", key, err)
+		return 0, fmt.Errorf("read Raft metadata value %s: %w", key, err)
 	}
 	return binary.BigEndian.Uint64(b), nil
 }
@@ -79,7 +79,7 @@ func (g *group) promiseVoter(term uint64) {
 		return
 	}
 	if err := g.promise(store.Watermark{Voter: true, Term: term, Mark: g.mark}); err != nil {
-		g.host.fatal.fail(fmt.Errorf("record the promise of group %d: %w", g.id, err))
+		g.host.fatal.fail(fmt.Errorf("record the acknowledged term and index of group %d in the promises file: %w", g.id, err))
 		return
 	}
 	g.promised.Store(true)
@@ -97,7 +97,7 @@ func (g *group) promiseIn(c raft.Configuration) error {
 	}
 	g.promiseVoter(term)
 	if g.host.deps.Watermarks != nil && !g.promised.Load() {
-		return errors.New("the promise of a voter cannot be recorded")
+		return errors.New("cannot record this voter in the promises file")
 	}
 	return nil
 }
@@ -113,7 +113,7 @@ func (g *group) promiseLog() {
 		Voter: true, Term: g.logs.term.Load(), Index: min(applied, g.logs.log.DurableIndex()), Mark: g.mark,
 	})
 	if err != nil {
-		g.host.fatal.fail(fmt.Errorf("record the promise of group %d: %w", g.id, err))
+		g.host.fatal.fail(fmt.Errorf("record the acknowledged term and index of group %d in the promises file: %w", g.id, err))
 	}
 }
 

@@ -42,7 +42,7 @@ func (c Config) Validate() error {
 	var errs []error
 	positive := func(key string, v int64) {
 		if v < 1 {
-			errs = append(errs, fmt.Errorf("%s: %d is below 1", key, v))
+			errs = append(errs, fmt.Errorf("%s: must be at least 1, got %d", key, v))
 		}
 	}
 	positive("proposals_max", int64(c.ProposalsMax))

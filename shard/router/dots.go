@@ -19,7 +19,7 @@ func (r *Router) proposeDots(to target, key string, cmd []byte, deadline time.Ti
 		defer cancel()
 		_, err := Ask(ctx, r, reads.Query{Conv: chat.ConvID(key), All: true, Limit: 1})
 		if chat.CodeOf(err) == chat.NotFound {
-			done(fsm.Refuse(chat.Invalid, "no URL can carry the id "+key+": choose another"), nil)
+			done(fsm.Refuse(chat.Invalid, "the conversation ID "+key+" cannot be used in a URL: choose another"), nil)
 			return
 		}
 		if err != nil {

@@ -81,7 +81,7 @@ func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Dura
 			return reads[0].unknown
 		}
 	}
-	return chat.E("read", chat.Unavailable, "no group has a leader that answers", ctx.Err())
+	return chat.E("read", chat.Unavailable, "no Raft group has a reachable leader", ctx.Err())
 }
 
 // readWithin asks until all groups have answered or the time is over.

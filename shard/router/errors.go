@@ -12,13 +12,13 @@ import (
 // leaderHint is the cause within a moved error: who leads now.
 type leaderHint shard.NodeID
 
-func (h leaderHint) Error() string { return fmt.Sprintf("node %s leads", string(h)) }
+func (h leaderHint) Error() string { return fmt.Sprintf("the leader is node %s", string(h)) }
 
 // MovedTo is the refusal of a node that does not lead: nothing was appended.
 // With an empty leader it is not_leader.
 func MovedTo(leader shard.NodeID) error {
 	if leader == "" {
-		return chat.E("route", chat.NotLeader, "no leader is known", nil)
+		return chat.E("route", chat.NotLeader, "the leader of the Raft group is not known", nil)
 	}
 	return chat.E("route", chat.Moved, "", leaderHint(leader))
 }
@@ -55,23 +55,23 @@ func judge(err error) verdict {
 }
 
 // ErrOlder is the cause with which [Remote] refuses a read that the other node's version does not know.
-var ErrOlder = errors.New("older wire version")
+var ErrOlder = errors.New("the other node uses an older peer protocol version")
 
 // errNoRoom is why nothing was sent to another node, which may well lead.
-var errNoRoom = errors.New("too much is under way to the node")
+var errNoRoom = errors.New("too many requests to that node are in flight")
 
 func errUnavailable(maybe bool) error {
-	e := chat.E("propose", chat.Unavailable, "no leader answered in time; nothing was appended", nil)
+	e := chat.E("propose", chat.Unavailable, "no leader responded in time and the write was not applied: try again", nil)
 	e.NoEffect = !maybe
 	if maybe {
-		e.Msg = "no answer in time; it may have been appended: send it again with the same id"
+		e.Msg = "the request timed out and may or may not have been applied: retry with the same client ID"
 	}
 	return e
 }
 
 func (r *Router) errBusy(op string) error {
 	count(r.deps.Metrics.Busy)
-	e := chat.E(op, chat.Busy, "this node has as many requests in flight, or of this group, as it takes", nil)
+	e := chat.E(op, chat.Busy, "too many requests are in flight on this node or for this Raft group: try again later", nil)
 	e.RetryAfter = r.cfg.BusyRetry
 	return e
 }
@@ -81,15 +81,15 @@ func ContextError(ctx context.Context, op string) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return chat.E(op, chat.Canceled, "", ctx.Err())
 	}
-	return chat.E(op, chat.Timeout, "no answer in time", ctx.Err())
+	return chat.E(op, chat.Timeout, "the request timed out", ctx.Err())
 }
 
 func errNoMap() error {
-	return chat.E("route", chat.Unavailable, "this node does not know the cluster yet", nil)
+	return chat.E("route", chat.Unavailable, "this node has not received the cluster's placement map yet: try again", nil)
 }
 
 func errStopping() error {
-	e := chat.E("route", chat.ShuttingDn, "this node is stopping", nil)
+	e := chat.E("route", chat.ShuttingDn, "this node is shutting down", nil)
 	e.NoEffect = true
 	return e
 }

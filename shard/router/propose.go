@@ -56,7 +56,7 @@ func (p *proposal) Answered(token uint64, res fsm.Result, err error) {
 
 func (r *Router) enqueue(to target, cmd []byte, deadline time.Time, done func(fsm.Result, error), reworded bool) {
 	if len(cmd) > fsm.CommandBytesMax {
-		done(fsm.Result{}, chat.E("propose", chat.TooLarge, "a command has at most 1 MiB", nil))
+		done(fsm.Result{}, chat.E("propose", chat.TooLarge, "the command is too large: the limit is 1 MiB", nil))
 		return
 	}
 	if err := r.Level().Allow(cmd); err != nil {

@@ -219,13 +219,13 @@ func TestWaitSaysWhatIsKnown(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Millisecond)
 			_, err := r.ProposeWait(ctx, "room", command("room", 1))
 			cancel()
-			if maybe := strings.Contains(fmt.Sprint(err), "may have been"); chat.CodeOf(err) != chat.Unavailable || maybe != tt.maybe {
+			if maybe := strings.Contains(fmt.Sprint(err), "may or may not have been"); chat.CodeOf(err) != chat.Unavailable || maybe != tt.maybe {
 				t.Errorf("leader %q: %v, names an ambiguous outcome: %v, want %v", tt.leader, err, maybe, tt.maybe)
 			}
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		if _, err := r.ProposeWait(ctx, "room", command("room", 2)); !strings.Contains(fmt.Sprint(err), "may have been") {
+		if _, err := r.ProposeWait(ctx, "room", command("room", 2)); !strings.Contains(fmt.Sprint(err), "may or may not have been") {
 			t.Errorf("of a caller that left: %v", err)
 		}
 	})

@@ -75,7 +75,7 @@ func TestDeadline(t *testing.T) {
 				if chat.CodeOf(o.err) != chat.Unavailable {
 					t.Fatalf("err = %v, want unavailable", o.err)
 				}
-				if maybe := strings.Contains(o.err.Error(), "may have been"); maybe != tt.maybe {
+				if maybe := strings.Contains(o.err.Error(), "may or may not have been"); maybe != tt.maybe {
 					t.Errorf("err = %v, names an ambiguous outcome: %v, want %v", o.err, maybe, tt.maybe)
 				}
 				if n, b := c.nodes["b"].r.InFlight(); n != 0 || b != 0 {
@@ -187,7 +187,7 @@ func TestAmbiguousThenRefused(t *testing.T) {
 			return chat.E("propose", chat.DiskFull, "", nil)
 		}
 		o := await(t, send(c.nodes["a"].r, "room", command("room", 1), 100*time.Millisecond))
-		if chat.CodeOf(o.err) != chat.Unavailable || !strings.Contains(o.err.Error(), "may have been") {
+		if chat.CodeOf(o.err) != chat.Unavailable || !strings.Contains(o.err.Error(), "may or may not have been") {
 			t.Errorf("err = %v, want an ambiguous unavailable", o.err)
 		}
 	})

@@ -44,7 +44,7 @@ func (r *Router) ServeRead(ctx context.Context, g shard.GroupID, req, dst []byte
 		return r.answerEach(ctx, dst, req)
 	case err != nil || q.group != g:
 		r.DoubtMap()
-		return dst, chat.E("read", chat.Moved, "the key is in another group", err)
+		return dst, chat.E("read", chat.Moved, "the requested data belongs to another Raft group", err)
 	}
 	return r.answer(ctx, &q, dst)
 }
@@ -68,7 +68,7 @@ func (r *Router) moved(g shard.GroupID) error {
 	return MovedTo(node)
 }
 
-var errOtherGroup = errors.New("the key is in another group")
+var errOtherGroup = errors.New("the requested data belongs to another Raft group")
 
 // checkCommand refuses what must not reach the group's log: a command that is
 // malformed, unknown, of a later level than the cluster's, or of another group by this

@@ -32,7 +32,7 @@ func WithStableMap[T any](maps Mapper, read func(m *shard.Map) (T, error)) (none
 
 func errMoving() error {
 	return &chat.Error{
-		Op: "read", Code: chat.Busy, RetryAfter: time.Second, NoEffect: true, Msg: "conversations are moving to other groups: try again in a moment",
+		Op: "read", Code: chat.Busy, RetryAfter: time.Second, NoEffect: true, Msg: "conversations are being moved between Raft groups: try again in a moment",
 	}
 }
 

@@ -109,7 +109,7 @@ func (b *Batch) check(key, val []byte) error {
 		return fmt.Errorf("key %x is outside the range of group %d", key, b.g.id)
 	}
 	if len(key) > rowbuf.KeyBytesMax || len(val) > rowbuf.ValueBytesMax {
-		return fmt.Errorf("row of %d and %d bytes is too large", len(key), len(val))
+		return fmt.Errorf("row with a %d-byte key and a %d-byte value is too large", len(key), len(val))
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func (b *Batch) Commit(index, term uint64) error {
 	g := b.g
 	pos := g.position()
 	if index < pos.index || term < pos.term {
-		return fmt.Errorf("group %d: commit of index %d term %d below the applied %d term %d",
+		return fmt.Errorf("group %d: cannot commit index %d term %d, which is before the applied index %d term %d",
 			g.id, index, term, pos.index, pos.term)
 	}
 	if err := g.s.room(); err != nil {

@@ -54,7 +54,7 @@ func (d *damages) note(found Damage) bool {
 func (e *Engine) found(file string, cause error) {
 	e.badBlocks.note(file, cause)
 	if e.damages.note(Damage{File: file}) {
-		e.Logger.Error("stored data is damaged", "of", e.Name, "file", file, "err", cause.Error()) // without its trace
+		e.Logger.Error("stored data is corrupt", "of", e.Name, "file", file, "err", cause.Error()) // without its trace
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *State) Scrub(ctx context.Context) {
 		case pebble.IsCorruptionError(err):
 			s.engine.found(t.file, err)
 		case err != nil && !errors.Is(err, fs.ErrNotExist): // else it was merged meanwhile
-			s.log.Warn("a table cannot be verified", "file", t.file, "err", err)
+			s.log.Warn("failed to verify a table file", "file", t.file, "err", err)
 		}
 		if !mono.Sleep(ctx, time.Duration(t.bytes)*time.Second/scrubBytesPerSec) {
 			return

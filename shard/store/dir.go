@@ -20,7 +20,7 @@ const (
 
 // ErrLocked means another process has the data directory.
 var ErrLocked = chat.E("open data directory", chat.Conflict,
-	"another process uses this data directory: stop it, or give this node a directory of its own", nil)
+	"another process uses this data directory: stop that process, or give this node its own directory", nil)
 
 // ErrIdentity means the directory belongs to another node or cluster.
 var ErrIdentity = chat.E("open data directory", chat.WrongClust,
@@ -55,11 +55,11 @@ func OpenDir(path string) (*Dir, error) {
 func OpenDamagedDir(path string) (*Dir, error) {
 	const op = "open data directory"
 	if err := os.MkdirAll(path, 0o700); err != nil {
-		return nil, chat.E(op, chat.Invalid, "the data directory cannot be made: check the path and its owner", err)
+		return nil, chat.E(op, chat.Invalid, "cannot create the data directory: check the path and its permissions", err)
 	}
 	lock, err := os.OpenFile(filepath.Join(path, lockFile), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
-		return nil, chat.E(op, chat.Invalid, "the data directory cannot be written: check its owner and rights", err)
+		return nil, chat.E(op, chat.Invalid, "cannot write to the data directory: check its owner and permissions", err)
 	}
 	if err := lockExclusive(lock); err != nil {
 		_ = lock.Close() // nothing was written
@@ -75,7 +75,7 @@ func OpenDamagedDir(path string) (*Dir, error) {
 func (d *Dir) loadIdentity() error {
 	// A process that was killed may have given a file its name that the disk does not know yet.
 	if err := SyncDir(d.path); err != nil {
-		return chat.E("open data directory", chat.Internal, "the data directory cannot be synced", err)
+		return chat.E("open data directory", chat.Internal, "cannot sync the data directory to disk", err)
 	}
 	b, err := os.ReadFile(filepath.Join(d.path, identityFile))
 	switch {
@@ -84,7 +84,7 @@ func (d *Dir) loadIdentity() error {
 			return err
 		}
 	case !errors.Is(err, os.ErrNotExist):
-		return chat.E("open data directory", chat.Invalid, "the identity file cannot be read", err)
+		return chat.E("open data directory", chat.Invalid, "cannot read the identity file", err)
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (d *Dir) loadPromises() error {
 		d.promises, err = readPromises(b)
 		return err
 	case !errors.Is(err, os.ErrNotExist):
-		return chat.E("open data directory", chat.Invalid, "the file of promises cannot be read", err)
+		return chat.E("open data directory", chat.Invalid, "cannot read the promises file", err)
 	}
 	return nil
 }

@@ -135,7 +135,7 @@ func (e *Engine) backgroundError(err error) {
 		return
 	}
 	e.merging.pause(mergeRetry)
-	e.Logger.Warn("there is no space for merging tables; it will be tried again", "of", e.Name, "retry_ms",
+	e.Logger.Warn("not enough disk space for compaction; it will be retried", "of", e.Name, "retry_ms",
 		mergeRetry.Milliseconds(), "err", err.Error()) // without its trace
 }
 
@@ -199,7 +199,7 @@ func (l engineLogger) Infof(string, ...any) {}
 
 // Errorf implements [pebble.Logger].
 func (l engineLogger) Errorf(format string, args ...any) {
-	l.e.Logger.Warn("storage engine reports an error", "of", l.e.Name, "err", fmt.Sprintf(format, args...))
+	l.e.Logger.Warn("storage engine reported an error", "of", l.e.Name, "err", fmt.Sprintf(format, args...))
 }
 
 // Fatalf implements [pebble.Logger]. It never returns: Pebble calls it where it cannot go on,

@@ -135,13 +135,13 @@ func appendErased(dst []byte, all []erased) []byte {
 
 func readErased(b []byte) (all []erased, err error) {
 	if len(b) < 5 || b[4] != rowFormat || binary.BigEndian.Uint32(b) != crcOf(b[4:]) {
-		return nil, Corrupt("row of erasures", nil)
+		return nil, Corrupt("pending-purge row", nil)
 	}
 	b = slices.Clone(b[5:])
 	number := func() uint64 {
 		v, n := binary.Uvarint(b)
 		if n <= 0 {
-			err = Corrupt("row of erasures", nil)
+			err = Corrupt("pending-purge row", nil)
 			return 0
 		}
 		b = b[n:]
@@ -150,7 +150,7 @@ func readErased(b []byte) (all []erased, err error) {
 	key := func() []byte {
 		n := number()
 		if err != nil || n > uint64(len(b)) {
-			err = Corrupt("row of erasures", nil)
+			err = Corrupt("pending-purge row", nil)
 			return nil
 		}
 		k := b[:n:n]

@@ -30,7 +30,7 @@ func (f *Fatal) Fail(op string, err error) error {
 	defer f.mu.Unlock()
 	if f.err == nil {
 		if pebble.IsCorruptionError(err) && !errors.Is(err, ErrCorrupt) {
-			err = Corrupt("a table", err)
+			err = Corrupt("table file", err)
 		}
 		f.err = fmt.Errorf("%s: %w", op, err)
 		close(f.failed)

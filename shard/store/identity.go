@@ -47,15 +47,15 @@ func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 		if d.identity.Cluster == cluster && d.identity.Node == node {
 			return nil
 		}
-		return fmt.Errorf("directory of node %q in cluster %q, wanted node %q in cluster %q: %w",
+		return fmt.Errorf("the directory belongs to node %q of cluster %q, but this is node %q of cluster %q: %w",
 			d.identity.Node, d.identity.Cluster, node, cluster, ErrIdentity)
 	}
 	if cluster == "" || node == "" || len(cluster) > 255 || len(node) > 255 {
-		return chat.E("claim data directory", chat.Invalid, "cluster and node need an id of 1 to 255 bytes", nil)
+		return chat.E("claim data directory", chat.Invalid, "the cluster ID and the node ID must each be 1 to 255 bytes long", nil)
 	}
 	id := Identity{Cluster: cluster, Node: node, Level: fsm.Level1}
 	if err := ReplaceFile(d.path, identityFile, id.appendTo(nil)); err != nil {
-		return chat.E("claim data directory", chat.Internal, "the identity file cannot be written", err)
+		return chat.E("claim data directory", chat.Internal, "cannot write the identity file", err)
 	}
 	d.identity = id
 	return nil
@@ -72,7 +72,7 @@ func (d *Dir) Raise(to fsm.Level) error {
 	id := d.identity
 	id.Level = to
 	if err := ReplaceFile(d.path, identityFile, id.appendTo(nil)); err != nil {
-		return chat.E("raise the level of the data directory", chat.Internal, "the identity file cannot be written", err)
+		return chat.E("raise the feature level of the data directory", chat.Internal, "cannot write the identity file", err)
 	}
 	d.identity = id
 	return nil
@@ -81,8 +81,8 @@ func (d *Dir) Raise(to fsm.Level) error {
 // TooNew is the error of a binary that is older than the cluster's level.
 func TooNew(level fsm.Level) error {
 	return chat.E("open data directory", chat.UnsupportedVer, fmt.Sprintf(
-		"the cluster uses level %d, by chatnode upgrade --finalize or since a newer version founded it, "+
-			"and this version reads up to level %d: start the newer version", level, fsm.LevelMax), nil)
+		"the cluster uses level %d, by chatnode upgrade --finalize or because a newer version created it, "+
+			"but this version supports feature levels only up to %d: start the newer version", level, fsm.LevelMax), nil)
 }
 
 // appendTo appends: magic, level u32, two strings with a length byte each,

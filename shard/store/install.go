@@ -19,7 +19,7 @@ type Install struct {
 }
 
 // ErrIncomplete means an install ended before its stream did.
-var ErrIncomplete = errors.New("snapshot stream is not complete")
+var ErrIncomplete = errors.New("the snapshot stream is incomplete")
 
 // NewInstall begins one. It must be ended with Commit or Abort.
 func (g *GroupState) NewInstall() (*Install, error) {
@@ -53,7 +53,7 @@ func (in *Install) Write(p []byte) (int, error) {
 
 func (in *Install) begin(h Header) error {
 	if h.Group != in.g.id {
-		return fmt.Errorf("snapshot of group %d for group %d", h.Group, in.g.id)
+		return fmt.Errorf("received a snapshot of group %d for group %d", h.Group, in.g.id)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (in *Install) room() error {
 	}
 	if err := in.g.s.reserve.Room(min(in.stream.header.Size-in.stream.seen, tableBytes), ShareOfInstalls); err != nil {
 		return chat.E("install", chat.DiskFull,
-			fmt.Sprintf("a snapshot of up to %d bytes does not fit: free some space, or use a larger disk", in.stream.header.Size), err)
+			fmt.Sprintf("not enough disk space for a snapshot of up to %d bytes: free some space or use a larger disk", in.stream.header.Size), err)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (in *Install) Commit() error {
 		in.err = ErrIncomplete
 	}
 	if index, _ := in.g.Applied(); in.err == nil && in.stream.header.Index < index {
-		in.err = fmt.Errorf("snapshot at index %d is behind the applied %d: %w", in.stream.header.Index, index, ErrOrder)
+		in.err = fmt.Errorf("the snapshot at index %d is older than the applied index %d: %w", in.stream.header.Index, index, ErrOrder)
 	}
 	if in.err == nil {
 		in.err = in.putOwnRows()

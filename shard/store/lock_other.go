@@ -12,5 +12,5 @@ import (
 // directories that are tested on Unix only.
 func lockExclusive(*os.File) error {
 	return chat.E("open data directory", chat.Invalid,
-		"a node keeps no data on this system: run it on Linux (on Windows in WSL); commands that talk to a node work here", nil)
+		"a node cannot run on this operating system: run it on Linux (on Windows, use WSL); client commands do work here", nil)
 }

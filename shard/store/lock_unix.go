@@ -20,5 +20,5 @@ func lockExclusive(f *os.File) error {
 	case errors.Is(err, syscall.EWOULDBLOCK):
 		return ErrLocked
 	}
-	return chat.E("open data directory", chat.Internal, "the data directory cannot be locked", err)
+	return chat.E("open data directory", chat.Internal, "cannot lock the data directory", err)
 }

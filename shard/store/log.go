@@ -130,7 +130,7 @@ var (
 	// the text of the error for an absent stable value.
 	ErrNotFound = errors.New("not found")
 	// ErrCorrupt means bytes on disk are not those that were written.
-	ErrCorrupt = chat.E("store", chat.Corrupt, "stored bytes are damaged", nil)
+	ErrCorrupt = chat.E("store", chat.Corrupt, "stored data is corrupt", nil)
 	// ErrClosed means the log or state was closed.
 	ErrClosed = chat.E("store", chat.ShuttingDn, "the store is closed", nil)
 	// ErrOrder means an append or a deletion that invariant S1 forbids.

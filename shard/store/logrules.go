@@ -7,10 +7,10 @@ func CheckAppend(last uint64, entries []LogEntry) error {
 	for i := range entries {
 		e := &entries[i]
 		if e.Index == 0 || last != 0 && e.Index != last+1 {
-			return fmt.Errorf("append of index %d after %d: %w", e.Index, last, ErrOrder)
+			return fmt.Errorf("cannot append index %d after index %d: %w", e.Index, last, ErrOrder)
 		}
 		if n := len(e.Data) + len(e.Extensions); n > EntryBytesMax {
-			return fmt.Errorf("entry of %d bytes, limit %d: %w", n, EntryBytesMax, ErrOrder)
+			return fmt.Errorf("entry of %d bytes exceeds the limit of %d: %w", n, EntryBytesMax, ErrOrder)
 		}
 		last = e.Index
 	}
@@ -29,13 +29,13 @@ func BoundsAfter(first, last, low, high uint64) (uint64, uint64, error) {
 	case high >= last:
 		return first, low - 1, nil
 	}
-	return 0, 0, fmt.Errorf("deletion of %d..%d within %d..%d: %w", low, high, first, last, ErrOrder)
+	return 0, 0, fmt.Errorf("cannot delete entries %d..%d from the middle of the log %d..%d: %w", low, high, first, last, ErrOrder)
 }
 
 // CheckStable refuses a stable value that is too large.
 func CheckStable(key, val []byte) error {
 	if len(key) > StableKeyBytesMax || len(val) > StableValueBytesMax {
-		return fmt.Errorf("stable value of %d bytes under a key of %d: %w", len(val), len(key), ErrOrder)
+		return fmt.Errorf("Raft metadata value of %d bytes with a key of %d bytes is outside the size limits: %w", len(val), len(key), ErrOrder)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (r *readers) wait(ctx context.Context) error {
 		turn := r.turn.Add(1) & 1
 		for r.open[turn^1].Load() > 0 {
 			if !mono.Sleep(ctx, readersPoll) {
-				return chat.E("purge", chat.Busy, "somebody still reads the state of before", nil)
+				return chat.E("purge", chat.Busy, "readers are still using an older view of the state", nil)
 			}
 		}
 	}

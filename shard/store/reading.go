@@ -115,7 +115,7 @@ func (r *reading) takeFrame() error {
 	}
 	if len(payload) != endBytes || binary.BigEndian.Uint64(payload) != r.read.rows ||
 		binary.BigEndian.Uint64(payload[8:]) != r.read.bytes {
-		return Corrupt("snapshot end", nil)
+		return Corrupt("snapshot end marker", nil)
 	}
 	r.stage = wantZeros
 	return r.end()
@@ -141,11 +141,11 @@ func (r *reading) takeRows(payload []byte) error {
 func (r *reading) takeZeros(p []byte) error {
 	r.seen += uint64(len(p))
 	if r.seen > r.header.Size {
-		return Corrupt("snapshot tail", nil)
+		return Corrupt("snapshot padding", nil)
 	}
 	for _, b := range p {
 		if b != 0 {
-			return Corrupt("snapshot tail", nil)
+			return Corrupt("snapshot padding", nil)
 		}
 	}
 	return nil

@@ -73,7 +73,7 @@ func (r *Reserve) Free() uint64 { return r.free.Load() }
 func (r *Reserve) Run(ctx context.Context) {
 	for mono.Sleep(ctx, r.interval()) {
 		if err := r.Poll(); err != nil {
-			r.cfg.Logger.ErrorContext(ctx, "free space cannot be read", "err", err)
+			r.cfg.Logger.ErrorContext(ctx, "failed to read free disk space", "err", err)
 		}
 	}
 }
@@ -90,14 +90,15 @@ func (r *Reserve) interval() time.Duration {
 func (r *Reserve) Poll() error {
 	free, err := r.cfg.Free(r.cfg.Dir)
 	if err != nil {
-		return fmt.Errorf("free space of %s: %w", r.cfg.Dir, err)
+		return fmt.Errorf("read free disk space of %s: %w", r.cfg.Dir, err)
 	}
 	r.free.Store(free)
 	was := r.full.Load()
 	full := free < r.cfg.BytesMin || was && free < r.cfg.BytesMin+r.cfg.BytesMin/8
 	if full != was {
 		r.full.Store(full)
-		r.cfg.Logger.Warn("free space crossed the reserve", "full", full, "free_bytes", free, "reserve_bytes", r.cfg.BytesMin)
+		r.cfg.Logger.Warn("free disk space crossed the reserve threshold; writes are rejected while it is below",
+			"full", full, "free_bytes", free, "reserve_bytes", r.cfg.BytesMin)
 	}
 	return nil
 }

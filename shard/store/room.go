@@ -60,7 +60,7 @@ func (r *Reserve) Room(bytes uint64, s Share) error {
 	if err != nil || free >= bytes+keep {
 		return nil //nolint:nilerr // the disk itself will tell
 	}
-	return fmt.Errorf("%d bytes are free, and %d are kept where %d are to be written: %w", free, keep, bytes, syscall.ENOSPC)
+	return fmt.Errorf("%d bytes are free, but %d must stay free after writing %d: %w", free, keep, bytes, syscall.ENOSPC)
 }
 
 // Await calls write until it no longer lacks space, and gives its outcome. Meanwhile the
@@ -79,7 +79,7 @@ func (r *Reserve) Await(quit <-chan struct{}, what string, write func() error) e
 			r.waiting.Add(-1)
 		}()
 	}
-	log.Warn("a write waits for space on the disk", "of", what, "err", err.Error()) // without the trace that some errors have
+	log.Warn("a write is waiting for free disk space", "of", what, "err", err.Error()) // without the trace that some errors have
 	for pause := roomLookFirst; IsNoSpace(err); pause = min(2*pause, roomLookMax) {
 		select {
 		case <-time.After(pause):
@@ -90,7 +90,7 @@ func (r *Reserve) Await(quit <-chan struct{}, what string, write func() error) e
 		}
 		err = write()
 	}
-	log.Info("there is space again", "for", what)
+	log.Info("disk space is available again; writing has resumed", "for", what)
 	return err
 }
 

@@ -78,7 +78,7 @@ func (p position) appendTo(dst []byte) []byte {
 
 func readPosition(b []byte) (position, error) {
 	if len(b) != appliedBytes || b[4] != rowFormat || binary.BigEndian.Uint32(b) != crcOf(b[4:]) {
-		return position{}, Corrupt("applied row", nil)
+		return position{}, Corrupt("applied-index row", nil)
 	}
 	u := func(i int) uint64 { return binary.BigEndian.Uint64(b[5+8*i:]) }
 	return position{index: u(0), term: u(1), rows: u(2), bytes: u(3)}, nil
@@ -101,7 +101,7 @@ func (c configuration) appendTo(dst []byte) []byte {
 
 func readConfiguration(b []byte) (configuration, error) {
 	if len(b) < 12 || binary.BigEndian.Uint32(b) != crcOf(b[4:]) {
-		return configuration{}, Corrupt("configuration row", nil)
+		return configuration{}, Corrupt("Raft configuration row", nil)
 	}
 	return configuration{
 		index: binary.BigEndian.Uint64(b[4:]),

@@ -69,7 +69,7 @@ func OpenState(dir string, o StateOptions) (*State, error) {
 		o.BufferBytes = DefaultBufferBytes
 	}
 	if o.BufferBytes < 0 || o.BufferBytes > bufferBytesMax {
-		return nil, fmt.Errorf("open state: %d bytes of buffers are not from 0 to %d", o.BufferBytes, int64(bufferBytesMax))
+		return nil, fmt.Errorf("open state: buffer size of %d bytes must be between 0 and %d", o.BufferBytes, int64(bufferBytesMax))
 	}
 	s.mem.init(o.BufferBytes)
 	if s.fs == nil {
@@ -119,7 +119,7 @@ func (s *State) removeOrphans() error {
 		if err := s.fs.Remove(s.fs.PathJoin(s.dir, name)); err != nil {
 			return err
 		}
-		s.log.Info("removed a table that was not finished", "file", name)
+		s.log.Info("removed an incomplete table file", "file", name)
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func (s *State) Group(g shard.GroupID) (*GroupState, error) {
 		return gs, nil
 	}
 	if len(s.groups) >= GroupsMax {
-		return nil, fmt.Errorf("more than %d groups on one node", GroupsMax)
+		return nil, fmt.Errorf("a node can hold at most %d groups", GroupsMax)
 	}
 	gs, err := openGroup(s, g)
 	if err != nil {
@@ -159,7 +159,7 @@ func (s *State) Close() error {
 	close(s.stop)
 	err := s.fatal.Outlast(s.finish)
 	if errors.Is(err, ErrClosed) {
-		s.log.Warn("the state was not written, for there is no space; the next start takes it from the log")
+		s.log.Warn("the disk is full, so the state was not flushed; it will be recovered from the Raft log at the next start")
 		s.wg.Wait()
 		if err = s.engine.Close(); errors.Is(err, ErrClosed) {
 			return nil

@@ -87,7 +87,7 @@ func readHeader(b []byte) (Header, error) {
 	}
 	if v := binary.BigEndian.Uint32(b[8:]); v != streamFormat {
 		return Header{}, chat.E("install", chat.UnsupportedVer,
-			fmt.Sprintf("the snapshot has format %d and this binary reads %d", v, streamFormat), nil)
+			fmt.Sprintf("the snapshot has format version %d, but this version of chatnode reads format %d", v, streamFormat), nil)
 	}
 	u := func(i int) uint64 { return binary.BigEndian.Uint64(b[16+8*i:]) }
 	return Header{

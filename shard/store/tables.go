@@ -79,7 +79,7 @@ func (t *tables) putOwn(own storeRows) error {
 // given up.
 func (t *tables) fail(op string, err error) error {
 	if t.prefix == installPrefix && IsNoSpace(err) {
-		return chat.E("install", chat.DiskFull, "a snapshot does not fit: free some space, or use a larger disk", err)
+		return chat.E("install", chat.DiskFull, "not enough disk space for a snapshot: free some space or use a larger disk", err)
 	}
 	return t.s.fatal.Fail(op, err)
 }
@@ -131,7 +131,7 @@ func (t *tables) remove() {
 	for _, path := range t.paths {
 		// What cannot be removed now is removed at the next start.
 		if err := t.s.fs.Remove(path); err != nil {
-			t.s.log.Warn("a table that was given up stays", "file", path, "err", err)
+			t.s.log.Warn("failed to remove an unused table file; it will be removed at the next start", "file", path, "err", err)
 		}
 	}
 	t.paths = nil

@@ -21,9 +21,9 @@ type Watermark struct {
 }
 
 // ErrPromise means a replica's log has less than the replica once promised.
-var ErrPromise = chat.E("check promise", chat.Corrupt,
-	"the log of this node is emptier than what the node has promised: its disk was wiped, rolled back or exchanged. "+
-		"It must not vote any more. Remove this node from the cluster and join it again with an empty data directory and a new node id", nil)
+var ErrPromise = chat.E("check promises file", chat.Corrupt,
+	"this node's Raft log is missing data that the node had acknowledged: its disk was wiped, rolled back or replaced. "+
+		"The node must not vote again. Remove it from the cluster, then join it again with an empty data directory and a new node ID", nil)
 
 // Check compares the promise with what a log holds: its last index (or the
 // applied index of the state, when that is higher) and its term.
@@ -31,7 +31,7 @@ func (p Watermark) Check(term, last uint64) error {
 	if !p.Voter && p.Index == 0 || term >= p.Term && last >= p.Index {
 		return nil
 	}
-	return fmt.Errorf("promised index %d of term %d, found index %d of term %d: %w", p.Index, p.Term, last, term, ErrPromise)
+	return fmt.Errorf("acknowledged index %d of term %d, but found index %d of term %d: %w", p.Index, p.Term, last, term, ErrPromise)
 }
 
 // CheckMark compares the mark of the promise with the one that a log bears, 0
@@ -41,7 +41,7 @@ func (p Watermark) CheckMark(mark uint64) error {
 	if p.Mark == 0 || p.Mark == mark {
 		return nil
 	}
-	return fmt.Errorf("the log bears the mark %016x, promised was %016x: %w", mark, p.Mark, ErrPromise)
+	return fmt.Errorf("the Raft log has ID %016x, but the promises file expects %016x: %w", mark, p.Mark, ErrPromise)
 }
 
 // Watermark gives the promise of a group's replica; ok is false when it made none.
@@ -103,7 +103,7 @@ func (d *Dir) ForgetAll() error {
 
 func (d *Dir) writePromises(next map[shard.GroupID]Watermark) error {
 	if err := ReplaceFile(d.path, promiseFile, appendPromises(nil, next)); err != nil {
-		return chat.E("write promise", chat.Internal, "the file of promises cannot be written", err)
+		return chat.E("write promises file", chat.Internal, "cannot write the promises file", err)
 	}
 	d.promises = next
 	return nil
@@ -139,7 +139,7 @@ func readPromises(b []byte) (map[shard.GroupID]Watermark, error) {
 	n := body - len(promiseMagic)
 	if n < 0 || n%promiseBytes != 0 || string(b[:len(promiseMagic)]) != promiseMagic ||
 		binary.BigEndian.Uint32(b[body:]) != crcOf(b[:body]) {
-		return nil, Corrupt("the file of promises", nil)
+		return nil, Corrupt("the promises file", nil)
 	}
 	all := make(map[shard.GroupID]Watermark, n/promiseBytes)
 	for rest := b[len(promiseMagic):body]; len(rest) > 0; rest = rest[promiseBytes:] {

@@ -116,17 +116,17 @@ func (g *Group) Find(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byte) 
 // Check refuses a client id that is missing, too old to be safe, or ahead.
 func Check(id *chat.ClientID, now int64) fsm.Result {
 	if id.IsZero() {
-		return fsm.Refuse(chat.Invalid, "a client id is required")
+		return fsm.Refuse(chat.Invalid, "a client ID is required")
 	}
 	ms, ok := id.TimeMS()
 	if !ok {
 		return fsm.Result{}
 	}
 	if ms < now-idOldMS {
-		return fsm.Refuse(chat.Expired, "the client id is older than 7 days; send with a new one if it is not in the log")
+		return fsm.Refuse(chat.Expired, "the client ID is more than 7 days old: check whether the message was delivered, and if not, resend it with a new client ID")
 	}
 	if ms > now+idAheadMS {
-		return fsm.Refuse(chat.Invalid, "the client id is from the future; check the clock")
+		return fsm.Refuse(chat.Invalid, "the timestamp in the client ID is in the future: check this device's clock")
 	}
 	return fsm.Result{}
 }
@@ -135,7 +135,7 @@ func Check(id *chat.ClientID, now int64) fsm.Result {
 // that may be forgotten can neither be found nor sent first.
 func NoPredecessor(after *chat.ClientID, now int64) fsm.Result {
 	if ms, ok := after.TimeMS(); ok && ms < now-idOldMS {
-		return fsm.Refuse(chat.PredecessorAbsent, "the id in after is older than 7 days, and may be forgotten: leave after out")
+		return fsm.Refuse(chat.PredecessorAbsent, "the client ID in the `after` field is more than 7 days old and can no longer be checked: resend without `after`")
 	}
 	return fsm.Refuse(chat.PredecessorAbsent, "")
 }

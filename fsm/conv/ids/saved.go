@@ -17,7 +17,8 @@ func (g *Group) savedID(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byt
 	case !ok:
 		return m.blockID(w, id, sender)
 	case seq > m.Seq || seq < m.KeptSeq:
-		return 0, invariant.Broken("the row of a client id names an entry that keeps it", "conv", m.ConvID, "seq", seq, "head", m.Seq, "kept", m.KeptSeq)
+		return 0, invariant.Broken("a client ID row refers to an entry that does not exist or no longer stores its client ID",
+			"conv", m.ConvID, "seq", seq, "head", m.Seq, "kept", m.KeptSeq)
 	}
 	return seq, nil
 }
@@ -119,7 +120,7 @@ func (m *Memory) oldBlocks(w fsm.Writer, now int64) (blocks []oldBlock, keptTime
 	var ids []rows.RecentID
 	err = rows.ScanEntries(w, &m.Prefix, seq, saved, false, func(v *rows.Stored) (bool, error) {
 		if v.Seq != seq {
-			return false, invariant.Broken("entries are dense", "conv", m.ConvID, "seq", seq)
+			return false, invariant.Broken("an entry is missing from the conversation's sequence", "conv", m.ConvID, "seq", seq)
 		}
 		keptTime = v.TimeMS
 		if len(blocks) == forgetBlocksMax || v.TimeMS >= now-KeepMS {

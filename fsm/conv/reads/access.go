@@ -25,7 +25,7 @@ type reading struct {
 }
 
 func notFound(op string) error {
-	return chat.E(op, chat.NotFound, "no such conversation for this user", nil)
+	return chat.E(op, chat.NotFound, "no such conversation, or you are not a member of it", nil)
 }
 
 // open finds a conversation and what a user may see of it. A user who never was
@@ -107,7 +107,7 @@ func openFresh(op string, r fsm.Reader, group uint32, q *Query) (in reading, hea
 	}
 	stranger := q.Level == wire.Stale && chat.CodeOf(err) == chat.NotFound
 	if q.MinSeq > 0 && (stranger || err == nil && head.Seq < q.MinSeq) {
-		err = chat.E(op, chat.Behind, "this replica has not reached min_seq", nil)
+		err = chat.E(op, chat.Behind, "this replica has not caught up to min_seq yet: try again", nil)
 	}
 	return in, head, err
 }

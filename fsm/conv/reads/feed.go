@@ -236,9 +236,9 @@ func errNoFeeds(r fsm.Reader, group uint32) error {
 	if err != nil {
 		return err
 	}
-	msg := "this comes with level 2, and chatnode upgrade says how the cluster gets there"
+	msg := "this request requires feature level 2: run `chatnode upgrade` to see how to raise the cluster's level"
 	if level >= fsm.Level2 {
-		msg = "the cluster lists its old conversations after an upgrade: try again in a moment"
+		msg = "the cluster is still indexing existing conversations after an upgrade: try again in a moment"
 	}
 	return &chat.Error{Op: opFeed, Code: chat.Busy, RetryAfter: feedRetry, Msg: msg}
 }

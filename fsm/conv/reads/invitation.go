@@ -75,7 +75,7 @@ func answerInvitation(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, 
 		return dst, err
 	}
 	if !exists || row.Deleted || !found {
-		return dst, chat.E(opInvitation, chat.NotFound, "there is no such invitation: copy all of the link, or ask for another one", nil)
+		return dst, chat.E(opInvitation, chat.NotFound, "the invitation does not exist: check that you copied the whole link, or ask for a new one", nil)
 	}
 	maker, _, err := rows.ReadMember(r, &p, i.By)
 	i.ByManages = maker.Role >= chat.Admin

@@ -29,14 +29,14 @@ func ReadMarks(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (
 		return nil, notFound(op)
 	}
 	if in.row.Members > rows.MarkMembersMax {
-		return nil, chat.E(op, chat.TooLarge, "who has read is told in conversations of up to 100 members", nil)
+		return nil, chat.E(op, chat.TooLarge, "read receipts are available only in conversations with at most 100 members", nil)
 	}
 	members, err := in.members()
 	if err != nil {
 		return nil, err
 	}
 	if !slices.ContainsFunc(members, func(m chat.Member) bool { return m.User == user }) { // of an open channel
-		return nil, chat.E(op, chat.Forbidden, "only members see who has read", nil)
+		return nil, chat.E(op, chat.Forbidden, "only members can see read receipts", nil)
 	}
 	var list []Mark
 	for _, m := range members {

@@ -54,7 +54,7 @@ func (in *reading) collect(q *Query, head rows.HeadInfo) (below, above run, err 
 	case Around:
 		err = in.around(&below, &above, q.Seq, head.Seq, limit, bytes)
 	default:
-		err = chat.E(opPage, chat.Invalid, "the mode of the query is unknown", nil)
+		err = chat.E(opPage, chat.Invalid, "unknown query mode", nil)
 	}
 	return below, above, err
 }
@@ -329,7 +329,7 @@ func DecodePage(b []byte) (Page, error) {
 		rows.Fill(e, &v)
 	}
 	if c.Bad || len(c.Rest) != 0 || flags&^(pageBefore|pageAfter) != 0 {
-		return Page{}, rows.Corrupt(opPage, "a page is malformed")
+		return Page{}, rows.Corrupt(opPage, "the encoded history page is malformed")
 	}
 	return p, nil
 }

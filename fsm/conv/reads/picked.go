@@ -13,7 +13,7 @@ type picker func(lo, hi chat.Seq, reverse bool, most int) ([]chat.Seq, error)
 
 // threadOf returns the message that began the thread that a message is in.
 func (in *reading) threadOf(of chat.Seq) (chat.Seq, error) {
-	none := chat.E(opPage, chat.Invalid, "there is no such message", nil)
+	none := chat.E(opPage, chat.Invalid, "the message does not exist in this conversation", nil)
 	if of > in.head.Seq || !in.see.Sees(of) {
 		return 0, none
 	}

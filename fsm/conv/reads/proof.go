@@ -24,13 +24,13 @@ func ReadProof(r fsm.Reader, group uint32, q ProofQuery) (Proof, error) {
 	least := max(q.Seq, q.OldSize)
 	switch {
 	case q.Level == wire.Stale && max(least, q.Size) > head.Seq && (q.Size == 0 || least <= q.Size):
-		return Proof{}, chat.E(opProof, chat.Behind, "this replica has not reached that seq or size", nil) // and may yet
+		return Proof{}, chat.E(opProof, chat.Behind, "this replica has not caught up to the requested seq or size yet: try again", nil) // and may yet
 	case p.Size > head.Seq:
-		return Proof{}, chat.E(opProof, chat.Invalid, "the size is beyond the newest entry", nil)
+		return Proof{}, chat.E(opProof, chat.Invalid, "the requested tree size is greater than the conversation's latest sequence number", nil)
 	case q.Seq > p.Size || (q.Seq != 0 && !in.see.Sees(q.Seq)):
-		return Proof{}, chat.E(opProof, chat.Invalid, "the entry is not in the tree of this size, or not yours to see", nil)
+		return Proof{}, chat.E(opProof, chat.Invalid, "the entry is beyond the requested tree size, or you do not have access to it", nil)
 	case q.OldSize > p.Size:
-		return Proof{}, chat.E(opProof, chat.Invalid, "the old size is above the size", nil)
+		return Proof{}, chat.E(opProof, chat.Invalid, "the old tree size must not be greater than the new tree size", nil)
 	}
 	s := rows.Nodes{R: r, Prefix: &in.prefix, Conv: in.row.ID, Size: in.head.Seq}
 	return p, p.make(&s)

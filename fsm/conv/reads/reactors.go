@@ -71,7 +71,7 @@ func answerReactors(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, re
 		return dst, err
 	}
 	if !ok {
-		return dst, chat.E(opReactors, chat.Invalid, "there is no such message", nil)
+		return dst, chat.E(opReactors, chat.Invalid, "the message does not exist in this conversation", nil)
 	}
 	var page Reactors
 	if !e.Erased() {

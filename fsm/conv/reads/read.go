@@ -57,7 +57,7 @@ func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
 	c := flat.Writer(b)
 	walk(c)
 	if !c.OK() {
-		err = chat.E("read", chat.Invalid, "an id has more than 255 bytes", nil)
+		err = chat.E("read", chat.Invalid, "an ID in the request is longer than 255 bytes", nil)
 	}
 	return c.Bytes(), err
 }
@@ -65,7 +65,7 @@ func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
 func decode[T any](op string, b []byte, walk func(*T, *flat.Codec)) (none T, err error) {
 	var v T
 	if !flat.Decode(b, func(c *flat.Codec) { walk(&v, c) }) {
-		return none, rows.Corrupt(op, "the answer is malformed")
+		return none, rows.Corrupt(op, "the encoded read response is malformed")
 	}
 	return v, nil
 }
@@ -91,7 +91,7 @@ func (ProofQuery) Decode(b []byte) (Proof, error) { return decode(opProof, b, (*
 // request encodes the query. The options of the header are the mode, and 1 for All.
 func (q Query) request(kind uint8) ([]byte, error) {
 	if !chat.ValidConvID(q.Conv) {
-		return nil, chat.E("read", chat.Invalid, "malformed conversation id", nil)
+		return nil, chat.E("read", chat.Invalid, "the conversation ID is malformed", nil)
 	}
 	h := fsm.ReadHeader{Kind: kind, Level: q.Level, Options: [2]byte{byte(q.Mode), 0}, Key: string(q.Conv)}
 	if q.All {

@@ -106,7 +106,7 @@ func (e *Stored) Checkpoint() (p Checkpoint, err error) {
 	c := flat.Reader(e.Rest)
 	p.walk(c, e.Form)
 	if seq := uint64(e.Seq); !c.OK() || len(p.Nodes) != bits.TrailingZeros64(seq)-NodeLevel+1 || len(p.Peaks) != bits.OnesCount64(seq)-1 {
-		err = Corrupt(opRow, "a checkpoint is malformed")
+		err = Corrupt(opRow, "a stored checkpoint is malformed")
 	}
 	return p, err
 }
@@ -133,7 +133,7 @@ func ReadEntry(r fsm.Reader, p *Prefix, seq chat.Seq) (e Stored, err error) {
 		return e, err
 	}
 	if !ok {
-		return e, invariant.Broken("an entry below the head is there", "seq", seq)
+		return e, invariant.Broken("an entry before the conversation's latest entry is missing", "seq", seq)
 	}
 	err = e.decode(key, val)
 	return e, err

@@ -78,7 +78,7 @@ func ReadConv[T flat.Bytes](r fsm.Reader, p *Prefix, conv T) (row Conv, ok, take
 func ConvAt(r fsm.Reader, p *Prefix) (row Conv, err error) {
 	ok, err := Get(r, p.Numbered(KindConv), &row)
 	if err == nil && !ok {
-		err = Corrupt(opRow, "rows of a conversation without its own")
+		err = Corrupt(opRow, "the main row of a conversation is missing, but its other rows exist")
 	}
 	return row, err
 }

@@ -243,7 +243,7 @@ func DecodeEntry(s string) (e chat.Entry, rest string, err error) {
 	e.Seq = chat.Seq(c.Uvarint())
 	v := ParseEntry(&c)
 	if c.Bad {
-		return chat.Entry{}, "", Corrupt("decode entry", "an entry is malformed")
+		return chat.Entry{}, "", Corrupt("decode entry", "a stored entry is malformed")
 	}
 	Fill(&e, &v)
 	return e, c.Rest, nil

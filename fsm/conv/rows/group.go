@@ -37,7 +37,7 @@ func NextConv(r fsm.Reader, from []byte) (place []byte, err error) {
 	upper := fsm.AppendPrefix(nil, binary.BigEndian.Uint32(from), fsm.AreaConv+1)
 	err = r.Scan(from, upper, false, func(k, _ []byte) (bool, error) {
 		if len(k) <= PrefixBytes {
-			return false, Corrupt(opRow, "a key is too short")
+			return false, Corrupt(opRow, "a stored row key is too short")
 		}
 		place = append(place, k[fsm.GroupBytes+1:PrefixBytes]...)
 		return false, nil

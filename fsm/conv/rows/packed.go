@@ -56,7 +56,7 @@ func (s *Seed) Follow(e *Stored) error {
 	return nil
 }
 
-func errRun() error { return Corrupt(opRow, "only a part of a run of entries is packed") }
+func errRun() error { return Corrupt(opRow, "a run of entries is only partly compressed") }
 
 // AppendRow appends the row of an entry without its checkpoint and checksum: packed, unless the seed of its run is zero.
 func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte {

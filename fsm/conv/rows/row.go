@@ -56,7 +56,7 @@ func walk(c *flat.Codec, row Row) {
 	case *Box:
 		row.walk(c)
 	default:
-		panic("rows: a row type is missing in walk")
+		panic("rows: walk does not handle this row type")
 	}
 }
 
@@ -130,5 +130,5 @@ func Corrupt(op, msg string) error { return chat.E(op, chat.Corrupt, msg, nil) }
 
 // malformed leaves out the end of the key, which may name a user.
 func malformed(key []byte) error {
-	return Corrupt(opRow, "a row is malformed: "+hex.EncodeToString(key[:min(len(key), PrefixBytes+1)]))
+	return Corrupt(opRow, "a stored row is malformed, key prefix "+hex.EncodeToString(key[:min(len(key), PrefixBytes+1)]))
 }

@@ -67,7 +67,7 @@ func LoadTail(r fsm.Reader, p *Prefix, conv chat.ConvID, known chat.Seq) (*Tail,
 	}
 	slices.Reverse(t.Recent)
 	if t.Seq == 0 || t.Tree.Size() != uint64(t.Seq) {
-		return nil, invariant.Broken("entries are dense", "conv", conv, "head", t.Seq, "got", t.Tree.Size())
+		return nil, invariant.Broken("an entry is missing from the conversation's sequence", "conv", conv, "head", t.Seq, "got", t.Tree.Size())
 	}
 	for i := range t.Recent {
 		if ms, ok := t.Recent[i].ID.TimeMS(); ok {

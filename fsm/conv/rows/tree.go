@@ -60,7 +60,8 @@ type block struct {
 // Node implements [merkle.Source].
 func (s *Nodes) Node(level int, index uint64) (merkle.Hash, error) {
 	if last := (index + 1) << level; last > uint64(s.Size) {
-		return merkle.Hash{}, invariant.Broken("a proof asks for complete nodes", "conv", s.Conv, "level", level, "index", index, "size", s.Size)
+		return merkle.Hash{}, invariant.Broken("a Merkle proof requested a node beyond the end of the tree",
+			"conv", s.Conv, "level", level, "index", index, "size", s.Size)
 	}
 	if level >= NodeLevel {
 		e, err := ReadEntry(s.R, s.Prefix, chat.Seq((index+1)<<level))
@@ -80,7 +81,7 @@ func (s *Nodes) Node(level int, index uint64) (merkle.Hash, error) {
 	}
 	at := int(first & (CheckpointEvery - 1))
 	if at+1<<level > len(leaves) {
-		return merkle.Hash{}, invariant.Broken("entries below the head are there", "conv", s.Conv, "leaf", first)
+		return merkle.Hash{}, invariant.Broken("an entry needed for the Merkle tree is missing", "conv", s.Conv, "leaf", first)
 	}
 	return fold(leaves[at : at+1<<level]), nil
 }
@@ -106,7 +107,7 @@ func (s *Nodes) block(index uint64) ([]merkle.Hash, error) {
 	var seed Seed
 	err := ScanEntries(s.R, s.Prefix, first, first+CheckpointEvery-1, false, func(e *Stored) (bool, error) {
 		if e.Seq != first+chat.Seq(len(leaves)) {
-			return false, Corrupt(opRow, "an entry is missing")
+			return false, Corrupt(opRow, "a stored entry is missing")
 		}
 		if err := seed.Follow(e); err != nil {
 			return false, err

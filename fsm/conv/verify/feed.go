@@ -20,14 +20,14 @@ type feedRowCount struct {
 func (v *verifier) feedRows(n *feedRowCount) error {
 	if !v.listed {
 		if n.complete {
-			return v.broken("a conversation has a head for feeds")
+			return v.broken("the conversation has no feed head row")
 		}
 		return nil
 	}
 	h, want := v.head, v.head
 	want.Newest, want.Card, want.Trimmed, want.Annotated = v.at, v.row.Card(), v.row.Trimmed.MsgNo, v.annotated
 	if h != want {
-		return v.broken("the head for feeds shows the conversation as it is", "got", h, "want", want)
+		return v.broken("the feed head row does not match the conversation", "got", h, "want", want)
 	}
 	marks, err := v.marks()
 	n.heads++
@@ -47,16 +47,16 @@ func (v *verifier) marks() (count int, err error) {
 			continue
 		}
 		if k.OfDeleted() {
-			return 0, v.broken("who is in a conversation has a mark of it", "user", id)
+			return 0, v.broken("a user's read-position row wrongly marks the conversation as deleted", "user", id)
 		}
 		count++
 		if user.Role != k.Role {
-			return 0, v.broken("the role of a mark is that of the entries", "user", id)
+			return 0, v.broken("the role in a read-position row does not match the conversation's entries", "user", id)
 		}
 		if k.Role != chat.NoRole {
 			members++
 		} else if k.Left.Seq != user.Seq {
-			return 0, v.broken("the mark of a former member ends with his removal", "user", id)
+			return 0, v.broken("the read-position row of a former member does not end at the entry that removed the member", "user", id)
 		}
 		if err := v.numbers(id, rows.HeadInfo{Seq: k.Read, MsgNo: k.ReadNo}, false); err != nil {
 			return 0, err
@@ -66,7 +66,7 @@ func (v *verifier) marks() (count int, err error) {
 		}
 	}
 	if members != v.row.Members && !v.row.Deleted {
-		return 0, v.broken("every member has a mark", "marks", members, "members", v.row.Members)
+		return 0, v.broken("the number of members with a read-position row does not match the member count", "marks", members, "members", v.row.Members)
 	}
 	return count, nil
 }
@@ -85,7 +85,7 @@ func (v *verifier) numbers(user chat.UserID, got rows.HeadInfo, timed bool) erro
 		}
 	}
 	if got != want {
-		return v.broken("a mark has the numbers of its entry", "user", user, "got", got, "want", want)
+		return v.broken("a read position does not match the entry that it refers to", "user", user, "got", got, "want", want)
 	}
 	return nil
 }
@@ -101,7 +101,7 @@ func (n *feedRowCount) check(r fsm.Reader, group uint32) error {
 	})
 	err = cmp.Or(err, rows.ScanHeads(r, group, nil, func([]byte, rows.Head) bool { n.heads--; return true }))
 	if err == nil && (n.heads != 0 || n.marks != 0) {
-		return invariant.Broken("rows for feeds belong to a conversation", "extra_heads", -n.heads, "extra_marks", -n.marks)
+		return invariant.Broken("there are feed rows that belong to no conversation", "extra_heads", -n.heads, "extra_marks", -n.marks)
 	}
 	return err
 }

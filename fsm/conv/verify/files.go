@@ -38,7 +38,7 @@ func (v *verifier) checkFiles() error {
 		}
 		if !ok || erased || f.Conv != v.row.ID || f.Seq != a.seq || f.By != a.by || f.Type != a.Type ||
 			f.Size != int64(a.Size) || f.Preview != int64(a.Preview) || hex.EncodeToString(f.Sum[:]) != a.SHA256 {
-			return v.broken("the row of a file says what its message says", "seq", a.seq, "file", a.File)
+			return v.broken("the metadata row of a file does not match the message that it is attached to", "seq", a.seq, "file", a.File)
 		}
 	}
 	return nil
@@ -64,7 +64,7 @@ func countFiles(r fsm.Reader, group uint32, named int) error {
 		}
 	}
 	if err == nil && (stored != named || !maps.Equal(got, want)) {
-		return invariant.Broken("the rows of files are those of the messages, and are counted", "rows", stored, "named", named)
+		return invariant.Broken("the file rows or storage usage counters do not match the attachments of the messages", "rows", stored, "named", named)
 	}
 	return err
 }

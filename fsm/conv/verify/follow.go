@@ -23,7 +23,7 @@ func (v *verifier) changes(e *rows.Stored) error {
 		}
 		joins := e.Type == chat.Created || e.Type == chat.MemberAdded
 		if joins != (row.Role == chat.NoRole) || !row.Change(e.Seq, ch.Role, v.row.Policy) {
-			return v.broken("only members are removed or change", "seq", e.Seq, "user", ch.User)
+			return v.broken("an entry adds an existing member, or removes or changes a user who is not a member", "seq", e.Seq, "user", ch.User)
 		}
 	}
 	return nil
@@ -35,7 +35,7 @@ func (v *verifier) checkMembers() error {
 		roles[row.Role]++
 	}
 	if members := len(v.users) - roles[chat.NoRole]; members != v.row.Members || roles[chat.Owner] != v.row.Owners {
-		return v.broken("members are counted", "members", members, "owners", roles[chat.Owner])
+		return v.broken("the stored member or owner count does not match the conversation's entries", "members", members, "owners", roles[chat.Owner])
 	}
 	return nil
 }
@@ -67,7 +67,7 @@ func (v *verifier) checkMentions() error {
 		for _, u := range users {
 			key := rows.MentionKey(v.group, u, rows.Mention{TimeMS: e.TimeMS, Conv: v.row.ID, Seq: seq})
 			if ok, err := rows.Get(v.r, key, rows.InThread(e.ThreadOnly)); !ok {
-				return cmp.Or(err, v.broken("a mention has a row", "seq", seq, "user", u))
+				return cmp.Or(err, v.broken("a mention has no index row", "seq", seq, "user", u))
 			}
 		}
 	}
@@ -87,7 +87,7 @@ func (v *verifier) altered(e *rows.Stored) error {
 			Pin, Unpin chat.Seq
 		}{Settings: &v.settings}
 		if err := json.Unmarshal(e.Text, &change); err != nil {
-			return v.broken("an edit of the first entry can be read", "seq", e.Seq, "err", err)
+			return v.broken("an entry that changes the conversation's settings cannot be decoded", "seq", e.Seq, "err", err)
 		}
 		v.pins.Remove(change.Unpin)
 		if change.Pin > v.row.Trimmed.Seq {
@@ -99,7 +99,7 @@ func (v *verifier) altered(e *rows.Stored) error {
 
 func (v *verifier) checkAltered() error {
 	if v.settings != v.row.Settings || !slices.Equal(v.pins, v.row.Pins) {
-		return v.broken("the row of a conversation is what the entries tell")
+		return v.broken("the conversation's main row does not match its entries")
 	}
 	return nil
 }
@@ -199,12 +199,12 @@ func (v *verifier) checkErased() error {
 	}
 	for _, seq := range erased {
 		if seq > v.row.Trimmed.Seq && !v.bare[seq] {
-			return v.broken("an erased message has no text", "seq", seq)
+			return v.broken("a deleted message still has its text", "seq", seq)
 		}
 		delete(v.bare, seq)
 	}
 	if len(v.bare) > 0 {
-		return v.broken("only erased messages lack their text", "others", len(v.bare))
+		return v.broken("a message has no text although it was not deleted", "others", len(v.bare))
 	}
 	return nil
 }

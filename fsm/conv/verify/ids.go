@@ -30,11 +30,11 @@ func (v *verifier) checkpoint(e *rows.Stored, nodes []merkle.Hash) error {
 	case err != nil:
 		return err
 	case !slices.Equal(nodes, cp.Nodes) || !slices.Equal(peaks[:len(peaks)-1], cp.Peaks):
-		return v.broken("the nodes of a checkpoint are those of the entries", "seq", e.Seq)
+		return v.broken("the Merkle nodes in a checkpoint do not match the entries", "seq", e.Seq)
 	case cp.IDTimeMax != v.idTime:
-		return v.broken("no id is newer than a checkpoint says", "seq", e.Seq, "got", cp.IDTimeMax, "want", v.idTime)
+		return v.broken("the latest client ID time in a checkpoint does not match the entries", "seq", e.Seq, "got", cp.IDTimeMax, "want", v.idTime)
 	case e.Form != rows.FormSpanless && cp.Spans != v.spans:
-		return v.broken("the spans of a checkpoint are those of the entries", "seq", e.Seq)
+		return v.broken("the client ID time spans in a checkpoint do not match the entries", "seq", e.Seq)
 	}
 	return nil
 }
@@ -54,13 +54,13 @@ func (v *verifier) block(want *verifyBlock) error {
 		alone := !ok || b.Alone>>rows.PlaceInBlock(id.Seq)&1 != 0
 		switch {
 		case ok && alone == want.spans.Has(&id.ID, want.timeMS):
-			return v.broken("the block of an id is found by the id", "seq", id.Seq)
+			return v.broken("a client ID is not indexed where a lookup would search for it", "seq", id.Seq)
 		case alone:
 			if err := v.ownRow(id); err != nil {
 				return err
 			}
 		case b.Suffixes[rows.PlaceInBlock(id.Seq)] != rows.SuffixOf(&id.ID):
-			return v.broken("a block of ids has those of its entries", "seq", id.Seq)
+			return v.broken("a block of client IDs does not match its entries", "seq", id.Seq)
 		}
 	}
 	return nil
@@ -71,7 +71,7 @@ func (v *verifier) ownRow(want *rows.RecentID) error {
 	var seq rows.Number
 	_, err := rows.Get(v.r, rows.IDKey(nil, &v.prefix, &want.ID, want.Sender), &seq)
 	if err == nil && chat.Seq(seq) != want.Seq {
-		return v.broken("the memory of ids is complete", "seq", want.Seq, "got", seq)
+		return v.broken("a client ID row is missing or refers to the wrong entry", "seq", want.Seq, "got", seq)
 	}
 	v.idRows++
 	return err
@@ -84,7 +84,7 @@ func (v *verifier) checkIDRows() error {
 		rows.Each(v.r, &v.prefix, rows.KindIDBlock, func([]byte, rows.IDBlock) bool { count++; return true }),
 	)
 	if err == nil && count != v.idRows {
-		return v.broken("forgotten ids have no row", "rows", count, "want", v.idRows)
+		return v.broken("the number of client ID rows does not match the client IDs that have not expired", "rows", count, "want", v.idRows)
 	}
 	return err
 }
@@ -102,7 +102,7 @@ func (v *verifier) refusals() error {
 		return true
 	})
 	if err == nil && count != v.row.Refusers {
-		return v.broken("users with refusals are counted", "rows", count, "want", v.row.Refusers)
+		return v.broken("the number of users with stored rejections does not match the stored count", "rows", count, "want", v.row.Refusers)
 	}
 	return err
 }

@@ -22,7 +22,7 @@ func (v *verifier) followKeys(e *rows.Stored) error {
 	}
 	isText := e.Type == chat.Message || e.Type == chat.Edit && !e.Alters()
 	if isText && chat.IsPrivate(v.row.ID) && !e.Erased() && (v.keys.Closed || chat.SealedUnder(e.Text) != v.keys.Newest) {
-		return v.broken("a private text is under the newest key, and nobody has left since", "seq", e.Seq)
+		return v.broken("an encrypted message does not use the latest key, or uses a key from before a member left", "seq", e.Seq)
 	}
 	return nil
 }
@@ -30,7 +30,7 @@ func (v *verifier) followKeys(e *rows.Stored) error {
 // checkKeys decodes the boxes, which no entry tells.
 func (v *verifier) checkKeys() error {
 	if v.keys != v.row.Keys {
-		return v.broken("the newest key is the one that the entries tell", "got", v.row.Keys, "want", v.keys)
+		return v.broken("the conversation's stored key state does not match its entries", "got", v.row.Keys, "want", v.keys)
 	}
 	return rows.Each(v.r, &v.prefix, rows.KindBox, func([]byte, rows.Box) bool { return true })
 }

@@ -17,7 +17,7 @@ func (v *verifier) addressed(e *rows.Stored) error {
 		return nil
 	}
 	if e.ThreadOnly != bytes.Contains(e.Title, []byte(`"only":"thread"`)) || e.ThreadOnly && e.Target == 0 {
-		return v.broken("an answer that stays in its thread says so in its title", "seq", e.Seq)
+		return v.broken("the thread-only flag of a reply does not match the reply's metadata", "seq", e.Seq)
 	}
 	switch rows.StructureOf(&e.View).Everyone {
 	case chat.EveryoneAll:
@@ -32,7 +32,7 @@ func (v *verifier) addressed(e *rows.Stored) error {
 // checkFollowers checks what can be known of followers without the log, which alone says who follows and how far they have read.
 func (v *verifier) checkFollowers() error {
 	if got := v.head.Called; got.All < v.called.All || got.All > v.at.Seq || got.Here != 0 && got.Here != v.called.Here {
-		return v.broken("the head names the newest messages to everyone", "got", got, "want", v.called)
+		return v.broken("the feed head row does not refer to the latest @all and @here messages", "got", got, "want", v.called)
 	}
 	type follower struct {
 		thread chat.Seq
@@ -43,7 +43,7 @@ func (v *verifier) checkFollowers() error {
 	err := v.r.Scan(lower, upper, false, func(k, val []byte) (bool, error) {
 		thread, user, isBehind := rows.FollowerOf(k)
 		if seen[follower{thread, user}] || user != "" && v.users[user] == nil || v.threads[thread] != 0 {
-			return false, v.broken("a follower is or was a member, and has one row under the first message of the thread", "thread", thread)
+			return false, v.broken("a thread follower row is duplicated, belongs to a non-member, or is not stored under the thread's first message", "thread", thread)
 		}
 		seen[follower{thread, user}] = true
 		if !isBehind {
@@ -52,7 +52,7 @@ func (v *verifier) checkFollowers() error {
 		behind[user] = true
 		var row rows.Behind
 		if err := rows.Decode(k, val, &row); err != nil || v.threads[row.First] != thread {
-			return false, cmp.Or(err, v.broken("what a follower has not read is an answer in the thread", "thread", thread))
+			return false, cmp.Or(err, v.broken("a follower's first unread message is not a reply in that thread", "thread", thread))
 		}
 		return true, nil
 	})
@@ -61,7 +61,7 @@ func (v *verifier) checkFollowers() error {
 	}
 	for user := range v.users {
 		if k, _, err := rows.ReadMark(v.r, v.group, user, v.row.ID); err != nil || k.Behind != behind[user] {
-			return cmp.Or(err, v.broken("a mark says whether its user is behind in a thread", "user", user))
+			return cmp.Or(err, v.broken("the unread-threads flag in a read-position row does not match the user's thread follower rows", "user", user))
 		}
 	}
 	return nil

@@ -121,7 +121,7 @@ func (v *verifier) conversation() error {
 		return err
 	}
 	if v.prefix != rows.PrefixOf(v.group, string(v.row.ID)) {
-		return rows.Corrupt(opVerify, "a conversation is not in its place")
+		return rows.Corrupt(opVerify, "a conversation is stored under the wrong key prefix")
 	}
 	if v.end, err = rows.LoadTail(v.r, &v.prefix, v.row.ID, 0); err != nil {
 		return err
@@ -141,7 +141,7 @@ func (v *verifier) conversation() error {
 		}
 	}
 	if v.at != v.end.HeadInfo || v.tree.Root() != v.end.Tree.Root() {
-		return v.broken("the tree of the checkpoints is that of the entries", "seq", v.at.Seq)
+		return v.broken("the Merkle tree built from the checkpoints does not match the entries", "seq", v.at.Seq)
 	}
 	if err := cmp.Or(v.checkIDRows(), v.checkFiles()); err != nil {
 		return err
@@ -169,7 +169,7 @@ func (v *verifier) checkRows() error {
 		err := v.r.Scan(v.prefix.Key(nil, kind), v.prefix.Key(nil, kind+1), false, func(k, val []byte) (bool, error) {
 			body, err := fsm.VerifyChecksum(k, val)
 			if want, ok := v.want[string(k)]; err == nil && (!ok || !bytes.Equal(body, rows.Append(nil, want))) {
-				err = v.broken("a row says what the entries tell", "key", hex.EncodeToString(k))
+				err = v.broken("a stored row does not match the conversation's entries", "key", hex.EncodeToString(k))
 			}
 			delete(v.want, string(k))
 			return true, err
@@ -183,10 +183,10 @@ func (v *verifier) checkRows() error {
 		return err
 	}
 	if (len(picture) > 0 || v.row.Picture != "") && chat.PictureVersion(picture) != v.row.Picture {
-		return v.broken("the stored picture is the one that the conversation names")
+		return v.broken("the stored avatar does not match the version recorded in the conversation")
 	}
 	if len(v.want) > 0 {
-		return v.broken("members, notes, reactions, replies and deletions have rows", "missing", len(v.want))
+		return v.broken("rows for members, message notes, reactions, replies or deletions are missing", "missing", len(v.want))
 	}
 	return rows.Each(v.r, &v.prefix, rows.KindInvitation, func([]byte, rows.Invitation) bool { return true })
 }
@@ -219,7 +219,7 @@ func (v *verifier) entry(e *rows.Stored) error {
 		msgNo++
 	}
 	if seq != v.at.Seq+1 || e.MsgNo != msgNo || e.TimeMS < v.at.TimeMS || (seq == 1) != (e.Type == chat.Created) {
-		return v.broken("entries follow each other", "seq", seq, "after", v.at.Seq)
+		return v.broken("the sequence numbers of the entries are not consecutive", "seq", seq, "after", v.at.Seq)
 	}
 	if since := v.head.Annotated.Since; since != 0 && seq >= since {
 		if v.annotated.EndsRun(v.at, &e.View) {
@@ -252,16 +252,16 @@ func (v *verifier) entry(e *rows.Stored) error {
 		}
 	}
 	if seq <= v.row.Trimmed.Seq && v.row.Textless(&e.View, seq, v.end.Seq) && !e.Erased() {
-		return v.broken("a trimmed entry has no text", "seq", seq)
+		return v.broken("an entry that retention has expired still has its text", "seq", seq)
 	}
 	if seq < v.end.KeptSeq && e.TimeMS >= v.end.TimeMS-ids.KeepMS {
-		return v.broken("what is forgotten is older than the memory of ids", "seq", seq, "kept", v.end.KeptSeq)
+		return v.broken("a client ID was discarded before the deduplication window ended", "seq", seq, "kept", v.end.KeptSeq)
 	}
 	if e.ClientID.IsZero() || seq < v.end.KeptSeq {
 		return nil
 	}
 	if len(v.refused) > 0 && v.refused[rows.RecentID{ID: e.ClientID, Sender: chat.UserID(e.Sender)}] {
-		return v.broken("what was refused is not in the log", "seq", seq)
+		return v.broken("a request that is recorded as rejected also appears as an entry", "seq", seq)
 	}
 	if saved := v.end.Seq - v.end.Seq%rows.CheckpointEvery; seq <= saved {
 		v.ids = append(v.ids, e.ID())

@@ -158,7 +158,7 @@ func encodeBeats(dst []byte, beats []beat) []byte {
 // decodeBeats calls fn for each heartbeat of a frame with its place in it.
 func decodeBeats(b []byte, fn func(i int, beat beat)) error {
 	if len(b)%beatBytes != 0 || len(b)/beatBytes > beatsMax {
-		return fmt.Errorf("heartbeats: %w", errFrame)
+		return fmt.Errorf("decode heartbeats: %w", errFrame)
 	}
 	for i := 0; len(b) > 0; i++ {
 		fn(i, beat{
@@ -173,7 +173,7 @@ func decodeBeats(b []byte, fn func(i int, beat beat)) error {
 // decodeBeatsResp calls fn for each answer of a frame, place u16 ‖ append answer.
 func decodeBeatsResp(b []byte, fn func(i int, resp []byte)) error {
 	if len(b)%beatRespBytes != 0 || len(b)/beatRespBytes > beatsMax {
-		return fmt.Errorf("answers to heartbeats: %w", errFrame)
+		return fmt.Errorf("decode heartbeat responses: %w", errFrame)
 	}
 	for ; len(b) > 0; b = b[beatRespBytes:] {
 		fn(int(binary.BigEndian.Uint16(b)), b[2:beatRespBytes])
@@ -234,9 +234,9 @@ func (in *inbound) heartbeat(g *Group, f frame, term uint64) *raft.AppendEntries
 		if resp, ok := r.Response.(*raft.AppendEntriesResponse); ok && r.Error == nil {
 			return resp
 		}
-		_ = in.refuse(f, "heartbeat refused")
+		_ = in.refuse(f, "heartbeat rejected")
 	default: // Raft is shutting down and answers nothing
-		_ = in.refuse(f, "the group is stopping")
+		_ = in.refuse(f, "the Raft group is stopping")
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ func (r *frameReader) next() (frame, error) {
 	}
 	n := binary.BigEndian.Uint32(r.hdr[:])
 	if n < 4+frameFixed || n > FrameBytesMax {
-		return frame{}, fmt.Errorf("frame of %d bytes: %w", n, errFrame)
+		return frame{}, fmt.Errorf("invalid frame size of %d bytes: %w", n, errFrame)
 	}
 	f := frame{
 		kind:  kind(r.hdr[8]),
@@ -115,7 +115,7 @@ func (r *frameReader) next() (frame, error) {
 	}
 	sum := crc32.Checksum(r.hdr[8:], castTable)
 	if crc32.Update(sum, castTable, f.payload) != binary.BigEndian.Uint32(r.hdr[4:]) {
-		return frame{}, fmt.Errorf("checksum: %w", errFrame)
+		return frame{}, fmt.Errorf("checksum mismatch: %w", errFrame)
 	}
 	return f, nil
 }
@@ -209,7 +209,7 @@ func decodeAppend(b []byte, from raft.RPCHeader) (*raft.AppendEntriesRequest, er
 	m.Term, m.PrevLogEntry, m.PrevLogTerm, m.LeaderCommitIndex = c.u64(), c.u64(), c.u64(), c.u64()
 	first, n := c.u64(), int(c.u32())
 	if n > AppendEntriesMax || n*entryFixed > len(c.b) {
-		return nil, fmt.Errorf("%d entries: %w", n, errFrame)
+		return nil, fmt.Errorf("invalid entry count %d: %w", n, errFrame)
 	}
 	if n > 0 {
 		logs := make([]raft.Log, n)
@@ -225,10 +225,10 @@ func decodeAppend(b []byte, from raft.RPCHeader) (*raft.AppendEntriesRequest, er
 			}
 			l.Data = c.take(data)
 			if l.Type > raft.LogConfiguration {
-				return nil, fmt.Errorf("entry of type %d: %w", l.Type, errFrame)
+				return nil, fmt.Errorf("invalid entry type %d: %w", l.Type, errFrame)
 			}
 			if l.Type == raft.LogConfiguration && !validConfiguration(l.Data) {
-				return nil, fmt.Errorf("configuration entry: %w", errFrame)
+				return nil, fmt.Errorf("invalid configuration entry: %w", errFrame)
 			}
 			m.Entries[i] = l
 		}

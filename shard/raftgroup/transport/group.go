@@ -63,9 +63,9 @@ const (
 )
 
 var (
-	errGroupClosed = chat.E("raft transport", chat.ShuttingDn, "the group is closed", nil)
+	errGroupClosed = chat.E("raft transport", chat.ShuttingDn, "the Raft group's transport is closed", nil)
 	errRetired     = errors.New("the node is stopping and takes no leadership") // sent as text
-	errTruncated   = errors.New("the entries were replaced before they were durable")
+	errTruncated   = errors.New("the log entries were overwritten before they became durable")
 )
 
 // Declined reports whether a transfer of leadership failed because its target is stopping. It
@@ -139,7 +139,7 @@ func (h *Hub) Group(id shard.GroupID, o Options) (*Group, error) {
 	}
 	if h.groups[id] != nil {
 		g.cancel()
-		return nil, chat.E("raft transport", chat.Exists, "the group is open", nil)
+		return nil, chat.E("raft transport", chat.Exists, "the Raft group's transport is already open", nil)
 	}
 	h.groups[id] = g
 	h.wg.Go(g.respond)
@@ -241,7 +241,7 @@ func (g *Group) reply(w waiting, r raft.RPCResponse) {
 	case *raft.TimeoutNowResponse:
 		err = w.link.send(kindTimeoutNowResp, g.id, w.req, true, false, nil)
 	default:
-		w.link.refuse(g.id, w.req, "no such answer")
+		w.link.refuse(g.id, w.req, "unexpected Raft response type")
 	}
 	_ = err // a failed link needs no answer: its peer has seen the end of it
 }

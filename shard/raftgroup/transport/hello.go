@@ -56,7 +56,7 @@ func readHello(r io.Reader) (hello, error) {
 		return hello{}, err
 	}
 	if string(fixed[:len(magic)]) != magic {
-		return hello{}, fmt.Errorf("greeting: %w", errFrame)
+		return hello{}, fmt.Errorf("invalid handshake: %w", errFrame)
 	}
 	h := hello{purpose: fixed[len(magic)], boot: binary.BigEndian.Uint64(fixed[len(magic)+1:])}
 	var parts [3]string
@@ -68,7 +68,7 @@ func readHello(r io.Reader) (hello, error) {
 	}
 	h.cluster, h.from, h.to = parts[0], shard.NodeID(parts[1]), shard.NodeID(parts[2])
 	if !shard.ValidCluster(h.cluster) || !shard.ValidNodeID(h.from) || !shard.ValidNodeID(h.to) {
-		return hello{}, fmt.Errorf("greeting names: %w", errFrame)
+		return hello{}, fmt.Errorf("invalid cluster or node ID in handshake: %w", errFrame)
 	}
 	return h, nil
 }
@@ -121,7 +121,7 @@ func (h *Hub) greet(ctx context.Context, conn net.Conn, to shard.NodeID, purpose
 	}
 	if h.cfg.VerifyPeer != nil {
 		if err := h.cfg.VerifyPeer(to, conn); err != nil {
-			return 0, chat.E("connect to peer", chat.Unauthenticated, "the certificate is not that of node "+string(to), err)
+			return 0, chat.E("connect to peer", chat.Unauthenticated, "the peer's certificate was not issued to node "+string(to), err)
 		}
 	}
 	m := hello{purpose: purpose, boot: h.boot, cluster: h.cfg.Cluster, from: h.cfg.NodeID, to: to}
@@ -163,17 +163,17 @@ func (h *Hub) refusal(m hello, conn net.Conn) *chat.Error {
 	const op = "accept peer"
 	switch {
 	case m.cluster != h.cfg.Cluster:
-		return chat.E(op, chat.WrongClust, fmt.Sprintf("this node belongs to cluster %s, not to %s", h.cfg.Cluster, m.cluster), nil)
+		return chat.E(op, chat.WrongClust, fmt.Sprintf("this node belongs to cluster %s, not to cluster %s", h.cfg.Cluster, m.cluster), nil)
 	case m.to != h.cfg.NodeID:
-		return chat.E(op, chat.Invalid, fmt.Sprintf("this is node %s, not %s", h.cfg.NodeID, m.to), nil)
+		return chat.E(op, chat.Invalid, fmt.Sprintf("this is node %s, not node %s: check the peer address", h.cfg.NodeID, m.to), nil)
 	case m.from == h.cfg.NodeID:
-		return chat.E(op, chat.Invalid, "the node has the id of this one", nil)
+		return chat.E(op, chat.Invalid, "the connecting node has the same node ID as this node", nil)
 	case m.purpose != purposeMessages && m.purpose != purposeSnapshot:
-		return chat.E(op, chat.UnsupportedVer, "unknown purpose of a connection", nil)
+		return chat.E(op, chat.UnsupportedVer, "unknown connection type in handshake", nil)
 	}
 	if h.cfg.VerifyPeer != nil {
 		if err := h.cfg.VerifyPeer(m.from, conn); err != nil {
-			return chat.E(op, chat.Unauthenticated, "the certificate is not that of node "+string(m.from), err)
+			return chat.E(op, chat.Unauthenticated, "the peer's certificate was not issued to node "+string(m.from), err)
 		}
 	}
 	return nil

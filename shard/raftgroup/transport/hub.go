@@ -76,9 +76,9 @@ type Hub struct {
 func NewHub(cfg Config) (*Hub, error) {
 	switch {
 	case cfg.Listener == nil || cfg.Dial == nil || cfg.Address == nil:
-		return nil, errors.New("transport: listener, dial and address are needed")
+		return nil, errors.New("transport: a listener, a dial function and an address resolver are required")
 	case !shard.ValidCluster(cfg.Cluster) || !shard.ValidNodeID(cfg.NodeID):
-		return nil, fmt.Errorf("transport: cluster %q or node id %q is not valid", cfg.Cluster, cfg.NodeID)
+		return nil, fmt.Errorf("transport: cluster ID %q or node ID %q is invalid", cfg.Cluster, cfg.NodeID)
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -181,7 +181,7 @@ func (h *Hub) peer(id shard.NodeID) (*peer, error) {
 	case h.peers[id] != nil:
 		return h.peers[id], nil
 	case !shard.ValidNodeID(id) || id == h.cfg.NodeID || len(h.peers) >= 4*shard.NodesMax:
-		return nil, fmt.Errorf("no peer %q", id)
+		return nil, fmt.Errorf("unknown peer %q", id)
 	}
 	p = newPeer(h, id)
 	h.peers[id] = p
@@ -197,7 +197,7 @@ func (h *Hub) accept() {
 			if h.ctx.Err() != nil || errors.Is(err, net.ErrClosed) {
 				return
 			}
-			h.log.Warn("cannot accept a peer", "err", err)
+			h.log.Warn("failed to accept a peer connection", "err", err)
 			mono.Sleep(h.ctx, redialLongest)
 			continue
 		}

@@ -91,7 +91,7 @@ func (l *link) send(k kind, g shard.GroupID, req uint64, urgent, wait bool, enc 
 		return l.err
 	}
 	if len(l.pend) > pendingBytesMax {
-		l.failLocked(errors.New("the peer does not read"))
+		l.failLocked(errors.New("the peer is not reading from the connection"))
 		return l.err
 	}
 	start := len(l.pend)

@@ -160,7 +160,7 @@ func (p *peer) stillWanted() bool {
 func (p *peer) connect() (io.Reader, error) {
 	addr := p.hub.cfg.Address(p.id)
 	if addr == "" {
-		return nil, errors.New("the address of the node is not known")
+		return nil, errors.New("the peer's address is unknown")
 	}
 	ctx, cancel := context.WithTimeout(p.hub.ctx, dialTimeout)
 	defer cancel()
@@ -250,7 +250,7 @@ func (p *peer) checkStall(limit time.Duration) {
 		return
 	}
 	if mono.Since(l.recv.Load()) > limit {
-		l.fail(errors.New("the peer has been silent"))
+		l.fail(errors.New("timed out waiting for data from the peer"))
 	}
 }
 

@@ -34,7 +34,7 @@ func (c *syncCall) decode(k kind, payload []byte) (err error) {
 	case k == kindError:
 		return errors.New(string(payload[:min(len(payload), errorBytesMax)]))
 	case k != c.want:
-		return fmt.Errorf("answer of kind %d: %w", k, errFrame)
+		return fmt.Errorf("unexpected response kind %d: %w", k, errFrame)
 	case k == kindAppendResp:
 		err = decodeAppendResp(payload, header(c.from), &c.appended)
 	case k == kindVoteResp, k == kindPreVoteResp:
@@ -88,7 +88,7 @@ func (g *Group) wait(p *peer, c *syncCall) error {
 		return err
 	case <-t.C:
 		p.forget(c)
-		return fmt.Errorf("no answer from %s in %v", p.id, rpcTimeout)
+		return fmt.Errorf("no response from node %s within %v", p.id, rpcTimeout)
 	case <-g.ctx.Done():
 		p.forget(c)
 		return errGroupClosed

@@ -20,7 +20,7 @@ func (h *Hub) serve(conn net.Conn) {
 	m, err := h.welcome(conn, r)
 	if err != nil {
 		if _, ok := errors.AsType[*chat.Error](err); ok {
-			h.log.Warn("peer refused", "remote", conn.RemoteAddr().String(), "err", err)
+			h.log.Warn("rejected a peer connection", "remote", conn.RemoteAddr().String(), "err", err)
 		}
 		return
 	}
@@ -53,7 +53,7 @@ type inbound struct {
 	out  []byte // the answer to a frame of heartbeats
 }
 
-const noGroup = "this node has no such group"
+const noGroup = "this node does not host the Raft group"
 
 func (in *inbound) run(r io.Reader) error {
 	fr := frameReader{r: r}
@@ -63,7 +63,7 @@ func (in *inbound) run(r io.Reader) error {
 			return err
 		}
 		if err := in.handle(f); err != nil {
-			in.hub.log.Warn("bad frame from a peer", "peer", string(in.from), "err", err)
+			in.hub.log.Warn("received an invalid frame from a peer", "peer", string(in.from), "err", err)
 			return err
 		}
 	}
@@ -78,7 +78,7 @@ func (in *inbound) handle(f frame) error {
 		return in.refuse(f, noGroup)
 	}
 	if (f.kind == kindVote || f.kind == kindPreVote) && g.opts.Stranger != nil && g.opts.Stranger(in.from) {
-		return in.refuse(f, "the candidate has no replica of this group")
+		return in.refuse(f, "the candidate has no replica of this Raft group")
 	}
 	switch f.kind {
 	case kindVerify:
@@ -135,7 +135,7 @@ func (in *inbound) pass(g *Group, f frame, command any, last uint64) error {
 
 func (in *inbound) give(g *Group, w waiting, command any) error {
 	if !g.deliver(w, command) {
-		in.link.refuse(g.id, w.req, "the group is closed or overrun")
+		in.link.refuse(g.id, w.req, "the Raft group is closed or overloaded")
 	}
 	return nil // a failed link ends the read loop by itself
 }

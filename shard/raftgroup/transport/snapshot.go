@@ -52,7 +52,7 @@ func readSnapshotHead(r io.Reader, from shard.NodeID) (shard.GroupID, *raft.Inst
 	}
 	size := binary.BigEndian.Uint32(n[:])
 	if size > snapshotHeadMax {
-		return 0, nil, fmt.Errorf("snapshot head of %d bytes: %w", size, errFrame)
+		return 0, nil, fmt.Errorf("invalid snapshot header size of %d bytes: %w", size, errFrame)
 	}
 	b := make([]byte, size)
 	if _, err := io.ReadFull(r, b); err != nil {
@@ -72,7 +72,7 @@ func decodeSnapshotHead(b []byte, from shard.NodeID) (shard.GroupID, *raft.Insta
 	m.ConfigurationIndex = c.u64()
 	m.Configuration = c.take(len(c.b))
 	if c.bad || size > snapshotBytesMax || m.SnapshotVersion != 1 || !validConfiguration(m.Configuration) {
-		return 0, nil, fmt.Errorf("snapshot head: %w", errFrame)
+		return 0, nil, fmt.Errorf("invalid snapshot header: %w", errFrame)
 	}
 	m.Size = int64(size)
 	return g, m, nil
@@ -110,13 +110,13 @@ func (g *Group) InstallSnapshot(
 		return err
 	}
 	if err := awaitSign(conn, signGo); err != nil {
-		return fmt.Errorf("snapshot refused: %w", err)
+		return fmt.Errorf("the peer rejected the snapshot: %w", err)
 	}
 	if err := g.stream(conn, data, m.Size); err != nil {
 		return err
 	}
 	if err := awaitSign(conn, signResult); err != nil {
-		return fmt.Errorf("snapshot not installed: %w", err)
+		return fmt.Errorf("the peer did not install the snapshot: %w", err)
 	}
 	var b [9]byte
 	if _, err := io.ReadFull(conn, b[:]); err != nil {
@@ -167,7 +167,7 @@ func (g *Group) stream(conn net.Conn, data io.Reader, size int64) error {
 			sent += int64(n)
 		}
 		if err != nil && sent < size {
-			return fmt.Errorf("snapshot ends after %d of %d bytes: %w", sent, size, err)
+			return fmt.Errorf("the snapshot stream ended after %d of %d bytes: %w", sent, size, err)
 		}
 		if err := g.pace(start, sent); err != nil {
 			return err
@@ -195,7 +195,7 @@ func (h *Hub) serveSnapshot(conn net.Conn, r *bufio.Reader, from shard.NodeID) {
 	}
 	id, m, err := readSnapshotHead(r, from)
 	if err != nil {
-		h.log.Warn("bad snapshot from a peer", "peer", string(from), "err", err)
+		h.log.Warn("received an invalid snapshot from a peer", "peer", string(from), "err", err)
 		return
 	}
 	g := h.group(id)
@@ -211,7 +211,7 @@ func (h *Hub) serveSnapshot(conn net.Conn, r *bufio.Reader, from shard.NodeID) {
 	defer func() { <-ticks }()
 	resp, err := g.receive(conn, r, m, quit)
 	if err != nil {
-		h.log.Warn("snapshot was not installed", "group", uint32(id), "peer", string(from), "index", m.LastLogIndex, "err", err)
+		h.log.Warn("failed to install a snapshot from a peer", "group", uint32(id), "peer", string(from), "index", m.LastLogIndex, "err", err)
 		return
 	}
 	<-ticks
@@ -270,7 +270,7 @@ func (g *Group) install(m *raft.InstallSnapshotRequest, data io.Reader) (*raft.I
 	case r := <-answer:
 		resp, ok := r.Response.(*raft.InstallSnapshotResponse)
 		if r.Error != nil || !ok {
-			return nil, fmt.Errorf("install: %w", r.Error)
+			return nil, fmt.Errorf("install snapshot: %w", r.Error)
 		}
 		return resp, nil
 	case <-g.ctx.Done():

@@ -10,5 +10,5 @@ import (
 
 // Open refuses: raft-boltdb does not build for this processor.
 func Open(string, store.LogOptions) (store.Log, error) {
-	return nil, errors.New("logs in Bolt are not built for this processor: set storage.log to segment")
+	return nil, errors.New("the Bolt log store is not available on this CPU architecture: set storage.log to segment")
 }

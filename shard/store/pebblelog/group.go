@@ -162,7 +162,7 @@ func (g *group) vanished(index uint64) error {
 	if index < g.first || index > g.last {
 		return store.ErrNotFound
 	}
-	return store.Corrupt(fmt.Sprintf("entry %d of group %d is gone", index, g.id), nil)
+	return store.Corrupt(fmt.Sprintf("entry %d of group %d is missing", index, g.id), nil)
 }
 
 // DeleteRange implements [store.GroupLog].
@@ -225,10 +225,10 @@ func (g *group) Get(key []byte) ([]byte, error) {
 		return nil, store.ErrNotFound
 	}
 	if err != nil {
-		return nil, store.Corrupt("read stable value", err)
+		return nil, store.Corrupt("read Raft metadata value", err)
 	}
 	if len(val) < 4 || binary.BigEndian.Uint32(val) != sum(k, val[4:]) {
-		return nil, errors.Join(store.Corrupt("stable value", nil), closer.Close())
+		return nil, errors.Join(store.Corrupt("Raft metadata value", nil), closer.Close())
 	}
 	return append([]byte{}, val[4:]...), closer.Close()
 }

@@ -183,7 +183,7 @@ func (l *pebbleLog) Close() error {
 	l.ending.Do(func() { close(l.quit) })
 	err := l.fatal.Outlast(l.close)
 	if errors.Is(err, store.ErrClosed) {
-		l.log.Warn("the end of the log was not written, for there is no space; nobody was told that it was")
+		l.log.Warn("the disk is full, so the last Raft log entries were not written; none of them had been acknowledged")
 		return nil
 	}
 	return err

@@ -193,7 +193,7 @@ func (g *group) Set(key, val []byte) error {
 		return err
 	}
 	if _, ok := g.stable[string(key)]; !ok && len(g.stable) >= stableKeysMax {
-		return fmt.Errorf("group %d has %d stable values already: %w", g.id, len(g.stable), store.ErrOrder)
+		return fmt.Errorf("group %d already has the maximum of %d Raft metadata values: %w", g.id, len(g.stable), store.ErrOrder)
 	}
 	l.put(kindStable, g.id, &store.LogEntry{Data: appendStable(nil, key, val)})
 	g.keep(key, val)
@@ -254,7 +254,7 @@ func (g *group) EntryBytes(index uint64) int {
 
 // readEntry reads an entry from its file and verifies it.
 func readEntry(p pos, g shard.GroupID, index uint64, into *store.LogEntry) error {
-	where := fmt.Sprintf("entry %d of group %d in %s at %d", index, g, segName(p.seg.header.number), p.off)
+	where := fmt.Sprintf("entry %d of group %d in %s at offset %d", index, g, segName(p.seg.header.number), p.off)
 	b := make([]byte, p.n)
 	if _, err := p.seg.file.ReadAt(b, int64(p.off)); err != nil {
 		return store.Corrupt(where, err)

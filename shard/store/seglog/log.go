@@ -119,7 +119,7 @@ func Open(dir string, o Options) (store.Log, error) {
 	}
 	l.opts.FilesMax = max(l.opts.FilesMax, filesKept)
 	if n := l.opts.SegmentBytes; n < segmentBytesMin || n > segmentBytesMax {
-		return nil, fmt.Errorf("segment of %d bytes is not within %d and %d", n, segmentBytesMin, segmentBytesMax)
+		return nil, fmt.Errorf("segment size of %d bytes must be between %d and %d", n, segmentBytesMin, segmentBytesMax)
 	}
 	if err := l.recover(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open log %s: %w", dir, err), l.closeFiles())
@@ -139,7 +139,7 @@ func (l *segLog) Group(id shard.GroupID) (store.GroupLog, error) {
 		return nil, err
 	}
 	if len(l.groups) >= groupsMax {
-		return nil, fmt.Errorf("more than %d groups in one log", groupsMax)
+		return nil, fmt.Errorf("a log can hold at most %d groups", groupsMax)
 	}
 	return l.group(id), nil
 }
@@ -245,7 +245,7 @@ func (l *segLog) Close() error {
 	l.mu.Unlock()
 	err := l.fatal.Err()
 	if errors.Is(err, store.ErrClosed) {
-		l.log.Warn("the end of the log was not written, for there is no space; nobody was told that it was")
+		l.log.Warn("the disk is full, so the last Raft log entries were not written; none of them had been acknowledged")
 		err = nil
 	}
 	return errors.Join(err, l.closeFiles())

@@ -191,14 +191,14 @@ func (r *replay) settleEnd(i int) error {
 			from = s.tail
 		}
 		if j > i && l.segs[j].header.number != l.segs[j-1].header.number+1 {
-			return store.Corrupt(fmt.Sprintf("%s at %d", segName(s.header.number), s.tail), nil)
+			return store.Corrupt(fmt.Sprintf("%s at offset %d", segName(s.header.number), s.tail), nil)
 		}
 		durable, err := maxDurable(l.segs[j], from)
 		if err != nil {
 			return err
 		}
 		if durable > r.last {
-			return store.Corrupt(fmt.Sprintf("%s at %d: block after %d", segName(s.header.number), s.tail, r.last), nil)
+			return store.Corrupt(fmt.Sprintf("%s at offset %d: the durable block after block %d is unreadable", segName(s.header.number), s.tail, r.last), nil)
 		}
 	}
 	if s.firstBlock != 0 {
@@ -207,7 +207,7 @@ func (r *replay) settleEnd(i int) error {
 	// It was named and never used. The one before it ends well, and is there: it stays
 	// until something in this one is durable.
 	if before := s.header.number - 1; before > 0 && (i == 0 || l.segs[i-1].header.number != before) {
-		return store.Corrupt(segName(s.header.number)+": the segment before it is missing", nil)
+		return store.Corrupt(segName(s.header.number)+": the previous segment is missing", nil)
 	}
 	return r.discard(i)
 }
@@ -249,7 +249,7 @@ func (r *replay) record(rec *record, at pos) error {
 	g := r.l.group(rec.group)
 	e := &rec.entry
 	bad := func(what string) error {
-		return store.Corrupt(fmt.Sprintf("%s at %d: %s", segName(at.seg.header.number), at.off, what), nil)
+		return store.Corrupt(fmt.Sprintf("%s at offset %d: %s", segName(at.seg.header.number), at.off, what), nil)
 	}
 	switch rec.kind {
 	case kindEntry:
@@ -267,18 +267,18 @@ func (r *replay) record(rec *record, at pos) error {
 		}
 	case kindBounds:
 		if !g.setBounds(e.Index, e.Term) {
-			return bad("bounds out of order")
+			return bad("log bounds out of order")
 		}
 	case kindStable:
 		key, val, ok := readStable(e.Data)
 		if !ok {
-			return bad("stable value")
+			return bad("Raft metadata value")
 		}
 		g.keep(key, val)
 	case kindDrop:
 		*g = group{l: g.l, id: g.id}
 	default:
-		return bad("record of a kind that this binary does not know: use the newer binary")
+		return bad("unknown record kind: run the newer version that wrote this log")
 	}
 	return nil
 }
@@ -306,7 +306,7 @@ func (r *replay) checkpoint(cp checkpoint, adopt bool) error {
 			continue
 		}
 		if !adopt {
-			return store.Corrupt(fmt.Sprintf("group %d is not in the checkpoint", id), nil)
+			return store.Corrupt(fmt.Sprintf("group %d is missing from the checkpoint", id), nil)
 		}
 		delete(r.l.groups, id)
 	}
@@ -314,7 +314,7 @@ func (r *replay) checkpoint(cp checkpoint, adopt bool) error {
 		g := r.l.group(id)
 		if !adopt {
 			if g.first != m.first || g.last != m.last || len(g.stable) != len(m.stable) {
-				return store.Corrupt(fmt.Sprintf("group %d differs from the checkpoint", id), nil)
+				return store.Corrupt(fmt.Sprintf("group %d does not match the checkpoint", id), nil)
 			}
 			continue
 		}

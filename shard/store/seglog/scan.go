@@ -159,7 +159,7 @@ func (r *replay) block(s *segment, b []byte, first, adopt bool) error {
 		off += int64(n)
 	}
 	if first {
-		return store.Corrupt(segName(s.header.number)+": no checkpoint", nil)
+		return store.Corrupt(segName(s.header.number)+": checkpoint is missing", nil)
 	}
 	return nil
 }

@@ -89,7 +89,7 @@ func (l *segLog) prepareSpare() {
 	err := l.growSpare(size)
 	if err != nil {
 		if !l.lacking { // once, not with every write
-			l.log.Warn("no log segment can be prepared", "err", err)
+			l.log.Warn("failed to preallocate a Raft log segment", "err", err)
 		}
 		l.dropGrowing()
 	}
@@ -141,6 +141,6 @@ func (l *segLog) dropGrowing() {
 	l.growing = nil
 	// What stays is removed at the next start, which finds it too small.
 	if err := errors.Join(s.file.Close(), l.fs.Remove(s.path)); err != nil {
-		l.log.Warn("an incomplete log segment stays", "file", s.path, "err", err)
+		l.log.Warn("failed to remove an incomplete Raft log segment", "file", s.path, "err", err)
 	}
 }
