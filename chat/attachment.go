@@ -52,21 +52,21 @@ func (a *Attachment) Check() (Code, string) {
 	place := a.URL + a.Reference
 	switch {
 	case a.Name == "" || strings.ContainsAny(a.Name, `/\`) || strings.ContainsFunc(a.Name, hidden):
-		return Invalid, "an attachment needs the name of a file, without directories and control characters"
+		return Invalid, "an attachment needs a file name, without directories or control characters"
 	case a.File == "" && (a.URL == "") == (a.Reference == ""):
-		return Invalid, "an attachment needs url or reference"
+		return Invalid, "an attachment needs exactly one of file, url and reference"
 	case len(a.Name) > attachmentNameMax, len(a.Type) > attachmentTypeMax, len(place) > attachmentPlaceMax, len(a.Alt) > attachmentAltMax:
-		return TooLarge, "the name of an attachment has at most 255 bytes, its type 127, its url or reference 2048, its alt 1000"
+		return TooLarge, "an attachment field is too long (limits in bytes: name 255, type 127, url or reference 2048, alt 1000)"
 	case !utf8.ValidString(a.Name) || !utf8.ValidString(a.Alt):
 		return InvalidUTF8, ""
 	case !printable(a.Type) || !printable(place):
-		return Invalid, "the type, url or reference of an attachment is printable ASCII without spaces and quotes; in a URL others are written as %20"
+		return Invalid, "an attachment's type, url and reference must be printable ASCII without spaces or quotes; percent-encode other characters in a URL"
 	case a.URL != "" && !webAddress(a.URL):
-		return Invalid, "the url of an attachment begins with https:// or http:// and a host, without a user or password"
+		return Invalid, "an attachment's url must start with https:// or http:// and a host, and must not contain a user name or password"
 	case a.Size > attachmentSizeMax, a.Width > attachmentPixels, a.Height > attachmentPixels:
-		return Invalid, "the size of an attachment is at most 2^53-1, its width and height 1000000"
+		return Invalid, "an attachment's size must be at most 2^53-1, and its width and height at most 1000000"
 	case a.SHA256 != "" && (len(a.SHA256) != 64 || strings.Trim(a.SHA256, "0123456789abcdef") != ""):
-		return Invalid, "the sha256 of an attachment has 64 lower-case hexadecimal digits"
+		return Invalid, "an attachment's sha256 must be 64 lowercase hexadecimal digits"
 	}
 	return a.checkMedia()
 }
@@ -80,17 +80,17 @@ func (a *Attachment) checkMedia() (Code, string) {
 	id, _ := ParseClientID(a.File)
 	switch {
 	case a.File != "" && (a.URL != "" || a.Reference != ""):
-		return Invalid, "an attachment has only one of file, url and reference"
+		return Invalid, "an attachment must have only one of file, url and reference"
 	case a.File != "" && (id.IsZero() || id.String() != a.File):
-		return Invalid, "the file of an attachment is the id of an upload: a UUID in lower case"
+		return Invalid, "an attachment's file field must be the ID of an upload (a lowercase UUID)"
 	case len(a.Blur) > attachmentBlurMax, len(a.Wave) > attachmentWaveMax:
-		return TooLarge, "the blur and the wave of an attachment have at most 64 characters each"
+		return TooLarge, "an attachment's blur and wave fields must be at most 64 characters each"
 	case !base64Digits(strings.TrimRight(a.Blur, "=")) || !base64Digits(a.Wave):
-		return Invalid, "the blur and the wave of an attachment are written in base64"
+		return Invalid, "an attachment's blur and wave fields must be base64"
 	case a.Preview > PreviewBytesMax, a.Preview != 0 && a.File == "":
-		return Invalid, "only an attachment with a file has a preview, of at most 128 KiB"
+		return Invalid, "an attachment's preview must be at most 128 KiB, and requires the file field"
 	case a.DurationMS > attachmentSizeMax:
-		return Invalid, "the duration_ms of an attachment is at most 2^53-1"
+		return Invalid, "an attachment's duration_ms must be at most 2^53-1"
 	}
 	return OK, ""
 }

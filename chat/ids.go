@@ -128,14 +128,14 @@ func (id ClientID) TimeMS() (ms int64, ok bool) {
 	return ms, true
 }
 
-var errClientID = errors.New("want a UUID such as 018f3c5e-7b1a-7000-8000-000000000001")
+var errClientID = errors.New("expected a UUID such as 018f3c5e-7b1a-7000-8000-000000000001")
 
 // ParseClientID reads the canonical form of a UUID; hexadecimal digits of
 // either case are taken.
 func ParseClientID(s string) (ClientID, error) {
 	var id ClientID
 	if len(s) != 36 || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' {
-		return id, fmt.Errorf("client id of %d bytes: %w", len(s), errClientID)
+		return id, fmt.Errorf("invalid client ID of %d bytes: %w", len(s), errClientID)
 	}
 	var digits [32]byte
 	n := 0
@@ -147,7 +147,7 @@ func ParseClientID(s string) (ClientID, error) {
 		n++
 	}
 	if _, err := hex.Decode(id[:], digits[:]); err != nil {
-		return ClientID{}, fmt.Errorf("client id: %w", errClientID)
+		return ClientID{}, fmt.Errorf("invalid client ID: %w", errClientID)
 	}
 	return id, nil
 }

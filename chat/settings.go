@@ -60,29 +60,29 @@ type Setting struct {
 	In       func(*Settings) any // points to the field: a *string, *bool, *int64 or *uint64
 }
 
-const textsRule = "a title has at most 256 characters, a topic and an avatar 1024"
+const textsRule = "the title must be at most 256 characters, and the topic and avatar at most 1024 each"
 
 // SettingFields lists the settings. Stored bytes depend on the order, so a new one goes last.
 var SettingFields = [...]Setting{{
 	Name: "title", Flag: AlterTitle, Max: TitleRunesMax, Rule: textsRule, In: func(s *Settings) any { return &s.Title },
-	Doc: "The name of the conversation.",
+	Doc: "The display name of the conversation.",
 }, {
 	Name: "topic", Flag: AlterTopic, Max: TopicRunesMax, Rule: textsRule, In: func(s *Settings) any { return &s.Topic },
-	Doc: "What the conversation is about.",
+	Doc: "The topic or description of the conversation.",
 }, {
 	Name: "avatar", Flag: AlterAvatar, Max: AvatarRunesMax, Rule: textsRule, In: func(s *Settings) any { return &s.Avatar },
-	Doc: "A URL or an emoji.",
+	Doc: "The conversation's avatar: an image URL or an emoji.",
 }, {
 	Name: "open", Flag: AlterOpen, In: func(s *Settings) any { return &s.Open },
-	Doc: "Whether people who are not members may read the channel.",
+	Doc: "Whether the channel is public, so that non-members can read it.",
 }, {
 	Name: "retention_ms", Flag: AlterRetention, Min: RetentionMinMS, Max: RetentionMaxMS, In: func(s *Settings) any { return &s.RetentionMS },
-	Rule: "texts can be kept for a second to 100 years, or for good (0)",
-	Doc:  "How long texts are kept, in milliseconds; 0 keeps them for good.",
+	Rule: "message retention must be between 1 second and 100 years, or 0 to keep messages permanently",
+	Doc:  "Message retention period in milliseconds; 0 keeps messages permanently.",
 }, {
 	Name: "slow_ms", Flag: AlterSlow, Max: SlowMSMax, In: func(s *Settings) any { return &s.SlowMS },
-	Rule: "slow_ms is at most a day: 86400000",
-	Doc:  "How long members below admin wait between two messages, in milliseconds; 0 turns slow mode off.",
+	Rule: "the slow mode interval (slow_ms) must be at most one day (86400000 ms)",
+	Doc:  "Slow mode: the minimum interval between a member's messages, in milliseconds. Admins and owners are exempt; 0 turns slow mode off.",
 }}
 
 // SettingNames lists the names for a message: "title, topic, … or …".

@@ -67,7 +67,7 @@ func (a *Account) Token(ctx context.Context) (string, error) {
 	}
 	if a.unkept {
 		if err := a.Keep(a.Grant); err != nil {
-			return "", fault("sign in", chat.Internal, "the new session was not kept", err)
+			return "", fault("sign in", chat.Internal, "cannot save the new session with Account.Keep", err)
 		}
 		a.unkept = false
 	}
@@ -82,7 +82,7 @@ func (a *Account) next(ctx context.Context) (Grant, error) {
 		}
 	}
 	if a.Password == "" {
-		return Grant{}, fault("sign in", chat.Unauthenticated, "give a name and a password, or the grant of a session", nil)
+		return Grant{}, fault("sign in", chat.Unauthenticated, "no credentials: provide a user name and password, or the refresh token of a session", nil)
 	}
 	who := map[string]string{"user": a.User, "password": a.Password, "device_name": a.Name}
 	if a.Grant.Device != "" {
@@ -94,7 +94,7 @@ func (a *Account) next(ctx context.Context) (Grant, error) {
 // ask asks for a grant.
 func (a *Account) ask(ctx context.Context, path string, body any) (g Grant, err error) {
 	if err = a.call(ctx, path, "", body, &g); err == nil && g.Token == "" {
-		err = fault("sign in", chat.Invalid, "what answers at "+path+" is no chatnode", nil)
+		err = fault("sign in", chat.Invalid, "the response from "+path+" contains no token; check that the address belongs to a chatnode server", nil)
 	}
 	return g, err
 }
@@ -105,24 +105,24 @@ func (a *Account) call(ctx context.Context, path, key string, body, into any) er
 	if err != nil {
 		return err
 	}
-	err = errors.New("there is no address")
+	err = errors.New("no server address is configured")
 	for _, address := range a.Addresses {
 		var base string
 		if base, err = BaseURL(address); err != nil {
-			return fault("sign in", chat.Invalid, fmt.Sprintf("%q is no address of a node, as HOST:PORT or https://HOST:PORT", address), err)
+			return fault("sign in", chat.Invalid, fmt.Sprintf("invalid server address %q (expected HOST:PORT or https://HOST:PORT)", address), err)
 		}
 		if err = a.post(ctx, base+path, key, b, into); chat.CodeOf(err) != chat.Unavailable {
 			return err
 		}
 	}
-	return fault("sign in", chat.Unavailable, "no node can sign you in", err)
+	return fault("sign in", chat.Unavailable, "cannot sign in because no node is available", err)
 }
 
 // post asks one node. The error of one that does not answer is unavailable.
 func (a *Account) post(ctx context.Context, url, key string, body []byte, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, grantTimeout)
 	defer cancel()
-	silent := func(err error) error { return fault("sign in", chat.Unavailable, url+" does not answer", err) }
+	silent := func(err error) error { return fault("sign in", chat.Unavailable, url+" is not responding", err) }
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
 		return silent(err)
@@ -143,7 +143,7 @@ func (a *Account) post(ctx context.Context, url, key string, body []byte, into a
 	}
 	if resp.StatusCode/100 == 2 {
 		if err := json.Unmarshal(b, into); err != nil {
-			return fault("sign in", chat.Invalid, "what answers at "+url+" is no chatnode", err)
+			return fault("sign in", chat.Invalid, "unexpected response from "+url+" (check that this is a chatnode server)", err)
 		}
 		return nil
 	}
@@ -152,7 +152,7 @@ func (a *Account) post(ctx context.Context, url, key string, body []byte, into a
 		Detail string    `json:"detail"`
 	}
 	if json.Unmarshal(b, &p) != nil || p.Code == "" {
-		return fault("sign in", chat.Unavailable, fmt.Sprintf("%s answered %d", url, resp.StatusCode), nil)
+		return fault("sign in", chat.Unavailable, fmt.Sprintf("%s returned HTTP status %d", url, resp.StatusCode), nil)
 	}
 	return fault("sign in", p.Code, p.Detail, nil)
 }

@@ -21,7 +21,7 @@ func (c *Client) EditWithMentions(ctx context.Context, conv chat.ConvID, message
 func (c *Client) edit(ctx context.Context, conv chat.ConvID, message chat.Seq, text string, mentions []chat.UserID) (chat.Ack, error) {
 	t := sealed.Text{Type: chat.Edit, Target: message, Content: sealed.Content{Text: text, Mentions: mentions}}
 	if text == "" && chat.IsPrivate(conv) { // the service cannot see that
-		return chat.Ack{}, fault("edit", chat.Invalid, "the text is empty", nil)
+		return chat.Ack{}, fault("edit", chat.Invalid, "the message text is empty", nil)
 	}
 	return c.actOn(ctx, conv, t, func(text string) wire.Request {
 		return &wire.EditRequest{Header: in(conv), Target: message, Text: text, Mentions: mentions}
@@ -40,7 +40,7 @@ func (c *Client) Erase(ctx context.Context, conv chat.ConvID, message chat.Seq) 
 // takes that back.
 func (c *Client) React(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) (chat.Ack, error) {
 	if chat.IsPrivate(conv) && emoji != "" && spelling(emoji) == "" {
-		return chat.Ack{}, fault("react", chat.Invalid, "a reaction in a private conversation is one emoji, without a skin tone", nil)
+		return chat.Ack{}, fault("react", chat.Invalid, "a reaction in a private conversation must be a single emoji without a skin tone", nil)
 	}
 	return c.actOn(ctx, conv, sealed.Text{Type: chat.React, Target: message, Content: sealed.Content{Text: emoji}}, func(text string) wire.Request {
 		return &wire.ReactRequest{Header: in(conv), Target: message, Text: text}

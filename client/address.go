@@ -24,7 +24,7 @@ func BaseURL(address string) (string, error) {
 		return "", err
 	}
 	if u.RawQuery != "" {
-		return "", errors.New("an address has no query: leave out what follows the ?")
+		return "", errors.New("the address must not have a query string: remove the ? and what follows it")
 	}
 	return strings.Replace(u.Scheme, "ws", "http", 1) + "://" + u.Host + basePath(u), nil
 }
@@ -70,9 +70,9 @@ func parseAddress(address string) (*url.URL, error) {
 	}
 	switch {
 	case strings.Contains(authority, "@"):
-		return nil, errors.New("an address names no user: the token says who calls")
+		return nil, errors.New("the address must not contain a user name or password: authenticate with a token instead")
 	case strings.Count(authority, ":") > 1 && !strings.HasPrefix(authority, "["):
-		return nil, errors.New("an IPv6 address is written in brackets, as http://[::1]:7400")
+		return nil, errors.New("an IPv6 address must be in brackets, as in http://[::1]:7400")
 	}
 	u, err := url.Parse(address)
 	if err != nil {
@@ -82,23 +82,23 @@ func parseAddress(address string) (*url.URL, error) {
 		return nil, err
 	}
 	if !slices.Contains([]string{"http", "https", "ws", "wss"}, u.Scheme) {
-		return nil, fmt.Errorf("the scheme is %s, and none of http, https, ws and wss", u.Scheme)
+		return nil, fmt.Errorf("unsupported URL scheme %q: use http, https, ws or wss", u.Scheme)
 	}
 	if u.Host == "" || strings.HasSuffix(u.Host, ":") {
-		return nil, errors.New("want HOST:PORT, or a URL such as https://example.org/chat")
+		return nil, errors.New("the host or port is missing: use HOST:PORT, or a URL such as https://example.org/chat")
 	}
 	if u.Hostname() == "" {
 		u.Host = "localhost" + u.Host // as the dialer takes it
 	}
 	if port := u.Port(); port != "" {
 		if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {
-			return nil, fmt.Errorf("%s is no port from 1 to 65535", port)
+			return nil, fmt.Errorf("invalid port %s: use a number from 1 to 65535", port)
 		}
 	}
 	if name := u.Hostname(); !ascii(name) {
 		plain, err := idna.Lookup.ToASCII(name)
 		if err != nil {
-			return nil, fmt.Errorf("the host is no name: %w", err)
+			return nil, fmt.Errorf("invalid host name: %w", err)
 		}
 		u.Host = plain + strings.TrimPrefix(u.Host, name)
 	}

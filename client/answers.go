@@ -74,7 +74,7 @@ func (c *Client) resumeAfterPause(l *convOutbox) {
 // onError takes a refusal: of a request, of a send for good, or for now.
 func (c *Client) onError(r *wire.Reply) {
 	if r.Ref == 0 {
-		c.log.Warn("node refused a frame", "code", string(r.Code), "msg", r.Message)
+		c.log.Warn("the server rejected a frame", "code", string(r.Code), "msg", r.Message)
 		return
 	}
 	if !isSendRef(r.Ref) {

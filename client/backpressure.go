@@ -34,7 +34,9 @@ func (c *Client) awaitRoom(ctx context.Context, n int, noWait bool) error {
 	case c.failed != nil:
 		err = c.failed
 	case noWait:
-		err = fault("send", chat.Busy, fmt.Sprintf("the outbox is full: it takes %d messages or %d bytes", c.cfg.InFlightMax, c.cfg.InFlightBytesMax), nil)
+		err = fault("send", chat.Busy,
+			fmt.Sprintf("the outbox is full (limit: %d messages or %d bytes); retry after earlier messages are acknowledged",
+				c.cfg.InFlightMax, c.cfg.InFlightBytesMax), nil)
 	}
 	if err != nil {
 		c.mu.Unlock()
@@ -50,7 +52,7 @@ func (c *Client) awaitRoom(ctx context.Context, n int, noWait bool) error {
 		select {
 		case <-w.turn:
 		case <-late.C:
-			err = fault("send", chat.Busy, fmt.Sprintf("the outbox had no room within %v; nothing was sent", c.cfg.SendTimeout), nil)
+			err = fault("send", chat.Busy, fmt.Sprintf("the outbox stayed full for %v, so the message was not sent; retry later", c.cfg.SendTimeout), nil)
 		case <-ctx.Done():
 			err = contextError(ctx, "send")
 		}

@@ -91,7 +91,7 @@ func (c *Client) begin(op string, req wire.Request, done func(*wire.Reply, error
 		return nil, c.failed
 	}
 	if len(c.calls) >= callsMax {
-		return nil, fault(op, chat.Busy, fmt.Sprintf("at most %d requests may wait for an answer", callsMax), nil)
+		return nil, fault(op, chat.Busy, fmt.Sprintf("too many pending requests (limit: %d); wait for some to complete", callsMax), nil)
 	}
 	k := &call{op: op, req: req, done: done}
 	c.startCall(k)
@@ -122,13 +122,13 @@ func checkRequest(op string, req wire.Request) error {
 	}
 	switch {
 	case len(changes) > chat.MembersPerCommand:
-		return fault(op, chat.TooLarge, fmt.Sprintf("one command names at most %d users", chat.MembersPerCommand), nil)
+		return fault(op, chat.TooLarge, fmt.Sprintf("too many members in one request (limit: %d); split them into several requests", chat.MembersPerCommand), nil)
 	case !utf8.ValidString(title):
-		return fault(op, chat.InvalidUTF8, "the title is not UTF-8", nil)
+		return fault(op, chat.InvalidUTF8, "the title is not valid UTF-8", nil)
 	}
 	for _, ch := range changes {
 		if ch.Role > chat.Owner {
-			return fault(op, chat.Invalid, "a role is none of those that there are", nil)
+			return fault(op, chat.Invalid, "invalid member role: use reader, writer, admin or owner", nil)
 		}
 	}
 	if err := req.Check(); err != nil {
@@ -136,7 +136,8 @@ func checkRequest(op string, req wire.Request) error {
 		return fault(op, code, msg, nil)
 	}
 	if size := len(wire.AppendRequest(make([]byte, 0, 256), req)); size+frameSlack > wire.FrameBytesMax {
-		return fault(op, chat.TooLarge, fmt.Sprintf("the request has %d bytes as JSON and does not fit into a frame of %d", size, wire.FrameBytesMax), nil)
+		return fault(op, chat.TooLarge,
+			fmt.Sprintf("the request is too large: it has %d bytes as JSON, and the frame size limit is %d bytes", size, wire.FrameBytesMax), nil)
 	}
 	return nil
 }

@@ -89,16 +89,16 @@ func (c *Client) Connected() bool {
 // serves every conversation.
 func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Config) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
-		return nil, fault("dial", chat.Invalid, "the client is configured wrongly: "+strings.ReplaceAll(err.Error(), "\n", "; "), nil)
+		return nil, fault("dial", chat.Invalid, "invalid client configuration: "+strings.ReplaceAll(err.Error(), "\n", "; "), nil)
 	}
 	if len(addresses) == 0 || tokens == nil {
-		return nil, fault("dial", chat.Invalid, "give an address and a token source", nil)
+		return nil, fault("dial", chat.Invalid, "Dial requires at least one server address and a token source", nil)
 	}
 	urls := make([]string, len(addresses))
 	for i, a := range addresses {
 		u, err := endpoint(a)
 		if err != nil {
-			return nil, fault("dial", chat.Invalid, fmt.Sprintf("%q is no address of a node, as HOST:PORT or https://HOST:PORT", a), err)
+			return nil, fault("dial", chat.Invalid, fmt.Sprintf("invalid server address %q (expected HOST:PORT or https://HOST:PORT)", a), err)
 		}
 		urls[i] = u
 	}
@@ -139,7 +139,7 @@ func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Confi
 		if r.lastErr == nil {
 			return nil, ended
 		}
-		return nil, fault("dial", chat.CodeOf(ended), "no connection in time", errors.Join(ended, r.lastErr))
+		return nil, fault("dial", chat.CodeOf(ended), "could not connect before the timeout or cancellation", errors.Join(ended, r.lastErr))
 	}
 }
 

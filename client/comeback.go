@@ -73,7 +73,7 @@ func (b *comeback) over() <-chan struct{} {
 }
 
 // errNoNode marks the answer of a proxy that has no node behind it.
-var errNoNode = errors.New("no node is behind it")
+var errNoNode = errors.New("the proxy cannot reach a chatnode server")
 
 // refusedOnWindows is WSAECONNREFUSED, which that system gives in place of ECONNREFUSED.
 const refusedOnWindows = syscall.Errno(10061)

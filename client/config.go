@@ -107,7 +107,7 @@ func (c Config) Validate() error {
 	var errs []error
 	positive := func(name string, v int64) {
 		if v < 1 {
-			errs = append(errs, fmt.Errorf("%s: %d is below 1", name, v))
+			errs = append(errs, fmt.Errorf("%s: must be at least 1, got %d", name, v))
 		}
 	}
 	positive("InFlightMax", int64(c.InFlightMax))
@@ -125,19 +125,19 @@ func (c Config) Validate() error {
 	positive("BackoffMin", int64(c.BackoffMin))
 	positive("BufferBytes", int64(c.BufferBytes))
 	if c.InFlightMax > 1<<slotBits {
-		errs = append(errs, fmt.Errorf("InFlightMax: %d is above %d", c.InFlightMax, 1<<slotBits))
+		errs = append(errs, fmt.Errorf("InFlightMax: %d exceeds the maximum of %d", c.InFlightMax, 1<<slotBits))
 	}
 	if c.FrameBytesMax > wire.FrameBytesMax {
-		errs = append(errs, fmt.Errorf("FrameBytesMax: %d is above %d, which a node takes", c.FrameBytesMax, wire.FrameBytesMax))
+		errs = append(errs, fmt.Errorf("FrameBytesMax: %d exceeds the server's limit of %d", c.FrameBytesMax, wire.FrameBytesMax))
 	}
 	if c.PerConvMax < 1 || c.PerConvMax > chat.UnackedPerConvMax {
-		errs = append(errs, fmt.Errorf("PerConvMax: %d is not within 1 and %d", c.PerConvMax, chat.UnackedPerConvMax))
+		errs = append(errs, fmt.Errorf("PerConvMax: %d is out of range, must be from 1 to %d", c.PerConvMax, chat.UnackedPerConvMax))
 	}
 	if c.BackoffMax < c.BackoffMin {
-		errs = append(errs, fmt.Errorf("BackoffMax: %v is below BackoffMin %v", c.BackoffMax, c.BackoffMin))
+		errs = append(errs, fmt.Errorf("BackoffMax: %v must not be less than BackoffMin (%v)", c.BackoffMax, c.BackoffMin))
 	}
 	if c.Device != "" && !chat.ValidID(string(c.Device)) {
-		errs = append(errs, fmt.Errorf("device: %q is no device id", c.Device))
+		errs = append(errs, fmt.Errorf("device: invalid ID %q: use 1 to 64 ASCII letters, digits or -_.:@~+", c.Device))
 	}
 	return errors.Join(errs...)
 }

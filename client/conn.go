@@ -140,17 +140,17 @@ func (c *Client) connect(ctx context.Context, address string, patience time.Dura
 // dialError explains a failed WebSocket handshake. resp is nil if nothing answered.
 func dialError(address string, resp *http.Response, err error) error {
 	if resp == nil {
-		return fault("dial", chat.Unavailable, "no node answers at "+address, err)
+		return fault("dial", chat.Unavailable, "cannot connect to "+address, err)
 	}
 	if resp.StatusCode == http.StatusUnauthorized {
-		return fault("dial", chat.Unauthenticated, "the node does not take the token", err)
+		return fault("dial", chat.Unauthenticated, "the server rejected the token as invalid or expired", err)
 	}
-	said := address + " answered " + resp.Status
+	said := address + " returned HTTP " + resp.Status
 	if to := resp.Header.Get("Location"); to != "" {
-		said += ", and names " + to
+		said += ", redirecting to " + to
 	}
 	if resp.StatusCode == http.StatusNotFound && !strings.HasSuffix(address, "/v1/ws") {
-		said += "; the address of a socket has its whole path, as .../v1/ws"
+		said += "; a WebSocket URL must include the full path, such as .../v1/ws"
 	}
 	e := fault("dial", chat.Unavailable, said, nil)
 	if seconds, err := strconv.Atoi(resp.Header.Get("Retry-After")); err == nil && seconds > 0 {
@@ -177,7 +177,7 @@ func (c *Client) greet(cn *conn, token string) (wire.Reply, error) {
 		for dec.Next() {
 			var r wire.Reply
 			if err := dec.Reply(&r); err != nil {
-				return none, fault("dial", chat.Invalid, "the node's answer cannot be read", err)
+				return none, fault("dial", chat.Invalid, "cannot parse the server's handshake response", err)
 			}
 			switch r.Type {
 			case wire.Welcome:
@@ -194,10 +194,10 @@ func (c *Client) greet(cn *conn, token string) (wire.Reply, error) {
 func closeError(op string, err error) error {
 	if ce, ok := errors.AsType[*websocket.CloseError](err); ok {
 		if code, ok := wire.CodeOfClose(ce.Code); ok {
-			return fault(op, code, "the node closed the connection", err)
+			return fault(op, code, "the server closed the connection", err)
 		}
 	}
-	return fault(op, chat.Unavailable, "the connection broke", err)
+	return fault(op, chat.Unavailable, "the connection to the server was lost", err)
 }
 
 // retryAfterMaxMS bounds what a node may ask a client to wait.
@@ -281,11 +281,11 @@ func (c *Client) checkAlive(cn *conn) {
 	idle := mono.Since(last)
 	asked := cn.asked > last
 	if asked && mono.Since(cn.asked) >= c.cfg.PongTimeout {
-		cn.kill(fault("client", chat.Unavailable, "the node is silent", nil))
+		cn.kill(fault("client", chat.Unavailable, "the server did not respond to a ping", nil))
 		return
 	}
 	if c.unanswered(cn) {
-		cn.kill(fault("client", chat.Unavailable, "the node leaves a send without an answer", nil))
+		cn.kill(fault("client", chat.Unavailable, "the server did not acknowledge a message in time", nil))
 		return
 	}
 	c.mu.Lock()
@@ -376,7 +376,7 @@ func (c *Client) handle(cn *conn, frame string) error {
 			if chat.CodeOf(err) == chat.UnknownType {
 				continue // a newer node may say more
 			}
-			return fault("client", chat.Unavailable, "the node's frame cannot be read", err)
+			return fault("client", chat.Unavailable, "cannot parse a frame from the server", err)
 		}
 		if r.Type != wire.Entries { // of which nobody keeps the list
 			r.Entries = append([]chat.Entry(nil), r.Entries...)

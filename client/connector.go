@@ -87,7 +87,7 @@ func (r *connector) connected(cn *conn, address string) state {
 func (r *connector) disconnected(err error) state {
 	return func(ctx context.Context) state {
 		if ctx.Err() != nil {
-			r.c.fail(fault("client", chat.Canceled, "the client is closed; what had no answer may have been done", nil))
+			r.c.fail(fault("client", chat.Canceled, "the client is closed; pending requests may or may not have taken effect", nil))
 			return nil
 		}
 		r.lastErr = err
@@ -97,7 +97,7 @@ func (r *connector) disconnected(err error) state {
 		if !final(err, r.refusals) {
 			return r.backingOff
 		}
-		r.c.log.Error("client gave up", "err", err)
+		r.c.log.Error("client stopped reconnecting after a permanent error", "err", err)
 		r.c.fail(err)
 		if !r.welcomed {
 			r.first <- err
@@ -110,7 +110,7 @@ func (r *connector) backingOff(ctx context.Context) state {
 	cfg := &r.c.cfg
 	// The wait that a node asks for is capped, because another node may have room at once.
 	pause := max(jitter(cfg.BackoffMin, r.c.longestPause(), r.attempt), min(retryAfter(r.lastErr), cfg.BackoffMax))
-	r.c.log.Info("client reconnects", "err", r.lastErr, "pause_ms", pause.Milliseconds(), "attempt", r.attempt)
+	r.c.log.Info("client is reconnecting", "err", r.lastErr, "pause_ms", pause.Milliseconds(), "attempt", r.attempt)
 	r.attempt++
 	select {
 	case <-time.After(pause):
@@ -139,13 +139,13 @@ func (c *Client) longestPause() time.Duration {
 
 // errNoToken marks a failure of the token source that says nothing of the user, as
 // when it cannot be reached. Only a client that never had a token gives up then.
-var errNoToken = errors.New("no token")
+var errNoToken = errors.New("no token is available")
 
 func tokenError(err error) error {
 	if code := chat.CodeOf(err); code != chat.Unauthenticated && code != chat.Forbidden {
 		err = fmt.Errorf("%w: %w", errNoToken, err)
 	}
-	return fault("dial", chat.Unauthenticated, "the token source failed", err)
+	return fault("dial", chat.Unauthenticated, "cannot get a token from the token source", err)
 }
 
 // final reports whether another connection would end the same way. A token may

@@ -45,7 +45,7 @@ func (c *Client) Download(ctx context.Context, d Download) error {
 	if d.Have != nil {
 		var err error
 		if down.offset, err = io.Copy(down.sum, d.Have); err != nil {
-			return fault(op, chat.Invalid, "the start of the file cannot be read", err)
+			return fault(op, chat.Invalid, "cannot read the partial download to resume it", err)
 		}
 	}
 	if down.offset < down.size {
@@ -61,14 +61,14 @@ func (c *Client) Download(ctx context.Context, d Download) error {
 		if down.transfer != nil { // the next node has another copy
 			down.node.Store((down.at + 1) % int64(len(down.bases)))
 		}
-		return fault(op, chat.Corrupt, "the bytes are not those that the message names: throw them away and download the file again", nil)
+		return fault(op, chat.Corrupt, "the downloaded file does not match the attachment's checksum: discard it and download it again", nil)
 	}
 	return nil
 }
 
 func checkKept(op string, conv chat.ConvID, a chat.Attachment) error {
 	if a.File == "" || !chat.ValidConvID(conv) {
-		return fault(op, chat.Invalid, "give a conversation, and an attachment whose file the service keeps", nil)
+		return fault(op, chat.Invalid, "a valid conversation ID and an attachment that was uploaded to the server are required", nil)
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func (d *downloading) rest(ctx context.Context) error {
 		case d.offset == d.size:
 			return nil
 		case errors.Is(err, io.EOF):
-			return fault(d.op, chat.Unavailable, "the answer ended before the file", nil)
+			return fault(d.op, chat.Unavailable, "the download ended before the whole file was received; try again", nil)
 		}
 		return err
 	})
@@ -115,7 +115,7 @@ func (d *downloading) take(p []byte) error {
 		return nil
 	}
 	if _, err := d.To.Write(p); err != nil {
-		return fault(d.op, chat.Invalid, "the file cannot be written", err)
+		return fault(d.op, chat.Invalid, "cannot write the downloaded file", err)
 	}
 	d.sum.Write(p)
 	d.offset += int64(len(p))
@@ -134,7 +134,7 @@ func (c *Client) FilePreview(ctx context.Context, conv chat.ConvID, a chat.Attac
 	}
 	if a.Sealed != nil {
 		if a.Preview == 0 {
-			return nil, fault("preview", chat.NotFound, "this file has no preview", nil)
+			return nil, fault("preview", chat.NotFound, "this attachment has no preview image", nil)
 		}
 		var b bytes.Buffer
 		if err := c.downloadBlob(ctx, Download{Conv: conv, To: &b}, a.Sealed.Preview); err != nil {
@@ -161,7 +161,8 @@ func (c *Client) FileLink(ctx context.Context, conv chat.ConvID, a chat.Attachme
 		return "", expires, err
 	}
 	if a.Sealed != nil {
-		return "", expires, fault("link", chat.Forbidden, "no link opens a file of a private conversation: download it", nil)
+		return "", expires, fault("link", chat.Forbidden,
+			"files in private conversations are encrypted and have no download links: download the file with the client instead", nil)
 	}
 	err = c.transfer(ctx, "link", func(ctx context.Context, t *transfer) error {
 		var link struct {
@@ -173,7 +174,7 @@ func (c *Client) FileLink(ctx context.Context, conv chat.ConvID, a chat.Attachme
 			return err
 		}
 		if !strings.HasPrefix(link.URL, "/") {
-			return fault(t.op, chat.Invalid, "the node's link is no path", nil)
+			return fault(t.op, chat.Invalid, "the server returned an invalid download link: expected a URL path", nil)
 		}
 		address, expires = t.bases[t.at]+link.URL+"&name="+url.QueryEscape(a.Name), time.UnixMilli(link.ExpiresMS)
 		return nil

@@ -33,14 +33,14 @@ func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err err
 // another device has changed the draft meanwhile, the error has the code [chat.Conflict].
 func (c *Client) SaveDraft(ctx context.Context, d Draft) (Draft, error) {
 	if chat.IsPrivate(d.Conv) {
-		return Draft{}, fault("draft", chat.Forbidden, "drafts of a private conversation stay on the device", nil)
+		return Draft{}, fault("draft", chat.Forbidden, "drafts of private conversations cannot be saved on the server: store them on the device", nil)
 	}
 	r, err := c.do(ctx, &wire.DraftRequest{Header: in(d.Conv), Thread: d.Thread, Text: d.Text, Reply: d.Reply, Base: d.Version})
 	if err != nil {
 		return Draft{}, err
 	}
 	if len(r.Drafts.Drafts) != 1 {
-		return Draft{}, fault("draft", chat.Internal, "the node has answered without the draft", nil)
+		return Draft{}, fault("draft", chat.Internal, "the server's response does not contain the saved draft", nil)
 	}
 	return r.Drafts.Drafts[0], nil
 }

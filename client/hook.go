@@ -38,7 +38,7 @@ func ReadHook(r *http.Request, secret string) (h Hooked, err error) {
 	}
 	var p wire.Reply
 	if err := p.Body(wire.Page, string(body)); err != nil {
-		return h, fault(opHook, chat.Invalid, "the request is no page", err)
+		return h, fault(opHook, chat.Invalid, "the webhook request body is not a valid page of entries", err)
 	}
 	return Hooked{Conv: p.Conv, Entries: p.Entries, Head: p.Head, More: p.More}, nil
 }
@@ -64,7 +64,7 @@ func ReadNotice(r *http.Request, secret string) (n Notice, err error) {
 		return n, err
 	}
 	if err := json.Unmarshal(body, &n); err != nil || n.Seq == 0 {
-		return n, fault(opHook, chat.Invalid, "the request is no notice", err)
+		return n, fault(opHook, chat.Invalid, "the webhook request body is not a valid notification", err)
 	}
 	return n, nil
 }
@@ -73,16 +73,17 @@ func ReadNotice(r *http.Request, secret string) (n Notice, err error) {
 func signedBody(r *http.Request, secret string) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, hookBytesMax))
 	if err != nil {
-		return nil, fault(opHook, chat.Unavailable, "the request broke off", err)
+		return nil, fault(opHook, chat.Unavailable, "cannot read the webhook request body", err)
 	}
 	at, signature, _ := strings.Cut(strings.TrimPrefix(r.Header.Get("Chatnode-Signature"), "t="), ",v1=")
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write(append([]byte(at+"."), body...)) // a hash never fails
 	if !hmac.Equal([]byte(signature), []byte(hex.EncodeToString(mac.Sum(nil)))) {
-		return nil, fault(opHook, chat.Unauthenticated, "the request is not signed by this secret", nil)
+		return nil, fault(opHook, chat.Unauthenticated, "invalid webhook signature: check that the secret is the one returned when the webhook was registered", nil)
 	}
 	if seconds, err := strconv.ParseInt(at, 10, 64); err != nil || time.Since(time.Unix(seconds, 0)).Abs() > hookLife {
-		return nil, fault(opHook, chat.Unauthenticated, "the request is an old one, or the clock of this machine is wrong", err)
+		return nil, fault(opHook, chat.Unauthenticated,
+			"the webhook request's timestamp is more than 5 minutes off: the request is a replay, or this machine's clock is wrong", err)
 	}
 	return body, nil
 }

@@ -65,26 +65,26 @@ func (m *Message) check() error {
 	const op = "send"
 	switch {
 	case m.To == "" && !chat.ValidConvID(m.Conv):
-		return fault(op, chat.Invalid, "conv is no conversation id", nil)
+		return fault(op, chat.Invalid, "missing or invalid conversation ID", nil)
 	case m.To != "" && (m.Conv != "" || !chat.ValidUserID(string(m.To))):
-		return fault(op, chat.Invalid, "give either conv or to, a user id", nil)
+		return fault(op, chat.Invalid, "set either Conv or To, not both; To must be a valid user ID", nil)
 	case len(m.ContentType) > chat.ContentTypeMax:
-		return fault(op, chat.TooLarge, fmt.Sprintf("a content type has at most %d bytes", chat.ContentTypeMax), nil)
+		return fault(op, chat.TooLarge, fmt.Sprintf("the content type is too long (limit: %d bytes)", chat.ContentTypeMax), nil)
 	case len(m.Mentions) > chat.MentionsMax:
-		return fault(op, chat.TooLarge, "a message mentions at most 50 users", nil)
+		return fault(op, chat.TooLarge, "the message mentions too many users (limit: 50)", nil)
 	case m.Text == "" && len(m.Attachments) == 0 && m.Forward == (wire.Source{}):
-		return fault(op, chat.Invalid, "the text is empty", nil)
+		return fault(op, chat.Invalid, "the message text is empty", nil)
 	case len(m.Text) > chat.TextBytesMax:
-		return fault(op, chat.TooLarge, fmt.Sprintf("a text has at most %d bytes", chat.TextBytesMax), nil)
+		return fault(op, chat.TooLarge, fmt.Sprintf("the message is too long (limit: %d bytes)", chat.TextBytesMax), nil)
 	case !utf8.ValidString(m.Text):
-		return fault(op, chat.InvalidUTF8, "the text is not UTF-8", nil)
+		return fault(op, chat.InvalidUTF8, "the message text is not valid UTF-8", nil)
 	case len(m.Text) > chat.TextRunesMax && utf8.RuneCountInString(m.Text) > chat.TextRunesMax:
-		return fault(op, chat.TooLarge, fmt.Sprintf("a text has at most %d characters", chat.TextRunesMax), nil)
+		return fault(op, chat.TooLarge, fmt.Sprintf("the message is too long (limit: %d characters)", chat.TextRunesMax), nil)
 	case 6*m.bytes()+frameSlack > wire.FrameBytesMax && escapedBytes(m.Text)+m.bytes()-len(m.Text)+frameSlack > wire.FrameBytesMax:
-		return fault(op, chat.TooLarge, "the text does not fit into a frame of 512 KiB once its quotes and control characters are escaped", nil)
+		return fault(op, chat.TooLarge, "the message is too long: with quotes and control characters escaped, it exceeds the frame size limit of 512 KiB", nil)
 	}
 	if len(m.Attachments) > chat.AttachmentsMax {
-		return fault(op, chat.TooLarge, "a message has at most 10 attachments", nil)
+		return fault(op, chat.TooLarge, "the message has too many attachments (limit: 10)", nil)
 	}
 	for i := range m.Attachments {
 		if code, msg := m.Attachments[i].Check(); code != chat.OK {
@@ -219,9 +219,9 @@ func (c *Client) dropOp(o *pending) {
 func contextError(ctx context.Context, op string) error {
 	cause := context.Cause(ctx)
 	if ctx.Err() == context.DeadlineExceeded {
-		return chat.Plain(op, chat.Timeout, "no answer in time; it may have been done", cause)
+		return chat.Plain(op, chat.Timeout, "timed out waiting for the server; the request may still have taken effect", cause)
 	}
-	return fault(op, chat.Canceled, "no answer before the caller's context ended; it may have been done", cause)
+	return fault(op, chat.Canceled, "canceled before the server responded; the request may still have taken effect", cause)
 }
 
 // clone keeps a small string without the frame that it points into.

@@ -93,12 +93,12 @@ func (o *pending) refusal(err *chat.Error, never bool) error {
 // timeoutError is what the caller of o gets at its deadline.
 func (o *pending) timeoutError() error {
 	if !o.mayBeAppended() {
-		return fault("send", chat.Unavailable, "no node took it in time; nothing was appended", nil)
+		return fault("send", chat.Unavailable, "timed out before any node accepted the message; it was not sent, so it is safe to retry", nil)
 	}
-	return fault("send", chat.Unavailable, "no answer in time; "+maybeAppended, nil)
+	return fault("send", chat.Unavailable, "timed out waiting for the server; "+maybeAppended, nil)
 }
 
-const maybeAppended = "it may have been appended: send it again with the same id"
+const maybeAppended = "the message may have been stored: resend it with the same ID to avoid a duplicate"
 
 // closedError is what o gets when the client is over. Some codes of that are those of a refusal,
 // too, and what a node may have got may be in the log.
@@ -107,7 +107,7 @@ func (o *pending) closedError(err error) error {
 	case !o.mayBeAppended(), code != chat.Forbidden && code != chat.Invalid:
 		return err
 	default:
-		return fault("send", chat.Unavailable, "the client is over; it may have been appended", err)
+		return fault("send", chat.Unavailable, "the client has stopped; the message may have been stored", err)
 	}
 }
 

@@ -125,14 +125,14 @@ func (c *Client) InCommon(ctx context.Context, user chat.UserID) ([]Common, erro
 // getPeople calls a route that has no frame, at any node that answers.
 func (c *Client) getPeople(ctx context.Context, op, path string, into any) error {
 	if !slices.Contains(c.Welcome().Features, "people") {
-		return fault(op, chat.Invalid, "this needs level 3, which the cluster does not use yet", nil)
+		return fault(op, chat.Invalid, "this request requires feature level 3: ask the operator to finalize the cluster upgrade", nil)
 	}
 	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {
 			return t.exchange(ctx, request{method: http.MethodGet, path: path}, func(_ *http.Response, body io.Reader) error {
 				b, err := io.ReadAll(io.LimitReader(body, peopleBytesMax))
 				if err == nil && json.Unmarshal(b, into) != nil {
-					return fault(op, chat.Invalid, "the answer is not that of a node", nil)
+					return fault(op, chat.Invalid, "cannot parse the response; check that the address belongs to a chatnode server", nil)
 				}
 				return err
 			})

@@ -13,12 +13,12 @@ import (
 
 // Causes of errors in private conversations, for errors.Is.
 var (
-	ErrLocked    = errors.New("this device has not been let in, or was removed")
-	ErrOutside   = errors.New("another member has to let you in first")
-	ErrNoKeys    = errors.New("they have to sign in with a current version first")
-	ErrWrongCode = errors.New("that is not the code")
+	ErrLocked    = errors.New("this device is not approved or was removed; approve it from another device or enter a recovery code")
+	ErrOutside   = errors.New("another member must readmit you to the conversation")
+	ErrNoKeys    = errors.New("the user has no encryption keys and must first sign in with an up-to-date client")
+	ErrWrongCode = errors.New("the code is incorrect")
 	// ErrRolledBack says that the service lacks changes of members or devices that this device has seen. See [Devices.AcceptRestore].
-	ErrRolledBack = errors.New("the service was restored from a backup, or it lies")
+	ErrRolledBack = errors.New("the server was restored from a backup, or its data was tampered with; ask the operator")
 )
 
 // Limits of what a client remembers of private conversations. Beyond, it begins again.
@@ -69,11 +69,11 @@ type room struct {
 // keyring gives the present one.
 func (c *Client) keyring(op string) (*keyring, error) {
 	if c.cfg.Keys == nil {
-		return nil, fault(op, chat.Forbidden, "private conversations need a place for the keys of this device: set Config.Keys", nil)
+		return nil, fault(op, chat.Forbidden, "private conversations require a key store for this device: set Config.Keys", nil)
 	}
 	hello := c.Welcome()
 	if !slices.Contains(hello.Features, "sealed") {
-		return nil, fault(op, chat.UnsupportedVer, "this service has no private conversations yet: its operator has to finalize the upgrade", nil)
+		return nil, fault(op, chat.UnsupportedVer, "this server does not support private conversations yet: ask the operator to finalize the cluster upgrade", nil)
 	}
 	for {
 		k := c.ring.Load()
@@ -121,7 +121,7 @@ func (k *keyring) log(user chat.UserID) *sealed.UserLog {
 // room gives a private conversation, with the device's own keys in order.
 func (c *Client) room(ctx context.Context, op string, conv chat.ConvID) (*room, error) {
 	if !chat.ValidConvID(conv) {
-		return nil, fault(op, chat.Invalid, "conv is no conversation id", nil)
+		return nil, fault(op, chat.Invalid, "missing or invalid conversation ID", nil)
 	}
 	k, err := c.keyring(op)
 	if err != nil {
@@ -188,23 +188,23 @@ func remember[K comparable, V any](cache map[K]V, key K, value V) {
 }
 
 func lockedError(op string) error {
-	return fault(op, chat.Forbidden, "private conversations cannot be used here", ErrLocked)
+	return fault(op, chat.Forbidden, "cannot use private conversations", ErrLocked)
 }
 
 // refusedBy turns what package sealed refuses to make into an error of this package.
 func refusedBy(op string, err error) error {
 	if missing, ok := errors.AsType[*sealed.MissingError](err); ok {
-		return fault(op, chat.NotFound, string(missing.User)+" cannot take part in private conversations yet", ErrNoKeys)
+		return fault(op, chat.NotFound, string(missing.User)+" cannot join private conversations yet", ErrNoKeys)
 	}
 	switch reason, _ := errors.AsType[sealed.Reason](err); reason {
 	case "":
 		return err
 	case sealed.ErrRole:
-		return fault(op, chat.Forbidden, "your role does not allow this", nil)
+		return fault(op, chat.Forbidden, "your role in this conversation does not allow this action", nil)
 	case sealed.ErrDevice:
-		return fault(op, chat.Forbidden, "this device does not count here", ErrOutside)
+		return fault(op, chat.Forbidden, "this device has no access to the conversation", ErrOutside)
 	case sealed.ErrFull:
-		return fault(op, chat.MemberLimit, "a private conversation has at most 500 members, and a user 32 devices", nil)
+		return fault(op, chat.MemberLimit, "limit reached: a private conversation can have at most 500 members, and a user at most 32 devices", nil)
 	}
-	return fault(op, chat.Invalid, "the other devices would not accept this", err)
+	return fault(op, chat.Invalid, "the change was not sent because other devices would reject it as invalid", err)
 }

@@ -77,7 +77,7 @@ func (d *Devices) NewRecoveryCode(ctx context.Context) (string, error) {
 	code, drawer := sealed.NewRecoveryCode(k.user)
 	err = k.change(ctx, op, func(own *sealed.UserLog) ([]sealed.Card, []sealed.DeviceID, error) {
 		if len(slices.DeleteFunc(own.Devices(), func(l sealed.Listed) bool { return !l.Recovery })) == sealed.CodesMax {
-			return nil, nil, fault(op, chat.MemberLimit, "you have two recovery codes: remove one first", nil)
+			return nil, nil, fault(op, chat.MemberLimit, "you already have the maximum of two recovery codes: remove one first", nil)
 		}
 		return []sealed.Card{drawer.Card(own, "")}, nil, nil
 	})
@@ -96,12 +96,12 @@ func (d *Devices) Recover(ctx context.Context, code string) error {
 	}
 	drawer, err := sealed.ParseRecoveryCode(k.user, code)
 	if err != nil {
-		return fault(op, chat.Invalid, "a recovery code has 7 groups of 4 characters; check each of them", ErrWrongCode)
+		return fault(op, chat.Invalid, "check the recovery code for typing errors (it has 7 groups of 4 characters)", ErrWrongCode)
 	}
 	return k.tell(ctx, op, func(own *sealed.UserLog, draw drawDevice) (sealed.Proposal, error) {
 		switch {
 		case !own.In(drawer.ID()):
-			return sealed.Proposal{}, fault(op, chat.Forbidden, "this code was removed, or belongs to another account", ErrWrongCode)
+			return sealed.Proposal{}, fault(op, chat.Forbidden, "this recovery code was removed or belongs to another account", ErrWrongCode)
 		case k.device != nil && own.In(k.device.ID()):
 			return sealed.Proposal{}, nil
 		}
@@ -124,11 +124,11 @@ func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress fu
 		for _, id := range ids {
 			switch now := own.Successor(id); { // so that renewing is no way to stay
 			case now == k.device.ID():
-				return nil, nil, fault(op, chat.Invalid, "a device cannot remove itself: do it on another one", nil)
+				return nil, nil, fault(op, chat.Invalid, "a device cannot remove itself: remove it from one of your other devices", nil)
 			case own.In(now) && !slices.Contains(gone, now):
 				gone = append(gone, now)
 			case !own.In(now) && !own.Gone(now):
-				return nil, nil, fault(op, chat.NotFound, id.String()+" is none of your devices", nil)
+				return nil, nil, fault(op, chat.NotFound, id.String()+" is not one of your devices", nil)
 			}
 		}
 		return nil, gone, nil
@@ -160,7 +160,7 @@ func (c *Client) privateConversations(ctx context.Context) (convs []chat.ConvID,
 			return convs, err
 		}
 		if f.Partial {
-			incomplete = fault("feed", chat.Unavailable, "some conversations could not be reached: try again", nil)
+			incomplete = fault("feed", chat.Unavailable, "some conversations are temporarily unavailable: try again", nil)
 		}
 		for _, row := range f.Rows {
 			if chat.IsPrivate(row.Conv) && row.Role >= chat.Writer && !row.Deleted {
@@ -196,7 +196,7 @@ func (d *Devices) Deny(ctx context.Context) error {
 	return k.tell(ctx, op, func(own *sealed.UserLog, _ drawDevice) (sealed.Proposal, error) {
 		switch {
 		case k.device == nil || !own.Replaced(k.device.ID()):
-			return sealed.Proposal{}, fault(op, chat.Invalid, "nobody has started anew in place of this device", nil)
+			return sealed.Proposal{}, fault(op, chat.Invalid, "there is no key reset to dispute: this device was not replaced by one", nil)
 		case own.Denied():
 			return sealed.Proposal{}, nil
 		}
@@ -235,10 +235,10 @@ func (d *Devices) AcceptRestore() error {
 	if k := d.c.ring.Load(); k != nil {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		k.spoilt = fault(op, chat.Conflict, "members and devices are read anew meanwhile: try again", nil)
+		k.spoilt = fault(op, chat.Conflict, "the member and device lists are being reloaded after a restore: try again", nil)
 	}
 	if err := d.c.cfg.Keys.Delete(knownName); err != nil {
-		return fault(op, chat.Invalid, "the files of this device cannot be changed", err)
+		return fault(op, chat.Invalid, "cannot update this device's key store", err)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ func (c *Client) Disclose(ctx context.Context, e *chat.Entry) (disclosed string,
 	const op = "disclose"
 	switch {
 	case e.Opened == nil:
-		return "", fault(op, chat.Invalid, "this entry has no private text", nil)
+		return "", fault(op, chat.Invalid, "cannot disclose this entry: it is not an encrypted message that this client decrypted", nil)
 	case e.Opened.Err != nil:
 		return "", e.Opened.Err
 	}
@@ -28,7 +28,7 @@ func (c *Client) Disclose(ctx context.Context, e *chat.Entry) (disclosed string,
 	err = r.locked(func() (err error) {
 		r.keys.Unlock(r.log(r.user))
 		if disclosed, err = r.keys.Disclose(&stored, r.log); err != nil {
-			return fault(op, chat.Invalid, "this entry has no text that can be read here", err)
+			return fault(op, chat.Invalid, "cannot disclose this entry because this device cannot decrypt it", err)
 		}
 		return nil
 	})

@@ -27,7 +27,7 @@ func (c *Client) uploadPrivate(ctx context.Context, u Upload) (chat.Attachment, 
 		return chat.Attachment{}, err
 	}
 	if len(u.Preview) > chat.PreviewBytesMax {
-		return chat.Attachment{}, fault(op, chat.TooLarge, "a preview has at most 128 KiB", nil)
+		return chat.Attachment{}, fault(op, chat.TooLarge, "the preview image is too large (limit: 128 KiB)", nil)
 	}
 	r, err := c.room(ctx, op, u.Conv)
 	if err != nil {
@@ -92,7 +92,7 @@ func (c *Client) downloadBlob(ctx context.Context, d Download, b chat.Blob) erro
 	if d.Have != nil {
 		var err error
 		if rest.skip, err = io.Copy(had, d.Have); err != nil {
-			return fault(op, chat.Invalid, "the start of the file cannot be read", err)
+			return fault(op, chat.Invalid, "cannot read the partial download to resume it", err)
 		}
 	}
 	opened := sealed.OpenFile(b.Key, size, rest)
@@ -104,7 +104,7 @@ func (c *Client) downloadBlob(ctx context.Context, d Download, b chat.Blob) erro
 	}
 	err := c.Download(ctx, stored)
 	if errors.Is(err, sealed.ErrMalformed) || err == nil && (opened.Close() != nil || !bytes.Equal(had.Sum(nil), rest.skipped.Sum(nil))) {
-		return fault(op, chat.Corrupt, "the bytes are not those that the message names: throw them away and download the file again", nil)
+		return fault(op, chat.Corrupt, "the downloaded file does not match the attachment's checksum: discard it and download it again", nil)
 	}
 	return err
 }

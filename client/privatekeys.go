@@ -95,7 +95,7 @@ func (c *Client) writable(ctx context.Context, op string, conv chat.ConvID, stal
 }
 
 func errRaces(op string) error {
-	return fault(op, chat.Busy, "the members or devices of this conversation change too fast: try again", nil)
+	return fault(op, chat.Busy, "the members or devices of this conversation kept changing during the request: try again", nil)
 }
 
 // mendLocked makes a key in the background if some member cannot read otherwise: at once if that is this one. If it is another,
@@ -110,7 +110,7 @@ func (r *room) mendLocked(nowMS int64) {
 			mono.Sleep(ctx, rand.N(r.c.cfg.BackoffMax))
 		}
 		if _, err := r.c.writable(ctx, opKeys, r.id, true); err != nil && ctx.Err() == nil {
-			r.c.log.Warn("a key that some cannot open was not replaced", "conv", r.id, "err", err)
+			r.c.log.Warn("failed to replace a conversation key that some members cannot decrypt", "conv", r.id, "err", err)
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -171,7 +171,8 @@ func (k *keyring) propose(op string, keys *sealed.Conv, plan sealed.Plan) (seale
 	members := usersOf(keys.Members())
 	for _, ch := range plan.Changes {
 		if ch.Role != chat.NoRole && !slices.Contains(members, ch.User) && k.log(ch.User).Denied() {
-			return sealed.Proposal{}, fault(op, chat.Forbidden, "somebody has started anew as "+string(ch.User)+", whose older device denies it", nil)
+			return sealed.Proposal{}, fault(op, chat.Forbidden,
+				"cannot add "+string(ch.User)+": their keys were reset, and one of their earlier devices disputes the reset", nil)
 		}
 	}
 	p, err := keys.NextKey(k.device, k.log, plan)
@@ -190,7 +191,7 @@ func (c *Client) createPrivate(ctx context.Context, n Conversation) (Created, er
 	if peer := chat.DirectPeer(n.Conv, r.user); peer != "" {
 		req.Kind, req.To, plan = chat.Direct, peer, sealed.Plan{Changes: []chat.Change{{User: peer, Role: chat.Writer}}}
 	} else if !chat.IsPrivateGroup(n.Conv) || n.Kind != chat.Group {
-		return Created{}, fault(op, chat.Invalid, "a private conversation is a group, or a direct one of the caller", nil)
+		return Created{}, fault(op, chat.Invalid, "a private conversation must be a group conversation, or a direct conversation that includes you", nil)
 	}
 	if len(n.Members) > chat.MembersPerCommand {
 		return Created{}, checkRequest(op, req)
@@ -286,7 +287,7 @@ type Privacy struct {
 func (c *Client) Privacy(ctx context.Context, conv chat.ConvID) (p Privacy, err error) {
 	const op = "privacy"
 	if !chat.IsPrivate(conv) {
-		return p, fault(op, chat.Invalid, "this conversation is not private", nil)
+		return p, fault(op, chat.Invalid, "this conversation is not private (end-to-end encrypted)", nil)
 	}
 	r, err := c.room(ctx, op, conv)
 	if err != nil {

@@ -48,7 +48,7 @@ func (c *Client) readLogs(ctx context.Context, logs ...*keyLog) error {
 			return err
 		}
 		if len(r.Logs) != len(some) {
-			return fault(opKeys, chat.Corrupt, "the node has answered with other logs than it was asked for", nil)
+			return fault(opKeys, chat.Corrupt, "the server returned a different number of key logs than requested", nil)
 		}
 		logs = slices.Clone(logs[len(some):])
 		moved := false
@@ -93,7 +93,7 @@ func (l *keyLog) take(page *wire.KeyLog) (done bool, err error) {
 	}
 	for _, e := range page.Entries {
 		if e.Seq <= l.After || len(l.entries) == logEntriesMax {
-			return false, fault(opKeys, chat.Corrupt, "a log of members or devices is not in ascending order, or has no end", nil)
+			return false, fault(opKeys, chat.Corrupt, "the server returned a key log that is out of order or too long", nil)
 		}
 		l.After, l.entries = e.Seq, append(l.entries, keyEntry{e, boxes[e.Seq]})
 	}
@@ -136,7 +136,7 @@ func (k *keyring) readUsers(ctx context.Context, users ...chat.UserID) error {
 
 func (k *keyring) skipped(conv chat.ConvID, seq chat.Seq, why error) {
 	if why != nil {
-		k.c.log.Warn("a statement does not count", "conv", conv, "seq", seq, "err", why)
+		k.c.log.Warn("skipping an invalid statement in a key log", "conv", conv, "seq", seq, "err", why)
 	}
 }
 
@@ -161,7 +161,7 @@ func (r *room) sync(ctx context.Context) error {
 		case !missing:
 			return err
 		case time.Since(began) > r.c.cfg.SendTimeout:
-			return fault(opKeys, chat.Unavailable, "the service holds back what "+string(r.id)+" depends on", err)
+			return fault(opKeys, chat.Unavailable, "the server did not return all the device keys needed for "+string(r.id)+" in time", err)
 		case !r.c.pause(ctx, attempt):
 			return contextError(ctx, opKeys)
 		}
@@ -227,7 +227,7 @@ func readKnown(store KeyStore) (knownStates, error) {
 		err = json.Unmarshal(bytes.TrimPrefix(b, []byte("\ufeff")), &known)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fault(opKeys, chat.Invalid, knownName+" among the files of this device cannot be read; it may be deleted", err)
+		return nil, fault(opKeys, chat.Invalid, knownName+" in this device's key store is unreadable (you can delete it)", err)
 	}
 	if known == nil {
 		known = make(knownStates)
@@ -240,7 +240,7 @@ func (k *keyring) witness(conv chat.ConvID, number uint32, stateAt func(uint32) 
 	state := func(number uint32) knownState { return knownState{number, hex.EncodeToString(new(stateAt(number))[:])} }
 	was, ok := k.known[conv]
 	if ok && was != state(was.Number) {
-		k.spoilt = fault(opKeys, chat.Conflict, "the log "+string(conv)+" is not as this device has seen it", ErrRolledBack)
+		k.spoilt = fault(opKeys, chat.Conflict, "the key log "+string(conv)+" differs from what this device saw earlier", ErrRolledBack)
 		return false
 	}
 	if number > was.Number {
@@ -265,7 +265,7 @@ func (k *keyring) saveKnown(grown bool) error {
 		err = k.c.cfg.Keys.Put(knownName, b)
 	}
 	if err != nil { // it only shows lies sooner: a full disk should not end the conversations
-		k.c.log.Warn("the newest states of keys were not kept", "err", err)
+		k.c.log.Warn("failed to save the latest key log states in the key store", "err", err)
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func deviceName(id sealed.DeviceID) string {
 func (k *keyring) newDevice() (*sealed.Device, error) {
 	d := sealed.NewDevice(k.user)
 	if err := k.c.cfg.Keys.Put(deviceName(d.ID()), []byte(d.Export()+"\n")); err != nil {
-		return nil, fault(opKeys, chat.Invalid, "the files of this device cannot be stored", err)
+		return nil, fault(opKeys, chat.Invalid, "cannot save this device's keys in the key store", err)
 	}
 	return d, nil
 }
@@ -41,14 +41,14 @@ func (k *keyring) newDevice() (*sealed.Device, error) {
 // discard deletes a key pair that is of no use. One that stays does no harm.
 func (k *keyring) discard(d *sealed.Device) {
 	if err := k.c.cfg.Keys.Delete(deviceName(d.ID())); err != nil {
-		k.c.log.Warn("old keys of this device were not deleted", "err", err)
+		k.c.log.Warn("failed to delete this device's old keys from the key store", "err", err)
 	}
 }
 
 func (k *keyring) storedDevices() (all []*sealed.Device, err error) {
 	names, err := k.c.cfg.Keys.Names()
 	if err != nil {
-		return nil, fault(opKeys, chat.Invalid, "the files of this device cannot be read", err)
+		return nil, fault(opKeys, chat.Invalid, "cannot list this device's key store", err)
 	}
 	for _, name := range names {
 		if !strings.HasPrefix(name, devicePrefix) || !strings.HasSuffix(name, deviceSuffix) {
@@ -63,7 +63,7 @@ func (k *keyring) storedDevices() (all []*sealed.Device, err error) {
 		case err == nil:
 			all = append(all, d)
 		case !errors.Is(err, fs.ErrNotExist): // else another process has just deleted it
-			return nil, fault(opKeys, chat.Invalid, name+" among the files of this device cannot be read; without it the device has to be let in again", err)
+			return nil, fault(opKeys, chat.Invalid, name+" in this device's key store is unreadable (if you delete it, the device must be approved again)", err)
 		}
 	}
 	return all, nil
@@ -126,7 +126,7 @@ func (k *keyring) prepare(ctx context.Context, now bool) error {
 		return sealed.Proposal{}, nil
 	})
 	if code := chat.CodeOf(err); !first && (code == chat.RateLimited || code == chat.TooLarge || code == chat.Forbidden) {
-		k.c.log.Warn("the keys of this device were not renewed", "err", err)
+		k.c.log.Warn("failed to renew this device's keys", "err", err)
 	} else if err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.User
 func (k *keyring) confirm(op string, done func() bool) error {
 	return k.locked(func() error {
 		if !done() {
-			return fault(op, chat.Corrupt, "the service has acknowledged this, but its log says otherwise: take it as not done", nil)
+			return fault(op, chat.Corrupt, "the server acknowledged the change, but the key log does not contain it: treat the change as not applied", nil)
 		}
 		return nil
 	})

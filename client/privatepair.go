@@ -21,7 +21,7 @@ const (
 
 // errPairBroken is never answered by beginning again unasked: each attempt gives a lying service one guess at the code.
 func errPairBroken() error {
-	return fault(opPair, chat.Conflict, "the other device has given up, or the code was wrong: begin again on both", nil)
+	return fault(opPair, chat.Conflict, "device approval failed because the other device canceled or the code was wrong: start again on both devices", nil)
 }
 
 // AskToBeLetIn has this device let in by another one of the user, which calls [Devices.Await]. Once that waits, show is called with
@@ -134,13 +134,13 @@ func (d *Devices) Await(ctx context.Context) (*Guest, error) {
 func (g *Guest) LetIn(ctx context.Context, typed string) (id sealed.DeviceID, err error) {
 	card, err := g.host.Accept(g.third, typed)
 	if err != nil {
-		err = fault(opPair, chat.Forbidden, "nothing was let in; if the new device says otherwise, sign out there", ErrWrongCode)
+		err = fault(opPair, chat.Forbidden, "the device was not approved (if the new device claims that it was, sign out on that device)", ErrWrongCode)
 	} else {
 		id = card.ID(g.keys.user)
 		err = g.keys.change(ctx, opPair, func(*sealed.UserLog) ([]sealed.Card, []sealed.DeviceID, error) { return []sealed.Card{card}, nil, nil })
 	}
 	if failed := g.keys.c.putPairing(ctx, nil); failed != nil {
-		g.keys.c.log.Warn("the new device was not told of the end", "err", failed)
+		g.keys.c.log.Warn("failed to notify the new device that the approval attempt is finished", "err", failed)
 	}
 	return id, err
 }

@@ -50,7 +50,7 @@ func (c *Client) openPage(ctx context.Context, conv chat.ConvID, p Page) (Page, 
 			e.Body, e.Opened = e.Opened.Stored, nil
 		}
 		if e.Seq == 0 || i > 0 && e.Seq <= p.Entries[i-1].Seq {
-			return Page{}, fault(opOpen, chat.Corrupt, "a page is not in ascending order", nil)
+			return Page{}, fault(opOpen, chat.Corrupt, "the entries of a history page are not in ascending order", nil)
 		}
 	}
 	in := &reading{room: r, entries: slices.Concat(p.Entries, editsOf(&p))}
@@ -120,7 +120,7 @@ func (in *reading) cover(ctx context.Context) error {
 	if err := in.sync(ctx); err != nil || covered() {
 		return err
 	}
-	return fault(opOpen, chat.Corrupt, "the service shows entries that its log of members does not know", nil)
+	return fault(opOpen, chat.Corrupt, "history verification failed: the server returned entries that the conversation's key log does not cover", nil)
 }
 
 // decrypt opens the texts. A writer's log is read again if it lacks his device, which may be new.
@@ -209,13 +209,13 @@ func (in *reading) unreadable(why error) error {
 	case why == nil:
 		return nil
 	case !errors.Is(why, sealed.ErrNoSecret):
-		return fault(opOpen, chat.Corrupt, "this text does not count", why)
+		return fault(opOpen, chat.Corrupt, "this message failed verification", why)
 	case in.device == nil:
 		return lockedError(opOpen)
 	case !in.keys.Reaches(in.device, in.log(in.user)):
 		return refusedBy(opOpen, sealed.ErrDevice)
 	}
-	return fault(opOpen, chat.Forbidden, "this text cannot be read here", why)
+	return fault(opOpen, chat.Forbidden, "this message cannot be decrypted", why)
 }
 
 // structureTitle writes a structure as the title of an open entry has it, for programs that pass entries on as JSON.

@@ -58,7 +58,7 @@ func (r *room) changedBefore(ctx context.Context, id chat.ClientID, changes []ch
 	case !found || id.IsZero():
 		return chat.Ack{}, nil
 	case !made.is(changes):
-		return chat.Ack{}, fault("members", chat.Conflict, "this id was used for another change", nil)
+		return chat.Ack{}, fault("members", chat.Conflict, "this request ID was already used for a different membership change: use a new ID", nil)
 	}
 	reply, err := r.c.do(ctx, &wire.ProofRequest{Header: in(r.id), FromSize: made.ack.Seq, Size: made.ack.Seq})
 	if err != nil {

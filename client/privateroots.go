@@ -53,7 +53,7 @@ func (r *room) follow(ctx context.Context, entries []chat.Entry) error {
 			}
 		}
 		if !same {
-			return fault(opOpen, chat.Corrupt, "the service shows another history of "+string(r.id)+" than before", nil)
+			return fault(opOpen, chat.Corrupt, "history verification failed: the history of "+string(r.id)+" differs from what the server returned earlier", nil)
 		}
 		if r.extend(was, last, tree, run) {
 			return nil
@@ -99,7 +99,7 @@ func (r *room) treeBefore(ctx context.Context, seq chat.Seq) (merkle.Range, erro
 	}
 	tree, ok := merkle.Restore(uint64(seq-1), peaks)
 	if !ok {
-		return tree, fault(opOpen, chat.Corrupt, "the proof is of another entry or size", nil)
+		return tree, fault(opOpen, chat.Corrupt, "the server returned a proof for the wrong entry or tree size", nil)
 	}
 	return tree, nil
 }

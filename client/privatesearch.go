@@ -43,14 +43,14 @@ func parseTerms(query string, zone *time.Location) (t terms, err error) {
 			if words := strings.Fields(regexp.QuoteMeta(strings.Trim(part, `"“”„‟«»「」『』`))); len(words) > 0 {
 				word, err := regexp.Compile(`(?i)` + strings.Join(words, `\s+`))
 				if err != nil {
-					return t, fault("search", chat.InvalidUTF8, "the query is not UTF-8", nil)
+					return t, fault("search", chat.InvalidUTF8, "the search query is not valid UTF-8", nil)
 				}
 				t.words = append(t.words, word)
 			}
 		}
 	}
 	if len(t.words)+len(t.senders) == 0 && t.afterMS == 0 && t.beforeMS == 0 {
-		return t, fault("search", chat.Invalid, "give a word to look for", nil)
+		return t, fault("search", chat.Invalid, "the search query is empty: enter at least one word or filter", nil)
 	}
 	return t, nil
 }
@@ -113,7 +113,7 @@ func (c *Client) searchPrivate(ctx context.Context, q SearchQuery, zone *time.Lo
 	}
 	before, err := strconv.ParseUint(cmp.Or(q.Before, strconv.FormatUint(uint64(info.Head+1), 10)), 10, 64)
 	if err != nil {
-		return found, fault("search", chat.Invalid, "before is not what an earlier page has given", nil)
+		return found, fault("search", chat.Invalid, "invalid Before cursor: use the value from the previous page of results", nil)
 	}
 	at, limit := chat.Seq(before), min(cmp.Or(max(q.Limit, 0), searchHits), wire.HitsMax)
 	for pages := 0; pages < searchPagesMax && len(found.Hits) < limit; pages++ {
@@ -122,7 +122,7 @@ func (c *Client) searchPrivate(ctx context.Context, q SearchQuery, zone *time.Lo
 			return wire.Found{}, err
 		}
 		if n := len(page.Entries); page.From >= at || n > 0 && page.Entries[n-1].Seq >= at {
-			return wire.Found{}, fault("search", chat.Corrupt, "the service answers with other entries than it was asked for", nil)
+			return wire.Found{}, fault("search", chat.Corrupt, "the server returned entries outside the requested range", nil)
 		}
 		for _, e := range slices.Backward(page.Entries) {
 			if len(found.Hits) == limit {

@@ -32,7 +32,7 @@ func (c *Client) Proof(ctx context.Context, req wire.ProofRequest) (wire.ProofRe
 func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) error {
 	const op = "verify entry"
 	if e.Seq < 1 || e.Seq > trusted.Size {
-		return fault(op, chat.Invalid, "the trusted root does not reach to the entry", nil)
+		return fault(op, chat.Invalid, "the trusted root does not cover this entry: get a later root with VerifyGrowth", nil)
 	}
 	if e.Type == 0 {
 		return errUnknownType(op)
@@ -43,11 +43,11 @@ func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) e
 	}
 	p := &r.Proof
 	if p.Seq != e.Seq || p.Size != trusted.Size {
-		return fault(op, chat.Corrupt, "the proof is of another entry or size", nil)
+		return fault(op, chat.Corrupt, "the server returned a proof for the wrong entry or tree size", nil)
 	}
 	leaf := chat.LeafHash(e)
 	if err := merkle.VerifyInclusion(leaf, uint64(e.Seq-1), uint64(p.Size), p.Path, trusted.Hash); err != nil {
-		return fault(op, chat.Corrupt, "the entry is not in the tree of that root", err)
+		return fault(op, chat.Corrupt, "history verification failed: the entry is not in the Merkle tree of the trusted root", err)
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) e
 // errUnknownType is for an entry of a type that came after this program: its leaf
 // cannot be computed, which says nothing against who gave it.
 func errUnknownType(op string) error {
-	return fault(op, chat.UnsupportedVer, "the entry has a type that this version does not know", nil)
+	return fault(op, chat.UnsupportedVer, "cannot verify an entry of an unknown type: upgrade the client", nil)
 }
 
 // VerifyGrowth asks for the proof that the tree of trusted is a prefix of the
@@ -64,13 +64,13 @@ func errUnknownType(op string) error {
 func (c *Client) VerifyGrowth(ctx context.Context, conv chat.ConvID, trusted Root) (Root, error) {
 	const op = "verify growth"
 	if !chat.ValidConvID(conv) || trusted.Size < 1 {
-		return Root{}, fault(op, chat.Invalid, "give a conversation id, and the root of at least one entry", nil)
+		return Root{}, fault(op, chat.Invalid, "a valid conversation ID and a trusted root that covers at least one entry are required", nil)
 	}
 	r, err := c.doAs(ctx, op, &wire.ProofRequest{Header: in(conv), FromSize: trusted.Size})
 	if chat.CodeOf(err) == chat.Invalid {
 		// A node calls a size invalid that it has never had.
 		if p, perr := c.history(ctx, Query{Conv: conv, Limit: 1}); perr == nil && p.Head < trusted.Size {
-			return Root{}, fault(op, chat.Corrupt, "the history is shorter than it was", err)
+			return Root{}, fault(op, chat.Corrupt, "history verification failed: the conversation has fewer entries than the trusted root covers", err)
 		}
 	}
 	if err != nil {
@@ -78,10 +78,10 @@ func (c *Client) VerifyGrowth(ctx context.Context, conv chat.ConvID, trusted Roo
 	}
 	p := &r.Proof
 	if p.FromSize != trusted.Size || p.Size < trusted.Size {
-		return Root{}, fault(op, chat.Corrupt, "the proof is of other sizes", nil)
+		return Root{}, fault(op, chat.Corrupt, "the server returned a consistency proof for the wrong tree sizes", nil)
 	}
 	if err := merkle.VerifyConsistency(uint64(trusted.Size), uint64(p.Size), trusted.Hash, p.Root, p.Path); err != nil {
-		return Root{}, fault(op, chat.Corrupt, "the history was rewritten: the old root is no prefix of the new one", err)
+		return Root{}, fault(op, chat.Corrupt, "the history was rewritten: the current root does not extend the trusted root", err)
 	}
 	return Root{Size: p.Size, Hash: p.Root}, nil
 }
@@ -103,7 +103,7 @@ func NewTree(conv chat.ConvID) *Tree { return &Tree{conv: conv} }
 // Add takes the next entry.
 func (t *Tree) Add(e *chat.Entry) error {
 	if e.Conv != t.conv || uint64(e.Seq) != t.tree.Size()+1 {
-		return fault("tree", chat.Invalid, "not the next entry of the conversation", nil)
+		return fault("tree", chat.Invalid, "the entry is not the next one in this conversation: add entries in order, starting at sequence number 1", nil)
 	}
 	if e.Type == 0 {
 		return errUnknownType("tree")
@@ -121,10 +121,10 @@ func (t *Tree) Root() Root { return Root{Size: chat.Seq(t.tree.Size()), Hash: t.
 func (t *Tree) Check(r Root) error {
 	size := t.tree.Size()
 	if uint64(r.Size) > size || uint64(r.Size)+treeRoots <= size || r.Size == 0 {
-		return fault("tree", chat.Behind, "that size is not at hand", nil)
+		return fault("tree", chat.Behind, "no root is available for that size: the tree keeps the roots of only the last 256 entries added", nil)
 	}
 	if t.roots[uint64(r.Size)%treeRoots] != r.Hash {
-		return fault("tree", chat.Corrupt, "the history differs from the one read", nil)
+		return fault("tree", chat.Corrupt, "history verification failed: the root does not match the entries that were read", nil)
 	}
 	return nil
 }

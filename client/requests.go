@@ -57,7 +57,7 @@ func (c *Client) submit(ctx context.Context, req wire.Request) (wire.Reply, erro
 func (c *Client) Create(ctx context.Context, n Conversation) (Created, error) {
 	n.Kind = cmp.Or(n.Kind, chat.Group)
 	if n.MembersMax < 0 {
-		return Created{}, fault("create", chat.Invalid, "a conversation cannot have less than no members", nil)
+		return Created{}, fault("create", chat.Invalid, "MembersMax must not be negative", nil)
 	}
 	if chat.IsPrivate(n.Conv) {
 		return c.createPrivate(ctx, n)
@@ -214,7 +214,7 @@ func (c *Client) ReadAll(ctx context.Context, conv chat.ConvID, after chat.Seq, 
 		}
 		for _, e := range p.Entries {
 			if e.Seq <= after {
-				return fault("history", chat.Corrupt, "a page is not in ascending order", nil)
+				return fault("history", chat.Corrupt, "the entries of a history page are not in ascending order", nil)
 			}
 			after = e.Seq
 			if !each(e) {

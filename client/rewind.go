@@ -26,13 +26,13 @@ type RewoundError struct {
 
 func (e *RewoundError) Error() string {
 	if e.Conv == "" {
-		return "the list of conversations has to be read anew"
+		return "reload the conversation list"
 	}
-	return fmt.Sprintf("entries %d to %d of %s are gone, and their numbers are given again", e.Common+1, e.Seen, e.Conv)
+	return fmt.Sprintf("entries %d to %d of %s were lost, and their sequence numbers will be reused", e.Common+1, e.Seen, e.Conv)
 }
 
 func (e *RewoundError) fault(op string) error {
-	return fault(op, chat.Conflict, "the service was restored to an earlier state", e)
+	return fault(op, chat.Conflict, "the server was restored from a backup", e)
 }
 
 // position is how far a client knows a conversation.
@@ -107,12 +107,12 @@ func (c *Client) isOtherCluster(id string) bool {
 	return c.stats.Connects > 1 && (was != "" || strings.HasSuffix(id, "-r"))
 }
 
-const seqInDoubt = "the service was restored meanwhile, and that seq may be another entry's now"
+const seqInDoubt = "the server was restored from a backup, so the sequence number may now refer to a different entry: reload the conversation"
 
 // doubt is called under the lock when another cluster answers, before anything is written to it. Subscriptions stay closed
 // until their conversations are compared.
 func (c *Client) doubt(ctx context.Context) {
-	c.log.Warn("another cluster answers: the service was restored", "cluster", c.cluster)
+	c.log.Warn("the cluster ID changed: the server was restored from a backup", "cluster", c.cluster)
 	for _, k := range c.calls {
 		if k.done != nil && namesEntries(k.req) {
 			k.done(nil, fault(k.op, chat.Conflict, seqInDoubt, nil))
@@ -155,7 +155,7 @@ func (c *Client) failSendsThatNameEntries() {
 		if o.msg.Target != 0 || o.msg.Forward != (wire.Source{}) {
 			why := seqInDoubt
 			if o.mayBeAppended() {
-				why += "; it may have been appended before"
+				why += "; the message may have been stored before the restore"
 			}
 			failed = append(failed, finished{done: o.done, err: fault("send", chat.Conflict, why, nil)})
 			c.dropOp(o)
@@ -211,7 +211,7 @@ func (c *Client) settle(r *RewoundError, s *Subscription, acked []acknowledged) 
 	}
 	c.mu.Unlock()
 	if r.Common < r.Seen {
-		c.log.Warn("the service has lost entries", "conv", r.Conv, "common", r.Common, "seen", r.Seen)
+		c.log.Warn("the server lost entries in a restore from backup", "conv", r.Conv, "common", r.Common, "seen", r.Seen)
 		if c.cfg.OnRewound != nil {
 			c.cfg.OnRewound(r)
 		}

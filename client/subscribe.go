@@ -71,7 +71,7 @@ func (c *Client) SubscribeFunc(conv chat.ConvID, from chat.Seq, handler func([]c
 func (c *Client) subscribe(s *Subscription) (*Subscription, error) {
 	const op = "subscribe"
 	if !chat.ValidConvID(s.conv) {
-		return nil, fault(op, chat.Invalid, "conv is no conversation id", nil)
+		return nil, fault(op, chat.Invalid, "missing or invalid conversation ID", nil)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -79,9 +79,9 @@ func (c *Client) subscribe(s *Subscription) (*Subscription, error) {
 	case c.failed != nil:
 		return nil, c.failed
 	case c.subs[s.conv] != nil:
-		return nil, fault(op, chat.Exists, "the conversation is subscribed to by this client already", nil)
+		return nil, fault(op, chat.Exists, "this client is already subscribed to the conversation: close that subscription first", nil)
 	case len(c.subs) >= c.cfg.SubscriptionMax:
-		return nil, fault(op, chat.Busy, fmt.Sprintf("a client has at most %d subscriptions", c.cfg.SubscriptionMax), nil)
+		return nil, fault(op, chat.Busy, fmt.Sprintf("too many subscriptions (limit: %d): close some, or raise Config.SubscriptionMax", c.cfg.SubscriptionMax), nil)
 	}
 	s.c, s.changed, s.answered = c, make(chan struct{}, 1), make(chan struct{}, 1)
 	c.subs[s.conv] = s

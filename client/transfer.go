@@ -129,7 +129,7 @@ func (t *transfer) retry(ctx context.Context, err error) error {
 	case !typed || !retryable(code) || mono.Since(t.moved) > t.c.cfg.SendTimeout:
 		return err
 	}
-	t.c.log.Info("a transfer is tried again", "op", t.op, "err", err)
+	t.c.log.Info("retrying an HTTP request after an error", "op", t.op, "err", err)
 	t.at = (t.at + 1) % int64(len(t.bases))
 	return t.pause(ctx, retryAfter(err))
 }
@@ -164,8 +164,8 @@ type request struct {
 }
 
 var (
-	errStalled  = errors.New("nothing moved for too long")
-	errProxy413 = errors.New("a proxy before the node refuses requests of this size")
+	errStalled  = errors.New("the transfer stalled and timed out")
+	errProxy413 = errors.New("a proxy in front of the server rejects requests of this size; raise its request body limit")
 )
 
 // exchange makes one request, and gives a successful answer to read. The body that read gets fails when the node
@@ -219,7 +219,7 @@ func (t *transfer) call(ctx context.Context, r request, out any) error {
 	return t.exchange(ctx, r, func(_ *http.Response, body io.Reader) error {
 		b, err := io.ReadAll(io.LimitReader(body, answerBytesMax))
 		if err == nil && out != nil && json.Unmarshal(b, out) != nil {
-			return fault(t.op, chat.Invalid, "what answers at "+t.bases[t.at]+" is no chatnode", nil)
+			return fault(t.op, chat.Invalid, "unexpected response from "+t.bases[t.at]+"; check that this is a chatnode server", nil)
 		}
 		return err
 	})
@@ -231,9 +231,9 @@ func (t *transfer) bearer(ctx context.Context) (string, error) {
 	}
 	token, err := t.c.tokens(ctx)
 	if code := chat.CodeOf(err); code == chat.Unauthenticated || code == chat.Forbidden {
-		return "", fault(t.op, code, "the token source failed", err)
+		return "", fault(t.op, code, "cannot get a token from the token source", err)
 	} else if err != nil {
-		return "", fault(t.op, chat.Unavailable, "the token source failed", err)
+		return "", fault(t.op, chat.Unavailable, "cannot get a token from the token source", err)
 	}
 	t.token.Store(&token)
 	return token, nil
@@ -251,14 +251,14 @@ func (t *transfer) refusal(base string, resp *http.Response, body io.Reader) err
 		e.RetryAfter = time.Duration(min(p.RetryAfterMS, retryAfterMaxMS)) * time.Millisecond
 		return e
 	}
-	said := fmt.Sprintf("%s answered %d", base, resp.StatusCode)
+	said := fmt.Sprintf("%s returned HTTP status %d", base, resp.StatusCode)
 	switch status := resp.StatusCode; {
 	case status == http.StatusRequestEntityTooLarge:
 		return fault(t.op, chat.TooLarge, said, errProxy413)
 	case status >= 500, status == http.StatusRequestTimeout, status == http.StatusTooManyRequests:
 		return fault(t.op, chat.Unavailable, said, nil)
 	default:
-		return fault(t.op, chat.Invalid, said+": a proxy before the node has to pass /v1/files on", nil)
+		return fault(t.op, chat.Invalid, said+": check that the proxy in front of the server forwards all paths under /v1/, including /v1/files", nil)
 	}
 }
 

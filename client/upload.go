@@ -99,15 +99,15 @@ func (c *Client) checkUpload(u *Upload, a *chat.Attachment) error {
 	limit := c.Welcome().Limits.FileBytes
 	switch code, msg := a.Check(); {
 	case u.To != "" || !chat.ValidConvID(u.Conv):
-		return fault(op, chat.Invalid, "give either conv, a conversation id, or to, a user id", nil)
+		return fault(op, chat.Invalid, "set either Conv to a valid conversation ID or To to a user ID, not both", nil)
 	case u.Data == nil || u.Size < 0:
-		return fault(op, chat.Invalid, "give the data and its size", nil)
+		return fault(op, chat.Invalid, "the upload requires Data and a Size that is not negative", nil)
 	case code != chat.OK:
 		return fault(op, code, msg, nil)
 	case !c.KeepsFiles():
-		return fault(op, chat.UnsupportedVer, "this service keeps no files yet: its operator has to update all nodes and finalize the upgrade", nil)
+		return fault(op, chat.UnsupportedVer, "this server does not support file uploads yet: ask the operator to upgrade all nodes and finalize the upgrade", nil)
 	case limit > 0 && uint64(u.Size) > limit:
-		return fault(op, chat.TooLarge, fmt.Sprintf("the file has %d bytes, and this service takes at most %d", u.Size, limit), nil)
+		return fault(op, chat.TooLarge, fmt.Sprintf("the file is too large: it has %d bytes, and the server's limit is %d", u.Size, limit), nil)
 	}
 	return nil
 }
@@ -162,7 +162,7 @@ func (u *uploading) run(ctx context.Context) error {
 	}
 	sum, err := u.digest()
 	if err == nil && hex.EncodeToString(sum) != u.state.SHA256 {
-		return fault(u.op, chat.Conflict, "other bytes were uploaded under this id: upload the file under a new one", nil)
+		return fault(u.op, chat.Conflict, "a different file was already uploaded with this ID: upload the file with a new ID", nil)
 	}
 	return err
 }
@@ -199,7 +199,7 @@ func (u *uploading) step(ctx context.Context) error {
 		return err
 	}
 	if next.Offset < 0 || next.Offset > u.Size || r.body != nil && next.Offset <= from && next.SHA256 == "" {
-		return fault(u.op, chat.Unavailable, "the node took none of the bytes", nil)
+		return fault(u.op, chat.Unavailable, "the upload made no progress because the server accepted none of the data; try again", nil)
 	}
 	if next.Offset > u.furthest {
 		u.furthest, u.breaks = next.Offset, 0
@@ -283,7 +283,7 @@ func hashOf(ctx context.Context, data io.ReaderAt, size int64) ([]byte, error) {
 
 func unreadableFile(err error) error {
 	if errors.Is(err, io.EOF) {
-		return fault("upload", chat.Invalid, "the file is shorter than its size: it may have changed while it was read", nil)
+		return fault("upload", chat.Invalid, "the file is shorter than its declared size: it may have changed during the upload", nil)
 	}
-	return fault("upload", chat.Invalid, "the file cannot be read", err)
+	return fault("upload", chat.Invalid, "cannot read the file to upload", err)
 }

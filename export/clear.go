@@ -41,7 +41,7 @@ func (f *clearFile) log(user chat.UserID) *sealed.UserLog {
 func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 	ofUser := chat.KeyLogUser(t.Conv) != "" && t.Conv > f.tree.Conv && f.keys.Seen() == 0
 	if f.running || f.tree.Conv == f.Conv || t.Conv != f.Conv && !ofUser {
-		return nil, fmt.Errorf("the conversation %.100q cannot stand here", t.Conv)
+		return nil, fmt.Errorf("unexpected conversation %.100q at this position in the file", t.Conv)
 	}
 	if f.root, err = parseHash(t.Root); err != nil || t.Size == 0 {
 		return nil, errChanged
@@ -54,10 +54,10 @@ func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 // key takes an entry of the conversation that has made a key or changed members. The signatures of texts vouch for these.
 func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 	if f.running || f.tree.Conv == f.Conv || e.Seq <= f.keys.Seen() {
-		return nil, fmt.Errorf("entry %d cannot stand here", e.Seq)
+		return nil, fmt.Errorf("unexpected key entry %d at this position in the file", e.Seq)
 	}
 	if missing, ok := errors.AsType[*sealed.MissingError](f.keys.Add(e, "", f.log)); ok {
-		return nil, fmt.Errorf("entry %d names devices of %s that the file lacks", e.Seq, missing.User)
+		return nil, fmt.Errorf("entry %d refers to devices of %s that are missing from the file", e.Seq, missing.User)
 	}
 	return append(wire.AppendEntry([]byte(`{"type":"`+typeKey+`","entry":`), e), "}\n"...), nil
 }
@@ -66,7 +66,7 @@ func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 	leaves, ok := merkle.Restore(uint64(from-1), peaks)
 	if !ok || f.running || uint64(from) <= f.leaves.Size() || from > f.tree.Size {
-		return nil, fmt.Errorf("entries from %d on cannot stand here", from)
+		return nil, fmt.Errorf("unexpected or malformed run of entries starting at %d", from)
 	}
 	f.leaves, f.running = leaves, true
 	return line(hashLine{Type: typeRun, From: from, Proof: hexOf(peaks)}), nil
@@ -75,7 +75,7 @@ func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 // proof ends a run, and shows that the tree has grown from it.
 func (f *clearFile) proof(path []chat.Hash) ([]byte, error) {
 	if !f.running || merkle.VerifyConsistency(f.leaves.Size(), uint64(f.tree.Size), f.leaves.Root(), f.root, path) != nil {
-		return nil, errors.New("the entries before this line do not fit the root of their conversation: one of them was changed")
+		return nil, errors.New("the preceding entries do not match the conversation's Merkle root: an entry, the proof or the root was modified")
 	}
 	f.running = false
 	return line(hashLine{Type: typeProof, Proof: hexOf(path)}), nil
@@ -112,7 +112,7 @@ func isSealed(e *chat.Entry) bool {
 // entry takes the next entry of a run as the service has it, with what is disclosed of it.
 func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	if !f.running || uint64(e.Seq) != f.leaves.Size()+1 {
-		return nil, fmt.Errorf("entry %d of %s follows entry %d", e.Seq, f.tree.Conv, f.leaves.Size())
+		return nil, fmt.Errorf("entry %d of %s is out of sequence: the previous entry is %d", e.Seq, f.tree.Conv, f.leaves.Size())
 	}
 	f.leaves.Append(chat.LeafHash(e))
 	plain := appendEntryLine(nil, e, nil)
@@ -131,7 +131,7 @@ func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	}
 	t, err := f.keys.OpenDisclosed(e, disclosed, f.log)
 	if err != nil {
-		return nil, fmt.Errorf("the text of entry %d is not one that %.100q has signed there", e.Seq, e.Sender)
+		return nil, fmt.Errorf("the text of entry %d does not have a valid signature by its sender %.100q", e.Seq, e.Sender)
 	}
 	f.Signed++
 	more := line(struct {
@@ -141,7 +141,7 @@ func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	return append(append(open, ','), more[1:]...), nil
 }
 
-var errChanged = errors.New("the line was changed")
+var errChanged = errors.New("the line is malformed or was modified")
 
 // verify checks a line between the first and the last.
 func (f *clearFile) verify(b []byte, l *anyLine) error {
@@ -164,7 +164,7 @@ func (f *clearFile) verify(b []byte, l *anyLine) error {
 	case typeKey, typeEntry:
 		again, err = f.verifyEntry(l, more.Disclosed)
 	default:
-		return fmt.Errorf("a line of the type %.40q cannot stand here", l.Type)
+		return fmt.Errorf("unexpected line of type %.40q at this position in the file", l.Type)
 	}
 	if err == nil && !bytes.Equal(b, again) {
 		return errChanged
@@ -190,7 +190,7 @@ func (f *clearFile) verifyEntry(l *anyLine, disclosed string) ([]byte, error) {
 // whole says why the file cannot end here.
 func (f *clearFile) whole() error {
 	if f.running || f.tree.Conv != f.Conv {
-		return errors.New("the conversation, or the proof of its last entries, is missing")
+		return errors.New("the file is incomplete: the conversation, or the proof of its last entries, is missing")
 	}
 	return nil
 }

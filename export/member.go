@@ -40,7 +40,7 @@ type clearWriter struct {
 // device has opened them, and they ascend. Those that are appended meanwhile are left out.
 func (m *Member) Private(ctx context.Context, to io.Writer, conv chat.ConvID, entries iter.Seq2[chat.Entry, error]) (Summary, error) {
 	if !chat.IsPrivate(conv) {
-		return Summary{}, chat.E(op, chat.Invalid, "this conversation is not private", nil)
+		return Summary{}, chat.E(op, chat.Invalid, "this conversation is not private (end-to-end encrypted)", nil)
 	}
 	// In this order each has all that the one before depends on.
 	now, err := m.Device.Proof(ctx, wire.ProofRequest{Header: wire.Header{Conv: conv}, FromSize: 1})
@@ -82,7 +82,7 @@ func (m *Member) Private(ctx context.Context, to io.Writer, conv chat.ConvID, en
 // put writes a line that has passed its check.
 func (w *clearWriter) put(line []byte, err error) {
 	if err != nil && w.err == nil {
-		w.err = chat.E(op, chat.Corrupt, "the service shows what no export could prove: "+err.Error(), nil)
+		w.err = chat.E(op, chat.Corrupt, "cannot export because the data from the server failed verification: "+err.Error(), nil)
 	}
 	w.write(line)
 }

@@ -55,7 +55,7 @@ func Verify(r io.Reader) (Summary, error) {
 	}
 	switch err := lines.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return Summary{}, refusal(n, errors.New("it is longer than any line of an export"))
+		return Summary{}, refusal(n, errors.New("the line exceeds the maximum length of an export line (4 MiB)"))
 	case errors.Is(err, errCut), err == nil && !v.ended:
 		return Summary{}, refusal(n, errCut)
 	case err != nil:
@@ -64,7 +64,7 @@ func Verify(r io.Reader) (Summary, error) {
 	return v.Summary, nil
 }
 
-var errCut = errors.New("the file ends here, and not as an export does: it was cut off")
+var errCut = errors.New("the file is truncated: its end line is missing or incomplete")
 
 func refusal(line int, err error) error {
 	if _, typed := errors.AsType[*chat.Error](err); typed {
@@ -91,9 +91,9 @@ func (v *verifier) line(b []byte) error {
 	var l anyLine
 	switch {
 	case v.ended:
-		return errors.New("it follows the last line of the export")
+		return errors.New("unexpected data after the end line of the export")
 	case json.Unmarshal(b, &l) != nil:
-		return errors.New("it is no line of an export")
+		return errors.New("the line is not a valid JSON record of an export")
 	case v.clear != nil && l.Type != typeEnd:
 		return v.clear.verify(b, &l)
 	case l.Type == typeRow && v.User != "" && len(v.Trees) == 0:
@@ -105,26 +105,26 @@ func (v *verifier) line(b []byte) error {
 	case l.Type == typeEnd:
 		return v.end(b)
 	}
-	return fmt.Errorf("a line of the type %.40q cannot stand here", l.Type)
+	return fmt.Errorf("unexpected line of type %.40q at this position in the file", l.Type)
 }
 
 func (v *verifier) header(b []byte) error {
 	for _, mark := range []string{"\ufeff", "\xff\xfe", "\xfe\xff"} {
 		if bytes.HasPrefix(b, []byte(mark)) {
-			return errors.New("an editor or a shell has saved the file with a byte-order mark: take the original")
+			return errors.New("the file starts with a byte-order mark, probably added by an editor or a shell: verify the original file")
 		}
 	}
 	switch err := json.Unmarshal(b, &v.Header); {
 	case err != nil || v.Type != typeHeader:
-		return errors.New("this is no export of chatnode")
+		return errors.New("the file is not a chatnode export")
 	case bytes.HasSuffix(b, []byte("\r\n")):
-		return errors.New("the ends of the lines were changed to CRLF: take the original")
+		return errors.New("the line endings were converted to CRLF: verify the original file")
 	case v.Format > clearVersion:
-		return chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf("the file has format %d: verify it with a newer chatnode", v.Format), nil)
+		return chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf("unsupported export format %d: verify the file with a newer version of chatnode", v.Format), nil)
 	case v.Format == clearVersion && chat.IsPrivate(v.Conv) && chat.ValidConvID(v.Conv) && v.User == "" && bytes.Equal(b, line(v.Header)):
 		v.clear = newClearFile(&v.Summary)
 	case v.Format != version || v.By != "" || (v.Conv == "") == (v.User == "") || !bytes.Equal(b, line(v.Header)):
-		return errors.New("the header was changed")
+		return errors.New("the header is malformed or was modified")
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func (v *verifier) header(b []byte) error {
 func checkRow(b []byte) error {
 	r := row{Value: new(json.RawMessage)}
 	if json.Unmarshal(b, &r) != nil || !bytes.Equal(b, line(r)) {
-		return errors.New("the line of a row was changed")
+		return errors.New("the user data record is malformed or was modified")
 	}
 	return nil
 }
@@ -140,10 +140,10 @@ func checkRow(b []byte) error {
 func (v *verifier) tree(b []byte, t Tree) (err error) {
 	n := len(v.Trees)
 	if v.root, err = parseHash(t.Root); err != nil || t.Size == 0 || !chat.ValidConvID(t.Conv) || !bytes.Equal(b, treeLine(t)) {
-		return errors.New("the line of a conversation was changed")
+		return errors.New("the conversation record is malformed or was modified")
 	}
 	if v.Conv != "" && t.Conv != v.Conv || n > 0 && t.Conv <= v.Trees[n-1].Conv {
-		return fmt.Errorf("the conversation %s cannot stand here", t.Conv)
+		return fmt.Errorf("unexpected conversation %s at this position in the file", t.Conv)
 	}
 	v.Trees, v.last = append(v.Trees, t), 0
 	return nil
@@ -157,15 +157,15 @@ func (v *verifier) entry(b []byte, l *anyLine) error {
 	}
 	switch {
 	case err != nil || !bytes.Equal(b, v.again):
-		return errors.New("the line of an entry was changed")
+		return errors.New("the entry record is malformed or was modified")
 	case e.Seq <= v.last || e.Seq > t.Size || v.Conv != "" && e.Seq != v.last+1:
-		return fmt.Errorf("entry %d of %s follows entry %d", e.Seq, t.Conv, v.last)
+		return fmt.Errorf("entry %d of %s is out of sequence: the previous entry is %d", e.Seq, t.Conv, v.last)
 	case v.Conv != "":
 		v.leaves.Append(chat.LeafHash(&e))
 	case e.Sender != v.User:
-		return fmt.Errorf("entry %d of %s is not by the user of the export", e.Seq, t.Conv)
+		return fmt.Errorf("entry %d of %s was not sent by the exported user", e.Seq, t.Conv)
 	case merkle.VerifyInclusion(chat.LeafHash(&e), uint64(e.Seq-1), uint64(t.Size), proof, v.root) != nil:
-		return fmt.Errorf("entry %d of %s does not fit the root of its conversation: one of them was changed", e.Seq, t.Conv)
+		return fmt.Errorf("entry %d of %s does not match the conversation's Merkle root: the entry, its proof or the root was modified", e.Seq, t.Conv)
 	}
 	v.last = e.Seq
 	v.count(&e)
@@ -178,7 +178,7 @@ func parseEntry(conv chat.ConvID, l *anyLine) (e chat.Entry, proof []chat.Hash, 
 		return e, nil, err
 	}
 	if len(frame.Entries) != 1 {
-		return e, nil, errors.New("no entry")
+		return e, nil, errors.New("the line does not contain exactly one entry")
 	}
 	proof, err = parseHashes(l.Proof)
 	return frame.Entries[0], proof, err
@@ -209,12 +209,12 @@ func (v *verifier) end(b []byte) error {
 		}
 	case v.Conv == "":
 	case len(v.Trees) == 0 || v.last != v.Trees[0].Size:
-		return fmt.Errorf("the entries after %d are missing", v.last)
+		return fmt.Errorf("the entries after entry %d are missing from the file", v.last)
 	case v.leaves.Root() != v.root:
-		return errors.New("the entries before this line do not give the root of the conversation: one of them, or the root, was changed")
+		return errors.New("the preceding entries do not match the conversation's Merkle root: an entry or the root was modified")
 	}
 	if !bytes.Equal(b, endLine(&v.Summary)) {
-		return errors.New("the checksum does not fit: the file was changed")
+		return errors.New("checksum mismatch: the file was modified")
 	}
 	return nil
 }

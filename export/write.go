@@ -62,7 +62,7 @@ func (w *writer) end() (Summary, error) {
 // Conversation writes all entries that a conversation has now.
 func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID) (Summary, error) {
 	if !chat.ValidConvID(id) {
-		return Summary{}, chat.E(op, chat.Invalid, "this is no id of a conversation", nil)
+		return Summary{}, chat.E(op, chat.Invalid, "invalid conversation ID", nil)
 	}
 	tree, err := c.tree(ctx, id)
 	if err != nil {
@@ -78,7 +78,7 @@ func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID
 // User writes what is kept of a user, and their entries in all conversations of which they are or were a member.
 func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summary, error) {
 	if !chat.ValidUserID(string(u)) {
-		return Summary{}, chat.E(op, chat.Invalid, "a user id is "+chat.UserIDRule, nil)
+		return Summary{}, chat.E(op, chat.Invalid, "invalid user ID: expected "+chat.UserIDRule, nil)
 	}
 	all, err := c.Accounts.Conversations(ctx, u)
 	if err != nil {
@@ -89,7 +89,7 @@ func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summar
 		return Summary{}, err
 	}
 	if len(all)+len(rows) == 0 {
-		return Summary{}, chat.E(op, chat.NotFound, "nothing is known of this user: chatnode user list has the ids", nil)
+		return Summary{}, chat.E(op, chat.NotFound, "no data was found for this user: run 'chatnode user list' to see the user IDs", nil)
 	}
 	w := c.begin(to, Header{User: u})
 	for _, r := range rows {
@@ -117,7 +117,7 @@ func (c *Cluster) tree(ctx context.Context, id chat.ConvID) (Tree, error) {
 		return Tree{}, err
 	}
 	if err != nil || len(newest.Entries) == 0 || deletes(&newest.Entries[0]) {
-		return Tree{}, chat.E(op, chat.NotFound, "there is no such conversation, or it was deleted", nil)
+		return Tree{}, chat.E(op, chat.NotFound, "the conversation does not exist or was deleted", nil)
 	}
 	p, err := router.Ask(ctx, c.Reader, reads.ProofQuery{Conv: id, All: true, Size: newest.Head})
 	return Tree{Conv: id, Size: p.Size, Root: hex.EncodeToString(p.Root[:])}, err
@@ -138,7 +138,7 @@ func (w *writer) entries(ctx context.Context, t Tree) error {
 			return err
 		}
 		if len(page.Entries) == 0 {
-			return chat.E(op, chat.Corrupt, "the conversation "+string(t.Conv)+" has fewer entries than its tree", nil)
+			return chat.E(op, chat.Corrupt, "the stored data is inconsistent: conversation "+string(t.Conv)+" has fewer entries than its Merkle tree", nil)
 		}
 		for i := range page.Entries {
 			if err := w.entry(ctx, t, &page.Entries[i]); err != nil {

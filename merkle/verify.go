@@ -3,7 +3,7 @@ package merkle
 import "errors"
 
 // ErrProof says that a proof does not show what it should.
-var ErrProof = errors.New("merkle: the proof does not hold")
+var ErrProof = errors.New("merkle: proof verification failed")
 
 // VerifyInclusion checks that leaf is the leaf number index of the tree of size
 // leaves with the given root (RFC 9162, section 2.1.3.2).

@@ -36,7 +36,9 @@ const (
 type MissingError struct{ User chat.UserID }
 
 // Error implements error.
-func (e *MissingError) Error() string { return "the devices of " + string(e.User) + " are missing" }
+func (e *MissingError) Error() string {
+	return "the device keys of " + string(e.User) + " are missing or out of date"
+}
 
 func encode(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 

@@ -26,20 +26,20 @@ func (c *Content) Check(typ chat.EntryType) (chat.Code, string) {
 	onlyText := c.ContentType == "" && len(c.Mentions) == 0 && c.Everyone == "" && len(c.Files) == 0
 	switch {
 	case typ == chat.Redact && (!onlyText || c.Text != ""), typ == chat.React && (!onlyText || len(c.Text) > chat.ReactionBytesMax):
-		return chat.Invalid, "a deletion has no content, and a reaction only an emoji"
+		return chat.Invalid, "a deletion must have no content, and a reaction must contain only an emoji"
 	case !utf8.ValidString(c.Text) || !utf8.ValidString(c.ContentType):
-		return chat.InvalidUTF8, "the text is not UTF-8"
+		return chat.InvalidUTF8, "the message text or content type is not valid UTF-8"
 	case utf8.RuneCountInString(c.Text) > chat.TextRunesMax, len(c.ContentType) > chat.ContentTypeMax:
-		return chat.TooLarge, "a text has at most 99,999 characters, and its content type 64"
+		return chat.TooLarge, "the message is too long (limits: 99,999 characters of text, 64 bytes of content type)"
 	case len(c.Mentions) > chat.MentionsMax, len(c.Files) > chat.AttachmentsMax:
-		return chat.TooLarge, "a message has at most 50 mentions and 10 attachments"
+		return chat.TooLarge, "the message has too many mentions or attachments (limits: 50 mentions, 10 attachments)"
 	case !c.Everyone.Valid(), slices.ContainsFunc(c.Mentions, func(u chat.UserID) bool { return !chat.ValidUserID(string(u)) }):
-		return chat.Invalid, "a mention names no user"
+		return chat.Invalid, "invalid mention: use a valid user ID, or all or here to mention everyone"
 	}
 	for i := range c.Files {
 		a := &c.Files[i]
 		if a.Sealed == nil || a.DurationMS > math.MaxUint32 {
-			return chat.Invalid, "an attachment in a private conversation is a file that was uploaded to it"
+			return chat.Invalid, "an attachment in a private conversation must be an encrypted file that was uploaded to that conversation"
 		}
 		if code, msg := a.Check(); code != chat.OK {
 			return code, msg

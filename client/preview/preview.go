@@ -42,8 +42,8 @@ const (
 
 // Errors of [Decode]. Such a file can still be sent, without a preview.
 var (
-	ErrFormat   = errors.New("it is no JPEG, PNG, GIF or WebP picture, or it is damaged")
-	ErrTooLarge = errors.New("the picture is too large to be decoded safely")
+	ErrFormat   = errors.New("the file is not a valid JPEG, PNG, GIF or WebP image")
+	ErrTooLarge = errors.New("the image is too large to decode safely")
 )
 
 // Picture is a decoded picture.

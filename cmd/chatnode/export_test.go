@@ -35,7 +35,7 @@ func TestExportCommands(t *testing.T) {
 	run(0, "entries: 2", "export", "conversation", "tea", tea)
 	run(1, "is there already", "export", "user", "ann", tea)
 	run(0, `"text":"hello"},"proof":["`, "export", "user", "ann", "-")
-	run(1, "no such conversation", "export", "conversation", "coffee", filepath.Join(dir, "coffee.jsonl"))
+	run(1, "conversation does not exist", "export", "conversation", "coffee", filepath.Join(dir, "coffee.jsonl"))
 	if left, _ := os.ReadDir(dir); len(left) != 1 {
 		t.Errorf("the directory has %v, want one file", left)
 	}
@@ -45,5 +45,5 @@ func TestExportCommands(t *testing.T) {
 	if err := os.WriteFile(tea, bytes.Replace(file, []byte("hello"), []byte("jello"), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	run(1, "was changed", "export", "verify", tea)
+	run(1, "was modified", "export", "verify", tea)
 }

@@ -99,7 +99,7 @@ func TestPrivateConversations(t *testing.T) {
 	c.WaitHealthy(t)
 	on := func(user string) *machine { return &machine{t, c, user, t.TempDir()} }
 	ann, bob, cas := on("ann"), on("bob"), on("cas")
-	ann.run(exitFailure, "bob cannot take part", "", "create", "plans", "--private", "--member", "bob")
+	ann.run(exitFailure, "bob cannot join", "", "create", "plans", "--private", "--member", "bob")
 	bob.ok("(this one)", "device")
 	cas.ok("(this one)", "device", "list")
 	ann.ok(notReviewed, "create", "plans", "--private", "--member", "bob,cas")

@@ -17,11 +17,11 @@ export class Calls {
     ask(request) {
         return new Promise((resolve, reject) => {
             if (this.calls.size >= callsMax)
-                throw new ChatError("busy", `at most ${callsMax} requests may wait for an answer`);
+                throw new ChatError("busy", `too many pending requests (limit: ${callsMax})`);
             const size = bytesOf(JSON.stringify(request), frameBytes);
             if (size > frameBytes - 64)
-                throw new ChatError("too_large", "the request does not fit into a frame of 512 KiB");
-            const late = () => this.drop(call, new ChatError("timeout", "no answer in time; it may have been done"));
+                throw new ChatError("too_large", "the request exceeds the size limit of 512 KiB");
+            const late = () => this.drop(call, new ChatError("timeout", "the request timed out; it may still have taken effect"));
             const timer = setTimeout(late, this.within);
             const call = { request, wired: false, refusals: 0, timer, pause: undefined, resolve, reject };
             this.calls.add(call);
@@ -45,7 +45,7 @@ export class Calls {
     }
     /** After a restore, the seq in a request may be another entry's. */
     restored() {
-        const error = new ChatError("conflict", "the service was restored to an earlier state");
+        const error = new ChatError("conflict", "the server was restored from a backup: reload the conversation");
         for (const call of this.calls)
             if (call.request["target"] || call.request["marks"])
                 this.drop(call, error);

@@ -44,14 +44,14 @@ export class Client {
         this.storage = storage ?? new MemoryStorage();
         const token = options.token ?? ((refused) => session.token(refused));
         if (!options.token && !session)
-            throw new ChatError("invalid", "give a token or a session");
+            throw new ChatError("invalid", "the token or session option is required");
         const WebSocket = options.WebSocket ?? globalThis.WebSocket;
         if (!WebSocket)
-            throw new ChatError("invalid", "there is no WebSocket here: give the class of the package ws as an option");
+            throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
         let sealer;
         this.sealed = async () => {
             if (!sealed)
-                throw new ChatError("invalid", "give the option sealed");
+                throw new ChatError("invalid", "private conversations require the sealed option");
             return (sealer ??= sealed(this)).catch((error) => {
                 sealer = undefined;
                 throw error;
@@ -131,9 +131,9 @@ export class Client {
     /** Delivers the entries of a conversation in order, each once. */
     subscribe(conv, options = {}) {
         if (this.subscriptions.has(conv))
-            throw new ChatError("exists", `there is a subscription to ${conv}: close it first`);
+            throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
         if (this.subscriptions.size >= subscriptionsMax)
-            throw new ChatError("busy", `at most ${subscriptionsMax} subscriptions`);
+            throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
         const changed = (gap) => {
             if (gap)
                 this.gaps++;
@@ -175,7 +175,7 @@ export class Client {
      */
     verify(conv, changed) {
         if (this.histories.has(conv))
-            throw new ChatError("exists", `${conv} is verified already: close that first`);
+            throw new ChatError("exists", `${conv} is already being verified: close that History first`);
         const left = () => this.histories.delete(conv);
         const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left);
         this.histories.set(conv, history);

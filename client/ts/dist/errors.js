@@ -29,7 +29,7 @@ export class ChatError extends Error {
 export class Rewound extends ChatError {
     common;
     constructor(common) {
-        super("conflict", "the service was restored to an earlier state");
+        super("conflict", "the server was restored from a backup: reload the conversation");
         this.common = common;
     }
 }
@@ -40,7 +40,7 @@ export function codeOfClose(n) {
 /** The error that a node's frame, or the body of an HTTP answer, tells of. */
 export function errorOf(frame) {
     const wait = Number(frame.retry_after_ms);
-    const text = frame.message ?? frame.detail ?? "the service refused this";
+    const text = frame.message ?? frame.detail ?? "the server rejected the request";
     return new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0);
 }
 /** Makes a ChatError of anything that was thrown. */

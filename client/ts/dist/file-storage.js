@@ -80,7 +80,7 @@ export class FileStorage {
             return [key.toString(), value];
         }
         catch (cause) {
-            throw new ChatError("corrupt", `${path} is damaged: put a copy in its place, or delete it`, 0, { cause });
+            throw new ChatError("corrupt", `${path} is corrupt: restore it from a backup, or delete it`, 0, { cause });
         }
     }
 }

@@ -22,14 +22,15 @@ export class Files {
     queue = [];
     constructor(nodes, { session, token }) {
         if (!token && !session)
-            throw new ChatError("invalid", "give a token or a session");
+            throw new ChatError("invalid", "the token or session option is required");
         this.nodes = nodes instanceof Nodes ? nodes : new Nodes(nodes);
         this.token = typeof token === "string" ? () => token : (token ?? ((refused) => session.token(refused)));
     }
     /** Uploads a file for a message to `conv`, over broken connections and lost nodes. Name the result in `attachments` within a day. */
     upload(conv, blob, options = {}) {
-        if (isPrivate(conv) && !options.sealed)
-            return Promise.reject(new ChatError("invalid", "a file for a private conversation needs uploadSealed"));
+        if (isPrivate(conv) && !options.sealed) {
+            return Promise.reject(new ChatError("invalid", "files in private conversations must be encrypted: use uploadSealed"));
+        }
         return new Upload((path, request) => this.send(path, request), this.bodySize, uploadPath(conv), blob, options).run();
     }
     /** Deletes an upload that no message names. */
@@ -56,7 +57,7 @@ export class Files {
             }
         } while (!size || received < size);
         if (sha256 && sha256 !== hex(hash.sum()))
-            throw new ChatError("corrupt", "the file is not the one that the message names");
+            throw new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
     }
     /** Like `read`, for a file that fits into memory. */
     async download(conv, attachment, options) {
@@ -79,7 +80,7 @@ export class Files {
     /** Makes a request that may be repeated, at the first node that answers: for a preview, or an `avatar` that is a path. */
     async request(method, path, request = {}) {
         if (!path.startsWith("/"))
-            throw new ChatError("invalid", "give a path: the token goes to nodes only");
+            throw new ChatError("invalid", "expected a path that starts with /, so that the token is sent only to the server");
         for (let left = this.nodes.all.length - 1;; left--) {
             try {
                 return await this.send(path, { headers: {}, ...request, method });
@@ -108,7 +109,7 @@ export class Files {
             }
         }
         catch (cause) {
-            throw signal?.aborted ? canceled(cause) : asChatError(cause, "unavailable", "the download broke off");
+            throw signal?.aborted ? canceled(cause) : asChatError(cause, "unavailable", "the download was interrupted");
         }
         finally {
             reader.cancel().catch(() => { });
@@ -126,7 +127,7 @@ export class Files {
             return response;
         }
         catch (cause) {
-            const error = asChatError(cause, "unavailable", "there is no token");
+            const error = asChatError(cause, "unavailable", "cannot get an access token");
             if (isGone(error))
                 this.nodes.failed(node);
             throw error;

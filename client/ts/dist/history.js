@@ -11,7 +11,7 @@ async function loadHashing() {
         hashing ??= await import("./hashing.js");
     }
     catch {
-        throw new ChatError("unavailable", "the code that checks histories did not load");
+        throw new ChatError("unavailable", "cannot load the code that checks the history: check the connection");
     }
 }
 /**
@@ -57,7 +57,7 @@ export class History {
     async check(entries) {
         const root = this.root;
         if (!root || this.state !== "verified")
-            throw this.error ?? new ChatError("behind", "the history was not checked yet");
+            throw this.error ?? new ChatError("behind", "the history has not been checked yet: try again later");
         const known = entries.filter((e) => e.seq <= root.size);
         for (let from = 0, to = 1; to <= known.length; to++) {
             if (to < known.length && known[to].seq === known[to - 1].seq + 1)
@@ -96,7 +96,7 @@ export class History {
             if (last && known && known.size > last.seq)
                 last = await newest();
             if (!last)
-                throw new ChatError("not_found", "there is nothing to check yet");
+                throw new ChatError("not_found", "the conversation has no entries to check");
             const size = last.seq;
             if (known && known.size > size)
                 return this.broke(known, undefined);
@@ -117,7 +117,7 @@ export class History {
             this.save();
         }
         catch (error) {
-            const why = asChatError(error, "internal", "the history cannot be checked");
+            const why = asChatError(error, "internal", "cannot check the conversation's history");
             this.enter("unchecked", why);
             if (why.retry)
                 this.again = setTimeout(() => void this.start(), againAfter);
@@ -144,7 +144,7 @@ export class History {
                 this.tree.append(hashing.leafOf(this.conv, entry));
             }
             catch (error) {
-                return this.enter("unchecked", asChatError(error, "internal", "an entry cannot be checked"));
+                return this.enter("unchecked", asChatError(error, "internal", "cannot check an entry of the conversation's history"));
             }
             this.keep();
         }
@@ -181,7 +181,7 @@ export class History {
     broke(expected, found) {
         this.expected = expected;
         this.found = found;
-        this.enter("broken", new ChatError("corrupt", "this is not the history that this device knows"));
+        this.enter("broken", new ChatError("corrupt", "the history differs from what this device saw earlier"));
     }
     reset() {
         this.tree = this.expected = this.found = undefined;

@@ -20,8 +20,8 @@ export async function http(base, method, path, request = {}, within = answerWith
     }
     catch (cause) {
         if (request.signal?.aborted)
-            throw new ChatError("canceled", "the caller gave up the request", 0, { cause });
-        throw new ChatError("unavailable", `no answer from ${base}`, 0, { cause });
+            throw new ChatError("canceled", "the request was canceled", 0, { cause });
+        throw new ChatError("unavailable", `no response from ${base}`, 0, { cause });
     }
     heardDate(response.headers.get("Date"));
     let answer;
@@ -30,7 +30,7 @@ export async function http(base, method, path, request = {}, within = answerWith
     }
     catch (cause) {
         // A proxy answered, or something that is no node.
-        throw new ChatError("unavailable", `${base} answered ${response.status}, not as a node does`, 0, { cause });
+        throw new ChatError("unavailable", `unexpected response from ${base} (HTTP ${response.status}, not JSON)`, 0, { cause });
     }
     if (!response.ok)
         throw errorOf((answer ?? {}));

@@ -45,7 +45,7 @@ class Writer {
 function numberOf(names, name) {
     const n = names.indexOf(name ?? names[0]);
     if (n < 0)
-        throw new ChatError("unsupported_version", `this version does not know what "${name}" is`);
+        throw new ChatError("unsupported_version", `unknown value "${name}" in an entry: upgrade the client`);
     return n;
 }
 function bodyHash(e) {

@@ -68,7 +68,7 @@ export class Link {
         if (this.timer === undefined && !open)
             return; // a token is on its way, and then the next node is taken
         this.connection = undefined;
-        open?.close(new ChatError("canceled", "another node is tried"));
+        open?.close(new ChatError("canceled", "switching to another node"));
         void this.connect();
     }
     endStay() {
@@ -101,7 +101,7 @@ export class Link {
     /** A browser may keep a page that was left, and its connection: the user would seem to look at it. */
     hide = () => {
         this.events.hidden();
-        this.connection?.close(new ChatError("unavailable", "the page was left"));
+        this.connection?.close(new ChatError("unavailable", "the user left the page"));
         this.endStay();
         clearTimeout(this.timer); // until it is shown again
     };
@@ -115,7 +115,7 @@ export class Link {
             token = await this.options.token(this.refusals > 0);
         }
         catch (cause) {
-            const error = asChatError(cause, "unavailable", "there is no token");
+            const error = asChatError(cause, "unavailable", "cannot get an access token");
             if (error.code === "unauthenticated")
                 this.refusals++; // the source has tried
             this.ended(error);
@@ -133,7 +133,7 @@ export class Link {
                     const user = this.options.user();
                     if (user && user !== welcome.user) {
                         // Nobody's texts are sent in the name of another.
-                        connection.close(new ChatError("invalid", `the token is that of ${welcome.user}, not of ${user}`));
+                        connection.close(new ChatError("invalid", `the token belongs to ${welcome.user}, not to ${user}`));
                         return;
                     }
                     this.refusals = 0;
@@ -158,7 +158,7 @@ export class Link {
         catch (cause) {
             // Some browsers throw for a node that joined after the page got its content security policy.
             const code = urls instanceof Nodes && urls.all.length > 1 ? "unavailable" : "invalid";
-            this.ended(new ChatError(code, `no WebSocket can be opened to ${url}`, 0, { cause }));
+            this.ended(new ChatError(code, `cannot open a WebSocket to ${url}`, 0, { cause }));
         }
     }
     /** The URL of the socket to try next. */
@@ -184,7 +184,7 @@ export class Link {
         const [oldest] = this.answers.values();
         if (oldest && performance.now() - oldest.since > answerWithin) {
             // It would hold up what is behind it for ever.
-            this.connection?.close(new ChatError("unavailable", "the node leaves a request without an answer"));
+            this.connection?.close(new ChatError("unavailable", "the server did not respond in time"));
         }
     }
     told(time, stayFor) {

@@ -9,17 +9,17 @@ export function checkMessage({ conv, to, text, attachments, forward }) {
         throw new ChatError(code, why);
     };
     if (!conv === !to)
-        refuse("invalid", "give either conv, a conversation, or to, a user");
+        refuse("invalid", "set exactly one of conv (a conversation ID) and to (a user ID)");
     if (typeof text !== "string" || (text === "" && !attachments?.length && !forward))
-        refuse("invalid", "the text is empty");
+        refuse("invalid", "the message text is empty");
     if (/\p{Surrogate}/u.test(text))
-        refuse("invalid_utf8", "the text has half a character, which is no Unicode");
+        refuse("invalid_utf8", "the message text is not valid Unicode: it contains an unpaired surrogate");
     const runes = text.length <= textRunes ? 0 : [...text].length;
     if (runes > textRunes || bytesOf(text, textBytes) > textBytes) {
-        refuse("too_large", `the text is longer than ${textRunes} characters or ${textBytes} bytes`);
+        refuse("too_large", `the message is too long (limit: ${textRunes} characters or ${textBytes} bytes)`);
     }
     if (bytesOf(JSON.stringify(text), frameBytes) + frameSlack > frameBytes) {
-        refuse("too_large", "the text does not fit into a frame of 512 KiB once its control characters are escaped");
+        refuse("too_large", "the message is too long: as JSON it exceeds the size limit of 512 KiB");
     }
 }
 export function structureOf({ type, title }) {

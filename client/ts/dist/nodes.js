@@ -18,7 +18,7 @@ export class Nodes {
     constructor(addresses) {
         this.given = [addresses].flat().map(baseURL);
         if (!this.given[0])
-            throw new ChatError("invalid", "give the address of at least one node");
+            throw new ChatError("invalid", "at least one server address is required");
         this.current = this.given[0];
     }
     /** The base URLs of all known nodes, the given ones first. */

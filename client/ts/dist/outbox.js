@@ -50,7 +50,7 @@ export class Outbox {
     send(message) {
         checkMessage(message);
         if (this.waiting().length >= waitingMax)
-            throw new ChatError("busy", `at most ${waitingMax} messages may wait to be sent`);
+            throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
         const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster } = message;
         const outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
         Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
@@ -218,7 +218,7 @@ export class Outbox {
             const { time: _time, state: _state, error: _error, after, cluster, ...fields } = item.message;
             // Its seq may be another message's now. This is checked here, since stored and retried messages come by, too.
             if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster())) {
-                this.fail(item, new ChatError("conflict", "the service was restored to an earlier state"));
+                this.fail(item, new ChatError("conflict", "the server was restored from a backup: reload the conversation"));
                 continue;
             }
             if (isPrivate(fields.conv) && item.sealed?.id !== fields.id)
@@ -310,7 +310,7 @@ export class Outbox {
     expire() {
         for (const item of this.waiting()) {
             if (item.until < performance.now() && !item.wired) {
-                this.fail(item, new ChatError("timeout", "no node took the message in time; it may have been sent"));
+                this.fail(item, new ChatError("timeout", "sending timed out; the message may still have been sent"));
             }
         }
     }

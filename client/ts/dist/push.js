@@ -43,7 +43,7 @@ export class Push {
     }
     async subscribe({ key, endpoint, retract }) {
         if (!key)
-            throw new ChatError("forbidden", "this service tells nobody of messages");
+            throw new ChatError("forbidden", "push notifications are disabled on this server");
         const manager = this.worker.pushManager;
         const old = await manager.getSubscription();
         // The service drops an endpoint that the push service calls gone, though the browser may go on offering it.

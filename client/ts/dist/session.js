@@ -90,7 +90,7 @@ export class Session {
         try {
             const grant = await call(this.address, "POST", "/v1/refresh", { body: { refresh_token } });
             if (grant.user !== this.user)
-                throw new ChatError("unauthenticated", `the token is that of ${grant.user}, not of ${this.user}`);
+                throw new ChatError("unauthenticated", `the token belongs to ${grant.user}, not to ${this.user}`);
             this.grant = grant;
             await this.store();
         }

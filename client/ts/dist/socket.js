@@ -20,12 +20,12 @@ export class Connection {
     heard = 0;
     constructor(url, Class, hello, events) {
         this.events = events;
-        this.timer = setTimeout(() => this.close(new ChatError("timeout", "the node did not answer in time")), welcomeWithin);
+        this.timer = setTimeout(() => this.close(new ChatError("timeout", "the server did not respond in time")), welcomeWithin);
         const socket = (this.socket = new Class(url, ["chatnode.v1.json"]));
         socket.onopen = () => socket.send(JSON.stringify({ type: "hello", ref: 1, ...hello, version: 1 }));
         socket.onmessage = ({ data }) => this.read(data);
-        socket.onerror = () => this.close(new ChatError("unavailable", `no connection to ${url}`));
-        socket.onclose = ({ code, reason }) => this.close(new ChatError(codeOfClose(code), reason || "the connection broke"));
+        socket.onerror = () => this.close(new ChatError("unavailable", `cannot connect to ${url}`));
+        socket.onclose = ({ code, reason }) => this.close(new ChatError(codeOfClose(code), reason || "the connection was lost"));
     }
     /** Writes an object with all others of this turn. */
     send(object) {
@@ -42,7 +42,7 @@ export class Connection {
         clearTimeout(this.timer);
         this.timer = setTimeout(() => {
             if (this.heard < asked)
-                this.close(new ChatError("unavailable", "the node is silent"));
+                this.close(new ChatError("unavailable", "the server did not respond in time"));
             else
                 this.watch();
         }, pongWithin);
@@ -85,13 +85,13 @@ export class Connection {
                 if (this.over)
                     return;
                 if (typeof frame.type !== "string")
-                    throw new TypeError("an object without a type");
+                    throw new TypeError("the server sent a frame without a type");
                 this.take(frame);
             }
         }
         catch (cause) {
             // Listeners are called by tell, so the fault is the frame's.
-            this.close(new ChatError("unavailable", "the node's frame cannot be read", 0, { cause }));
+            this.close(new ChatError("unavailable", "cannot parse a frame from the server", 0, { cause }));
         }
     }
     take(frame) {

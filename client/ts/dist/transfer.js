@@ -21,7 +21,7 @@ export function watchdog(outer) {
         },
     };
 }
-export const canceled = (cause) => new ChatError("canceled", "the caller gave up the transfer", 0, { cause });
+export const canceled = (cause) => new ChatError("canceled", "the transfer was canceled", 0, { cause });
 /** Makes one request and returns the response if it is a success. An error has a `cause` if no node has answered. */
 export async function transfer(url, request) {
     const dog = watchdog(request.signal);
@@ -42,7 +42,7 @@ export async function transfer(url, request) {
     catch (cause) {
         if (request.signal?.aborted)
             throw canceled(cause);
-        throw cause instanceof ChatError ? cause : new ChatError("unavailable", `no answer from ${new URL(url).origin}`, 0, { cause });
+        throw cause instanceof ChatError ? cause : new ChatError("unavailable", `no response from ${new URL(url).origin}`, 0, { cause });
     }
     finally {
         ended = true;
@@ -55,7 +55,7 @@ async function refusal(response) {
         return errorOf(problem);
     // A proxy has answered, or the request was HEAD.
     const code = { 401: "unauthenticated", 404: "not_found", 410: "expired", 413: "too_large" }[response.status] ?? "unavailable";
-    return new ChatError(code, `the answer was ${response.status}`, 0, { cause: response });
+    return new ChatError(code, `the request failed with HTTP status ${response.status}`, 0, { cause: response });
 }
 /** In browsers only XMLHttpRequest reports the progress of a body. */
 function byXHR(url, { method, headers, body, signal, progress }) {

@@ -4,11 +4,13 @@ import { ChatError } from "./errors.js";
 export function baseURL(node: string): string {
   try {
     const url = new URL(/^[a-z]+:\/\//i.test(node) ? node : `http://${node}`);
-    if (!/^(http|ws)s?:$/.test(url.protocol) || url.username || url.search || url.hash) throw new TypeError("not a plain address");
+    if (!/^(http|ws)s?:$/.test(url.protocol) || url.username || url.search || url.hash) {
+      throw new TypeError("expected an http, https, ws or wss URL without a user name, query or fragment");
+    }
     url.protocol = url.protocol.replace("ws", "http");
     return url.href.replace(/\/+$/, "");
   } catch (cause) {
-    throw new ChatError("invalid", `"${node}" is no address of a node, as https://HOST:PORT`, 0, { cause });
+    throw new ChatError("invalid", `invalid server address "${node}": use https://HOST:PORT`, 0, { cause });
   }
 }
 

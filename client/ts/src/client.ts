@@ -54,12 +54,12 @@ export class Client<S extends Sealer = Sealer> {
     this.user = options.user ?? session?.user ?? "";
     this.storage = storage ?? new MemoryStorage();
     const token = options.token ?? ((refused: boolean) => session!.token(refused));
-    if (!options.token && !session) throw new ChatError("invalid", "give a token or a session");
+    if (!options.token && !session) throw new ChatError("invalid", "the token or session option is required");
     const WebSocket = options.WebSocket ?? (globalThis.WebSocket as SocketClass | undefined);
-    if (!WebSocket) throw new ChatError("invalid", "there is no WebSocket here: give the class of the package ws as an option");
+    if (!WebSocket) throw new ChatError("invalid", "WebSocket is not available: pass the class from the ws package as the WebSocket option");
     let sealer: Promise<S> | undefined;
     this.sealed = async () => {
-      if (!sealed) throw new ChatError("invalid", "give the option sealed");
+      if (!sealed) throw new ChatError("invalid", "private conversations require the sealed option");
       return (sealer ??= sealed(this)).catch((error) => {
         sealer = undefined;
         throw error;
@@ -144,8 +144,8 @@ export class Client<S extends Sealer = Sealer> {
 
   /** Delivers the entries of a conversation in order, each once. */
   subscribe(conv: string, options: SubscribeOptions = {}): Subscription {
-    if (this.subscriptions.has(conv)) throw new ChatError("exists", `there is a subscription to ${conv}: close it first`);
-    if (this.subscriptions.size >= subscriptionsMax) throw new ChatError("busy", `at most ${subscriptionsMax} subscriptions`);
+    if (this.subscriptions.has(conv)) throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
+    if (this.subscriptions.size >= subscriptionsMax) throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
     const changed = (gap: boolean) => {
       if (gap) this.gaps++;
       this.look();
@@ -187,7 +187,7 @@ export class Client<S extends Sealer = Sealer> {
    * `changed` is called when the state is another one.
    */
   verify(conv: string, changed?: () => void): History {
-    if (this.histories.has(conv)) throw new ChatError("exists", `${conv} is verified already: close that first`);
+    if (this.histories.has(conv)) throw new ChatError("exists", `${conv} is already being verified: close that History first`);
     const left = () => this.histories.delete(conv);
     const history = new History(conv, this, this.storage, () => `history/${this.user}/${conv}`, changed, left);
     this.histories.set(conv, history);

@@ -35,7 +35,7 @@ export class ChatError extends Error {
 /** Ends a subscription whose history a restored service has lost behind the entry `common`. Subscribe again from the next one. */
 export class Rewound extends ChatError {
   constructor(readonly common: number) {
-    super("conflict", "the service was restored to an earlier state");
+    super("conflict", "the server was restored from a backup: reload the conversation");
   }
 }
 
@@ -47,7 +47,7 @@ export function codeOfClose(n: number): Code {
 /** The error that a node's frame, or the body of an HTTP answer, tells of. */
 export function errorOf(frame: { code?: Code; message?: string; detail?: string; retry_after_ms?: number }): ChatError {
   const wait = Number(frame.retry_after_ms);
-  const text = frame.message ?? frame.detail ?? "the service refused this";
+  const text = frame.message ?? frame.detail ?? "the server rejected the request";
   return new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0);
 }
 

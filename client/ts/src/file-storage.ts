@@ -86,7 +86,7 @@ export class FileStorage implements Storage {
       const { key, value } = JSON.parse(text.replace(/^\ufeff/, ""));
       return [key.toString(), value];
     } catch (cause) {
-      throw new ChatError("corrupt", `${path} is damaged: put a copy in its place, or delete it`, 0, { cause });
+      throw new ChatError("corrupt", `${path} is corrupt: restore it from a backup, or delete it`, 0, { cause });
     }
   }
 }

@@ -28,14 +28,16 @@ export class Files {
   private readonly queue: (() => void)[] = [];
 
   constructor(nodes: string | string[] | Nodes, { session, token }: Pick<Options, "session" | "token">) {
-    if (!token && !session) throw new ChatError("invalid", "give a token or a session");
+    if (!token && !session) throw new ChatError("invalid", "the token or session option is required");
     this.nodes = nodes instanceof Nodes ? nodes : new Nodes(nodes);
     this.token = typeof token === "string" ? () => token : (token ?? ((refused) => session!.token(refused)));
   }
 
   /** Uploads a file for a message to `conv`, over broken connections and lost nodes. Name the result in `attachments` within a day. */
   upload(conv: string, blob: Blob, options: UploadOptions = {}): Promise<Uploaded> {
-    if (isPrivate(conv) && !options.sealed) return Promise.reject(new ChatError("invalid", "a file for a private conversation needs uploadSealed"));
+    if (isPrivate(conv) && !options.sealed) {
+      return Promise.reject(new ChatError("invalid", "files in private conversations must be encrypted: use uploadSealed"));
+    }
     return new Upload((path, request) => this.send(path, request), this.bodySize, uploadPath(conv), blob, options).run();
   }
 
@@ -62,7 +64,7 @@ export class Files {
         await patience.wait(error as ChatError, received, size);
       }
     } while (!size || received < size);
-    if (sha256 && sha256 !== hex(hash.sum())) throw new ChatError("corrupt", "the file is not the one that the message names");
+    if (sha256 && sha256 !== hex(hash.sum())) throw new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
   }
 
   /** Like `read`, for a file that fits into memory. */
@@ -87,7 +89,7 @@ export class Files {
 
   /** Makes a request that may be repeated, at the first node that answers: for a preview, or an `avatar` that is a path. */
   async request(method: string, path: string, request: Partial<Transfer> = {}): Promise<Response> {
-    if (!path.startsWith("/")) throw new ChatError("invalid", "give a path: the token goes to nodes only");
+    if (!path.startsWith("/")) throw new ChatError("invalid", "expected a path that starts with /, so that the token is sent only to the server");
     for (let left = this.nodes.all.length - 1; ; left--) {
       try {
         return await this.send(path, { headers: {}, ...request, method });
@@ -112,7 +114,7 @@ export class Files {
         skip = Math.max(0, skip - value.length);
       }
     } catch (cause) {
-      throw signal?.aborted ? canceled(cause) : asChatError(cause, "unavailable", "the download broke off");
+      throw signal?.aborted ? canceled(cause) : asChatError(cause, "unavailable", "the download was interrupted");
     } finally {
       reader.cancel().catch(() => {});
     }
@@ -129,7 +131,7 @@ export class Files {
       void this.nodes.discover();
       return response;
     } catch (cause) {
-      const error = asChatError(cause, "unavailable", "there is no token");
+      const error = asChatError(cause, "unavailable", "cannot get an access token");
       if (isGone(error)) this.nodes.failed(node);
       throw error;
     } finally {

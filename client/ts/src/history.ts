@@ -33,7 +33,7 @@ async function loadHashing(): Promise<void> {
   try {
     hashing ??= await import("./hashing.js");
   } catch {
-    throw new ChatError("unavailable", "the code that checks histories did not load");
+    throw new ChatError("unavailable", "cannot load the code that checks the history: check the connection");
   }
 }
 
@@ -76,7 +76,7 @@ export class History {
   /** Checks that entries from `history` are those of the verified history; throws `corrupt` if not. */
   async check(entries: Entry[]): Promise<void> {
     const root = this.root;
-    if (!root || this.state !== "verified") throw this.error ?? new ChatError("behind", "the history was not checked yet");
+    if (!root || this.state !== "verified") throw this.error ?? new ChatError("behind", "the history has not been checked yet: try again later");
     const known = entries.filter((e) => e.seq <= root.size);
     for (let from = 0, to = 1; to <= known.length; to++) {
       if (to < known.length && known[to]!.seq === known[to - 1]!.seq + 1) continue;
@@ -113,7 +113,7 @@ export class History {
       const known = this.root ?? (await (this.key() === key ? early : stored()));
       // Another tab may have seen more meanwhile, and kept it.
       if (last && known && known.size > last.seq) last = await newest();
-      if (!last) throw new ChatError("not_found", "there is nothing to check yet");
+      if (!last) throw new ChatError("not_found", "the conversation has no entries to check");
       const size = last.seq;
       if (known && known.size > size) return this.broke(known, undefined);
       const [proof, growth] = await Promise.all([
@@ -131,7 +131,7 @@ export class History {
       this.enter("verified");
       this.save();
     } catch (error) {
-      const why = asChatError(error, "internal", "the history cannot be checked");
+      const why = asChatError(error, "internal", "cannot check the conversation's history");
       this.enter("unchecked", why);
       if (why.retry) this.again = setTimeout(() => void this.start(), againAfter);
     } finally {
@@ -153,7 +153,7 @@ export class History {
       try {
         this.tree.append(hashing.leafOf(this.conv, entry));
       } catch (error) {
-        return this.enter("unchecked", asChatError(error, "internal", "an entry cannot be checked"));
+        return this.enter("unchecked", asChatError(error, "internal", "cannot check an entry of the conversation's history"));
       }
       this.keep();
     }
@@ -190,7 +190,7 @@ export class History {
   private broke(expected: Root, found: Root | undefined): void {
     this.expected = expected;
     this.found = found;
-    this.enter("broken", new ChatError("corrupt", "this is not the history that this device knows"));
+    this.enter("broken", new ChatError("corrupt", "the history differs from what this device saw earlier"));
   }
 
   private reset(): void {

@@ -26,8 +26,8 @@ export async function http<T>(base: string, method: string, path: string, reques
     response = await fetch(base + path, init);
     text = await response.text();
   } catch (cause) {
-    if (request.signal?.aborted) throw new ChatError("canceled", "the caller gave up the request", 0, { cause });
-    throw new ChatError("unavailable", `no answer from ${base}`, 0, { cause });
+    if (request.signal?.aborted) throw new ChatError("canceled", "the request was canceled", 0, { cause });
+    throw new ChatError("unavailable", `no response from ${base}`, 0, { cause });
   }
   heardDate(response.headers.get("Date"));
   let answer: unknown;
@@ -35,7 +35,7 @@ export async function http<T>(base: string, method: string, path: string, reques
     answer = text === "" ? undefined : JSON.parse(text);
   } catch (cause) {
     // A proxy answered, or something that is no node.
-    throw new ChatError("unavailable", `${base} answered ${response.status}, not as a node does`, 0, { cause });
+    throw new ChatError("unavailable", `unexpected response from ${base} (HTTP ${response.status}, not JSON)`, 0, { cause });
   }
   if (!response.ok) throw errorOf((answer ?? {}) as Parameters<typeof errorOf>[0]);
   return answer as T;

@@ -56,7 +56,7 @@ class Writer {
 
 function numberOf(names: string[], name: string | undefined): number {
   const n = names.indexOf(name ?? names[0]!);
-  if (n < 0) throw new ChatError("unsupported_version", `this version does not know what "${name}" is`);
+  if (n < 0) throw new ChatError("unsupported_version", `unknown value "${name}" in an entry: upgrade the client`);
   return n;
 }
 

@@ -21,7 +21,7 @@ export class Nodes {
 
   constructor(addresses: string | string[]) {
     this.given = [addresses].flat().map(baseURL);
-    if (!this.given[0]) throw new ChatError("invalid", "give the address of at least one node");
+    if (!this.given[0]) throw new ChatError("invalid", "at least one server address is required");
     this.current = this.given[0];
   }
 

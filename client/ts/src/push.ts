@@ -50,7 +50,7 @@ export class Push {
   }
 
   private async subscribe({ key, endpoint, retract }: Target): Promise<void> {
-    if (!key) throw new ChatError("forbidden", "this service tells nobody of messages");
+    if (!key) throw new ChatError("forbidden", "push notifications are disabled on this server");
     const manager = this.worker.pushManager;
     const old = await manager.getSubscription();
     // The service drops an endpoint that the push service calls gone, though the browser may go on offering it.

@@ -120,7 +120,7 @@ export class Session {
     const { refresh_token } = this.grant;
     try {
       const grant = await call<Grant>(this.address, "POST", "/v1/refresh", { body: { refresh_token } });
-      if (grant.user !== this.user) throw new ChatError("unauthenticated", `the token is that of ${grant.user}, not of ${this.user}`);
+      if (grant.user !== this.user) throw new ChatError("unauthenticated", `the token belongs to ${grant.user}, not to ${this.user}`);
       this.grant = grant;
       await this.store();
     } catch (error) {

@@ -131,7 +131,7 @@ export class Subscription implements AsyncIterable<Entry> {
     const fresh: Entry[] = [];
     let gap = false;
     for (const entry of entries) {
-      if (!Number.isSafeInteger(entry.seq)) throw new TypeError("an entry without a seq");
+      if (!Number.isSafeInteger(entry.seq)) throw new TypeError("the server sent an entry without a valid seq");
       if (entry.seq < this.next) continue;
       // The first after an opening may be later than asked for: what is before it may not be read.
       if (entry.seq > this.next && this.started) {

@@ -96,7 +96,7 @@ async function read(blob: Blob, from: number, to: number): Promise<ArrayBuffer> 
   try {
     return await blob.slice(from, to).arrayBuffer();
   } catch (cause) {
-    throw new ChatError("invalid", "the file cannot be read: it was changed, moved or deleted", 0, { cause });
+    throw new ChatError("invalid", "cannot read the file: it was changed, moved or deleted", 0, { cause });
   }
 }
 
@@ -159,7 +159,7 @@ export class Upload {
       this.report((this.reached = this.state.offset));
     }
     const { offset: _, sha256, ...uploaded } = this.state;
-    if (sha256 !== hex(await this.digest)) throw new ChatError("conflict", "another file was uploaded under this id: draw a new one");
+    if (sha256 !== hex(await this.digest)) throw new ChatError("conflict", "a different file was already uploaded with this ID: use a new ID");
     if (preview) await this.send(`${this.path}/${this.file}/preview`, { method: "PUT", headers: {}, body: await read(preview, 0, preview.size), signal });
     return { ...uploaded, sha256 };
   }
@@ -202,6 +202,6 @@ export class Upload {
 
 export function json<T>(response: Response): Promise<T> {
   return response.json().catch((cause) => {
-    throw new ChatError("unavailable", "the answer is not that of a node", 0, { cause });
+    throw new ChatError("unavailable", "the server's response is not valid JSON", 0, { cause });
   });
 }

@@ -61,7 +61,7 @@ test("a message ends the wait", async (t) => {
   const { chat, heard, own, other, node } = await start(t, 300_000);
   let refused = 0;
   const waits = new Promise((resolve) => {
-    chat.on("state", ({ error }) => error?.message.startsWith("no connection") && ++refused === 2 && resolve());
+    chat.on("state", ({ error }) => error?.message.startsWith("cannot connect") && ++refused === 2 && resolve());
   });
   stop(node);
   await waits;

@@ -14,7 +14,7 @@ const renewAfter = 30 * 86_400_000;
 const renewPause = 3_600_000;
 const formerPairsMax = 12;
 export function notLetIn() {
-    return new Refusal("locked", "this device does not read private conversations yet: let it in from another one, or enter the recovery code");
+    return new Refusal("locked", "this device is not approved for private conversations: approve it from another device, or enter the recovery code");
 }
 export class Account {
     client;
@@ -115,11 +115,11 @@ export class Account {
     async recover(code) {
         const signer = await deviceOfCode(this.user, code);
         if (!signer)
-            throw new Refusal("invalid", "the recovery code has a typing error");
+            throw new Refusal("invalid", "invalid recovery code: check it for typing errors");
         let device;
         await this.say(async () => {
             if (!this.log.isIn(signer.id))
-                throw new Refusal("wrong_code", "this is no recovery code of this account, or one that was replaced");
+                throw new Refusal("wrong_code", "this recovery code was replaced or belongs to another account");
             if (this.device)
                 return undefined;
             device ??= await this.newDevice();
@@ -133,9 +133,9 @@ export class Account {
             const firstOf = (id) => this.log.cards.get(id)?.first;
             const out = new Set(ids.map(firstOf));
             if (out.has(undefined))
-                throw new Refusal("not_found", "there is no such device");
+                throw new Refusal("not_found", "the device was not found in your device list");
             if (!guests && out.has(firstOf(signer.id)))
-                throw new Refusal("invalid", "a device cannot remove itself: use another one");
+                throw new Refusal("invalid", "a device cannot remove itself: remove it from one of your other devices");
             for (const { first, by } of guests ? this.log.cards.values() : [])
                 if (out.has(firstOf(by)) && first !== firstOf(signer.id))
                     out.add(first);
@@ -151,7 +151,7 @@ export class Account {
         return this.say(async () => {
             const signer = this.devices.find(({ id }) => this.log.isReplaced(id));
             if (!signer)
-                throw new Refusal("invalid", "nobody has started anew since this device was let in");
+                throw new Refusal("invalid", "there is no key reset to dispute: this device was not replaced by one");
             return this.log.denied ? undefined : { kind: "deny", signer };
         });
     }
@@ -178,11 +178,11 @@ export class Account {
                 const judged = await this.log.judge(this.user, text);
                 try {
                     if (this.log.number >= number)
-                        throw new ChatError("stale_key", "other devices keep changing the list of devices");
+                        throw new ChatError("stale_key", "your device list kept changing during the request: try again");
                     if (judged === "full")
-                        throw new Refusal("member_limit", "a user has at most 32 devices: remove one first");
+                        throw new Refusal("member_limit", "you already have the maximum of 32 devices: remove one first");
                     if (typeof judged === "string")
-                        throw new Refusal("conflict", "the new device knows another list of devices than this one: begin anew");
+                        throw new Refusal("conflict", "the two devices see different device lists: start the approval again");
                     await this.client.ask({ type: "key", conv: this.log.conv, id: newID(), seen, text, boxes });
                 }
                 catch (error) {
@@ -193,7 +193,7 @@ export class Account {
                 await this.read();
                 if (this.log.state(number) === encode(await sha256(judged.say)))
                     return;
-                throw new Refusal("corrupt", "the service has acknowledged a change of devices, and does not show it");
+                throw new Refusal("corrupt", "the server acknowledged the device change, but the device list does not contain it");
             }
         });
     }

@@ -162,6 +162,6 @@ export class Audit {
     }
     lie() {
         this.of.doubt({ broken: true });
-        throw new Refusal("corrupt", "the service has left something out of this conversation, or has changed it");
+        throw new Refusal("corrupt", "the server omitted or modified entries of this conversation: contact its operator");
     }
 }

@@ -65,7 +65,7 @@ export function join(...parts) {
 }
 export function u8(n) {
     if (n > 255)
-        throw new RangeError("more than a byte holds");
+        throw new RangeError("the value does not fit in one byte (maximum: 255)");
     return n;
 }
 export const u32 = (n) => [n >>> 24, n >>> 16, n >>> 8, n];

@@ -19,17 +19,21 @@ function isAttachment(attachment) {
 export function faultOf(type, content) {
     const { content_type, text, mentions = [], everyone = "", attachments = [] } = content;
     const onlyText = !content_type && !mentions.length && !everyone && !attachments.length;
-    if ((type === "redact" || type === "react") && !(onlyText && fits(text, type === "react" ? 64 : 0)))
-        return ["invalid", "a reaction is one emoji"];
-    if ((text.length > 99_999 && [...text].length > 99_999) || !fits(content_type, 64)) {
-        return ["too_large", "a text has at most 99,999 characters, and its content type 64"];
+    if ((type === "redact" || type === "react") && !(onlyText && fits(text, type === "react" ? 64 : 0))) {
+        return ["invalid", "a reaction must be a single emoji, and a deletion must have no content"];
     }
-    if (mentions.length > 50 || attachments.length > 10)
-        return ["too_large", "a message has at most 50 mentions and 10 attachments"];
-    if (!["", "all", "here"].includes(everyone) || !mentions.every(isUserID))
-        return ["invalid", "a mention names no user"];
-    if (!attachments.every(isAttachment))
-        return ["invalid", "an attachment in a private conversation is what uploadSealed gives, with the name of a file"];
+    if ((text.length > 99_999 && [...text].length > 99_999) || !fits(content_type, 64)) {
+        return ["too_large", "the message is too long (limits: 99,999 characters of text, 64 bytes of content type)"];
+    }
+    if (mentions.length > 50 || attachments.length > 10) {
+        return ["too_large", "the message has too many mentions or attachments (limits: 50 mentions, 10 attachments)"];
+    }
+    if (!["", "all", "here"].includes(everyone) || !mentions.every(isUserID)) {
+        return ["invalid", "invalid mention: use a valid user ID, or all or here to mention everyone"];
+    }
+    if (!attachments.every(isAttachment)) {
+        return ["invalid", "an attachment in a private conversation must be the result of uploadSealed, with a valid file name added"];
+    }
     return undefined;
 }
 const blobBytes = ({ file, key = "", sha256 = "", size = 0 }) => join(str8(file), decode(key), fromHex(sha256), u64(size));

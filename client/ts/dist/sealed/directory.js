@@ -12,7 +12,7 @@ export function patiently(what) {
     let tries = 0;
     return async () => {
         if (performance.now() > until)
-            throw new ChatError("unavailable", `the service does not give ${what}`);
+            throw new ChatError("unavailable", `timed out waiting for the server to return ${what}`);
         await new Promise((again) => setTimeout(again, jitter(Math.min(tries++, 3))));
     };
 }
@@ -74,7 +74,7 @@ export class Directory {
         await Promise.all(batches.map((batch) => this.fetchBatch(batch)));
     }
     async fetchBatch(sources) {
-        const pause = patiently("the keys of a conversation");
+        const pause = patiently("the conversation's keys");
         while (sources.length) {
             const { logs } = await this.read(sources.map(({ conv, last }) => ({ conv, after: last })));
             let progress = false;

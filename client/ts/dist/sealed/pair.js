@@ -4,7 +4,7 @@ import { cardBytes, kindDevice, nameOf, readCard } from "./device.js";
 const path = "/v1/settings/pair";
 const pollEvery = 500;
 const waitMax = 15 * 60_000;
-const broken = () => new Refusal("conflict", "the other device has stopped, or the code was wrong: begin anew on both");
+const broken = () => new Refusal("conflict", "device approval failed because the other device canceled or the code was wrong: start again on both devices");
 function sized(text, length) {
     const bytes = typeof text === "string" ? parsed(() => decode(text)) : undefined;
     if (bytes?.length !== length)
@@ -15,7 +15,7 @@ function sized(text, length) {
 async function poll(session, signal, look) {
     for (const until = performance.now() + waitMax; performance.now() < until;) {
         if (signal?.aborted)
-            throw new Refusal("canceled", "the caller has stopped waiting for the other device");
+            throw new Refusal("canceled", "waiting for the other device was canceled");
         const answer = await session.http("GET", "/v1/settings").catch((error) => {
             if (!error.retry)
                 throw error;
@@ -25,7 +25,7 @@ async function poll(session, signal, look) {
             return found;
         await new Promise((again) => setTimeout(again, pollEvery));
     }
-    throw new Refusal("expired", "no other device has answered for a quarter of an hour");
+    throw new Refusal("expired", "no other device responded within 15 minutes: start the approval again");
 }
 function agreeing(talk, said) {
     if (Object.entries(said).some(([name, value]) => talk[name] !== value))
@@ -90,7 +90,7 @@ export async function awaitDevice(account, session, signal) {
             code = undefined;
             try {
                 if (!right)
-                    throw new Refusal("wrong_code", "that is not the code: nothing was let in");
+                    throw new Refusal("wrong_code", "the code is incorrect, so the device was not approved: start again on both devices");
                 return { id: await account.letIn(card), name };
             }
             finally {

@@ -32,7 +32,7 @@ export class Sealed {
     static async open(client, options) {
         if (await isSupported())
             return new Sealed(client, options);
-        const why = globalThis.isSecureContext === false ? "private conversations need HTTPS" : "this browser is too old for private conversations";
+        const why = globalThis.isSecureContext === false ? "private conversations require HTTPS" : "this browser is too old for private conversations: update it";
         throw new Refusal("unsupported_version", why);
     }
     get state() {
@@ -117,7 +117,7 @@ export class Sealed {
     async create(options = {}) {
         const { conv = `d~~g-${randomHex(10)}` } = options;
         if (!isPrivate(conv))
-            throw new Refusal("invalid", "the id of a private conversation begins with d~~");
+            throw new Refusal("invalid", "the ID of a private conversation must start with d~~");
         return { ...(await this.client.create({ ...options, kind: "group", conv })), conv };
     }
     /** Undefined until something of the conversation was read. */
@@ -152,7 +152,7 @@ export class Sealed {
         const room = await this.room(message.conv);
         const frame = await room.writer.message(message, stale);
         if (room !== this.world?.rooms.get(room.conv))
-            throw new ChatError("behind", "the keys are read anew"); // the outbox asks again
+            throw new ChatError("behind", "the keys are being reloaded: try again"); // the outbox asks again
         return frame;
     }
     /** Waits for as long as the service cannot answer: a subscription leaves nothing out. */
@@ -175,7 +175,7 @@ export class Sealed {
     }
     session() {
         if (!this.options.session)
-            throw new Refusal("invalid", "letting a device in by a code needs the option session");
+            throw new Refusal("invalid", "approving a device with a code requires the session option");
         return this.options.session;
     }
     load() {
@@ -186,9 +186,9 @@ export class Sealed {
             early?.catch(() => { }); // it is awaited below, unless something else fails first
             const { user, features } = this.client.welcome ?? (await this.client.ready());
             if (!features?.includes("sealed"))
-                throw new Refusal("unsupported_version", "this service has no private conversations");
+                throw new Refusal("unsupported_version", "this server does not support private conversations");
             if (expected && user !== expected)
-                throw new Refusal("invalid", `the token is that of ${user}, not of ${expected}`);
+                throw new Refusal("invalid", `the token belongs to ${user}, not to ${expected}`);
             const [memory, devices] = await (early ?? read(user));
             const account = new Account(this.client, user, store, memory, name, (log) => this.grown(world, log));
             account.devices = devices;
@@ -242,7 +242,7 @@ export class Sealed {
     }
     roomOf({ account, rooms }, conv) {
         if (!isPrivate(conv))
-            throw new Refusal("invalid", "this is no private conversation");
+            throw new Refusal("invalid", "this conversation is not private (end-to-end encrypted)");
         const { store, emoji, eager = false } = this.options;
         const emit = (event) => this.emit(event, conv);
         if (!rooms.has(conv))
@@ -251,7 +251,7 @@ export class Sealed {
     }
     async logsOf(users) {
         if (!users.every(isUserID))
-            throw new Refusal("invalid", "the id of a user is malformed");
+            throw new Refusal("invalid", "invalid user ID");
         const { directory } = await this.account();
         await directory.readUsers(users);
         return users.map(directory.log);
@@ -263,7 +263,7 @@ export class Sealed {
         for (let pages = 0; pages < feedPagesMax && (!pages || before); pages++) {
             const page = await this.client.feed({ before, limit: 200 });
             if (page.partial)
-                throw new ChatError("unavailable", "the service cannot list all conversations now");
+                throw new ChatError("unavailable", "some conversations are temporarily unavailable: try again");
             for (const { conv, role, deleted } of page.rows)
                 if (isPrivate(conv) && role !== "none" && !deleted)
                     all.add(conv);

@@ -20,7 +20,7 @@ export function matcher({ text: query = "", prefix, mentions }, user) {
         if (name.toLowerCase() === "from")
             filters.push(({ sender }) => sender === value.replace(/^@/, ""));
         else if (name && Number.isNaN(moment))
-            throw new Refusal("invalid", `${whole} has no date, such as 2026-03-01`);
+            throw new Refusal("invalid", `invalid date in ${whole}: use a date such as 2026-03-01`);
         else if (name)
             filters.push(({ time }) => time >= moment === (name.toLowerCase() === "after"));
         else
@@ -30,7 +30,7 @@ export function matcher({ text: query = "", prefix, mentions }, user) {
     if (mentions)
         filters.push((message) => message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user)));
     if (!wanted.length && !filters.length)
-        throw new Refusal("invalid", "there is no word to search for");
+        throw new Refusal("invalid", "the search query is empty: enter at least one word");
     return (message) => {
         if (!filters.every((holds) => holds(message)))
             return undefined;
@@ -70,7 +70,7 @@ function cursorsOf(convs, before) {
         return convs.filter((conv) => !at || conv in at).map((conv) => cursor(conv, at?.[conv] ?? undefined));
     }
     catch {
-        throw new Refusal("invalid", "before is not from an earlier answer");
+        throw new Refusal("invalid", "invalid before cursor: use the value from the previous page of results");
     }
 }
 /** Finds messages in conversations, the newest first. A page may be short: while it has `before` there is more to read. */

@@ -41,7 +41,7 @@ export async function newDevice(store, user, made, needed) {
         if (kept && isWhole(kept))
             return device;
         await store.delete(key);
-        throw new TypeError("the storage does not give back what it was given");
+        throw new TypeError("the storage did not return the value that was just saved");
     };
     try {
         const unreadable = { made, signs: await generate("Ed25519"), boxes: await generate("X25519") };
@@ -52,7 +52,7 @@ export async function newDevice(store, user, made, needed) {
         return device;
     }
     catch (cause) {
-        throw Object.assign(new Refusal("no_storage", "this device cannot store what private conversations need"), { cause });
+        throw Object.assign(new Refusal("no_storage", "private conversations need storage on this device: allow this app to store data"), { cause });
     }
 }
 /** The newest state that this device has known of each log. */
@@ -78,8 +78,9 @@ export class Memory {
     }
     /** Refuses to go on with a log that differs: a removed device or member may be back in it. */
     check(log) {
-        if (this.differs(log))
-            throw new Refusal("rolled_back", `${log.conv} is not what this device has known: the service was restored, or lies`);
+        if (this.differs(log)) {
+            throw new Refusal("rolled_back", `${log.conv} differs from what this device saw earlier: the server was restored from a backup or tampered with`);
+        }
     }
     note(log) {
         if (this.differs(log) || log.number <= (this.states[log.conv]?.[0] ?? 0))

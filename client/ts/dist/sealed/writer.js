@@ -31,7 +31,7 @@ export class Writer {
     async message(message, stale) {
         const { conv, id, target, only, forward, content_type, text, mentions, everyone } = message;
         if (forward)
-            throw new Refusal("invalid", "the service cannot copy a message into a private conversation: send its text");
+            throw new Refusal("invalid", "messages cannot be forwarded to a private conversation: send the text as a new message");
         let attachments = message.attachments ?? [];
         const uploadsOf = () => attachments.flatMap(({ file, sealed_preview }) => (sealed_preview ? [file, sealed_preview.file] : [file]));
         // The service keeps only the uploads that a message names, so the last previews give way.
@@ -72,7 +72,7 @@ export class Writer {
     async members(changes, id) {
         const { conv, user } = this.of;
         if (!changes?.length)
-            throw new Refusal("invalid", "no changes");
+            throw new Refusal("invalid", "the list of member changes is empty");
         if (changes.some(({ role }) => role !== "none"))
             return this.inTurn(() => this.inSteps(changes));
         // A removal waits for no key, so that nobody can stay by making keys faster.
@@ -87,8 +87,9 @@ export class Writer {
                 throw error; // else the next writer makes the key
         });
         // By the log that `mend` has read: a removal that the service shows only after that has got no key.
-        if (changes.some((change) => this.of.log.role(change.user)))
-            throw new Refusal("corrupt", "the service has acknowledged a removal, and does not show it");
+        if (changes.some((change) => this.of.log.role(change.user))) {
+            throw new Refusal("corrupt", "the server acknowledged the removal, but still lists the member: treat the member as not removed");
+        }
         return ack;
     }
     async key(plan) {
@@ -106,13 +107,13 @@ export class Writer {
         const { log, user, directory } = this.of;
         if (log.direct) {
             if (!log.direct.includes(user))
-                throw new Refusal("forbidden", "this is the private conversation of two other users");
+                throw new Refusal("forbidden", "this private conversation belongs to two other users");
             const changes = log.direct.map((one) => ({ user: one, role: "writer" }));
             return (await this.maker.make({ changes, create: { kind: "direct", to: log.direct.find((one) => one !== user) ?? user } }));
         }
         const others = members.filter((member) => member.user !== user);
         if (others.length >= membersMax)
-            throw new Refusal("member_limit", "a private conversation has at most 500 members");
+            throw new Refusal("member_limit", "a private conversation can have at most 500 members");
         const [first, later] = [others.slice(0, changesMax), others.slice(changesMax)];
         await directory.readUsers(later.map((member) => member.user));
         const keyless = later.map((member) => member.user).filter((one) => !directory.log(one).number);
@@ -133,12 +134,12 @@ export class Writer {
         if (fault)
             throw new Refusal(...fault);
         if (/\p{Surrogate}/u.test(content.text))
-            throw new Refusal("invalid_utf8", "the text has half a character, which is no Unicode");
+            throw new Refusal("invalid_utf8", "the message text is not valid Unicode: it contains an unpaired surrogate");
         if (contentBytes(content).length > contentMax)
-            throw new Refusal("too_large", "a private message has at most 290 KiB");
+            throw new Refusal("too_large", "the message is too long for a private conversation (limit: 290 KiB)");
         const digits = id.replaceAll("-", "").toLowerCase();
         if (!/^[\da-f]{32}$/.test(digits))
-            throw new Refusal("invalid", "the id of a message is a UUID");
+            throw new Refusal("invalid", "the message ID must be a UUID");
         return this.inTurn(async () => {
             const { of, maker } = this;
             await (stale || !of.source.head || !maker.mayWrite ? of.sync() : of.upTo(of.source.head));
@@ -154,7 +155,7 @@ export class Writer {
                 if (secret)
                     return sealText(key, secret, maker.signer(), type, target, { id: digits, ...this.audit.shown, content });
                 if (tries >= triesMax)
-                    throw new Refusal("corrupt", "this device cannot open the keys that it makes");
+                    throw new Refusal("corrupt", "this device cannot decrypt the conversation keys that it creates");
                 await maker.make();
             }
         });
@@ -162,7 +163,7 @@ export class Writer {
     /** The first message makes the conversation of two. */
     async begin(type) {
         if (type !== "message" || !this.of.log.direct)
-            throw new Refusal("not_found", "there is no such conversation");
+            throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
         await this.found({}).catch((error) => (error.code === "exists" ? this.of.sync() : Promise.reject(error)));
     }
 }

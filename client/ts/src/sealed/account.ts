@@ -54,7 +54,7 @@ const renewPause = 3_600_000;
 const formerPairsMax = 12;
 
 export function notLetIn(): Refusal {
-  return new Refusal("locked", "this device does not read private conversations yet: let it in from another one, or enter the recovery code");
+  return new Refusal("locked", "this device is not approved for private conversations: approve it from another device, or enter the recovery code");
 }
 
 export class Account {
@@ -157,10 +157,10 @@ export class Account {
   /** The card of a code has signed a state of the true log, so it counts in no other. */
   async recover(code: string): Promise<void> {
     const signer = await deviceOfCode(this.user, code);
-    if (!signer) throw new Refusal("invalid", "the recovery code has a typing error");
+    if (!signer) throw new Refusal("invalid", "invalid recovery code: check it for typing errors");
     let device: Device | undefined;
     await this.say(async () => {
-      if (!this.log.isIn(signer.id)) throw new Refusal("wrong_code", "this is no recovery code of this account, or one that was replaced");
+      if (!this.log.isIn(signer.id)) throw new Refusal("wrong_code", "this recovery code was replaced or belongs to another account");
       if (this.device) return undefined;
       device ??= await this.newDevice();
       return { kind: "change", signer, cards: [await this.cardOf(device)], secrets: new UserSecrets(this.log, () => [signer]) };
@@ -173,8 +173,8 @@ export class Account {
       const signer = this.signer();
       const firstOf = (id: string) => this.log.cards.get(id)?.first;
       const out = new Set(ids.map(firstOf));
-      if (out.has(undefined)) throw new Refusal("not_found", "there is no such device");
-      if (!guests && out.has(firstOf(signer.id))) throw new Refusal("invalid", "a device cannot remove itself: use another one");
+      if (out.has(undefined)) throw new Refusal("not_found", "the device was not found in your device list");
+      if (!guests && out.has(firstOf(signer.id))) throw new Refusal("invalid", "a device cannot remove itself: remove it from one of your other devices");
       for (const { first, by } of guests ? this.log.cards.values() : []) if (out.has(firstOf(by)) && first !== firstOf(signer.id)) out.add(first);
       const gone = this.log.present.filter(({ id, first }) => out.has(first) && id !== signer.id).map(({ id }) => id);
       return gone.length ? { kind: "change", signer, gone } : undefined;
@@ -189,7 +189,7 @@ export class Account {
   deny(): Promise<void> {
     return this.say(async () => {
       const signer = this.devices.find(({ id }) => this.log.isReplaced(id));
-      if (!signer) throw new Refusal("invalid", "nobody has started anew since this device was let in");
+      if (!signer) throw new Refusal("invalid", "there is no key reset to dispute: this device was not replaced by one");
       return this.log.denied ? undefined : { kind: "deny", signer };
     });
   }
@@ -216,9 +216,9 @@ export class Account {
         const { text, boxes } = await this.compose(planned);
         const judged = await this.log.judge(this.user, text);
         try {
-          if (this.log.number >= number) throw new ChatError("stale_key", "other devices keep changing the list of devices");
-          if (judged === "full") throw new Refusal("member_limit", "a user has at most 32 devices: remove one first");
-          if (typeof judged === "string") throw new Refusal("conflict", "the new device knows another list of devices than this one: begin anew");
+          if (this.log.number >= number) throw new ChatError("stale_key", "your device list kept changing during the request: try again");
+          if (judged === "full") throw new Refusal("member_limit", "you already have the maximum of 32 devices: remove one first");
+          if (typeof judged === "string") throw new Refusal("conflict", "the two devices see different device lists: start the approval again");
           await this.client.ask({ type: "key", conv: this.log.conv, id: newID(), seen, text, boxes });
         } catch (error) {
           if ((error as ChatError).code === "stale_key" && tries < triesMax) continue;
@@ -226,7 +226,7 @@ export class Account {
         }
         await this.read();
         if (this.log.state(number) === encode(await sha256(judged.say))) return;
-        throw new Refusal("corrupt", "the service has acknowledged a change of devices, and does not show it");
+        throw new Refusal("corrupt", "the server acknowledged the device change, but the device list does not contain it");
       }
     });
   }

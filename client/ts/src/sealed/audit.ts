@@ -166,6 +166,6 @@ export class Audit {
 
   private lie(): never {
     this.of.doubt({ broken: true });
-    throw new Refusal("corrupt", "the service has left something out of this conversation, or has changed it");
+    throw new Refusal("corrupt", "the server omitted or modified entries of this conversation: contact its operator");
   }
 }

@@ -73,7 +73,7 @@ export function join(...parts: Parts[]): Bytes {
 }
 
 export function u8(n: number): Parts {
-  if (n > 255) throw new RangeError("more than a byte holds");
+  if (n > 255) throw new RangeError("the value does not fit in one byte (maximum: 255)");
   return n;
 }
 

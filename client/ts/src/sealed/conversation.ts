@@ -53,7 +53,7 @@ export class Conversation {
   /** Judges all that stands before a seq, or at it. */
   async upTo(seq: number): Promise<void> {
     const { source } = this;
-    const pause = patiently("the keys of a member");
+    const pause = patiently("a member's device keys");
     const judged = () => source.head >= seq && (source.entries[source.taken]?.seq ?? Infinity) > seq;
     try {
       for (let tries = 0; !judged(); tries++) {

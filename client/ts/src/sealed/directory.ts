@@ -18,7 +18,7 @@ export function patiently(what: string): () => Promise<void> {
   const until = performance.now() + patience;
   let tries = 0;
   return async () => {
-    if (performance.now() > until) throw new ChatError("unavailable", `the service does not give ${what}`);
+    if (performance.now() > until) throw new ChatError("unavailable", `timed out waiting for the server to return ${what}`);
     await new Promise((again) => setTimeout(again, jitter(Math.min(tries++, 3))));
   };
 }
@@ -87,7 +87,7 @@ export class Directory {
   }
 
   private async fetchBatch(sources: Source[]): Promise<void> {
-    const pause = patiently("the keys of a conversation");
+    const pause = patiently("the conversation's keys");
     while (sources.length) {
       const { logs } = await this.read(sources.map(({ conv, last }) => ({ conv, after: last })));
       let progress = false;

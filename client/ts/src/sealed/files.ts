@@ -33,16 +33,16 @@ export const sealedSize = (size: number): number => padded(size) + piecesOf(size
 
 function keyBytes(key = ""): Bytes {
   const bytes = parsed(() => decode(key));
-  if (bytes?.length !== 32) throw new ChatError("invalid", "the key of a file is what newFileKey or uploadSealed gives");
+  if (bytes?.length !== 32) throw new ChatError("invalid", "invalid file key: use a key returned by newFileKey or uploadSealed");
   return bytes;
 }
 
 async function* stepsOf(blob: Blob, signal?: AbortSignal): AsyncGenerator<Bytes> {
   for (let at = 0; at === 0 || at < padded(blob.size); at += stepBytes) {
-    if (signal?.aborted) throw new ChatError("canceled", "the caller gave up the transfer");
+    if (signal?.aborted) throw new ChatError("canceled", "the transfer was canceled");
     const step = zeros(Math.min(stepBytes, padded(blob.size) - at));
     const read = await blob.slice(at, at + stepBytes).arrayBuffer().catch((cause) => {
-      throw new ChatError("invalid", "the file cannot be read: it was changed, moved or deleted", 0, { cause });
+      throw new ChatError("invalid", "cannot read the file: it was changed, moved or deleted", 0, { cause });
     });
     step.set(new Uint8Array(read));
     yield step;
@@ -64,7 +64,7 @@ export async function sealFile(blob: Blob, key: string, signal?: AbortSignal): P
 /** Opens the stored bytes of a file, however they are cut into chunks. */
 export async function* openFile(chunks: AsyncIterable<Uint8Array>, { key, size = 0 }: Partial<SealedBlob>): AsyncGenerator<Uint8Array> {
   const aes = await aesKey(keyBytes(key));
-  const corrupt = new ChatError("corrupt", "the file is not the one that the message names");
+  const corrupt = new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
   let held = zeros(0);
   let piece = 0;
   const nextBytes = () => Math.min(pieceBytes, padded(size) - piece * pieceBytes) + tagBytes;

@@ -38,13 +38,15 @@ export class Maker {
   /** The pair of this device whose texts and keys count here now. Throws why there is none. */
   signer(): Device {
     const { account, of: { log, user, doubts } } = this;
-    if (doubts.broken) throw new Refusal("corrupt", "the service has not shown this conversation as it is");
+    if (doubts.broken) {
+      throw new Refusal("corrupt", "cannot send to this conversation because the server omitted or modified its entries: contact the operator");
+    }
     if (!log.number) return account.signer();
-    if (!log.listed.has(user)) throw new Refusal("not_found", "you are no member of this conversation");
-    if (log.role(user) && log.role(user) < writer) throw new Refusal("forbidden", "your role does not allow this");
+    if (!log.listed.has(user)) throw new Refusal("not_found", "you are not a member of this conversation");
+    if (log.role(user) && log.role(user) < writer) throw new Refusal("forbidden", "your role in this conversation does not allow this action");
     const device = log.role(user) && account.devices.find(({ id }) => account.log.since(account.log.endOfLife(log.standing(user).number), id));
     if (device) return device;
-    throw account.device ? new Refusal("outside", "another member has to let you in here first") : notLetIn();
+    throw account.device ? new Refusal("outside", "another member must readmit you to this conversation") : notLetIn();
   }
 
   get mayWrite(): boolean {
@@ -81,11 +83,11 @@ export class Maker {
   async make(plan?: Plan): Promise<Ack | undefined> {
     const { of } = this;
     const named = [...(plan?.changes ?? []).filter(({ role }) => role !== "none").map(({ user }) => user), ...(plan?.letIn ? [plan.letIn] : [])];
-    if (!named.every(isUserID)) throw new Refusal("invalid", "the id of a member is malformed");
+    if (!named.every(isUserID)) throw new Refusal("invalid", "invalid user ID in the member list");
     for (let tries = 1; ; tries++) {
       await of.sync();
-      if (plan?.create && of.source.head) throw new Refusal("exists", "a conversation of this id exists");
-      if (!plan?.create && !of.source.head) throw new Refusal("not_found", "there is no such conversation");
+      if (plan?.create && of.source.head) throw new Refusal("exists", "a conversation with this ID already exists");
+      if (!plan?.create && !of.source.head) throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
       await of.directory.readUsers([...of.log.present, ...named]);
       this.check(named);
       if (!plan && !(await this.due())) return undefined;
@@ -93,7 +95,7 @@ export class Maker {
         const first = plan && (await this.cutsHistory(plan, named));
         const ack = await this.append(first ? {} : (plan ?? {}));
         if (!first) return ack;
-        if (tries >= triesMax) throw new ChatError("stale_key", "others keep making keys in this conversation");
+        if (tries >= triesMax) throw new ChatError("stale_key", "other members kept changing the conversation's key during the request: try again");
       } catch (error) {
         if ((error as ChatError).code !== "stale_key" || tries >= triesMax) throw error;
       }
@@ -121,7 +123,7 @@ export class Maker {
     await of.sync();
     if (of.log.state(number) === state) return ack;
     of.doubt({ broken: true });
-    throw new Refusal("corrupt", "the service has acknowledged a key, and does not show it");
+    throw new Refusal("corrupt", "the server acknowledged a new key, but the key log does not contain it: contact the operator");
   }
 
   private async compose(plan: Plan): Promise<{ number: number; state: string; seen: number; text: string; boxes: Box[] }> {
@@ -137,9 +139,9 @@ export class Maker {
     const body = { check: encode(await secret.derive("check")), policy, title: plan.title ?? "", items: [...items.values()], links };
     const text = await signStatement(at, signer, convBodyBytes(body));
     const judged = await log.judge(user, text);
-    if (log.seen !== seen) throw new ChatError("stale_key", "others keep making keys in this conversation");
-    if (judged === "full") throw new Refusal("member_limit", "a private conversation has at most 500 members");
-    if (typeof judged === "string" || "missing" in judged) throw new Refusal("forbidden", "your role does not allow this");
+    if (log.seen !== seen) throw new ChatError("stale_key", "other members kept changing the conversation's key during the request: try again");
+    if (judged === "full") throw new Refusal("member_limit", "a private conversation can have at most 500 members");
+    if (typeof judged === "string" || "missing" in judged) throw new Refusal("forbidden", "your role in this conversation does not allow this action");
     const box = boxer(at, secret);
     const boxes = await Promise.all(readers.map(async ([reader, key]) => ({ for: reader, box: key && (await box(key)) })));
     return { number, state: encode(await sha256(judged.say)), seen, text, boxes };
@@ -167,20 +169,23 @@ export class Maker {
       else if (newestThatHolds(user) > log.standing(user).number) name(user, log.role(user), newestThatHolds(user));
     }
     for (const { user, role } of changes) {
-      if (!roleNames.includes(role)) throw new Refusal("invalid", "the role of a member is malformed");
+      if (!roleNames.includes(role)) throw new Refusal("invalid", "invalid member role: use reader, writer, admin, owner or none");
       if (log.role(user)) name(user, roleNames.indexOf(role), newestThatHolds(user));
       else if (role === "none") continue; // only the service knows this one
-      else if (log.logs(user).denied) throw new Refusal("denied", `somebody has started anew as ${user}, which an older device denies`, [user]);
-      else name(user, roleNames.indexOf(role), log.logs(user).number);
+      else if (log.logs(user).denied) {
+        throw new Refusal("denied", `cannot add ${user}: their keys were reset, and one of their earlier devices disputes the reset`, [user]);
+      } else name(user, roleNames.indexOf(role), log.logs(user).number);
     }
     if (letIn) {
       // The role of somebody whom no member has added is only the service's word.
       const role = log.role(letIn) ? log.roleOnReturn(this.of.user, letIn) : Math.min(log.listed.get(letIn) ?? 0, writer);
-      if (role <= 0) throw new Refusal("forbidden", `you cannot let ${letIn} in here`);
+      if (role <= 0) throw new Refusal("forbidden", `you are not allowed to readmit ${letIn} to this conversation`);
       name(letIn, role, log.logs(letIn).number);
     }
     const keyless = [...items.values()].filter(({ role, number }) => role && !number).map(({ user }) => user);
-    if (keyless.length) throw new Refusal("no_keys", `${keyless.slice(0, 5).join(", ")} can join after signing in with a current version`, keyless);
+    if (keyless.length) {
+      throw new Refusal("no_keys", `${keyless.slice(0, 5).join(", ")} must sign in with an up-to-date client before joining private conversations`, keyless);
+    }
     return items;
   }
 }

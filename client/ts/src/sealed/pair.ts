@@ -27,7 +27,7 @@ const path = "/v1/settings/pair";
 const pollEvery = 500;
 const waitMax = 15 * 60_000;
 
-const broken = () => new Refusal("conflict", "the other device has stopped, or the code was wrong: begin anew on both");
+const broken = () => new Refusal("conflict", "device approval failed because the other device canceled or the code was wrong: start again on both devices");
 
 function sized(text: unknown, length: number): Bytes {
   const bytes = typeof text === "string" ? parsed(() => decode(text)) : undefined;
@@ -38,7 +38,7 @@ function sized(text: unknown, length: number): Bytes {
 /** Reads the setting until `look` makes something of it. */
 async function poll<T>(session: Http, signal: AbortSignal | undefined, look: (talk: Talk) => T | undefined | Promise<T | undefined>): Promise<T> {
   for (const until = performance.now() + waitMax; performance.now() < until; ) {
-    if (signal?.aborted) throw new Refusal("canceled", "the caller has stopped waiting for the other device");
+    if (signal?.aborted) throw new Refusal("canceled", "waiting for the other device was canceled");
     const answer = await session.http<{ settings: { pair?: Talk } }>("GET", "/v1/settings").catch((error: ChatError) => {
       if (!error.retry) throw error;
     });
@@ -46,7 +46,7 @@ async function poll<T>(session: Http, signal: AbortSignal | undefined, look: (ta
     if (found) return found;
     await new Promise((again) => setTimeout(again, pollEvery));
   }
-  throw new Refusal("expired", "no other device has answered for a quarter of an hour");
+  throw new Refusal("expired", "no other device responded within 15 minutes: start the approval again");
 }
 
 function agreeing(talk: Talk, said: Talk): Talk {
@@ -106,7 +106,7 @@ export async function awaitDevice(account: Account, session: Http, signal?: Abor
       const right = asTyped(typed) === code && !signal?.aborted;
       code = undefined;
       try {
-        if (!right) throw new Refusal("wrong_code", "that is not the code: nothing was let in");
+        if (!right) throw new Refusal("wrong_code", "the code is incorrect, so the device was not approved: start again on both devices");
         return { id: await account.letIn(card), name };
       } finally {
         await stop();

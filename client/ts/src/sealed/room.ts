@@ -79,7 +79,9 @@ export class Room {
   async answer(request: Request): Promise<unknown> {
     const { type, id = "", target = 0, text = "", mentions } = request;
     if (harmless.includes(type)) return this.client.ask(request);
-    if (type === "react" && !(await this.reactions.isKnown(text))) throw new Refusal("invalid", "a private reaction is an emoji of the table");
+    if (type === "react" && !(await this.reactions.isKnown(text))) {
+      throw new Refusal("invalid", "this emoji cannot be used as a reaction in a private conversation: choose another one");
+    }
     switch (type) {
       case "history":
         return this.history(request as HistoryOptions);
@@ -99,7 +101,7 @@ export class Room {
         if (request["title"] && request["title"] !== this.of.log.title) await this.writer.key({ title: String(request["title"]) });
         return this.client.ask(request);
       default:
-        throw new Refusal("forbidden", `${type} is not possible in a private conversation`);
+        throw new Refusal("forbidden", `the ${type} request is not supported in private conversations`);
     }
   }
 

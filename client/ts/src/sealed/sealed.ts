@@ -78,7 +78,7 @@ export class Sealed implements Sealer {
   /** For the option `sealed` of a client. Fails with `unsupported_version` without HTTPS, and in an old browser. */
   static async open(client: Client, options: SealedOptions): Promise<Sealed> {
     if (await isSupported()) return new Sealed(client, options);
-    const why = globalThis.isSecureContext === false ? "private conversations need HTTPS" : "this browser is too old for private conversations";
+    const why = globalThis.isSecureContext === false ? "private conversations require HTTPS" : "this browser is too old for private conversations: update it";
     throw new Refusal("unsupported_version", why);
   }
 
@@ -179,7 +179,7 @@ export class Sealed implements Sealer {
   /** Creates a private group with a new id. */
   async create(options: Partial<CreateOptions> = {}): Promise<Ack & { conv: string }> {
     const { conv = `d~~g-${randomHex(10)}` } = options;
-    if (!isPrivate(conv)) throw new Refusal("invalid", "the id of a private conversation begins with d~~");
+    if (!isPrivate(conv)) throw new Refusal("invalid", "the ID of a private conversation must start with d~~");
     return { ...(await this.client.create({ ...options, kind: "group", conv })), conv };
   }
 
@@ -217,7 +217,7 @@ export class Sealed implements Sealer {
   async seal(message: Outgoing, stale: boolean): Promise<{ id: string }> {
     const room = await this.room(message.conv!);
     const frame = await room.writer.message(message, stale);
-    if (room !== this.world?.rooms.get(room.conv)) throw new ChatError("behind", "the keys are read anew"); // the outbox asks again
+    if (room !== this.world?.rooms.get(room.conv)) throw new ChatError("behind", "the keys are being reloaded: try again"); // the outbox asks again
     return frame;
   }
 
@@ -239,7 +239,7 @@ export class Sealed implements Sealer {
   }
 
   private session(): Http {
-    if (!this.options.session) throw new Refusal("invalid", "letting a device in by a code needs the option session");
+    if (!this.options.session) throw new Refusal("invalid", "approving a device with a code requires the session option");
     return this.options.session;
   }
 
@@ -250,8 +250,8 @@ export class Sealed implements Sealer {
       const early = expected ? read(expected) : undefined;
       early?.catch(() => {}); // it is awaited below, unless something else fails first
       const { user, features } = this.client.welcome ?? (await this.client.ready());
-      if (!features?.includes("sealed")) throw new Refusal("unsupported_version", "this service has no private conversations");
-      if (expected && user !== expected) throw new Refusal("invalid", `the token is that of ${user}, not of ${expected}`);
+      if (!features?.includes("sealed")) throw new Refusal("unsupported_version", "this server does not support private conversations");
+      if (expected && user !== expected) throw new Refusal("invalid", `the token belongs to ${user}, not to ${expected}`);
       const [memory, devices] = await (early ?? read(user));
       const account = new Account(this.client, user, store, memory, name, (log) => this.grown(world, log));
       account.devices = devices;
@@ -304,7 +304,7 @@ export class Sealed implements Sealer {
   }
 
   private roomOf({ account, rooms }: World, conv: string): Room {
-    if (!isPrivate(conv)) throw new Refusal("invalid", "this is no private conversation");
+    if (!isPrivate(conv)) throw new Refusal("invalid", "this conversation is not private (end-to-end encrypted)");
     const { store, emoji, eager = false } = this.options;
     const emit = (event: "conversation" | "reread" | "withdrawn") => this.emit(event, conv);
     if (!rooms.has(conv)) rooms.set(conv, new Room(this.client, account, conv, { store, emoji, eager, opened: this.opened, emit }));
@@ -312,7 +312,7 @@ export class Sealed implements Sealer {
   }
 
   private async logsOf(users: string[]): Promise<UserLog[]> {
-    if (!users.every(isUserID)) throw new Refusal("invalid", "the id of a user is malformed");
+    if (!users.every(isUserID)) throw new Refusal("invalid", "invalid user ID");
     const { directory } = await this.account();
     await directory.readUsers(users);
     return users.map(directory.log);
@@ -324,7 +324,7 @@ export class Sealed implements Sealer {
     let before: string | undefined;
     for (let pages = 0; pages < feedPagesMax && (!pages || before); pages++) {
       const page = await this.client.feed({ before, limit: 200 });
-      if (page.partial) throw new ChatError("unavailable", "the service cannot list all conversations now");
+      if (page.partial) throw new ChatError("unavailable", "some conversations are temporarily unavailable: try again");
       for (const { conv, role, deleted } of page.rows) if (isPrivate(conv) && role !== "none" && !deleted) all.add(conv);
       before = page.before;
     }

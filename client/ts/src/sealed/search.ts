@@ -44,13 +44,13 @@ export function matcher({ text: query = "", prefix, mentions }: Query, user: str
     const [, name = "", value = ""] = /^(from|after|before):(.+)$/i.exec(whole) ?? [];
     const moment = Date.parse(value);
     if (name.toLowerCase() === "from") filters.push(({ sender }) => sender === value.replace(/^@/, ""));
-    else if (name && Number.isNaN(moment)) throw new Refusal("invalid", `${whole} has no date, such as 2026-03-01`);
+    else if (name && Number.isNaN(moment)) throw new Refusal("invalid", `invalid date in ${whole}: use a date such as 2026-03-01`);
     else if (name) filters.push(({ time }) => time >= moment === (name.toLowerCase() === "after"));
     else phrases.push({ words: wordsOf(quoted ?? whole).map(({ folded }) => folded), begins: !!prefix && !closed });
   }
   const wanted = phrases.filter(({ words }) => words.length);
   if (mentions) filters.push((message) => message.sender !== user && !!(structureOf(message).everyone || structureOf(message).mentions?.includes(user)));
-  if (!wanted.length && !filters.length) throw new Refusal("invalid", "there is no word to search for");
+  if (!wanted.length && !filters.length) throw new Refusal("invalid", "the search query is empty: enter at least one word");
   return (message) => {
     if (!filters.every((holds) => holds(message))) return undefined;
     const words = wordsOf(message.text ?? "");
@@ -98,7 +98,7 @@ function cursorsOf(convs: string[], before: string | undefined): Cursor[] {
     const cursor = (conv: string, seq?: number): Cursor => ({ conv, kind: "group", ahead: [], before: seq, next: seq });
     return convs.filter((conv) => !at || conv in at).map((conv) => cursor(conv, at?.[conv] ?? undefined));
   } catch {
-    throw new Refusal("invalid", "before is not from an earlier answer");
+    throw new Refusal("invalid", "invalid before cursor: use the value from the previous page of results");
   }
 }
 

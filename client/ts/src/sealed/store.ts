@@ -53,7 +53,7 @@ export async function newDevice(store: Storage, user: string, made: number, need
     const kept = (await store.get(key)) as Row | null | undefined;
     if (kept && isWhole(kept)) return device;
     await store.delete(key);
-    throw new TypeError("the storage does not give back what it was given");
+    throw new TypeError("the storage did not return the value that was just saved");
   };
   try {
     const unreadable = { made, signs: await generate("Ed25519"), boxes: await generate("X25519") };
@@ -62,7 +62,7 @@ export async function newDevice(store: Storage, user: string, made: number, need
     for (const { id } of old) await store.delete(rowOf("device", user, id));
     return device;
   } catch (cause) {
-    throw Object.assign(new Refusal("no_storage", "this device cannot store what private conversations need"), { cause });
+    throw Object.assign(new Refusal("no_storage", "private conversations need storage on this device: allow this app to store data"), { cause });
   }
 }
 
@@ -98,7 +98,9 @@ export class Memory {
 
   /** Refuses to go on with a log that differs: a removed device or member may be back in it. */
   check(log: Log): void {
-    if (this.differs(log)) throw new Refusal("rolled_back", `${log.conv} is not what this device has known: the service was restored, or lies`);
+    if (this.differs(log)) {
+      throw new Refusal("rolled_back", `${log.conv} differs from what this device saw earlier: the server was restored from a backup or tampered with`);
+    }
   }
 
   note(log: Log): void {

@@ -41,7 +41,7 @@ export class Writer {
   /** The fields of the frame `send`. */
   async message(message: Outgoing, stale: boolean): Promise<{ id: string }> {
     const { conv, id, target, only, forward, content_type, text, mentions, everyone } = message;
-    if (forward) throw new Refusal("invalid", "the service cannot copy a message into a private conversation: send its text");
+    if (forward) throw new Refusal("invalid", "messages cannot be forwarded to a private conversation: send the text as a new message");
     let attachments: SealedAttachment[] = message.attachments ?? [];
     const uploadsOf = () => attachments.flatMap(({ file, sealed_preview }) => (sealed_preview ? [file, sealed_preview.file] : [file]));
     // The service keeps only the uploads that a message names, so the last previews give way.
@@ -82,7 +82,7 @@ export class Writer {
 
   async members(changes: Change[], id: string): Promise<Ack> {
     const { conv, user } = this.of;
-    if (!changes?.length) throw new Refusal("invalid", "no changes");
+    if (!changes?.length) throw new Refusal("invalid", "the list of member changes is empty");
     if (changes.some(({ role }) => role !== "none")) return this.inTurn(() => this.inSteps(changes));
     // A removal waits for no key, so that nobody can stay by making keys faster.
     const remove = (id: string, at: number) => this.client.ask<Ack>({ type: "members", conv, id, changes: changes.slice(at, at + changesMax) });
@@ -93,7 +93,9 @@ export class Writer {
       if (!cannotWrite(error) || doubted.includes(error.code)) throw error; // else the next writer makes the key
     });
     // By the log that `mend` has read: a removal that the service shows only after that has got no key.
-    if (changes.some((change) => this.of.log.role(change.user))) throw new Refusal("corrupt", "the service has acknowledged a removal, and does not show it");
+    if (changes.some((change) => this.of.log.role(change.user))) {
+      throw new Refusal("corrupt", "the server acknowledged the removal, but still lists the member: treat the member as not removed");
+    }
     return ack;
   }
 
@@ -112,12 +114,12 @@ export class Writer {
   private async found({ members = [], title, ...options }: Partial<CreateOptions>): Promise<Ack> {
     const { log, user, directory } = this.of;
     if (log.direct) {
-      if (!log.direct.includes(user)) throw new Refusal("forbidden", "this is the private conversation of two other users");
+      if (!log.direct.includes(user)) throw new Refusal("forbidden", "this private conversation belongs to two other users");
       const changes = log.direct.map((one): Change => ({ user: one, role: "writer" }));
       return (await this.maker.make({ changes, create: { kind: "direct", to: log.direct.find((one) => one !== user) ?? user } }))!;
     }
     const others = members.filter((member) => member.user !== user);
-    if (others.length >= membersMax) throw new Refusal("member_limit", "a private conversation has at most 500 members");
+    if (others.length >= membersMax) throw new Refusal("member_limit", "a private conversation can have at most 500 members");
     const [first, later] = [others.slice(0, changesMax), others.slice(changesMax)];
     await directory.readUsers(later.map((member) => member.user));
     const keyless = later.map((member) => member.user).filter((one) => !directory.log(one).number);
@@ -136,10 +138,10 @@ export class Writer {
   private async seal(type: TextType, target: number, id: string, content: Content, stale: boolean): Promise<string> {
     const fault = faultOf(type, content);
     if (fault) throw new Refusal(...fault);
-    if (/\p{Surrogate}/u.test(content.text)) throw new Refusal("invalid_utf8", "the text has half a character, which is no Unicode");
-    if (contentBytes(content).length > contentMax) throw new Refusal("too_large", "a private message has at most 290 KiB");
+    if (/\p{Surrogate}/u.test(content.text)) throw new Refusal("invalid_utf8", "the message text is not valid Unicode: it contains an unpaired surrogate");
+    if (contentBytes(content).length > contentMax) throw new Refusal("too_large", "the message is too long for a private conversation (limit: 290 KiB)");
     const digits = id.replaceAll("-", "").toLowerCase();
-    if (!/^[\da-f]{32}$/.test(digits)) throw new Refusal("invalid", "the id of a message is a UUID");
+    if (!/^[\da-f]{32}$/.test(digits)) throw new Refusal("invalid", "the message ID must be a UUID");
     return this.inTurn(async () => {
       const { of, maker } = this;
       await (stale || !of.source.head || !maker.mayWrite ? of.sync() : of.upTo(of.source.head));
@@ -152,7 +154,7 @@ export class Writer {
         const due = await maker.due();
         const secret = key && key === of.log.keys.at(-1) && !due && (await of.secrets.of(key));
         if (secret) return sealText(key, secret, maker.signer(), type, target, { id: digits, ...this.audit.shown, content });
-        if (tries >= triesMax) throw new Refusal("corrupt", "this device cannot open the keys that it makes");
+        if (tries >= triesMax) throw new Refusal("corrupt", "this device cannot decrypt the conversation keys that it creates");
         await maker.make();
       }
     });
@@ -160,7 +162,7 @@ export class Writer {
 
   /** The first message makes the conversation of two. */
   private async begin(type: TextType): Promise<void> {
-    if (type !== "message" || !this.of.log.direct) throw new Refusal("not_found", "there is no such conversation");
+    if (type !== "message" || !this.of.log.direct) throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
     await this.found({}).catch((error: ChatError) => (error.code === "exists" ? this.of.sync() : Promise.reject(error)));
   }
 }

@@ -155,7 +155,7 @@ test("keys in a directory outlast the program and an editor, and go at sign-out"
 
   const text = readFileSync(path, "utf8");
   writeFileSync(path, text.slice(0, 40));
-  await assert.rejects(open(), { code: "corrupt", message: /is damaged/ });
+  await assert.rejects(open(), { code: "corrupt", message: /is corrupt/ });
   writeFileSync(path, `\ufeff${text.trim()}\r\n`);
   const second = await open();
   assert.deepEqual(await texts(second, conv), ["kept"]);
