@@ -154,6 +154,6 @@ func TestTracesWithoutCollector(t *testing.T) {
 	ann := newUser(t, n, c)
 	ann.do("GET", "/v1/feed", "")
 	eventually(t, "a warning", func() bool {
-		return slices.ContainsFunc(n.past.Events.Since(time.Time{}), func(e admin.Event) bool { return strings.Contains(e.Text, "takes no traces") })
+		return slices.ContainsFunc(n.past.Events.Since(time.Time{}), func(e admin.Event) bool { return strings.Contains(e.Text, "cannot export traces") })
 	})
 }

@@ -20,18 +20,18 @@ func Relay(pages *Pages, host string, service *url.URL) http.Handler {
 		},
 		ModifyResponse: func(r *http.Response) error { disarm(r); return nil },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) {
-			http.Error(w, "the service does not answer", http.StatusBadGateway)
+			http.Error(w, "the chatnode server is not responding", http.StatusBadGateway)
 		},
 		FlushInterval: -1,
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch from := r.Header.Get("Origin"); {
 		case r.Host != host || from != "" && from != "http://"+host: // any page can reach this port, also under a name of its own
-			http.Error(w, "open http://"+host, http.StatusForbidden)
+			http.Error(w, "unexpected host or origin: open http://"+host, http.StatusForbidden)
 		case !strings.HasPrefix(r.URL.Path, "/v1/"):
 			pages.ServeHTTP(w, r)
 		case slices.Contains([]string{"script", "worker", "sharedworker", "serviceworker", "style", "manifest"}, r.Header.Get("Sec-Fetch-Dest")):
-			http.Error(w, "no code comes from the service", http.StatusForbidden)
+			http.Error(w, "scripts, styles and manifests cannot be loaded from the remote server", http.StatusForbidden)
 		default:
 			api.ServeHTTP(w, r)
 		}

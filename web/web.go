@@ -134,7 +134,7 @@ func (p *Pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	version, rest, _ := strings.Cut(name, "/")
 	f := p.files[rest]
 	if f == nil {
-		http.Error(w, "this version has no such file", http.StatusNotFound)
+		http.Error(w, "file not found in this version of the web client", http.StatusNotFound)
 		return
 	}
 	if version == p.version {

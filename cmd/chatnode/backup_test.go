@@ -18,7 +18,7 @@ func TestWrongBackupLines(t *testing.T) {
 		"backup d --rate 50":                     "50MiB",
 		"backup d --deep":                        "backup verify",
 		"backup list d --keep 1d":                "does not go with backup list",
-		"backup d --recipient AGE-SECRET-KEY-1X": "this is a secret key",
+		"backup d --recipient AGE-SECRET-KEY-1X": "the recipient is a secret key",
 		"backup verify d --identity none":        "no such file",
 		"restore d --at 2026-12-20T08:30:00":     "with its zone",
 		"restore d --undo-deletions":             "goes with --at",

@@ -165,7 +165,7 @@ func (l *Listener) report() {
 	if l.last != 0 && mono.Since(l.last) < reportEvery {
 		return
 	}
-	l.cfg.Logger.Warn("more connections than this port may have: silent ones give way, and requests may be refused",
+	l.cfg.Logger.Warn("connection limit reached on this port: closing idle connections, and new requests may be rejected",
 		"port", l.cfg.Port, "connections_max", l.cfg.Max, "gave_way", l.stats.GaveWay-l.reported.GaveWay, "refused", l.stats.Refused-l.reported.Refused)
 	l.last, l.reported = mono.Now(), l.stats
 }

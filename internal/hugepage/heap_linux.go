@@ -33,7 +33,7 @@ var advised = sync.OnceValue(func() error {
 	return err
 })
 
-var errCounted = errors.New("the system counts memory that is reserved as used (vm.overcommit_memory)")
+var errCounted = errors.New("strict overcommit is enabled (vm.overcommit_memory), so reserved memory would count as used")
 
 // reservable reports why so many addresses are not to be had, for the runtime ends
 // the process when it gets none.

@@ -23,10 +23,10 @@ func Broken(msg string, args ...any) error {
 	return &Error{Msg: msg, Args: args}
 }
 
-// Error gives "invariant broken: msg key=value …".
+// Error returns "invariant violated: msg key=value …".
 func (e *Error) Error() string {
 	var b strings.Builder
-	b.WriteString("invariant broken: ")
+	b.WriteString("invariant violated: ")
 	b.WriteString(e.Msg)
 	for i := 0; i < len(e.Args); i += 2 {
 		if i+1 == len(e.Args) {

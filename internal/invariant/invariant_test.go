@@ -14,9 +14,9 @@ func TestBrokenNamesItsValues(t *testing.T) {
 		args []any
 		want string
 	}{
-		{"no values", nil, "invariant broken: seq is dense"},
-		{"pairs", []any{"got", 3, "want", 2}, "invariant broken: seq is dense got=3 want=2"},
-		{"a key without a value", []any{"got"}, "invariant broken: seq is dense got"},
+		{"no values", nil, "invariant violated: seq is dense"},
+		{"pairs", []any{"got", 3, "want", 2}, "invariant violated: seq is dense got=3 want=2"},
+		{"a key without a value", []any{"got"}, "invariant violated: seq is dense got"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

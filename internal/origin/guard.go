@@ -50,7 +50,7 @@ func (g *Guard) Allows(r *http.Request) bool {
 // refusal says why an origin is not allowed, "" when it is.
 func (g *Guard) refusal(sent []string, host string) string {
 	if len(sent) > 1 {
-		return "the request has more than one Origin"
+		return "the request has more than one Origin header"
 	}
 	o, err := Parse(sent[0])
 	switch {
@@ -59,7 +59,7 @@ func (g *Guard) refusal(sent []string, host string) string {
 		return err.Error()
 	case g.rules.allow(o), o.serves(host), g.loopback && o.isLoopback(), g.Cluster.Has(sent[0]):
 	default:
-		return "it is neither the host that the request names nor in the setting origins"
+		return "the origin does not match the request's Host header and is not listed in the origins setting"
 	}
 	return ""
 }
@@ -81,7 +81,8 @@ func (g *Guard) report(sent, host, reason string) {
 		g.silent++
 		return
 	}
-	g.log.Warn("pages of this origin may not use the node", "origin", clip(sent), "host", clip(host), "reason", reason, "refused_before", g.silent)
+	g.log.Warn("rejected a browser request from an origin that is not allowed; to allow it, add it to the origins setting",
+		"origin", clip(sent), "host", clip(host), "reason", reason, "refused_before", g.silent)
 	g.logged, g.silent = mono.Now(), 0
 }
 

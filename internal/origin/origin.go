@@ -32,14 +32,14 @@ func Parse(s string) (Origin, error) {
 	}
 	scheme, _, ok := strings.Cut(s, "://")
 	if !ok {
-		return Origin{}, errors.New("an origin begins with a scheme, as https://")
+		return Origin{}, errors.New("an origin must begin with a scheme, such as https://")
 	}
 	u, err := url.Parse(s)
 	if err != nil || !utf8.ValidString(s) {
-		return Origin{}, fmt.Errorf("it is no URL after %s://", scheme)
+		return Origin{}, fmt.Errorf("the text after %s:// is not a valid host and port", scheme)
 	}
 	if u.User != nil || u.Path != "" && u.Path != "/" || u.RawQuery != "" || u.ForceQuery || u.Fragment != "" {
-		return Origin{}, errors.New("an origin ends with the host and the port")
+		return Origin{}, errors.New("an origin must not have a user name, path, query or fragment")
 	}
 	own, web := defaultPorts[u.Scheme]
 	if !web { // the names behind it are the app's, and need not be of hosts
@@ -49,7 +49,7 @@ func Parse(s string) (Origin, error) {
 	if text := u.Port(); text != "" {
 		port, err := strconv.ParseUint(text, 10, 16)
 		if err != nil {
-			return Origin{}, fmt.Errorf("there is no port %s", text)
+			return Origin{}, fmt.Errorf("invalid port %s", text)
 		}
 		o.port = uint16(port)
 	}
@@ -74,14 +74,14 @@ func hostName(host string) (string, error) {
 	}
 	host, err := names.ToASCII(host)
 	if again, bad := names.ToASCII(host); err == nil && (bad != nil || again != host) { // of bytes that are no text
-		err = errors.New("no name")
+		err = errors.New("invalid host name")
 	}
 	host = strings.TrimSuffix(host, ".") // it says that the name is whole
 	if err != nil || host == "" {
-		return "", errors.New("there is no host in it")
+		return "", errors.New("the host is missing or invalid")
 	}
 	if last := host[strings.LastIndexByte(host, '.')+1:]; strings.Trim(last, "0123456789") == "" {
-		return "", fmt.Errorf("%s is neither a name nor an address", host)
+		return "", fmt.Errorf("%s is not a valid host name or IP address", host)
 	}
 	return host, nil
 }

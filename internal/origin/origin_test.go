@@ -97,16 +97,16 @@ func TestRules(t *testing.T) {
 
 func TestRulesThatNoPageMeets(t *testing.T) {
 	tests := []struct{ rule, says string }{
-		{"example.org", "write https://example.org"},
-		{"localhost:3000", "write http://localhost:3000"},
-		{"https://example.org/chat/", "write https://example.org"},
-		{"https://ann@example.org", "write https://example.org"},
-		{"https://example.org?x=1", "write https://example.org"},
-		{"wss://Example.org/", "write https://example.org"},
-		{"ws://example.org:80", "write http://example.org"},
+		{"example.org", "did you mean https://example.org"},
+		{"localhost:3000", "did you mean http://localhost:3000"},
+		{"https://example.org/chat/", "did you mean https://example.org"},
+		{"https://ann@example.org", "did you mean https://example.org"},
+		{"https://example.org?x=1", "did you mean https://example.org"},
+		{"wss://Example.org/", "did you mean https://example.org"},
+		{"ws://example.org:80", "did you mean http://example.org"},
 		{"", "quotes"},
-		{"https://", "no host"},
-		{"http://localhost:*", "URL"},
+		{"https://", "the host is missing"},
+		{"http://localhost:*", "not a valid host and port"},
 		{"https://a.example;https://b.example", "commas"},
 		{"https://a.example https://b.example", "commas"},
 	}

@@ -29,7 +29,7 @@ func ParseRules(list []string) (Rules, error) {
 		if err == nil {
 			continue
 		}
-		err = fmt.Errorf("%.100q is no origin: %w", text, err)
+		err = fmt.Errorf("%.100q is not a valid origin: %w", text, err)
 		if isWeb(text) {
 			r.idle = append(r.idle, err)
 		} else {
@@ -47,7 +47,7 @@ func isWeb(text string) bool {
 
 func (r *Rules) add(text string) error {
 	if text == "" {
-		return errors.New(`it is empty; that of pages without an origin is "null", in quotes where the file is YAML`)
+		return errors.New(`the entry is empty; to allow pages that have no origin, use "null" (with the quotes in a YAML file)`)
 	}
 	if text == "*" {
 		r.all = true
@@ -70,9 +70,9 @@ func (r *Rules) add(text string) error {
 	case err != nil:
 		return advise(text, err)
 	case o.scheme == "ws" || o.scheme == "wss":
-		return advise("http"+strings.TrimPrefix(o.String(), "ws"), errors.New("a page has the scheme that it was loaded by"))
+		return advise("http"+strings.TrimPrefix(o.String(), "ws"), errors.New("an origin has the scheme of the web page (http or https), not that of the WebSocket"))
 	case strings.Contains(o.host, "*"):
-		return errors.New("* stands for the whole host, or for what is before its first dot")
+		return errors.New("the wildcard * can replace only the whole host or its first label, as in https://*.example.com")
 	}
 	r.exact[o] = struct{}{}
 	return nil
@@ -81,11 +81,11 @@ func (r *Rules) add(text string) error {
 // advise adds the origin that was probably meant.
 func advise(text string, err error) error {
 	if strings.Count(text, "://") > 1 {
-		return errors.New("it is more than one; separate them by commas")
+		return errors.New("the entry contains several origins; separate them with commas")
 	}
 	if !strings.Contains(text, "://") {
 		if o, wrong := Parse("http://" + text); wrong == nil && o.isLoopback() {
-			return fmt.Errorf("%w; write %s", err, o) // hardly anybody has a certificate for it
+			return fmt.Errorf("%w; did you mean %s?", err, o) // hardly anybody has a certificate for it
 		}
 		text = "https://" + text
 	}
@@ -95,7 +95,7 @@ func advise(text string, err error) error {
 	}
 	rest = rest[strings.LastIndexByte(rest, '@')+1:]
 	if o, wrong := Parse(scheme + "://" + rest); wrong == nil {
-		return fmt.Errorf("%w; write %s", err, o)
+		return fmt.Errorf("%w; did you mean %s?", err, o)
 	}
 	return err
 }

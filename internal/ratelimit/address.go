@@ -20,7 +20,7 @@ func ParseProxies(list []string) (all Proxies, err error) {
 			p, err = a.Prefix(a.BitLen())
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%q is no network, as 10.0.0.0/8, and no address", text)
+			return nil, fmt.Errorf("%q is not an IP address or a CIDR network such as 10.0.0.0/8", text)
 		}
 		all = append(all, p.Masked())
 	}

@@ -37,7 +37,7 @@ func New(events int, in time.Duration, burst int) *Rate {
 		return nil
 	}
 	every := in / time.Duration(events)
-	text := fmt.Sprintf("%d in %gs, %d at once", events, in.Seconds(), max(burst, 1))
+	text := fmt.Sprintf("%d per %gs, in bursts of up to %d", events, in.Seconds(), max(burst, 1))
 	return &Rate{text: text, every: every, burst: every * time.Duration(max(burst, 1)), seed: maphash.MakeSeed(), most: keysMax / shards / 2}
 }
 

@@ -27,16 +27,16 @@ type Address struct {
 func ParseAddress(s string) (a Address, rest url.Values, err error) {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "s3" || u.Host == "" || u.Fragment != "" {
-		return a, nil, errors.New("write it as s3://BUCKET/PREFIX?endpoint=https://HOST&region=NAME")
+		return a, nil, errors.New("invalid S3 URL: use the form s3://BUCKET/PREFIX?endpoint=https://HOST&region=NAME")
 	}
 	if u.User != nil {
-		return a, nil, errors.New("keys do not belong into the address: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add credentials=FILE")
+		return a, nil, errors.New("the S3 URL must not contain credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add credentials=FILE")
 	}
 	if err := s3utils.CheckValidBucketNameStrict(u.Host); err != nil {
-		return a, nil, fmt.Errorf("the bucket's name comes behind s3://, and the server goes into endpoint=: %w", err)
+		return a, nil, fmt.Errorf("invalid bucket name in the S3 URL (put the bucket after s3:// and the server in endpoint=): %w", err)
 	}
 	if rest, err = url.ParseQuery(u.RawQuery); err != nil {
-		return a, nil, errors.New("the options are written as NAME=VALUE, with & between them")
+		return a, nil, errors.New("invalid options in the S3 URL: write each as NAME=VALUE and separate them with &")
 	}
 	take := func(name string) string {
 		defer rest.Del(name)
@@ -48,7 +48,7 @@ func ParseAddress(s string) (a Address, rest url.Values, err error) {
 	}
 	endpoint := take("endpoint")
 	if endpoint == "" && a.Region == "" {
-		return a, nil, errors.New("say where the bucket is: region=NAME at Amazon, else endpoint=https://HOST")
+		return a, nil, errors.New("the S3 URL has no region or endpoint: add region=NAME for Amazon S3, or endpoint=https://HOST for another provider")
 	}
 	if a.Endpoint, err = parseEndpoint(cmp.Or(endpoint, "s3."+a.Region+".amazonaws.com")); err != nil {
 		return a, nil, err
@@ -63,7 +63,7 @@ func parseEndpoint(s string) (*url.URL, error) {
 	}
 	u, err := url.Parse(strings.TrimSuffix(s, "/"))
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || u.Path != "" || u.RawQuery != "" {
-		return nil, errors.New("endpoint is the server alone, as https://HOST or http://HOST:PORT")
+		return nil, errors.New("invalid S3 endpoint: use https://HOST or http://HOST:PORT, without a path")
 	}
 	return u, nil
 }

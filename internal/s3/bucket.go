@@ -77,7 +77,7 @@ func keysOf(cfg Config) (*credentials.Credentials, error) {
 	case "":
 		id, secret := cfg.Getenv("AWS_ACCESS_KEY_ID"), cfg.Getenv("AWS_SECRET_ACCESS_KEY")
 		if id == "" || secret == "" {
-			return nil, errors.New("there are no keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add credentials=FILE or credentials=role")
+			return nil, errors.New("no S3 credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add credentials=FILE or credentials=role")
 		}
 		return credentials.NewStaticV4(id, secret, cfg.Getenv("AWS_SESSION_TOKEN")), nil
 	default:
@@ -85,7 +85,7 @@ func keysOf(cfg Config) (*credentials.Credentials, error) {
 		keys := credentials.NewFileAWSCredentials(source, profile)
 		if v, err := keys.GetWithContext(nil); err != nil || v.AccessKeyID == "" || v.SecretAccessKey == "" {
 			// The library's error may quote a line of the file.
-			return nil, fmt.Errorf("%s must be readable and have aws_access_key_id and aws_secret_access_key below [%s]", source, profile)
+			return nil, fmt.Errorf("cannot load S3 credentials: %s must be readable and set aws_access_key_id and aws_secret_access_key under [%s]", source, profile)
 		}
 		return keys, nil
 	}
@@ -121,7 +121,7 @@ func (b *Bucket) Get(ctx context.Context, key string, offset, length int64) (io.
 	}
 	if length > 0 && answer.length != length {
 		defer func() { _ = answer.Close() }()
-		return nil, answer.fail(chat.Unavailable, refusal(fmt.Sprintf("it answered with %d bytes in place of %d", answer.length, length)))
+		return nil, answer.fail(chat.Unavailable, refusal(fmt.Sprintf("the S3 server returned %d bytes instead of %d", answer.length, length)))
 	}
 	return answer, nil
 }

@@ -174,8 +174,8 @@ func TestBadAddresses(t *testing.T) {
 		"https://example.org/media":                  "s3://BUCKET",
 		"s3://id:hunter2@media":                      "AWS_ACCESS_KEY_ID",
 		"s3://localhost:9000/media":                  "endpoint=",
-		"s3://media?endpoint=http://localhost/media": "the server alone",
-		"s3://media?endpoint=http://a:hunter2@b":     "the server alone",
+		"s3://media?endpoint=http://localhost/media": "without a path",
+		"s3://media?endpoint=http://a:hunter2@b":     "without a path",
 		"s3://media":                                 "region=NAME",
 		"s3://media?region=a;from=1":                 "NAME=VALUE",
 	} {

@@ -41,7 +41,7 @@ type request struct {
 }
 
 // ErrRefused is in the errors that will come again when the request is repeated.
-var ErrRefused = errors.New("the store has refused the request")
+var ErrRefused = errors.New("the S3 server rejected the request")
 
 // refusal is an [ErrRefused] in the store's words.
 type refusal string
@@ -49,7 +49,7 @@ type refusal string
 func (r refusal) Error() string        { return string(r) }
 func (r refusal) Is(target error) bool { return target == ErrRefused }
 
-var errSilent = errors.New("it does not answer")
+var errSilent = errors.New("the S3 server is not responding")
 
 // exchange is one attempt at a request. Once that has succeeded, it is the body of the answer.
 type exchange struct {
@@ -95,7 +95,7 @@ func (b *Bucket) do(ctx context.Context, r request) (*exchange, error) {
 func (x *exchange) send() (passing bool, err error) {
 	keys, err := x.b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: x.b.transport, Timeout: x.b.patience}})
 	if err != nil {
-		return false, x.fail(chat.Unavailable, fmt.Errorf("there are no keys: %s", humanize.Reason(err)))
+		return false, x.fail(chat.Unavailable, fmt.Errorf("cannot get S3 credentials: %s", humanize.Reason(err)))
 	}
 	req, err := http.NewRequestWithContext(x.ctx, x.method, x.b.at.url(x.key, x.query), nil)
 	if err != nil {
@@ -124,9 +124,9 @@ func (x *exchange) send() (passing bool, err error) {
 func (x *exchange) refusal(resp *http.Response) error {
 	var said struct{ Code, Message string }
 	_ = xml.NewDecoder(io.LimitReader(x, errorBytesMax)).Decode(&said) // a proxy's answer has only its status
-	text := fmt.Sprintf("%.200s (%.50s)", cmp.Or(said.Message, resp.Status), cmp.Or(said.Code, "no code of S3"))
+	text := fmt.Sprintf("%.200s (%.50s)", cmp.Or(said.Message, resp.Status), cmp.Or(said.Code, "no S3 error code"))
 	if region := resp.Header.Get("X-Amz-Bucket-Region"); region != "" && region != x.b.at.Region {
-		text += "; it is in region=" + region
+		text += "; the bucket is in another region: set region=" + region
 	}
 	if said.Code == "NoSuchKey" {
 		return x.fail(chat.NotFound, refusal(text))

@@ -79,7 +79,7 @@ func common(pattern string, head []byte) int {
 }
 
 // ErrDamaged says that a text in UTF-16 or UTF-32 holds what is no character.
-var ErrDamaged = errors.New("the text begins as UTF-16 or UTF-32 and is none to its end: save it as UTF-8")
+var ErrDamaged = errors.New("the text begins as UTF-16 or UTF-32 but contains invalid characters: save it as UTF-8")
 
 // Decode gives a text in UTF-8 without a mark. What is in none of the forms that this
 // package knows comes back as it is.

@@ -26,7 +26,7 @@ func ReadFile(path string) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) > FileBytesMax {
-		return nil, fmt.Errorf("%s has more than %d bytes: is it the right file?", path, FileBytesMax)
+		return nil, fmt.Errorf("%s is larger than the limit of %d bytes: check that it is the right file", path, FileBytesMax)
 	}
 	return b, nil
 }
@@ -39,16 +39,16 @@ func Plain(b []byte) ([]byte, error) {
 		return nil, err
 	}
 	if kind := kindOf(b); kind != "" {
-		return nil, fmt.Errorf("this is %s, not plain text: save it as plain text", kind)
+		return nil, fmt.Errorf("the file is %s, not plain text: save it as plain text", kind)
 	}
 	b = Lines(b)
 	for at := 0; at < len(b); {
 		r, n := utf8.DecodeRune(b[at:])
 		if r == utf8.RuneError && n == 1 {
-			return nil, fmt.Errorf("line %d holds what is not UTF-8, as Latin-1 and Windows-1252 write it: save the file as UTF-8", lineOf(b, at))
+			return nil, fmt.Errorf("line %d is not valid UTF-8 (it may be Latin-1 or Windows-1252): save the file as UTF-8", lineOf(b, at))
 		}
 		if r == 0 {
-			return nil, fmt.Errorf("line %d holds a NUL, which no text has: save the file as UTF-8", lineOf(b, at))
+			return nil, fmt.Errorf("line %d contains a NUL byte: save the file as UTF-8 text", lineOf(b, at))
 		}
 		at += n
 	}
@@ -73,7 +73,7 @@ var kinds = []struct{ head, name string }{
 	{"<html", "an HTML page"},
 	{"<?xml", "an XML document"},
 	{"%pdf-", "a PDF document"},
-	{"pk\x03\x04", "a ZIP archive, as word processors save"},
+	{"pk\x03\x04", "a ZIP archive (such as a word processor document)"},
 	{"bplist", "a property list"},
 }
 

@@ -95,8 +95,8 @@ func TestReaderDoesNotWait(t *testing.T) {
 
 func TestPlainNamesWhatIsNoText(t *testing.T) {
 	for name, tt := range map[string]struct{ in, want string }{
-		"Latin-1":    {"a: 1\n# f\xfcr alle\n", "line 2 holds what is not UTF-8"},
-		"NUL":        {"a: 1\nb: \x00\n", "line 2 holds a NUL"},
+		"Latin-1":    {"a: 1\n# f\xfcr alle\n", "line 2 is not valid UTF-8"},
+		"NUL":        {"a: 1\nb: \x00\n", "line 2 contains a NUL"},
 		"RTF":        {`{\rtf1\ansi a: 1}`, "an RTF document"},
 		"HTML":       {"\ufeff\r\n<!DOCTYPE HTML><p>a: 1", "an HTML page"},
 		"a ZIP file": {"PK\x03\x04\x00", "a ZIP archive"},

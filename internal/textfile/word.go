@@ -44,10 +44,10 @@ func Doubt(b []byte) string {
 		return "it is " + kind + ", not plain text"
 	}
 	if !ok && word != "" {
-		return "it looks like UTF-16, and is taken byte for byte: save it as UTF-8"
+		return "it looks like UTF-16, but its raw bytes are used as the value: save it as UTF-8"
 	}
 	if quote := curly(word); quote != "" {
-		return "it begins with " + quote + ", which is part of it"
+		return "it begins with " + quote + ", which is treated as part of the value"
 	}
 	return ""
 }

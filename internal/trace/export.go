@@ -16,8 +16,8 @@ import (
 
 // Config says where traces go.
 type Config struct {
-	Endpoint string `json:"endpoint" help:"collector that takes traces by OTLP over gRPC, as http://127.0.0.1:4317 (default: none are made)"`
-	OneIn    int    `json:"one_in" help:"of so many requests one is traced"`
+	Endpoint string `json:"endpoint" help:"OpenTelemetry collector (OTLP over gRPC), such as http://127.0.0.1:4317 (default: no tracing)"`
+	OneIn    int    `json:"one_in" help:"trace one in this many requests"`
 }
 
 // DefaultConfig makes no traces.
@@ -27,12 +27,12 @@ func DefaultConfig() Config { return Config{OneIn: 1000} }
 func (c Config) Validate() error {
 	var errs []error
 	if c.OneIn < 1 {
-		errs = append(errs, fmt.Errorf("trace.one_in: %d is below 1", c.OneIn))
+		errs = append(errs, fmt.Errorf("trace.one_in: must be at least 1, got %d", c.OneIn))
 	}
 	u, err := url.Parse(c.Endpoint)
 	if c.Endpoint != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Port() == "" || u.User != nil || len(u.Path) > 1) {
 		// Without the value, which may hold a password.
-		errs = append(errs, errors.New("trace.endpoint: want http://HOST:PORT or https://HOST:PORT of a collector's gRPC port, which is most often 4317"))
+		errs = append(errs, errors.New("trace.endpoint: must be http://HOST:PORT or https://HOST:PORT, with the collector's gRPC port (usually 4317)"))
 	}
 	return errors.Join(errs...)
 }
@@ -87,9 +87,9 @@ func (q *quiet) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) error
 	err := q.SpanExporter.ExportSpans(ctx, spans)
 	switch {
 	case err != nil && !q.failing:
-		q.log.WarnContext(ctx, "the collector at trace.endpoint takes no traces: they are dropped until it does", "err", err)
+		q.log.WarnContext(ctx, "cannot export traces to the collector; dropping them until it accepts them again (check trace.endpoint)", "err", err)
 	case err == nil && q.failing:
-		q.log.InfoContext(ctx, "the collector takes traces again")
+		q.log.InfoContext(ctx, "trace export to the collector has resumed")
 	}
 	q.failing = err != nil
 	return nil

@@ -225,7 +225,7 @@ func TestWrongDirectories(t *testing.T) {
 		t.Fatal(err)
 	}
 	for dir, want := range map[string]string{
-		mine: "other things", t.TempDir(): "there is no backup", filepath.Join(mine, "none"): "there is no backup", cut: "was interrupted",
+		mine: "not backups", t.TempDir(): "there is no backup", filepath.Join(mine, "none"): "there is no backup", cut: "was interrupted",
 	} {
 		if _, err := open(t, dir, Options{}).Point(t.Context(), newest); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Point = %v, want %q", err, want)

@@ -32,7 +32,7 @@ func openBucket(dest string, o *Options) (*inBucket, error) {
 		return nil, err
 	}
 	if len(unknown) > 0 {
-		return nil, errors.New("the options of an S3 address are endpoint, region and credentials")
+		return nil, errors.New("unknown option in the S3 URL: the valid options are endpoint, region and credentials")
 	}
 	b, err := s3.Open(s3.Config{Address: at, Getenv: o.Getenv, Patience: o.patience})
 	if err != nil {
@@ -51,7 +51,7 @@ func (b *inBucket) again(ctx context.Context, try int, err error) bool {
 		return false
 	}
 	if try == 2 { // single errors are normal
-		b.note("a request is repeated: " + err.Error())
+		b.note("retrying an S3 request: " + err.Error())
 	}
 	return mono.Sleep(ctx, min(b.pause<<(try-1), 20*b.pause))
 }

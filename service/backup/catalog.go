@@ -57,7 +57,7 @@ func hasParts(sizes map[string]int64, dir string, parts []Part) error {
 		if size, ok := sizes[dir+p.Name]; !ok {
 			return damagef("%s is missing", dir+p.Name)
 		} else if size != p.Bytes {
-			return damagef("%s has %d bytes and had %d", dir+p.Name, size, p.Bytes)
+			return damagef("%s has %d bytes, expected %d", dir+p.Name, size, p.Bytes)
 		}
 	}
 	return nil
@@ -94,7 +94,7 @@ func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) er
 	switch {
 	case err != nil:
 	case f.Cluster != l.Cluster || f.Format != l.Format:
-		err = damagef("it is of cluster %s in format %d, and %s names cluster %s and format %d", f.Cluster, f.Format, placeFile, l.Cluster, l.Format)
+		err = damagef("the backup is from cluster %s in format %d, but %s specifies cluster %s and format %d", f.Cluster, f.Format, placeFile, l.Cluster, l.Format)
 	default:
 		err = f.complete()
 	}

@@ -30,20 +30,20 @@ const recipientsMax = 16
 func (r *Recipients) Add(keyOrFile string) error {
 	content := []byte(keyOrFile)
 	if strings.Contains(strings.ToUpper(keyOrFile), "AGE-SECRET-KEY-") {
-		return errors.New("this is a secret key: give the public one, which begins with age1")
+		return errors.New("the recipient is a secret key: pass the public key, which begins with age1")
 	}
 	if !strings.HasPrefix(keyOrFile, "age1") || strings.ContainsAny(keyOrFile, "./") {
 		var err error
 		if content, err = readText(keyOrFile); err != nil {
-			return fmt.Errorf("it is neither a public key (age1…) nor a file with some: %w", err)
+			return fmt.Errorf("the recipient is neither an age public key (age1…) nor a readable file of public keys: %w", err)
 		}
 	}
 	more, err := age.ParseRecipients(bytes.NewReader(trimLines(content)))
 	if err != nil {
-		return errors.New("a public key begins with age1, and a file has one on each line: age-keygen -y prints that of a secret key")
+		return errors.New("invalid recipient: expected age public keys (age1…), one per line; age-keygen -y prints the public key of a secret key")
 	}
 	if *r = append(*r, more...); len(*r) > recipientsMax {
-		return fmt.Errorf("a backup has at most %d recipients", recipientsMax)
+		return fmt.Errorf("too many recipients: a backup can have at most %d", recipientsMax)
 	}
 	_, err = age.Encrypt(io.Discard, *r...) // some kinds of keys do not go together
 	return err
@@ -52,7 +52,7 @@ func (r *Recipients) Add(keyOrFile string) error {
 // Add adds the secret keys of a file, as age-keygen writes it.
 func (i *Identities) Add(file string) error {
 	if strings.Contains(strings.ToUpper(file), "AGE-SECRET-KEY-") {
-		return errors.New("give the file that has the key, and not the key itself, which others could see")
+		return errors.New("pass the path of the identity file, not the secret key itself, which other users could see on the command line")
 	}
 	content, err := readText(file)
 	if err != nil {
@@ -60,7 +60,7 @@ func (i *Identities) Add(file string) error {
 	}
 	more, err := age.ParseIdentities(bytes.NewReader(trimLines(content)))
 	if err != nil {
-		return fmt.Errorf("%s must have lines that begin with AGE-SECRET-KEY-, as age-keygen writes them", file)
+		return fmt.Errorf("%s is not an age identity file: expected lines that begin with AGE-SECRET-KEY-, as written by age-keygen", file)
 	}
 	*i = append(*i, more...)
 	return nil
@@ -127,11 +127,11 @@ func (p *Repository) openKey(k *Key) (salt, error) {
 		return nil, nil
 	}
 	if len(p.o.Identities) == 0 {
-		return nil, fault(opRead, chat.Invalid, "the backups in %s are encrypted: give the file with a secret key as --identity", p)
+		return nil, fault(opRead, chat.Invalid, "the backups in %s are encrypted: pass the secret key file with --identity", p)
 	}
 	s, err := p.decrypt(k.Sealed)
 	if err != nil || salt(s).id() != k.ID {
-		return nil, fault(opRead, chat.Forbidden, "a backup in %s was encrypted for other keys: give --identity for each key that was in use", p)
+		return nil, fault(opRead, chat.Forbidden, "a backup in %s was encrypted for a different key: pass --identity once for each key that has been used", p)
 	}
 	return s, nil
 }

@@ -44,7 +44,7 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	p := pt.place
 	newest, err := p.plan(ctx, pt.catalog, time.Time{})
 	if end, is := errors.AsType[endsEarly](err); is {
-		p.o.Note("what was deleted after " + Moment(end.before) + " comes back, for " + end.why.Error())
+		p.o.Note("data deleted after " + Moment(end.before) + " will reappear, because " + end.why.Error())
 		newest, err = p.plan(ctx, pt.catalog, end.before)
 	}
 	if err == nil {
@@ -61,7 +61,8 @@ func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 
 func cannotCompare(err error) error {
 	if code := chat.CodeOf(err); code == chat.Corrupt || code == chat.Forbidden {
-		return chat.Plain(opRead, code, "what was deleted after that moment is not known, and --undo-deletions restores it, too; "+humanize.Reason(err), err)
+		return chat.Plain(opRead, code,
+			"cannot determine what was deleted after the restore point (use --undo-deletions to restore without repeating deletions): "+humanize.Reason(err), err)
 	}
 	return err
 }
@@ -258,7 +259,7 @@ func (r *repeating) applyAs(p *rows.Prefix, what string, command func(chat.UserI
 	}
 	ok, err := try(users)
 	if !ok && err == nil {
-		r.newest.place.o.Note(what + " comes back, for nobody had the right to delete it at that moment")
+		r.newest.place.o.Note(what + " will reappear, because no member had permission to delete it at the restore point")
 	}
 	return ok, err
 }
@@ -283,7 +284,7 @@ func (r *repeating) conversation(p *rows.Prefix, c laterConv) error {
 		return err
 	}
 	if later.RetentionMS > 0 && later.RetentionMS != then.RetentionMS {
-		_, err := r.applyAs(p, "what had expired in "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+		_, err := r.applyAs(p, "expired content in "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
 			return conv.Alter{
 				Conv: then.ID, Actor: by, Device: restoreDevice, ClientID: id, Fields: chat.AlterRetention, Settings: chat.Settings{RetentionMS: later.RetentionMS},
 			}

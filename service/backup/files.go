@@ -90,7 +90,7 @@ type upload struct {
 	files.Copy
 }
 
-func (u upload) String() string { return fmt.Sprintf("a file of a message in %s", u.row.Conv) }
+func (u upload) String() string { return fmt.Sprintf("an attachment in conversation %s", u.row.Conv) }
 
 func uploadsOf(list []rows.File) (all []upload) {
 	for i := range list {
@@ -148,7 +148,7 @@ func (c *fileCopier) done(u upload, err error) error {
 		return err
 	case !u.Preview:
 		if c.count.Missing++; c.count.Missing <= missingNotesMax {
-			c.o.Note(fmt.Sprintf("%s is left out, since it was deleted just now or is lost: %s", u, humanize.Reason(err)))
+			c.o.Note(fmt.Sprintf("skipped %s, which was just deleted or is lost: %s", u, humanize.Reason(err)))
 		}
 	}
 	return nil
@@ -213,7 +213,7 @@ func (w *checkedWriter) Write(p []byte) (int, error) {
 	}
 	w.written += int64(len(p))
 	if w.written > w.want.Size || w.written == w.want.Size && !w.want.Preview && chat.Hash(w.sum.Sum(nil)) != w.want.Sum {
-		return 0, chat.E(opTake, chat.Corrupt, "the copies do not have the hash that the message names", nil)
+		return 0, chat.E(opTake, chat.Corrupt, "the attachment does not match the hash recorded in its message", nil)
 	}
 	return len(p), nil
 }
@@ -288,7 +288,7 @@ func (r *fileReader) fail() error {
 	if r.failed != nil {
 		return r.failed
 	}
-	why := damagef("%s is damaged", r.name)
+	why := damagef("%s is corrupt", r.name)
 	return chat.Plain(opRead, chat.Corrupt, why.Error(), why)
 }
 

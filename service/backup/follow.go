@@ -57,7 +57,7 @@ type follower struct {
 // without a full backup gets one first.
 func (p *Repository) Increment(ctx context.Context, src Source, took func(*Full)) (until time.Time, err error) {
 	err = p.following(ctx, src, took, func(f *follower) error {
-		return p.retry(ctx, "the log", func() error {
+		return p.retry(ctx, "the Raft log", func() error {
 			r, err := f.catchUp(ctx)
 			if err == nil {
 				until = r.Started
@@ -84,7 +84,7 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastRoundLimit)
 		defer cancel()
 		if _, err := f.catchUp(last); err != nil {
-			p.o.Note("the last increment is not whole: " + humanize.Of(err))
+			p.o.Note("the last incremental backup is incomplete: " + humanize.Of(err))
 		}
 		return nil
 	}))
@@ -113,7 +113,7 @@ func (p *Repository) following(ctx context.Context, src Source, took func(*Full)
 	if err != nil {
 		return err
 	}
-	if err := p.retry(ctx, "keeping the logs", func() error { return src.Report(ctx, f.progress()) }); err != nil {
+	if err := p.retry(ctx, "Raft log retention", func() error { return src.Report(ctx, f.progress()) }); err != nil {
 		return err
 	}
 	var holding sync.WaitGroup
@@ -151,7 +151,7 @@ func (f *follower) resume(ctx context.Context) (ok bool, err error) {
 	}
 	h, err := f.readHeader(ctx, f.label, c.Increments[len(c.Increments)-1])
 	if isDamage(err) {
-		f.o.Note("a full backup comes first, for " + err.Error())
+		f.o.Note("taking a full backup first, because " + err.Error())
 		return false, nil
 	}
 	if err == nil {
@@ -206,7 +206,7 @@ func (f *follower) catchUp(ctx context.Context) (*round, error) {
 		p := f.progress()
 		p.Saved, p.AgeMS = !r.behind && r.failed == nil, max(0, f.now().Sub(r.Started).Milliseconds())
 		if err := report(ctx, f.src, p); r.failed == nil && err != nil {
-			r.failed = fmt.Errorf("the nodes were not told of it: %s", humanize.Reason(err))
+			r.failed = fmt.Errorf("cannot report backup progress to the nodes: %s", humanize.Reason(err))
 		}
 		if !r.behind {
 			return r, r.failed
@@ -231,12 +231,12 @@ func (f *follower) makeRounds(ctx context.Context, every time.Duration) error {
 			failures++
 			if time.Since(told) >= remindEvery {
 				told = time.Now()
-				f.o.Note("the backup is behind, and tries again: " + humanize.Of(f.explain(opTake, err)))
+				f.o.Note("the continuous backup has fallen behind and will retry: " + humanize.Of(f.explain(opTake, err)))
 			}
 			pause = min(every, f.backOff(failures))
 		case failures > 0:
 			failures, told = 0, time.Time{}
-			f.o.Note("the backup is up to date again")
+			f.o.Note("the continuous backup is up to date again")
 		}
 		mono.Sleep(ctx, pause)
 	}
@@ -249,7 +249,7 @@ func (f *follower) takeFulls(ctx context.Context, s Schedule) {
 		due = newest.Add(s.FullEvery)
 		if err != nil && ctx.Err() == nil {
 			due = f.now().Add(min(s.FullEvery, fullRetryMax))
-			f.o.Note("a full backup has failed, and is tried again later: " + humanize.Of(err))
+			f.o.Note("a full backup failed and will be retried later: " + humanize.Of(err))
 		}
 	}
 }
@@ -268,7 +268,7 @@ func (f *follower) takeFull(ctx context.Context, s Schedule) (started time.Time,
 	}
 	if s.Keep > 0 {
 		if _, err := f.Prune(ctx, s.Keep); err != nil && !errors.Is(err, context.Canceled) && chat.CodeOf(err) != chat.Busy {
-			f.o.Note("old backups are not all removed: " + humanize.Of(err))
+			f.o.Note("could not remove all old backups: " + humanize.Of(err))
 		}
 	}
 	return full.Started, nil

@@ -206,7 +206,7 @@ func TestMissingIncrement(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := s.Point(t.Context(), newest)
-	wantError(t, err, chat.Corrupt, "of group 1 are missing before "+list[2].name)
+	wantError(t, err, chat.Corrupt, "of Raft group 1 are missing before "+list[2].name)
 	if v := must(s.Verify(t.Context())); len(v.Faults) != 1 {
 		t.Errorf("verify finds %q", v.Faults)
 	}
@@ -322,5 +322,5 @@ func TestPrune(t *testing.T) {
 		t.Errorf("verify has read %+v", v)
 	}
 	_, err := s.Point(t.Context(), second.Started)
-	wantError(t, err, chat.NotFound, "the earliest moment is "+Moment(second.Ended))
+	wantError(t, err, chat.NotFound, "the earliest restore point is "+Moment(second.Ended))
 }

@@ -105,12 +105,12 @@ func encodeIncrement(h *header, packed [][]byte) (name string, content []byte, e
 
 // decodeHeader reads the header of an increment, and checks it against the name.
 func decodeHeader(text []byte, inc Increment) (*header, error) {
-	h, damaged := &header{}, damagef("%s is damaged", inc.name)
+	h, damaged := &header{}, damagef("%s is corrupt", inc.name)
 	if !unseal(text, h) {
 		return nil, damaged
 	}
 	if h.Format > incrementFormat {
-		return nil, damagef("%s was made by a newer version", inc.name)
+		return nil, damagef("%s was created by a newer version of chatnode", inc.name)
 	}
 	offset := int64(lengthBytes + len(text))
 	for i := range h.Groups {
@@ -138,7 +138,7 @@ func (s *section) sound(g shard.GroupID) bool {
 
 func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment) (*header, error) {
 	if inc.Cut || inc.size < lengthBytes {
-		return nil, damagef("%s has %d bytes and had %d", inc.name, inc.size, inc.Bytes)
+		return nil, damagef("%s has %d bytes, expected %d", inc.name, inc.size, inc.Bytes)
 	}
 	b, err := p.get(ctx, inc.name, 0, min(inc.size, headerGuess))
 	if err != nil {
@@ -146,7 +146,7 @@ func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment
 	}
 	end := lengthBytes + int64(binary.BigEndian.Uint32(b))
 	if end > min(inc.size, manifestBytesMax) {
-		return nil, damagef("%s is damaged", inc.name)
+		return nil, damagef("%s is corrupt", inc.name)
 	}
 	if end > int64(len(b)) {
 		if b, err = p.get(ctx, inc.name, 0, end); err != nil {
@@ -155,7 +155,7 @@ func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment
 	}
 	h, err := decodeHeader(b[lengthBytes:end], inc)
 	if err == nil && (h.Cluster != l.Cluster || (h.Key != nil) != l.encrypted()) {
-		return nil, damagef("%s does not belong to this place", inc.name)
+		return nil, damagef("%s belongs to a different backup destination", inc.name)
 	}
 	return h, err
 }
@@ -172,7 +172,7 @@ func (p *Repository) readSegment(ctx context.Context, s *section) (tail.Segment,
 	}
 	segment, err := tail.Decode(plain)
 	if err != nil || segment.Group != s.Group || segment.After != s.After || segment.Last != s.Last {
-		return tail.Segment{}, damagef("group %d in %s is not what its header says", s.Group, s.at.name)
+		return tail.Segment{}, damagef("the data of Raft group %d in %s does not match its header", s.Group, s.at.name)
 	}
 	return segment, nil
 }

@@ -77,8 +77,8 @@ const (
 )
 
 var (
-	errManifest = damage("the manifest is damaged")
-	errNewer    = damage("it was made by a newer version: restore it with that one")
+	errManifest = damage("the backup manifest is corrupt")
+	errNewer    = damage("the backup was created by a newer version of chatnode, which is required to restore it")
 )
 
 // Encode gives the text of a manifest.

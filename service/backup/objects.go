@@ -81,7 +81,7 @@ func (p *Repository) get(ctx context.Context, name string, offset, length int64)
 	defer r.Close()
 	b := make([]byte, length)
 	if _, err = io.ReadFull(r, b); err == io.EOF || err == io.ErrUnexpectedEOF { //nolint:errorlint // a broken line wraps them
-		return nil, damagef("%s is cut short", name)
+		return nil, damagef("%s is truncated", name)
 	}
 	return b, err
 }

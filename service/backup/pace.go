@@ -29,7 +29,7 @@ func (p *Repository) retry(ctx context.Context, what string, do func() error) er
 		if _, here := errors.AsType[placeError](err); err == nil || here || try == triesMax || !retryable(err) {
 			return err
 		}
-		p.o.Note(fmt.Sprintf("%s is asked for again: %s", what, humanize.Reason(err)))
+		p.o.Note(fmt.Sprintf("retrying the request for %s: %s", what, humanize.Reason(err)))
 		if !mono.Sleep(ctx, p.backOff(try)) {
 			return context.Cause(ctx)
 		}
@@ -100,7 +100,7 @@ const (
 	objectsAhead = 8
 )
 
-var errEnough = errors.New("no more is needed")
+var errEnough = errors.New("no further data is needed")
 
 // inOrder fetches up to ahead items at once, and hands the results to use in their order, until that fails or returns
 // [errEnough].

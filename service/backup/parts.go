@@ -34,7 +34,7 @@ type stored struct {
 func (p *Repository) check(ctx context.Context, s stored) ([]byte, error) {
 	b, err := p.get(ctx, s.name, s.offset, s.size)
 	if err == nil && hexSum(b) != s.sha256 {
-		return nil, damagef("%s is damaged", s.name)
+		return nil, damagef("%s is corrupt", s.name)
 	}
 	return b, err
 }
@@ -52,7 +52,7 @@ func (p *Repository) unpack(ctx context.Context, s stored) ([]byte, error) {
 		b, err = p.unzip.DecodeAll(b, nil)
 	}
 	if err != nil {
-		return nil, damagef("%s is not understood: %v", s.name, err)
+		return nil, damagef("%s cannot be decoded: %v", s.name, err)
 	}
 	return b, nil
 }

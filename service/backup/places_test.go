@@ -235,7 +235,7 @@ func TestTar(t *testing.T) {
 		}
 	}
 	_, err := open(t, path, Options{}).Increment(t.Context(), c, nil)
-	wantError(t, err, chat.Invalid, "give a directory or a bucket")
+	wantError(t, err, chat.Invalid, "use a directory or an S3 bucket")
 }
 
 // TestBucketFails: errors that pass are outlasted, and those that stay leave the backups as they were.
@@ -281,8 +281,8 @@ func TestBucketFails(t *testing.T) {
 func TestWrongAddresses(t *testing.T) {
 	server, c := s3test.Start(t), backuptest.New(t, "c-1", 1)
 	for dest, want := range map[string]string{
-		"": "a directory", "gs://bucket/chat": "s3://BUCKET", "s3://media": "say where",
-		server.Address("b") + "&from=1": "the options", server.Address("b"): "no keys",
+		"": "a directory", "gs://bucket/chat": "s3://BUCKET", "s3://media": "no region or endpoint",
+		server.Address("b") + "&from=1": "the valid options", server.Address("b"): "no S3 credentials",
 	} {
 		_, err := Open(dest, Options{Getenv: func(string) string { return "" }})
 		wantError(t, err, chat.Invalid, want)
@@ -294,7 +294,7 @@ func TestWrongAddresses(t *testing.T) {
 
 	take(t, c, server.Address("b/c"))
 	_, err = open(t, server.Address("b"), Options{}).Take(t.Context(), c)
-	wantError(t, err, chat.Invalid, "other things")
+	wantError(t, err, chat.Invalid, "not backups")
 }
 
 func TestKeys(t *testing.T) {
@@ -305,7 +305,7 @@ func TestKeys(t *testing.T) {
 	s.full()
 	s.reopen(Options{})
 	_, err := s.Take(t.Context(), s.Cluster)
-	wantError(t, err, chat.Invalid, "give --recipient")
+	wantError(t, err, chat.Invalid, "with --recipient")
 	_, err = s.Point(t.Context(), newest)
 	wantError(t, err, chat.Invalid, "--identity")
 
@@ -314,7 +314,7 @@ func TestKeys(t *testing.T) {
 	s.increment()
 	s.reopen(newReading)
 	_, err = s.Point(t.Context(), newest)
-	wantError(t, err, chat.Forbidden, "other keys")
+	wantError(t, err, chat.Forbidden, "a different key")
 	s.reopen(Options{Identities: append(oldReading.Identities, newReading.Identities...)})
 	s.wantRestored(newest, s.content(s.State))
 

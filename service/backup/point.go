@@ -100,13 +100,13 @@ func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point
 		return nil, failed
 	}
 	if i := slices.IndexFunc(c.Fulls, (*Full).Whole); i >= 0 {
-		return nil, fault(opRead, chat.NotFound, "the backups in %s do not reach back so far: the earliest moment is %s", p, Moment(c.Fulls[i].Ended))
+		return nil, fault(opRead, chat.NotFound, "the backups in %s do not go back that far: the earliest restore point is %s", p, Moment(c.Fulls[i].Ended))
 	}
 	if len(cut) > 0 {
 		return nil, fault(opRead, chat.NotFound,
-			"there is no whole backup in %s, for that of %s was interrupted: run chatnode backup again while the cluster is there", p, cut[0])
+			"there is no complete backup in %s, because the backup %s was interrupted: run chatnode backup again while the cluster is running", p, cut[0])
 	}
-	return nil, fault(opRead, chat.NotFound, "there is no backup in %s yet: run chatnode backup while the cluster is there", p)
+	return nil, fault(opRead, chat.NotFound, "there is no backup in %s yet: run chatnode backup while the cluster is running", p)
 }
 
 // Moment writes a time as --at takes it.
@@ -118,7 +118,7 @@ func unfit(f *Full, why error) error {
 		return why
 	}
 	return chat.Plain(opRead, chat.Corrupt, fmt.Sprintf(
-		"the backup %s cannot be restored, %v: restore from another copy of it, or move it away to restore the one before it", f.Path, why), why)
+		"cannot restore the backup %s (%v): restore from another copy, or move this backup away to restore the previous one", f.Path, why), why)
 }
 
 // endsEarly is in the error of increments that cannot be restored from some moment on.
@@ -137,7 +137,7 @@ func (p *Repository) broken(at time.Time, why error) error {
 	}
 	end := endsEarly{at.Add(-time.Millisecond), why}
 	return chat.Plain(opRead, chat.Corrupt, fmt.Sprintf(
-		"the increments in %s cannot all be restored, %v: restore from another copy, or what came before with --at %s", p, why, Moment(end.before)), end)
+		"cannot restore all incremental backups in %s (%v): restore from another copy, or restore the earlier data with --at %s", p, why, Moment(end.before)), end)
 }
 
 func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at time.Time) (*Point, error) {
@@ -214,7 +214,7 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 			g.done = true
 			continue
 		case s.After > g.index && s.Snapshot == nil:
-			return damagef("the entries %d to %d of group %d are missing before %s", g.index+1, s.After, s.Group, inc.name)
+			return damagef("log entries %d to %d of Raft group %d are missing before %s", g.index+1, s.After, s.Group, inc.name)
 		case s.Snapshot != nil:
 			g.snapshot, g.stream, g.sections = s.Snapshot.Group, stream{s.Snapshot.dir(), s.Snapshot.Parts, h.Key != nil}, nil
 			g.index, used = s.Last, true
@@ -271,7 +271,7 @@ func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) er
 func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply func(tail.Entry) error) error {
 	g := &pt.groups[id-1]
 	if after != g.snapshot.Index {
-		return unfit(pt.Base, damagef("group %d is not what its manifest says", id))
+		return unfit(pt.Base, damagef("the snapshot of Raft group %d does not match the manifest", id))
 	}
 	return inOrder(ctx, objectsAhead, g.sections,
 		func(ctx context.Context, s section) (tail.Segment, error) { return pt.place.readSegment(ctx, &s) },

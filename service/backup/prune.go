@@ -39,7 +39,7 @@ func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, err
 	r := &pruning{Repository: p, named: map[string]bool{}}
 	err = r.run(ctx, l, keep)
 	if isDamage(err) {
-		err = chat.Plain(opPrune, chat.Corrupt, "no uploaded file is removed, for "+err.Error()+": see chatnode backup verify", err)
+		err = chat.Plain(opPrune, chat.Corrupt, "no attachments were pruned, because "+err.Error()+": run chatnode backup verify for details", err)
 	}
 	return r.out, p.explain(opPrune, err)
 }
@@ -139,9 +139,10 @@ func (r *pruning) findNamed(ctx context.Context) error {
 	for _, f := range r.Fulls {
 		switch {
 		case f.Cut && !r.dead(f.objects):
-			return fault(opPrune, chat.Busy, "uploaded files stay, for %s is being made or was interrupted: wait for its end, or remove it", f.Path)
+			return fault(opPrune, chat.Busy,
+				"attachments were not pruned, because the backup %s is in progress or was interrupted: wait for it to finish, or remove it", f.Path)
 		case f.Fault != nil:
-			return damagef("%s is not whole: %v", f.Path, f.Fault)
+			return damagef("the backup %s is incomplete or corrupt: %v", f.Path, f.Fault)
 		}
 		if err := add(r.readNames(ctx, f.dir(), f.Names)); err != nil {
 			return err
@@ -182,7 +183,7 @@ func (r *pruning) removeSnapshots(ctx context.Context) error {
 		passed := len(r.Increments) > 0 && began.Add(time.Second).Before(r.Increments[0].Time) &&
 			slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Whole() && f.Ended.After(began) }) // else it may be [held]
 		if !passed && !r.dead(unnamed[dir]) {
-			return fault(opPrune, chat.Busy, "uploaded files stay, for %s is being made or was interrupted", r.objects.locate(snapshotsDir+dir))
+			return fault(opPrune, chat.Busy, "attachments were not pruned, because %s is in progress or was interrupted", r.objects.locate(snapshotsDir+dir))
 		}
 		if err := r.drop(ctx, unnamed[dir]); err != nil {
 			return err
@@ -210,7 +211,7 @@ func (r *pruning) settled() (t time.Time) {
 func (r *pruning) unchanged(ctx context.Context) error {
 	now, err := r.listFulls(ctx)
 	if err == nil && !slices.EqualFunc(now, r.Fulls, func(a, b *Full) bool { return a.Name == b.Name }) {
-		err = fault(opPrune, chat.Busy, "the backups in %s have changed meanwhile: prune again when none is being made", r.Repository)
+		err = fault(opPrune, chat.Busy, "the backups in %s changed during pruning: prune again when no backup is running", r.Repository)
 	}
 	return err
 }

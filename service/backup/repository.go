@@ -74,7 +74,7 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	case isURL && scheme == "s3":
 		p.objects, err = openBucket(dest, &o)
 	case dest == "", isURL && absent != nil:
-		err = errors.New("backups lie in a directory, in FILE.tar, or at s3://BUCKET/PREFIX")
+		err = errors.New("the backup destination must be a directory, FILE.tar or s3://BUCKET/PREFIX")
 	case strings.HasSuffix(dest, ".tar") && (absent != nil || !info.IsDir()):
 		p.objects, err = openTar(dest)
 	default:
@@ -122,9 +122,9 @@ func (p *Repository) readLabel(ctx context.Context, op string) (l repoConfig, te
 	case err != nil:
 		return l, nil, p.explain(op, err)
 	case others && op == opTake:
-		return l, nil, fault(op, chat.Invalid, "%s has other things in it than backups: give a place that is empty or that chatnode backup has made", p)
+		return l, nil, fault(op, chat.Invalid, "%s contains files that are not backups: use an empty destination, or one created by chatnode backup", p)
 	case others:
-		return l, nil, fault(op, chat.Invalid, "%s has other things in it than backups: give the place that chatnode backup was given", p)
+		return l, nil, fault(op, chat.Invalid, "%s contains files that are not backups: specify the destination that was passed to chatnode backup", p)
 	case found == nil:
 		return l, nil, nil
 	}
@@ -133,9 +133,10 @@ func (p *Repository) readLabel(ctx context.Context, op string) (l repoConfig, te
 	}
 	switch err := json.Unmarshal(text, &l); {
 	case err == nil && l.Format > Format:
-		return l, nil, fault(op, chat.UnsupportedVer, "the backups in %s were made by a newer version: use that one", p)
+		return l, nil, fault(op, chat.UnsupportedVer, "the backups in %s were created by a newer version of chatnode: use that version", p)
 	case err != nil || l.Format < 1 || !shard.ValidCluster(l.Cluster):
-		return l, nil, fault(op, chat.Corrupt, "%s is damaged: take another place for backups, and restore from a copy of this one", p.objects.locate(placeFile))
+		return l, nil, fault(op, chat.Corrupt,
+			"%s is corrupt: write new backups to another destination, and restore from a copy of this one", p.objects.locate(placeFile))
 	}
 	return l, text, nil
 }
@@ -144,7 +145,7 @@ func (p *Repository) readLabel(ctx context.Context, op string) (l repoConfig, te
 func (p *Repository) openLabel(ctx context.Context, op string) (repoConfig, error) {
 	l, text, err := p.readLabel(ctx, op)
 	if err == nil && text == nil {
-		err = fault(op, chat.NotFound, "there is no backup in %s: give the place that chatnode backup was given", p)
+		err = fault(op, chat.NotFound, "there is no backup in %s: specify the destination that was passed to chatnode backup", p)
 	}
 	return l, err
 }
@@ -159,11 +160,12 @@ func (p *Repository) admit(ctx context.Context, cluster string) (want repoConfig
 	switch {
 	case err != nil || text == nil || l == want:
 	case l.Cluster != cluster:
-		err = fault(opTake, chat.WrongClust, "%s has backups of cluster %s, and this is cluster %s: give each cluster a place of its own", p, l.Cluster, cluster)
+		err = fault(opTake, chat.WrongClust,
+			"%s contains backups of cluster %s, but this is cluster %s: use a separate destination for each cluster", p, l.Cluster, cluster)
 	case l.encrypted():
-		err = fault(opTake, chat.Invalid, "the backups in %s are encrypted: give --recipient", p)
+		err = fault(opTake, chat.Invalid, "the backups in %s are encrypted: pass the public key with --recipient", p)
 	default:
-		err = fault(opTake, chat.Invalid, "the backups in %s are not encrypted: give encrypted ones a place of their own", p)
+		err = fault(opTake, chat.Invalid, "the backups in %s are not encrypted: use a separate destination for encrypted backups", p)
 	}
 	return want, text != nil, err
 }
@@ -197,9 +199,10 @@ func isDamage(err error) bool {
 func (p *Repository) explain(op string, err error) error {
 	switch {
 	case store.IsNoSpace(err):
-		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("there is no room for the backup in %s: free some space, or give a place on a larger disk", p), err)
+		return chat.Plain(op, chat.DiskFull,
+			fmt.Sprintf("not enough disk space for the backup in %s: free some space, or use a destination on a larger disk", p), err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR), errors.Is(err, syscall.EROFS):
-		return chat.Plain(op, chat.Invalid, "the place cannot be used, check its path and its owner: "+err.Error(), err)
+		return chat.Plain(op, chat.Invalid, "cannot use the backup destination (check its path and permissions): "+err.Error(), err)
 	}
 	return err
 }

@@ -106,7 +106,7 @@ func (f *follower) askLog(ctx context.Context, ask tail.Ask) (s tail.Segment, er
 		answer.Reset()
 		return f.src.Log(ctx, ask, writerFunc(func(p []byte) (int, error) {
 			if answer.Len()+len(p) > tail.SegmentBytesMax {
-				return 0, chat.E(opTake, chat.TooLarge, "a piece of a log is larger than any that a node sends", nil)
+				return 0, chat.E(opTake, chat.TooLarge, "a Raft log segment received from a node exceeds the maximum segment size", nil)
 			}
 			return answer.Write(p)
 		}))
@@ -115,7 +115,7 @@ func (f *follower) askLog(ctx context.Context, ask tail.Ask) (s tail.Segment, er
 		s, err = tail.Decode(answer.Bytes())
 	}
 	if err == nil && (s.Group != ask.Group || s.After != ask.After) {
-		err = chat.E(opTake, chat.Corrupt, "a node has sent another piece of a log than it was asked for", nil)
+		err = chat.E(opTake, chat.Corrupt, "a node returned a different Raft log segment than the one requested", nil)
 	}
 	return s, err
 }
@@ -135,7 +135,7 @@ func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err
 		return err
 	}
 	if err != nil {
-		r.failed = cmp.Or(r.failed, fmt.Errorf("group %d: %s", ask.Group, humanize.Reason(err)))
+		r.failed = cmp.Or(r.failed, fmt.Errorf("cannot back up Raft group %d: %s", ask.Group, humanize.Reason(err)))
 	}
 	r.Groups, r.news = append(r.Groups, s), r.news || s.Last != ask.After
 	return nil
@@ -147,7 +147,8 @@ func (r *round) addSegment(s *section, segment *tail.Segment) error {
 			r.scan(e.Batch)
 		}
 		if fsm.Level(r.Level) > fsm.LevelMax {
-			return fault(opTake, chat.UnsupportedVer, "the cluster has level %d, which this version does not know: back it up with its own version", r.Level)
+			return fault(opTake, chat.UnsupportedVer,
+				"this version of chatnode does not support the cluster's feature level %d: back up with the version that the cluster runs", r.Level)
 		}
 		plain := segment.Encode()
 		packed, err := r.pack(nil, plain, true)
@@ -219,7 +220,7 @@ func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
 // addSnapshot begins a group anew.
 func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	if s.After > 0 {
-		r.o.Note(fmt.Sprintf("the log of group %d was cut behind entry %d, so it gets a new snapshot", s.Group, s.After))
+		r.o.Note(fmt.Sprintf("the log of Raft group %d was truncated beyond entry %d, the last one backed up; taking a new snapshot of the group", s.Group, s.After))
 	}
 	snap := &snapshot{Dir: r.Started.Format(stampLayout) + "-" + rand.Text()[:8]}
 	defer func() {

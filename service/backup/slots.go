@@ -36,7 +36,8 @@ func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, fi
 			return nil, err
 		}
 		if m.Cluster != out.Cluster {
-			return nil, fault(opTake, chat.WrongClust, "another cluster answers now than at the beginning: give the address of a node of the right one")
+			return nil, fault(opTake, chat.WrongClust,
+				"a different cluster responded than at the start of the backup: specify the address of a node in the correct cluster")
 		}
 		if due = lacking(m, shown); len(due) == 0 {
 			return m, nil
@@ -46,7 +47,7 @@ func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, fi
 }
 
 var errSlotsTooFast = fault(opTake, chat.Busy,
-	"slots move between groups faster than these are copied: run chatnode groups pause, and then the backup again")
+	"slots are moving between Raft groups faster than the groups can be copied: run chatnode groups pause, then run the backup again")
 
 // lacking returns the groups that are new, and those that have a slot which no copy shows.
 func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
@@ -79,7 +80,7 @@ func (r *round) addGroups(ctx context.Context) error {
 	return nil
 }
 
-var errNoSnapshot = chat.E(opTake, chat.Expired, "the group is not in the backup yet", nil)
+var errNoSnapshot = chat.E(opTake, chat.Expired, "the Raft group is not in the backup yet", nil)
 
 // saw notes how many groups a map has.
 func (f *follower) saw(m *shard.Map) {

@@ -73,14 +73,14 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 	full, err := t.run(ctx, m, started)
 	if err != nil {
 		if errors.Is(err, context.Canceled) {
-			err = chat.Plain(opTake, chat.Canceled, "the backup was interrupted, and nothing is left of it but the files that it has copied: run it again", err)
+			err = chat.Plain(opTake, chat.Canceled, "the backup was interrupted and has been discarded, except for the attachments already copied: run it again", err)
 		}
 		t.undo(ctx)
 		return nil, p.explain(opTake, err)
 	}
 	age := p.now().Sub(started).Milliseconds()
 	if err := report(ctx, src, tail.Progress{Cluster: m.Cluster, Saved: true, Full: true, AgeMS: max(age, 0)}); err != nil {
-		p.o.Note("the nodes' metrics do not show this backup: " + humanize.Reason(err))
+		p.o.Note("cannot report this backup to the nodes, so their metrics will not show it: " + humanize.Reason(err))
 	}
 	return full, nil
 }
@@ -157,7 +157,7 @@ func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 			return "", err
 		}
 	}
-	return "", fault(opTake, chat.Busy, "too many backups begin in %s: try again", t.Repository)
+	return "", fault(opTake, chat.Busy, "too many backups are starting in %s at the same time: try again", t.Repository)
 }
 
 // nextStamp names a backup by the time, and in any case behind the last one: the clock may have been set back.
@@ -226,7 +226,7 @@ func (t *taking) fill(ctx context.Context, m *shard.Map, out *Manifest) error {
 }
 
 func (p *Repository) askMap(ctx context.Context, src Source) (m *shard.Map, err error) {
-	err = p.retry(ctx, "what there is", func() error {
+	err = p.retry(ctx, "the cluster metadata", func() error {
 		m, err = src.Map(ctx)
 		return err
 	})
@@ -236,7 +236,7 @@ func (p *Repository) askMap(ctx context.Context, src Source) (m *shard.Map, err 
 // snapshot copies the state of a group into a directory, and the files that it names. It returns which slots that state has.
 func (p *Repository) snapshot(ctx context.Context, src Source, dir string, g shard.GroupID, files *fileCopier) (out Group, h *fsm.SlotOwnership, err error) {
 	var named []rows.File
-	err = p.retry(ctx, fmt.Sprintf("group %d", g), func() error {
+	err = p.retry(ctx, fmt.Sprintf("Raft group %d", g), func() error {
 		named, h = nil, nil
 		out, err = p.copyGroup(ctx, src, dir, g, surveyRows(g, func(f rows.File) { named = append(named, f) }, &h))
 		return err
@@ -260,7 +260,7 @@ func (p *Repository) copyGroup(ctx context.Context, src Source, dir string, g sh
 	err := src.Copy(ctx, g, p.pace.writer(ctx, io.MultiWriter(survey, w)))
 	what, incomplete := survey.Result()
 	if err = cmp.Or(err, incomplete); err == nil && what.Group != g {
-		err = chat.E(opTake, chat.Corrupt, fmt.Sprintf("the stream of group %d is of group %d", g, what.Group), nil)
+		err = chat.E(opTake, chat.Corrupt, fmt.Sprintf("requested a snapshot of Raft group %d but received one of group %d", g, what.Group), nil)
 	}
 	if err != nil { // the next try writes over these parts, and any further ones are named by no manifest
 		return Group{}, cmp.Or(w.wait(), err)

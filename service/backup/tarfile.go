@@ -72,10 +72,10 @@ func (t *tarFile) index(f *os.File) error {
 		case errors.Is(err, io.EOF) && offset-t.end == tarTrailer:
 			return nil
 		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), err == nil && offset+h.Size > info.Size():
-			t.flaw = damagef("it is cut short")
+			t.flaw = damagef("the tar file is truncated")
 			return nil
 		case errors.Is(err, tar.ErrHeader):
-			t.flaw, t.broken = damagef("it is damaged behind byte %d, or no tar file", t.end), true
+			t.flaw, t.broken = damagef("the file is corrupt after byte %d or is not a tar file", t.end), true
 			return nil
 		case err != nil:
 			return err
@@ -99,14 +99,14 @@ func (t *tarFile) check() error {
 			return err
 		}
 		if last[0] != ' ' && last[0] != 0 {
-			return damagef("it is damaged before %s", m.name)
+			return damagef("the tar file is corrupt before %s", m.name)
 		}
 		padding := make([]byte, -m.size&(tarBlock-1))
 		if _, err := t.file.ReadAt(padding, m.offset+m.size); err != nil {
 			return err
 		}
 		if slices.ContainsFunc(padding, func(b byte) bool { return b != 0 }) {
-			return damagef("it is damaged behind %s", m.name)
+			return damagef("the tar file is corrupt after %s", m.name)
 		}
 	}
 	return nil
@@ -123,14 +123,14 @@ func (t *tarFile) begin() error {
 	}
 	if err := lockFile(f); err != nil {
 		_ = f.Close()
-		return chat.Plain(opTake, chat.Busy, "another backup is being written to "+t.path+": wait for its end", err)
+		return chat.Plain(opTake, chat.Busy, "another backup is being written to "+t.path+": wait for it to finish", err)
 	}
 	if err := cmp.Or(t.index(f), store.SyncDir(filepath.Dir(t.path))); err != nil {
 		return err
 	}
 	t.began = t.end
 	if t.broken {
-		return fault(opTake, chat.Corrupt, "nothing is added to %s, for %v: give another file", t.path, t.flaw)
+		return fault(opTake, chat.Corrupt, "cannot append to %s, because %v: use another file", t.path, t.flaw)
 	}
 	return nil
 }
@@ -231,5 +231,6 @@ func (t *tarFile) top(context.Context) (place *object, others bool, err error) {
 func (t *tarFile) remove(context.Context, string) error { return errOnlyFull(t.path) }
 
 func errOnlyFull(path string) error {
-	return fault(opTake, chat.Invalid, "%s is a tar file, which only grows by full backups: to follow and to prune, give a directory or a bucket", path)
+	return fault(opTake, chat.Invalid,
+		"%s is a tar file, which supports only full backups: use a directory or an S3 bucket for incremental backups and pruning", path)
 }

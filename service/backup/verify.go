@@ -66,7 +66,7 @@ func (v *verifying) frame(ctx context.Context) error {
 	if _, text, err := v.readLabel(ctx, opRead); err != nil {
 		return err
 	} else if !bytes.Equal(text, v.label.encode()) {
-		return damagef("%s was changed", placeFile)
+		return damagef("%s has been modified", placeFile)
 	}
 	if t, is := v.objects.(*tarFile); is {
 		return t.check()
@@ -135,7 +135,7 @@ func (v *verifying) group(ctx context.Context, s stream, want Group) error {
 		return err
 	}
 	if got, err := survey.Result(); err != nil || got.Group != want.Group || got.Index != want.Index || got.Term != want.Term || got.Rows != want.Rows {
-		return damagef("%s%s is not what its manifest says", s.dir, groupName(want.Group))
+		return damagef("%s%s does not match the manifest", s.dir, groupName(want.Group))
 	}
 	return nil
 }
@@ -172,7 +172,7 @@ func (v *verifying) section(ctx context.Context, inc Increment, h *header, s *se
 	case s.Snapshot != nil:
 		return v.snapshots(ctx, s.Snapshot.dir(), h.Key, s.Snapshot.Names, s.Snapshot.Group)
 	case reached > 0 && s.After > reached && !slices.ContainsFunc(v.Fulls, begins):
-		return damagef("the entries %d to %d of group %d are missing before %s", reached+1, s.After, s.Group, inc.name)
+		return damagef("log entries %d to %d of Raft group %d are missing before %s", reached+1, s.After, s.Group, inc.name)
 	case s.Bytes == 0:
 	case v.out.Locked:
 		_, err = v.check(ctx, s.at)

@@ -64,7 +64,7 @@ func Open(root string, opts Options) (*Dir, error) {
 		err = cmp.Or(err, d.load(slot))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the directory of files: %w", err)
+		return nil, fmt.Errorf("open the attachment directory: %w", err)
 	}
 	return d, nil
 }
@@ -203,7 +203,8 @@ func (d *Dir) Discard(_ context.Context, key Key, by chat.UserID) error {
 	case u.By != by:
 		return nil
 	case u.claimed:
-		return chat.E(opUpload, chat.Conflict, "a message may name this file already; if none does, the file goes by itself after a day", nil)
+		return chat.E(opUpload, chat.Conflict,
+			"cannot delete the upload, because a message may already reference it; an unused upload is deleted automatically after a day", nil)
 	}
 	return diskError(d.remove(u))
 }
@@ -291,7 +292,7 @@ func diskError(err error) error {
 	case err == nil, typed:
 		return err
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return chat.E(opUpload, chat.DiskFull, "the nodes have no room for this file; texts can still be sent", err)
+		return chat.E(opUpload, chat.DiskFull, "the server does not have enough disk space for this file; text messages can still be sent", err)
 	}
 	return chat.E(opUpload, chat.Internal, "", err)
 }

@@ -83,11 +83,11 @@ func (d *Dir) Begin(_ context.Context, want Upload, from Mark) (Writer, error) {
 
 // ErrTaken refuses an upload whose id another upload has.
 func ErrTaken() error {
-	return chat.E(opUpload, chat.Exists, "this id is taken, by an upload of another user or length, or by a file that was erased: choose a new one", nil)
+	return chat.E(opUpload, chat.Exists, "this file ID belongs to another user's upload, an upload of a different length or a deleted file: choose a new ID", nil)
 }
 
 func errOvertaken() error {
-	return chat.E(opUpload, chat.Conflict, "a newer request has taken this upload over: ask for its offset", nil)
+	return chat.E(opUpload, chat.Conflict, "a newer request has taken over this upload: query the current offset and resume from there", nil)
 }
 
 // lockOrAdd returns the upload of a key with its lock held.
@@ -116,11 +116,11 @@ func (d *Dir) add(u *upload) (bool, error) {
 	case d.uploads[u.Key] != nil:
 		return false, nil
 	case u.By == "" || len(u.By) > chat.UserIDBytesMax:
-		return false, chat.E(opUpload, chat.Invalid, "an upload needs a user", nil)
+		return false, chat.E(opUpload, chat.Invalid, "the upload's user ID is missing or too long", nil)
 	case n.count >= UnsentMax:
-		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf("at most %d uploads of a user wait for their messages: send or delete some", UnsentMax), nil)
+		return false, chat.E(opUpload, chat.TooLarge, fmt.Sprintf("you have reached the limit of %d unsent uploads: send or delete some of them", UnsentMax), nil)
 	case d.opts.UserBytes > 0 && n.bytes+u.Length > d.opts.UserBytes:
-		return false, chat.E(opUpload, chat.TooLarge, "your unsent uploads would take more than files.user_bytes: send or delete some", nil)
+		return false, chat.E(opUpload, chat.TooLarge, "your unsent uploads would exceed your storage quota (files.user_bytes): send or delete some of them", nil)
 	}
 	d.uploads[u.Key] = u
 	d.count(&u.Upload, +1)
@@ -208,7 +208,7 @@ func (p *part) Write(piece []byte) error {
 	return p.step(func() error {
 		end := p.offset + int64(len(piece))
 		if end > p.u.Length {
-			return chat.E(opUpload, chat.TooLarge, "the upload has more bytes than its length", nil)
+			return chat.E(opUpload, chat.TooLarge, "the upload contains more bytes than its declared length", nil)
 		}
 		if end > p.ahead && p.u.Length >= directFrom {
 			n := min(aheadBytes, p.u.Length-p.offset)
@@ -244,7 +244,7 @@ func (p *part) Sync(m Mark) (s State, err error) {
 	err = p.step(func() error {
 		s = State{Upload: p.u.Upload, Mark: m, Done: m.Offset == p.u.Length}
 		if m.Offset != p.offset {
-			return chat.E(opUpload, chat.Invalid, "the mark is not at the end of the pieces", nil)
+			return chat.E(opUpload, chat.Invalid, "the upload checkpoint does not match the number of bytes received", nil)
 		}
 		if m == p.u.Mark && !s.Done {
 			return nil

@@ -22,7 +22,7 @@ func ErrAbsent() error {
 }
 
 func errDamaged() error {
-	return chat.E(opRead, chat.Corrupt, "a copy of the file does not match its hash", nil)
+	return chat.E(opRead, chat.Corrupt, "a stored copy of the file does not match its hash", nil)
 }
 
 func (d *Dir) storedPath(n Name) string { return filepath.Join(d.root, n.Path()) }

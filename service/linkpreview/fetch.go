@@ -25,7 +25,7 @@ const (
 	userAgent = "chatnode-bot (previews of links)"
 )
 
-var errPort = errors.New("previews are read from the ports 80, 443, 8080 and 8443")
+var errPort = errors.New("link previews are fetched only from ports 80, 443, 8080 and 8443")
 
 // mayDial keeps users from probing other services of public hosts, such as those of this cluster. In networks that the operator
 // has allowed, any port will do.

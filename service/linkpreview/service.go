@@ -91,10 +91,11 @@ func (s *Service) Fetch(user chat.UserID, link string, done func(chat.LinkPrevie
 	case s.life.Err() != nil:
 		return chat.E("preview", chat.ShuttingDn, "", nil)
 	case len(waiters) == waitersMax, !begun && len(s.waiting) == fetchesMax:
-		return &chat.Error{Code: chat.Busy, Msg: fmt.Sprintf("this node reads at most %d pages at once", fetchesMax), RetryAfter: time.Second}
+		return &chat.Error{Code: chat.Busy,
+			Msg: fmt.Sprintf("this node is already fetching too many link previews (limit: %d pages); try again later", fetchesMax), RetryAfter: time.Second}
 	case !begun:
 		if wait := s.perUser.Take(string(user)); wait > 0 {
-			msg := "this user asks for more previews than the setting previews.per_minute allows: " + s.perUser.String()
+			msg := "link preview rate limit exceeded (previews.per_minute): " + s.perUser.String()
 			return &chat.Error{Code: chat.RateLimited, Msg: msg, RetryAfter: wait}
 		}
 		s.work.Go(func() { s.run(r) })

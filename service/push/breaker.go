@@ -57,8 +57,8 @@ func NewBreaker(most int, restMost time.Duration, log *slog.Logger) *Breaker {
 }
 
 var (
-	errResting = errors.New("the host has not answered lately")
-	errFull    = errors.New("too much is on its way there")
+	errResting = errors.New("deliveries to this host are paused after repeated failures")
+	errFull    = errors.New("too many deliveries to this host are in progress")
 )
 
 // Rests says how long nothing goes to a host.
@@ -89,13 +89,14 @@ func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 	h.prompt = up && time.Since(began) < promptTime
 	if o.Result == Denied && !h.denied {
 		if held, ok := b.told.Now(time.Now()); ok {
-			b.log.Warn("a push service refuses this node: notices wait until its settings are corrected", "host", name, "err", o.Err, "not_logged", held)
+			b.log.Warn("a push service rejected this node's requests; notifications are delayed until the push settings are corrected",
+				"host", name, "err", o.Err, "not_logged", held)
 		}
 	}
 	h.denied = o.Result == Denied || h.denied && o.Result != Accepted
 	if up {
 		if h.failures >= failuresMax {
-			b.log.Info("a push service or hook answers again", "host", name)
+			b.log.Info("a push service or webhook endpoint is responding again", "host", name)
 		}
 		h.failures, h.rest, h.until = 0, 0, time.Time{}
 		return o
@@ -105,7 +106,7 @@ func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 	}
 	if h.failures++; h.failures == failuresMax {
 		if held, ok := b.told.Now(time.Now()); ok {
-			b.log.Warn("a push service or hook does not answer: what is for it waits", "host", name, "err", o.Err, "not_logged", held)
+			b.log.Warn("a push service or webhook endpoint is not responding; deliveries to it will be retried", "host", name, "err", o.Err, "not_logged", held)
 		}
 	}
 	if r.probe || h.failures == failuresMax { // the others were on their way before

@@ -70,7 +70,7 @@ func (w *Worker) serve(ctx context.Context, id hookID, g shard.GroupID) bool {
 	}
 	if len(w.hooks) >= hooksMax {
 		if held, ok := w.full.Now(time.Now()); ok {
-			w.deps.Logger.Warn("this node serves as many hooks as it can: others wait", "hooks", hooksMax, "not_logged", held)
+			w.deps.Logger.Warn("this node has reached its limit of active webhooks; further webhooks have to wait", "hooks", hooksMax, "not_logged", held)
 		}
 		return false
 	}
@@ -176,7 +176,7 @@ func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 			delete(h.late, id)
 			continue
 		}
-		w.deps.Logger.Debug("a conversation reaches a hook later", "user", h.id.user, "conv", id, "host", h.Host(), "err", cmp.Or(err, o.Err))
+		w.deps.Logger.Debug("webhook delivery failed for a conversation; will retry", "user", h.id.user, "conv", id, "host", h.Host(), "err", cmp.Or(err, o.Err))
 		if errors.Is(o.Err, errFull) {
 			return min(wait, o.After)
 		}
@@ -260,7 +260,7 @@ func (w *Worker) post(ctx context.Context, h *hook, body []byte) (Outcome, error
 	w.hooks[h.id] = h.failing
 	w.mu.Unlock()
 	if o.Result == Gone || !h.failing.IsZero() && time.Since(h.failing) > hookPatience {
-		w.deps.Logger.Warn("a hook is given up", "user", h.id.user, "host", h.Host(), "err", o.Err)
+		w.deps.Logger.Warn("removing a webhook because its endpoint is gone or has been failing for too long", "user", h.id.user, "host", h.Host(), "err", o.Err)
 		return o, w.deps.Propose(ctx, h.group, user.SetTarget{User: h.id.user, Device: h.device, Was: h.json})
 	}
 	return o, nil

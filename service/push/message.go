@@ -78,7 +78,7 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 		return one, w.deps.Reader.ReadEach(ctx, one, feedWait)
 	})
 	if err != nil || !one[0].Answered {
-		return nil, chat.E("push", chat.Unavailable, "the mentions of a user cannot be read", err)
+		return nil, chat.E("push", chat.Unavailable, "cannot read the user's mentions", err)
 	}
 	found, err := q.Decode(one[0].Answer)
 	for _, hit := range found.Hits {

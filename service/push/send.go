@@ -84,7 +84,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 		}
 		switch last[i].Result {
 		case Gone:
-			w.deps.Logger.Debug("a push target has gone", "user", t.user, "device", to.device, "host", to.Host(), "err", last[i].Err)
+			w.deps.Logger.Debug("a push subscription is no longer valid", "user", t.user, "device", to.device, "host", to.Host(), "err", last[i].Err)
 			err := w.deps.Propose(ctx, t.group, user.SetTarget{User: t.user, Device: to.device, Was: to.json})
 			if err == nil {
 				continue
@@ -131,7 +131,7 @@ func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (t
 			return taken, o
 		case Rejected:
 			if held, ok := w.refused.Now(time.Now()); ok {
-				w.deps.Logger.Warn("a push service refuses a notice", "host", to.Host(), "err", o.Err, "not_logged", held)
+				w.deps.Logger.Warn("a push service rejected a notification", "host", to.Host(), "err", o.Err, "not_logged", held)
 			}
 		case Accepted:
 			w.watch(ctx, t, to, &n.messages[at].Notice)
@@ -153,7 +153,7 @@ func (w *Worker) sendOne(ctx context.Context, to *target, n *Notice, failedBefor
 // warn reports a single target that fails. The breaker reports only hosts where several do.
 func (w *Worker) warn(to *Target, o Outcome) {
 	if held, ok := w.refused.Now(time.Now()); ok {
-		w.deps.Logger.Warn("a device or hook cannot be reached: what is for it waits", "host", to.Host(), "err", o.Err, "not_logged", held)
+		w.deps.Logger.Warn("cannot deliver a notification to a device or webhook; will retry", "host", to.Host(), "err", o.Err, "not_logged", held)
 	}
 }
 

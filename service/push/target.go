@@ -52,7 +52,7 @@ type Keys struct {
 // Parse reads a stored target.
 func Parse(b []byte) (t Target, err error) {
 	if err := json.Unmarshal(b, &t); err != nil {
-		return t, chat.E("push", chat.Corrupt, "a stored push target cannot be read", err)
+		return t, chat.E("push", chat.Corrupt, "cannot decode a stored push subscription", err)
 	}
 	return t, nil
 }
@@ -69,13 +69,13 @@ func (t Target) Encode() ([]byte, error) {
 // Check reports what is wrong with a target that somebody wants to set.
 func (t Target) Check() error {
 	if t.Notices && t.Kind != Hook {
-		return invalid("notices is for hooks: all other kinds get notices anyway")
+		return invalid("the notices field applies only to webhooks; other kinds of subscription always receive notifications")
 	}
 	switch t.Kind {
 	case Web, Hook:
 	case FCM, APNS:
 		if t.Token == "" || len(t.Token) > tokenBytesMax || strings.ContainsFunc(t.Token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-			return invalid("token must be what the system of the device gives the app")
+			return invalid("token must be the device token that FCM or APNs issued to the app")
 		}
 		return nil
 	default:
@@ -86,7 +86,7 @@ func (t Target) Check() error {
 	}
 	if t.Kind == Hook {
 		if len(t.Secret) < secretBytesMin || len(t.Secret) > secretBytesMax {
-			return invalid("secret must have 16 to 256 bytes: what goes to the hook is signed by it")
+			return invalid("secret must be 16 to 256 bytes long; it is used to sign webhook requests")
 		}
 		return nil
 	}
@@ -98,7 +98,7 @@ func (t Target) Check() error {
 		return invalid("keys.p256dh must be the public key of the browser's subscription, in base64url")
 	}
 	if auth, err := decode(t.Keys.Auth); err != nil || len(auth) != authBytes {
-		return invalid("keys.auth must be the 16 bytes of the browser's subscription, in base64url")
+		return invalid("keys.auth must be the 16-byte authentication secret of the browser's subscription, in base64url")
 	}
 	return nil
 }
@@ -106,10 +106,10 @@ func (t Target) Check() error {
 func checkEndpoint(s string) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil || len(s) > endpointBytesMax {
-		return invalid("endpoint must be an address that begins with https://")
+		return invalid("endpoint must be a valid https:// URL without credentials")
 	}
 	if port, err := strconv.ParseUint(cmp.Or(u.Port(), "443"), 10, 16); err != nil || port == 0 {
-		return invalid("endpoint must have a port of 1 to 65535, or none")
+		return invalid("the port of endpoint must be between 1 and 65535")
 	}
 	return nil
 }

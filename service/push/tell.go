@@ -208,7 +208,7 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 // retry says when to look again at a user after something could not be read or noted.
 func (w *Worker) retry(t *task, err error) time.Duration {
 	t.retries++
-	w.deps.Logger.Debug("a user is told later", "user", t.user, "err", err)
+	w.deps.Logger.Debug("cannot send a user's push notifications; will retry", "user", t.user, "err", err)
 	return backoff(t.retries)
 }
 

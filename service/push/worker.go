@@ -42,10 +42,10 @@ type Config struct {
 func (c Config) Validate() error {
 	var errs []error
 	if c.PerSecond < 1 {
-		errs = append(errs, fmt.Errorf("per_second: %d is below 1", c.PerSecond))
+		errs = append(errs, fmt.Errorf("per_second: must be at least 1, got %d", c.PerSecond))
 	}
 	if c.AtOnce < 1 {
-		errs = append(errs, fmt.Errorf("at_once: %d is below 1", c.AtOnce))
+		errs = append(errs, fmt.Errorf("at_once: must be at least 1, got %d", c.AtOnce))
 	}
 	return errors.Join(errs...)
 }

@@ -80,21 +80,21 @@ func (x *Index) open() {
 	}
 	err := try()
 	if err != nil {
-		x.Logger.Warn("the search index cannot be read and is made anew", "dir", x.Dir, "err", err)
+		x.Logger.Warn("cannot open the search index; rebuilding it", "dir", x.Dir, "err", err)
 		if err = os.RemoveAll(x.Dir); err == nil {
 			err = try()
 		}
 	}
 	if err != nil {
 		x.state = nil
-		x.Logger.Error("there is no search index: searches read the messages themselves", "dir", x.Dir, "err", err)
+		x.Logger.Error("cannot create the search index; searches will scan messages instead, which is slower", "dir", x.Dir, "err", err)
 	}
 }
 
 // failed is told of the first failed write. What is there can still be read.
 func (x *Index) failed(err error) {
 	x.stuck.Store(true)
-	x.Logger.Error("the search index cannot be written: it stays as it is until the next start", "dir", x.Dir, "err", err)
+	x.Logger.Error("cannot write to the search index; indexing is stopped until the node restarts", "dir", x.Dir, "err", err)
 }
 
 // Close keeps what is there for the next start.
@@ -183,12 +183,12 @@ func (x *Index) renew() {
 	if x.state == nil {
 		return
 	}
-	x.Logger.Warn("the search index is damaged and is made anew", "dir", x.Dir)
+	x.Logger.Warn("the search index is corrupt; rebuilding it", "dir", x.Dir)
 	if err := x.state.Close(); err != nil {
-		x.Logger.Warn("the damaged search index cannot be closed", "err", err)
+		x.Logger.Warn("cannot close the corrupt search index", "err", err)
 	}
 	if err := os.RemoveAll(x.Dir); err != nil {
-		x.Logger.Warn("the damaged search index cannot be removed", "err", err)
+		x.Logger.Warn("cannot remove the corrupt search index", "err", err)
 	}
 	clear(x.whole)
 	x.open()
@@ -200,7 +200,7 @@ func (x *Index) note(g shard.GroupID, err error) bool {
 		return err == nil
 	}
 	x.judge(err)
-	x.Logger.Info("a group cannot be indexed for searches now", "group", uint32(g), "err", err)
+	x.Logger.Info("cannot update the search index for a Raft group; will retry", "group", uint32(g), "err", err)
 	return false
 }
 

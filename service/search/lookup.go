@@ -241,6 +241,6 @@ func (l *lookup) narrow(c *clause) (left bool) {
 }
 
 func (l *lookup) fail(err error) {
-	l.index.Logger.Warn("the search index cannot be read: a search reads the messages themselves", "err", err)
+	l.index.Logger.Warn("cannot read the search index; scanning messages for this search instead", "err", err)
 	l.index.judge(err)
 }

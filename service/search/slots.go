@@ -18,7 +18,7 @@ import (
 const forgetMax = 4096
 
 // errLeft ends the work on a conversation whose slot has left the group: what a view shows of it is no longer all.
-var errLeft = errors.New("the slot has left the group")
+var errLeft = errors.New("the slot has moved to another Raft group")
 
 func checkShown(v View, g shard.GroupID, p reads.Place) error {
 	h, err := fsm.ReadHolding(v, uint32(g))

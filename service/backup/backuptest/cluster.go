@@ -227,7 +227,7 @@ func (c *Cluster) CopyFile(_ context.Context, f rows.File, preview bool, to io.W
 	case err != nil:
 		return err
 	case !ok:
-		return chat.E("read file", chat.Expired, "no copy of this file is left", nil)
+		return chat.E("read file", chat.Expired, "no replica has a copy of this file", nil)
 	case preview:
 		content = content[:f.Preview]
 	}
@@ -244,7 +244,7 @@ func (c *Cluster) Log(_ context.Context, ask tail.Ask, to io.Writer) error {
 		return err
 	}
 	if ask.After < g.cut {
-		return chat.E("read log", chat.Expired, "the log no longer has these entries", nil)
+		return chat.E("read log", chat.Expired, "the requested Raft log entries have been truncated", nil)
 	}
 	s := tail.Segment{Group: ask.Group, After: ask.After, Last: ask.After, Term: term, Current: true}
 	for _, e := range g.log {

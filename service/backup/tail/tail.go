@@ -79,7 +79,7 @@ func (s *Segment) Encode() []byte {
 
 // Decode reads and checks a segment. Its batches are parts of b.
 func Decode(b []byte) (Segment, error) {
-	damaged := chat.E("read log", chat.Corrupt, "a piece of a log is damaged", nil)
+	damaged := chat.E("read log", chat.Corrupt, "a Raft log segment is corrupt", nil)
 	end := len(b) - sumBytes
 	if end < headerBytes || string(b[:len(magic)]) != magic || binary.BigEndian.Uint32(b[end:]) != sum(b[:end]) || b[headerBytes-1] > 1 {
 		return Segment{}, damaged

@@ -55,7 +55,7 @@ func newAccesses(backend router.Reader) *accesses {
 func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.FileAccess, error) {
 	b, i := a.join(ctx, queueKey{ref.Conv, level}, reads.FileAsk{User: ref.User, File: ref.ID})
 	if b == nil {
-		return reads.FileAccess{}, busy("too many requests for the files of this conversation wait at this node")
+		return reads.FileAccess{}, busy("too many requests for this conversation's files are waiting on this node; try again later")
 	}
 	defer a.leave(b)
 	ctx, cancel := context.WithTimeout(ctx, accessWait)

@@ -51,9 +51,9 @@ func (s *Service) describe(ctx context.Context, ref Ref, into *chat.Attachment) 
 	case !a.Member:
 		return errNotFound(), nil
 	case a.Sent:
-		return chat.E(op, chat.Exists, fmt.Sprintf("the file %s belongs to another message: copy it, or upload it again with a new id", ref.ID), nil), nil
+		return chat.E(op, chat.Exists, fmt.Sprintf("the file %s is already attached to another message: copy it, or upload it again with a new ID", ref.ID), nil), nil
 	case !a.Reads:
-		return chat.E(op, chat.Invalid, fmt.Sprintf("you have no finished upload %s in this conversation: upload the file first", ref.ID), nil), nil
+		return chat.E(op, chat.Invalid, fmt.Sprintf("you have no completed upload %s in this conversation: upload the file first", ref.ID), nil), nil
 	}
 	return nil, nil
 }

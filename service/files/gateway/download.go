@@ -64,7 +64,7 @@ func (s *Service) Find(ctx context.Context, ref Ref, preview bool) (*Found, erro
 }
 
 func errExpired() error {
-	return chat.E(op, chat.Expired, "this file is older than the service keeps files (files.keep)", nil)
+	return chat.E(op, chat.Expired, "this file has expired: it is older than the server's retention period for files (files.keep)", nil)
 }
 
 type stateFunc func(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error)
@@ -111,7 +111,7 @@ func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
 	defer r.Close()
 	b := make([]byte, f.Size)
 	if _, err := io.ReadFull(r, b); err != nil {
-		return nil, chat.E(op, chat.Unavailable, "the node that has the file stopped sending it", err)
+		return nil, chat.E(op, chat.Unavailable, "the node that stores the file stopped sending it; try again", err)
 	}
 	return b, nil
 }
@@ -134,7 +134,7 @@ func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, off
 		}
 		return nil, err
 	case s.deps.Bucket == nil:
-		return nil, chat.E(op, chat.Unavailable, "this file is in a bucket, and this node has no setting files.s3", nil)
+		return nil, chat.E(op, chat.Unavailable, "this file is stored in an S3 bucket, but files.s3 is not configured on this node", nil)
 	}
 	return s.deps.Bucket.Open(ctx, f, offset, length)
 }

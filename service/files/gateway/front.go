@@ -88,7 +88,7 @@ func (r Ref) key() rows.FileKey { return rows.FileKeyOf(r.Conv, r.ID) }
 const op = "files"
 
 func errNotFound() error {
-	return chat.E(op, chat.NotFound, "no such file or conversation for this user", nil)
+	return chat.E(op, chat.NotFound, "the file or conversation does not exist, or you do not have access to it", nil)
 }
 
 // CheckLevel refuses files in a cluster whose nodes may not all know them.
@@ -96,7 +96,7 @@ func CheckLevel(level fsm.Level) error {
 	if level >= fsm.Level3 {
 		return nil
 	}
-	return chat.E(op, chat.Invalid, "files need level 3, which this cluster does not use yet (an operator turns it on: chatnode upgrade --finalize)", nil)
+	return chat.E(op, chat.Invalid, "attachments require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil)
 }
 
 func (s *Service) access(ctx context.Context, ref Ref, level wire.Level) (a reads.FileAccess, err error) {
@@ -114,7 +114,7 @@ func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error)
 	case !a.Member:
 		err = errNotFound()
 	case !a.Writes:
-		err = chat.E(op, chat.Forbidden, "readers of this conversation do not upload", nil)
+		err = chat.E(op, chat.Forbidden, "you cannot upload files, because you have read-only access to this conversation", nil)
 	}
 	return a, err
 }

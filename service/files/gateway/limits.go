@@ -37,9 +37,9 @@ func (a *active) enter(user chat.UserID, key rows.FileKey) (leave func(), err er
 	}
 	switch {
 	case a.count >= uploadsMax:
-		return nil, busy(fmt.Sprintf("this node takes at most %d uploads at once", uploadsMax))
+		return nil, busy(fmt.Sprintf("this node has reached its limit of %d concurrent uploads; try again later", uploadsMax))
 	case len(distinct) > userUploadsMax, len(own) >= userRequestsMax:
-		return nil, busy(fmt.Sprintf("a user uploads at most %d files at once", userUploadsMax))
+		return nil, busy(fmt.Sprintf("you can upload at most %d files at a time; wait for an upload to finish", userUploadsMax))
 	case a.users == nil:
 		a.users = map[chat.UserID][]rows.FileKey{}
 	}
@@ -120,7 +120,8 @@ func (s *Service) checkQuota(ctx context.Context, user chat.UserID, more int64) 
 	}
 	u, _, err := s.Usage(ctx, user)
 	if err == nil && u.Bytes+more > s.cfg.UserBytes {
-		msg := fmt.Sprintf("your files take %d of %d bytes (files.user_bytes), and this one has %d: delete messages with files", u.Bytes, s.cfg.UserBytes, more)
+		msg := fmt.Sprintf("storage quota exceeded: you use %d of %d bytes (files.user_bytes) and this file needs %d; delete messages with attachments",
+			u.Bytes, s.cfg.UserBytes, more)
 		return chat.E(op, chat.TooLarge, msg, nil)
 	}
 	return err

@@ -96,7 +96,7 @@ func (s *Service) Status(ctx context.Context, ref Ref) (Progress, error) {
 // body is the whole file: then an unfinished upload begins again, and a finished one has to have the same bytes.
 func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) (Progress, error) {
 	if length > s.cfg.MaxBytes {
-		return Progress{}, chat.E(op, chat.TooLarge, fmt.Sprintf("a file has at most %d bytes here (files.max_bytes)", s.cfg.MaxBytes), nil)
+		return Progress{}, chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil)
 	}
 	u, p, err := s.find(ctx, ref)
 	whole := body.Bytes == length
@@ -132,7 +132,7 @@ func sameBytes(body io.Reader, p Progress) error {
 }
 
 func errOtherBytes() error {
-	return chat.E(op, chat.Conflict, "a file with other bytes was uploaded under this id: choose a new one", nil)
+	return chat.E(op, chat.Conflict, "a different file was already uploaded with this ID: choose a new ID", nil)
 }
 
 // Append goes on with an upload at an offset. With conflict it returns the right one.
@@ -144,7 +144,7 @@ func (s *Service) Append(ctx context.Context, ref Ref, offset int64, body Body) 
 	case p.File == "":
 		return p, errNotFound()
 	case p.Offset != offset:
-		return p, chat.E(op, chat.Conflict, fmt.Sprintf("the upload is at offset %d: go on from there", p.Offset), nil)
+		return p, chat.E(op, chat.Conflict, fmt.Sprintf("wrong upload offset: resume the upload from offset %d", p.Offset), nil)
 	case p.SHA256 == "":
 		return s.append(ctx, u, body)
 	case body.Bytes > 0:
@@ -179,7 +179,7 @@ func (s *Service) Discard(ctx context.Context, ref Ref) error {
 	case err != nil:
 		return err
 	case u == nil && p.File != "":
-		return chat.E(op, chat.Conflict, "a message names this file: delete the message", nil)
+		return chat.E(op, chat.Conflict, "this file is attached to a message: to delete the file, delete the message", nil)
 	}
 	for _, preview := range [...]bool{false, true} {
 		if err := s.spread.Discard(ctx, s.replicas(ref.Conv), files.Key{FileKey: ref.key(), Preview: preview}, ref.User); err != nil {
@@ -197,16 +197,16 @@ func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error
 	info := sniff.At(bytes.NewReader(picture))
 	switch {
 	case len(picture) > chat.PreviewBytesMax, max(info.Width, info.Height) > chat.PreviewPixelsMax:
-		return chat.E(op, chat.TooLarge, "a preview has at most 128 KiB, and 1280 pixels on its longer side", nil)
+		return chat.E(op, chat.TooLarge, "the preview image is too large: the limits are 128 KiB and 1280 pixels on the longer side", nil)
 	case info.Width == 0:
-		return chat.E(op, chat.Invalid, "a preview is a JPEG, PNG, GIF or WebP picture", nil)
+		return chat.E(op, chat.Invalid, "the preview must be a JPEG, PNG, GIF or WebP image", nil)
 	}
 	a, err := s.writer(ctx, ref)
 	switch {
 	case err != nil, a.File.By == ref.User && a.File.Preview > 0:
 		return err
 	case a.Sent:
-		return chat.E(op, chat.Conflict, "a message names this file already: the preview has to come before it", nil)
+		return chat.E(op, chat.Conflict, "this file is already attached to a message: upload the preview before you send the message", nil)
 	}
 	key, set := files.Key{FileKey: ref.key(), Preview: true}, s.replicas(ref.Conv)
 	u, err := s.spread.Find(ctx, set, key, ref.User)

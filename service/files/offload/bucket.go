@@ -44,11 +44,11 @@ func ParseSetting(text string) (Setting, error) {
 	s := Setting{Address: at, FromBytes: defaultFromBytes}
 	for name := range options {
 		if name != "from" {
-			return s, fmt.Errorf("%q is no option: there are endpoint, region, credentials and from", name)
+			return s, fmt.Errorf("unknown option %q: the valid options are endpoint, region, credentials and from", name)
 		}
 		var ok bool
 		if s.FromBytes, ok = parseSize(options.Get(name)); !ok {
-			return s, errors.New("from is a size, such as 8MiB, 500KiB or 0")
+			return s, errors.New("the from option must be a size, such as 8MiB, 500KiB or 0")
 		}
 	}
 	return s, err
@@ -98,8 +98,8 @@ func (s *Store) Claim(ctx context.Context, cluster string) error {
 	defer r.Close()
 	text, err := io.ReadAll(io.LimitReader(r, ownerBytesMax))
 	if owner := strings.TrimSpace(string(text)); err == nil && owner != cluster {
-		return chat.Plain("bucket", chat.WrongClust, fmt.Sprintf("%s belongs to cluster %q, so this one only reads there: "+
-			"give it another prefix, or delete the object %s if that cluster is gone for good", s.objects, owner, ownerKey), nil)
+		return chat.Plain("bucket", chat.WrongClust, fmt.Sprintf("%s belongs to cluster %q, so this cluster will not write to it: "+
+			"use another prefix, or delete the object %s if that cluster no longer exists", s.objects, owner, ownerKey), nil)
 	}
 	return err
 }
@@ -116,9 +116,9 @@ func (s *Store) Open(ctx context.Context, f rows.File, offset, length int64) (io
 	case chat.OK:
 		return r, nil
 	case chat.NotFound:
-		return nil, chat.E("read file", chat.Expired, "the file is no longer in the service's bucket", err)
+		return nil, chat.E("read file", chat.Expired, "the file is no longer in the server's S3 bucket", err)
 	default:
-		return nil, chat.E("read file", chat.Unavailable, "the bucket that keeps this file is not available: try again later", err)
+		return nil, chat.E("read file", chat.Unavailable, "the S3 bucket that stores this file is unavailable: try again later", err)
 	}
 }
 

@@ -78,5 +78,5 @@ func tooFew(faults []error) error {
 			return err
 		}
 	}
-	return later("too few of the nodes that keep this conversation's files answer; the upload can go on later", errors.Join(faults...))
+	return later("too few of the nodes that store this conversation's files are reachable; resume the upload later", errors.Join(faults...))
 }

@@ -73,9 +73,9 @@ func Open(ctx context.Context, set []Replica, c files.Copy, offset, length int64
 		}
 	}
 	if failed != nil {
-		return nil, later("no node that has this file answers", failed)
+		return nil, later("no node that stores this file is reachable; try again later", failed)
 	}
-	return nil, chat.E("read file", chat.Expired, "no copy of this file is left", nil)
+	return nil, chat.E("read file", chat.Expired, "no replica has a copy of this file", nil)
 }
 
 // Discard gives up an upload on all replicas that answer.

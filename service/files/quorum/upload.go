@@ -137,7 +137,7 @@ func (u *Upload) catchUp(ctx context.Context, source, to Replica, from files.Mar
 	defer t.close()
 	err = t.pump(ctx, io.LimitReader(body, n), u.Mark.Offset, func(m files.Mark) error {
 		if !u.s.same(m, u.Mark) {
-			return chat.E("upload", chat.Corrupt, "a replica has other bytes", nil)
+			return chat.E("upload", chat.Corrupt, "the uploaded data differs between replicas", nil)
 		}
 		return nil
 	})
@@ -167,7 +167,7 @@ func (u *Upload) Append(ctx context.Context, body io.Reader, digest *chat.Hash) 
 			return ErrTooLong()
 		}
 		if digest != nil && *digest != m.Sum() {
-			refusal := chat.E("upload", chat.Invalid, "the bytes that came do not have the SHA-256 in Repr-Digest: upload the file again", nil)
+			refusal := chat.E("upload", chat.Invalid, "the uploaded data does not match the SHA-256 in the Repr-Digest header: upload the file again", nil)
 			return errors.Join(refusal, u.s.Discard(ctx, u.set, u.Key, u.By))
 		}
 		return nil
@@ -178,5 +178,5 @@ func (u *Upload) Append(ctx context.Context, body io.Reader, digest *chat.Hash) 
 
 // ErrTooLong refuses bytes beyond the length of an upload.
 func ErrTooLong() error {
-	return chat.E("upload", chat.TooLarge, "the body goes beyond the length of the upload", nil)
+	return chat.E("upload", chat.TooLarge, "the request body extends beyond the declared length of the upload", nil)
 }

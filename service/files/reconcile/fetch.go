@@ -91,7 +91,7 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 		// Or its slot has moved, and the other group has already put the slot's directory in order.
 		k.look(k.deps.Map().GroupOf(shard.Slot(w.Slot())), w.FileKey)
 	} else if !lost {
-		k.deps.Logger.Debug("a file cannot be fetched yet", "file", w.Name().Path(), "err", err)
+		k.deps.Logger.Debug("cannot fetch an attachment from another replica; will retry", "file", w.Name().Path(), "err", err)
 	}
 	k.with(w.group, func(g *group) {
 		switch {
@@ -102,7 +102,7 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 			// The first such answer may only mean that the others have applied an erasure before this replica.
 			lost = lost && w.pause > 0
 			if lost && !w.lost {
-				k.deps.Logger.Warn("no replica has a good copy of a file", "file", w.Name().Path(), "group", w.group)
+				k.deps.Logger.Warn("no replica has an intact copy of an attachment", "file", w.Name().Path(), "group", w.group)
 			}
 			w.lost, w.pause = lost, min(max(2*w.pause, retryFirst), retryLongest)
 			w.next = mono.Now() + int64(w.pause)

@@ -209,7 +209,7 @@ func (k *Keeper) Run(ctx context.Context) {
 		for _, g := range m.ConvGroups() {
 			groups.Go(func() {
 				if err := k.round(ctx, m, g); err != nil && ctx.Err() == nil {
-					k.deps.Logger.Debug("the files of a group have to wait", "group", g, "err", err)
+					k.deps.Logger.Debug("cannot reconcile the attachments of a Raft group; will retry", "group", g, "err", err)
 					k.changed.send()
 				}
 			})
@@ -221,6 +221,6 @@ func (k *Keeper) Run(ctx context.Context) {
 // report logs a failure of the disk. The work goes on with other files, and the daily comparison tries again.
 func (k *Keeper) report(err error) {
 	if err != nil {
-		k.deps.Logger.Error("a file cannot be renamed or deleted", "err", err)
+		k.deps.Logger.Error("cannot rename or delete an attachment on disk", "err", err)
 	}
 }

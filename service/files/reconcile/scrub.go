@@ -27,7 +27,7 @@ func (k *Keeper) scrubAll(ctx context.Context) {
 	for done := turn(); mono.Sleep(ctx, scrubTurn); {
 		for done = max(done, turn()-shard.Slots); done < turn() && ctx.Err() == nil; done++ {
 			if err := k.scrub(ctx, uint16(done%shard.Slots)); err != nil && ctx.Err() == nil {
-				k.deps.Logger.Info("files could not be checked against their hashes", "err", err)
+				k.deps.Logger.Info("cannot verify attachments against their hashes", "err", err)
 			}
 		}
 	}
@@ -47,7 +47,7 @@ func (k *Keeper) scrub(ctx context.Context, slot uint16) error {
 			case chat.NotFound:
 				k.look(id, f.Key)
 			case chat.Corrupt:
-				k.deps.Logger.Warn("a file is damaged and is fetched anew", "file", c.Name().Path())
+				k.deps.Logger.Warn("an attachment is corrupt on this node; fetching it again from another replica", "file", c.Name().Path())
 				k.want(id, c, f.TimeMS, true)
 			default:
 				return err

@@ -57,7 +57,7 @@ func judge(resp *http.Response, body []byte) push.Outcome {
 		return push.Outcome{Result: push.Accepted}
 	}
 	reason := strings.ToValidUTF8(string(body[:min(len(body), reasonBytesMax)]), "")
-	o := push.Outcome{Result: push.Rejected, Err: fmt.Errorf("it answered %s: %q", resp.Status, reason)}
+	o := push.Outcome{Result: push.Rejected, Err: fmt.Errorf("the endpoint returned %s: %q", resp.Status, reason)}
 	switch {
 	case resp.StatusCode == http.StatusNotFound, resp.StatusCode == http.StatusGone:
 		o.Result = push.Gone

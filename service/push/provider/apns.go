@@ -52,7 +52,7 @@ type APNS struct {
 func NewAPNS(key APNSKey, sandbox bool, client *http.Client) (*APNS, error) {
 	private, err := jwt.ParseECPrivateKeyFromPEM(key.File)
 	if err != nil {
-		return nil, fmt.Errorf("this is no .p8 file of Apple: %w", err)
+		return nil, fmt.Errorf("invalid APNs key: expected a .p8 file from Apple: %w", err)
 	}
 	a := &APNS{Service: apnsService, client: client, key: key, private: private}
 	if sandbox {
@@ -92,20 +92,20 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 		// Apple says so of a wrong token, and also of a good one where the environment or the topic is not that of the app.
 		o.Result = push.Gone
 		if !a.works.Load() {
-			return denied(o.Err, "see push.apns.topic and push.apns.sandbox")
+			return denied(o.Err, "check push.apns.topic and push.apns.sandbox")
 		}
 	case "ExpiredProviderToken":
 		a.forget(token)
-		o.Result, o.Err = push.Later, fmt.Errorf("%w; is the clock of this node right?", o.Err)
+		o.Result, o.Err = push.Later, fmt.Errorf("%w; check this node's clock", o.Err)
 	case "TooManyProviderTokenUpdates":
 		o.OfTarget = false
 	case "BadTopic", "MissingTopic", "TopicDisallowed":
-		return denied(o.Err, "see push.apns.topic")
+		return denied(o.Err, "check push.apns.topic")
 	case "IdleTimeout":
 		o.Result = push.Later
 	default:
 		if o.status == http.StatusForbidden || o.status == http.StatusNotFound {
-			return denied(o.Err, "see push.apns.key_file, push.apns.key_id and push.apns.team_id")
+			return denied(o.Err, "check push.apns.key_file, push.apns.key_id and push.apns.team_id")
 		}
 	}
 	return o.Outcome

@@ -27,7 +27,7 @@ const (
 	fcmQuota   = time.Minute     // what Google asks for after a 429 without Retry-After
 	fcmMax     = 4096            // bytes of a message
 	fcmTTL     = "86400s"
-	fcmHint    = "see push.fcm.key_file: it has to be that of the project of the app"
+	fcmHint    = "check that push.fcm.key_file belongs to the app's Firebase project"
 )
 
 // FCM brings notices to Android apps, and to others that use Firebase Cloud Messaging (HTTP v1).
@@ -53,16 +53,16 @@ type fcmAccount struct {
 	TokenURI string `json:"token_uri"`
 }
 
-var errAccount = errors.New("the service account cannot sign in")
+var errAccount = errors.New("cannot authenticate with the FCM service account")
 
 // NewFCM makes a sender from the key file of a service account.
 func NewFCM(keyFile []byte, client *http.Client) (*FCM, error) {
 	f := &FCM{Service: fcmService, client: client}
 	if err := json.Unmarshal(keyFile, &f.account); err != nil {
-		return nil, fmt.Errorf("this is no key file of a service account, which is JSON as Google gives it: %w", err)
+		return nil, fmt.Errorf("invalid FCM service account key file: expected the JSON file downloaded from Google: %w", err)
 	}
 	if f.account.Project == "" || f.account.Email == "" || f.account.TokenURI == "" {
-		return nil, errors.New("this is no key file of a service account: it is JSON with project_id, client_email, private_key and token_uri")
+		return nil, errors.New("invalid FCM service account key file: expected JSON with project_id, client_email, private_key and token_uri")
 	}
 	var err error
 	if f.key, err = jwt.ParseRSAPrivateKeyFromPEM([]byte(f.account.Key)); err != nil {
@@ -76,7 +76,7 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	token, err := f.login(ctx)
 	switch {
 	case errors.Is(err, errAccount):
-		return denied(err, "see push.fcm.key_file and the clock of this node")
+		return denied(err, "check push.fcm.key_file and this node's clock")
 	case err != nil:
 		return failed(err)
 	}
@@ -97,7 +97,7 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 			return denied(o.Err, fcmHint)
 		}
 	case o.says("THIRD_PARTY_AUTH_ERROR"):
-		return denied(o.Err, "give the project the keys for Apple's devices and browsers")
+		return denied(o.Err, "add the APNs and Web Push credentials to the Firebase project")
 	case o.status == http.StatusTooManyRequests:
 		o.After = cmp.Or(o.After, fcmQuota)
 	case o.status == http.StatusUnauthorized:
@@ -183,7 +183,7 @@ func (f *FCM) signIn(ctx context.Context, now time.Time) (token string, ends tim
 		return "", ends, fmt.Errorf("%w: %w", errAccount, o.Err)
 	}
 	if err := json.Unmarshal(o.body, &grant); err != nil || grant.Token == "" {
-		return "", ends, errors.Join(errors.New("the answer to the service account has no token"), err)
+		return "", ends, errors.Join(errors.New("the OAuth response for the FCM service account contains no access token"), err)
 	}
 	return grant.Token, now.Add(time.Duration(grant.Seconds)*time.Second - fcmSpare), nil
 }

@@ -48,7 +48,7 @@ func ParseAllow(list []string) (all []netip.Prefix, err error) {
 		if err != nil {
 			a, err := netip.ParseAddr(s)
 			if err != nil || a.Zone() != "" {
-				return nil, fmt.Errorf("%q is neither an address nor a network, as 10.1.2.3 or 10.0.0.0/8", s)
+				return nil, fmt.Errorf("%q is not an IP address or a CIDR network, such as 10.1.2.3 or 10.0.0.0/8", s)
 			}
 			p = netip.PrefixFrom(a, a.BitLen())
 		}
@@ -80,7 +80,7 @@ func (g *Guard) allows(a netip.Addr) bool {
 }
 
 // errClosed says that no address of a host may be called.
-var errClosed = errors.New("the host has no public address: an operator can allow it by the setting push.allow")
+var errClosed = errors.New("the host has no public IP address: an operator can allow private addresses with the push.allow setting")
 
 // DialContext is that of an [http.Transport]. The address that is called is the one that was
 // looked at: a second answer of the name service could be another one.

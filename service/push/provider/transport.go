@@ -28,7 +28,7 @@ type transport struct{ direct, proxied *http.Transport }
 // RoundTrip implements [http.RoundTripper].
 func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if !strings.EqualFold(r.URL.Scheme, "https") {
-		return nil, errors.New("notices go by https only")
+		return nil, errors.New("push notifications and webhooks require an https URL")
 	}
 	if t.proxied.Proxy != nil && isService(r.URL.Hostname()) {
 		if proxy, err := t.proxied.Proxy(r); err != nil {

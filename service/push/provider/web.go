@@ -45,7 +45,7 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 		}
 	}
 	if key == (VAPID{}) {
-		return push.Outcome{Result: push.Gone, Err: errors.New("the browser takes notices from a key that was replaced")}
+		return push.Outcome{Result: push.Gone, Err: errors.New("the browser subscribed with a VAPID key that has since been replaced")}
 	}
 	payload, err := fit(*n, webBytesMax, func(n *push.Notice) any { return n })
 	if err != nil {
@@ -72,9 +72,9 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 		o.Result = push.Gone // the subscription was made for another key
 	case o.status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's throttles
 		after := retryAfter(resp.Header.Get("Retry-After"))
-		return push.Outcome{Result: push.Later, OfTarget: true, After: after, Err: errors.New("the browser is throttled")}
+		return push.Outcome{Result: push.Later, OfTarget: true, After: after, Err: errors.New("the push service is rate limiting this subscription")}
 	case o.status == http.StatusForbidden, o.status == http.StatusUnauthorized:
-		return denied(o.Err, "is the clock of this node right, and do people use a public name of it?")
+		return denied(o.Err, "check this node's clock, and that users reach the server under a public host name")
 	}
 	return o.Outcome
 }

@@ -139,7 +139,7 @@ func (s *Server) Await(tb testing.TB, what string, is func(Delivery) bool) Deliv
 		select {
 		case <-changed:
 		case <-tb.Context().Done():
-			tb.Fatalf("no notice came: %s", what)
+			tb.Fatalf("no push notification arrived: %s", what)
 		}
 	}
 }

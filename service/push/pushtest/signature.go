@@ -20,12 +20,12 @@ func checkSignature(secret, header string, body []byte) error {
 	}
 	seconds, err := strconv.ParseInt(at, 10, 64)
 	if err != nil || time.Since(time.Unix(seconds, 0)).Abs() > signatureLife {
-		return errors.New("the request is an old one")
+		return errors.New("the request timestamp is invalid or too old")
 	}
 	h := hmac.New(sha256.New, []byte(secret))
 	h.Write(append([]byte(at+"."), body...)) // a hash never fails
 	if want := hex.EncodeToString(h.Sum(nil)); !hmac.Equal([]byte(want), []byte(signature)) {
-		return errors.New("somebody else has signed the request")
+		return errors.New("the request signature does not match")
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ import (
 func checkVAPID(origin, header string) error {
 	token, key, ok := strings.Cut(strings.TrimPrefix(header, "vapid t="), ", k=")
 	if !ok {
-		return errors.New("the header Authorization is malformed")
+		return errors.New("the Authorization header is malformed")
 	}
 	point, err := base64.RawURLEncoding.DecodeString(key)
 	if err != nil {
@@ -33,10 +33,10 @@ func checkVAPID(origin, header string) error {
 		return err
 	}
 	if time.Until(claims.ExpiresAt.Time) > 24*time.Hour {
-		return errors.New("the token holds for more than a day")
+		return errors.New("the VAPID token is valid for more than a day")
 	}
 	if !strings.HasPrefix(claims.Subject, "https://") && !strings.HasPrefix(claims.Subject, "mailto:") {
-		return fmt.Errorf("nobody can be asked at %q", claims.Subject)
+		return fmt.Errorf("the VAPID subject %q is not an https: or mailto: URL", claims.Subject)
 	}
 	return nil
 }

@@ -102,7 +102,7 @@ func TestBackup(t *testing.T) {
 		}
 		large.mustDownload(t, again)
 		erase(t, again, large)
-		awaitLog(t, n, "deleted files stay in the bucket")
+		awaitLog(t, n, "failed to remove deleted attachments")
 		large.mustDownload(t, ann)
 
 		c.Nodes[0].Kill(t)
@@ -127,7 +127,7 @@ func pruneAfterRemoving(t *testing.T, dir string, f shared, backups ...string) {
 		if err := os.Remove(filepath.Join(path, "manifest.json")); err != nil {
 			t.Fatal(err)
 		}
-		if said, code := prune(); code == 0 || !strings.Contains(said, "is being made") {
+		if said, code := prune(); code == 0 || !strings.Contains(said, "is in progress") {
 			t.Errorf("prune beside a backup that is not whole: %s", said)
 		}
 		if err := os.RemoveAll(path); err != nil {
