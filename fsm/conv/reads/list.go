@@ -98,7 +98,7 @@ func readHeads(r fsm.Reader, group uint32, user chat.UserID, items []*Listed) er
 		}
 		var h rows.Head
 		if ok, err := rows.Get(r, p.HeadKey(key), &h); !ok {
-			return cmp.Or(err, rows.Corrupt(opFeed, "a conversation has a read-position row but no feed head row"))
+			return cmp.Or(err, rows.Corrupt(opFeed, "a conversation has a read state row but no head row"))
 		}
 		if err := c.addHead(r, p, user, &h); err != nil {
 			return err

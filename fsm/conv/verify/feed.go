@@ -20,14 +20,14 @@ type feedRowCount struct {
 func (v *verifier) feedRows(n *feedRowCount) error {
 	if !v.listed {
 		if n.complete {
-			return v.broken("the conversation has no feed head row")
+			return v.broken("the conversation has no head row")
 		}
 		return nil
 	}
 	h, want := v.head, v.head
 	want.Newest, want.Card, want.Trimmed, want.Annotated = v.at, v.row.Card(), v.row.Trimmed.MsgNo, v.annotated
 	if h != want {
-		return v.broken("the feed head row does not match the conversation", "got", h, "want", want)
+		return v.broken("the head row does not match the conversation", "got", h, "want", want)
 	}
 	marks, err := v.marks()
 	n.heads++
@@ -47,16 +47,16 @@ func (v *verifier) marks() (count int, err error) {
 			continue
 		}
 		if k.OfDeleted() {
-			return 0, v.broken("a user's read-position row wrongly marks the conversation as deleted", "user", id)
+			return 0, v.broken("a user's read state row wrongly marks the conversation as deleted", "user", id)
 		}
 		count++
 		if user.Role != k.Role {
-			return 0, v.broken("the role in a read-position row does not match the conversation's entries", "user", id)
+			return 0, v.broken("the role in a read state row does not match the conversation's entries", "user", id)
 		}
 		if k.Role != chat.NoRole {
 			members++
 		} else if k.Left.Seq != user.Seq {
-			return 0, v.broken("the read-position row of a former member does not end at the entry that removed the member", "user", id)
+			return 0, v.broken("the read state row of a former member does not end at the entry that removed the member", "user", id)
 		}
 		if err := v.numbers(id, rows.HeadInfo{Seq: k.Read, MsgNo: k.ReadNo}, false); err != nil {
 			return 0, err
@@ -66,7 +66,7 @@ func (v *verifier) marks() (count int, err error) {
 		}
 	}
 	if members != v.row.Members && !v.row.Deleted {
-		return 0, v.broken("the number of members with a read-position row does not match the member count", "marks", members, "members", v.row.Members)
+		return 0, v.broken("the number of members with a read state row does not match the member count", "marks", members, "members", v.row.Members)
 	}
 	return count, nil
 }

@@ -32,7 +32,7 @@ func (v *verifier) addressed(e *rows.Stored) error {
 // checkFollowers checks what can be known of followers without the log, which alone says who follows and how far they have read.
 func (v *verifier) checkFollowers() error {
 	if got := v.head.Called; got.All < v.called.All || got.All > v.at.Seq || got.Here != 0 && got.Here != v.called.Here {
-		return v.broken("the feed head row does not refer to the latest @all and @here messages", "got", got, "want", v.called)
+		return v.broken("the head row does not refer to the latest @all and @here messages", "got", got, "want", v.called)
 	}
 	type follower struct {
 		thread chat.Seq
@@ -61,7 +61,7 @@ func (v *verifier) checkFollowers() error {
 	}
 	for user := range v.users {
 		if k, _, err := rows.ReadMark(v.r, v.group, user, v.row.ID); err != nil || k.Behind != behind[user] {
-			return cmp.Or(err, v.broken("the unread-threads flag in a read-position row does not match the user's thread follower rows", "user", user))
+			return cmp.Or(err, v.broken("the unread-threads flag in a read state row does not match the user's thread follower rows", "user", user))
 		}
 	}
 	return nil
