@@ -23,15 +23,15 @@ func (n *base) startAccounts(sockets *session.Registry) {
 		Findable:    findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log,
 	})
 	n.verifier.Live, n.verifier.Kept = n.accounts.Live, n.accounts.KeyKept
-	n.background("sessions of accounts", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
-	n.background("users of tokens", n.accounts.LookAtUsers)
+	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
+	n.background("token user checks", n.accounts.LookAtUsers)
 }
 
 // startAccountDuties does for accounts what no request waits for. Front-ends leave that to the store nodes.
 func (n *Node) startAccountDuties() {
-	n.background("deleted users", func(ctx context.Context) { n.accounts.FinishDeletions(ctx, n.host.Led) })
-	n.background("sessions from identity providers", func(ctx context.Context) { n.company.KeepChecking(ctx, n.host.Led) })
-	n.background("keys of bots", n.accounts.KeepKeys)
+	n.background("user deletion", func(ctx context.Context) { n.accounts.FinishDeletions(ctx, n.host.Led) })
+	n.background("SSO session checks", func(ctx context.Context) { n.company.KeepChecking(ctx, n.host.Led) })
+	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.finishRosters()
 }
 
@@ -51,7 +51,7 @@ const nameWait = 10 * time.Second
 func (n *base) keepName(u chat.UserID, done func(error)) {
 	n.router.Propose(string(u), fsm.Encode(nil, user.Register{User: u}), time.Now().Add(nameWait), func(r fsm.Result, err error) {
 		if err == nil && r.Code != chat.Exists {
-			err = r.Err("keep a name")
+			err = r.Err("reserve user name")
 		}
 		done(err)
 	})

@@ -56,10 +56,10 @@ func givenSecret(c Config, dev bool) (string, error) {
 	case secret == "" && dev:
 		return "", nil
 	case secret == "":
-		return "", errors.New("auth.secret: without a secret nobody can prove who they are: " +
-			"give --auth-secret-file (head -c 32 /dev/urandom | base64 > FILE), or try chatnode dev")
+		return "", errors.New("auth.secret: a secret for signing tokens is required: generate one (head -c 32 /dev/urandom | base64 > FILE) and pass " +
+			"--auth-secret-file FILE, or use chatnode dev for a local trial")
 	case auth.Key([]byte(secret)) == nil:
-		return "", fmt.Errorf("auth.secret: %d bytes, want at least %d", len(textfile.Word([]byte(secret))), auth.SecretBytesMin)
+		return "", fmt.Errorf("auth.secret: the secret has %d bytes but must have at least %d", len(textfile.Word([]byte(secret))), auth.SecretBytesMin)
 	}
 	return secret, nil
 }
@@ -68,7 +68,8 @@ func givenSecret(c Config, dev bool) (string, error) {
 // clusters run with it: that it is short, or that another one was meant.
 func doubtSecret(secret string) (short, odd error) {
 	if n := len(textfile.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
-		short = fmt.Errorf("auth.secret: %d bytes can be guessed, want at least %d (head -c 32 /dev/urandom | base64 > FILE)", n, auth.SecretBytesNew)
+		short = fmt.Errorf("auth.secret: a secret of %d bytes is too easy to guess: "+
+			"use at least %d (head -c 32 /dev/urandom | base64 > FILE)", n, auth.SecretBytesNew)
 	}
 	if doubt := textfile.Doubt([]byte(secret)); doubt != "" {
 		odd = errors.New("auth.secret: " + doubt)
@@ -110,7 +111,7 @@ func devSecret(file string) (string, error) {
 		return string(b), nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("secret of dev: %w", err)
+		return "", fmt.Errorf("read the dev node's token secret: %w", err)
 	}
 	secret := datadir.RandomHex(32) + "\n"
 	return secret, store.ReplaceFile(filepath.Dir(file), filepath.Base(file), []byte(secret))

@@ -17,12 +17,14 @@ func (n *Node) registerBackups() {
 		}
 		return float64(t.UnixMilli()) / 1000
 	}
-	n.metrics.gauge("chatnode_backup_last_success_timestamp_seconds", "All that was acknowledged before is in a backup; 0 if this node has heard of none.",
+	n.metrics.gauge("chatnode_backup_last_success_timestamp_seconds",
+		"Unix time before which all acknowledged writes are in a backup. 0 if this node knows of no backup, so use the maximum over all nodes.",
 		func() float64 { return seconds(n.archives.Backups().Saved) })
-	n.metrics.gauge("chatnode_backup_last_full_timestamp_seconds", "When the last whole full backup began; 0 if this node has heard of none.",
+	n.metrics.gauge("chatnode_backup_last_full_timestamp_seconds",
+		"Unix time at which the last successful full backup started. 0 if this node knows of no full backup, so use the maximum over all nodes.",
 		func() float64 { return seconds(n.archives.Backups().Full) })
 	n.metrics.MustRegister(archivedIndexes{n.archives, prometheus.NewDesc(
-		"chatnode_backup_archived_index", "The last entry of a group's log that a backup which follows has.", []string{"group"}, nil)})
+		"chatnode_backup_archived_index", "Index of the last Raft log entry that a running continuous backup has stored, per Raft group.", []string{"group"}, nil)})
 }
 
 type archivedIndexes struct {

@@ -71,7 +71,8 @@ func (n *base) useClientCertificate(c [][]byte) error {
 		return !now.Before(c.Leaf.NotBefore) && !now.After(c.Leaf.NotAfter)
 	}
 	if old := n.certs.client.Load(); old != nil && holds(old) && !holds(cert) {
-		return fmt.Errorf("tls.client_cert: it holds from %s to %s, not now", cert.Leaf.NotBefore.Format(time.RFC3339), cert.Leaf.NotAfter.Format(time.RFC3339))
+		return fmt.Errorf("tls.client_cert: the certificate is expired or not yet valid: "+
+			"it is valid from %s to %s", cert.Leaf.NotBefore.Format(time.RFC3339), cert.Leaf.NotAfter.Format(time.RFC3339))
 	}
 	n.certs.client.Store(cert)
 	return nil
@@ -136,7 +137,7 @@ func peerTLS(cert, key, ca []byte) (*peerTrust, error) {
 		}
 	}
 	if trust.ends.IsZero() {
-		return nil, fmt.Errorf("tls.peer_ca: the file holds no certificate%s", insteadOfPEM(ca))
+		return nil, fmt.Errorf("tls.peer_ca: the file contains no PEM certificate%s", insteadOfPEM(ca))
 	}
 	trust.conf = &tls.Config{
 		Certificates:           []tls.Certificate{*own},
@@ -161,7 +162,7 @@ func keyPair(setting string, cert, key []byte) (*tls.Certificate, error) {
 	cert, key = textfile.Lines(cert), textfile.Lines(key)
 	begin, end := []byte("-----BEGIN"), []byte("-----END")
 	if bytes.Count(cert, begin) > bytes.Count(cert, end) {
-		return nil, fmt.Errorf("%s: the file of the certificate breaks off", setting)
+		return nil, fmt.Errorf("%s: the certificate file is truncated", setting)
 	}
 	pair, err := tls.X509KeyPair(cert, key)
 	if err != nil {
@@ -175,9 +176,9 @@ func insteadOfPEM(b []byte) string {
 	block, _ := pem.Decode(b)
 	switch _, err := textfile.Plain(b); {
 	case bytes.HasPrefix(b, []byte{0x30, 0x82}):
-		return " (it is DER; want PEM: openssl x509 -inform der, or openssl pkey -inform der)"
+		return " (the file is in DER format: convert it to PEM with openssl x509 -inform der or openssl pkey -inform der)"
 	case bytes.Contains(b, []byte("ENCRYPTED")):
-		return " (the key has a passphrase, and nobody is there to give it: openssl pkey -in KEY -out PLAIN)"
+		return " (passphrase-protected keys are not supported: decrypt the key with openssl pkey -in KEY -out PLAIN)"
 	case err != nil && block == nil:
 		return " (" + err.Error() + ")"
 	}
@@ -205,7 +206,7 @@ func acceptable(conf *tls.Config, addr string) error {
 	}
 	if addr == "" {
 		if err := check("", x509.ExtKeyUsageClientAuth); err != nil {
-			return fmt.Errorf("tls.peer_cert: the store nodes would refuse the certificate: %w", err)
+			return fmt.Errorf("tls.peer_cert: the store nodes would reject this certificate: %w", err)
 		}
 		return nil
 	}
@@ -214,10 +215,10 @@ func acceptable(conf *tls.Config, addr string) error {
 		return err
 	}
 	if peer.FrontendCertificate(chain.Leaf) {
-		return fmt.Errorf("tls.peer_cert: the certificate is one for front-ends (its OU is %s): other nodes would not take this one for a member", peer.UnitFrontend)
+		return fmt.Errorf("tls.peer_cert: this is a front-end certificate (its OU is %s): a store node needs a certificate without that OU", peer.UnitFrontend)
 	}
 	if err := cmp.Or(check(host, x509.ExtKeyUsageServerAuth), check("", x509.ExtKeyUsageClientAuth)); err != nil {
-		return fmt.Errorf("tls.peer_cert: other nodes, who reach this one at %s, would refuse its certificate: %w", addr, err)
+		return fmt.Errorf("tls.peer_cert: other nodes, which connect to this node at %s, would reject this certificate: %w", addr, err)
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 // check refuses what a start refuses, for the same reason, and makes nothing anew.
 func TestCheckJudgesAsAStart(t *testing.T) {
 	t.Parallel()
-	const emptier, missing = "emptier than what the node has promised", "entries are missing"
+	const emptier, missing = "missing data that the node had acknowledged", "entries are missing"
 	tests := []struct {
 		name    string
 		storage string
@@ -37,7 +37,7 @@ func TestCheckJudgesAsAStart(t *testing.T) {
 		{name: "no state and a cut log", storage: "segment", cut: true, gone: []string{"state"}, want: missing},
 		{name: "no state and no log", storage: "segment", gone: []string{"state", "log-segments"}, want: emptier},
 		{
-			name: "only the identity", storage: "segment", want: "neither a map of the cluster nor a replica", noStart: true,
+			name: "only the identity", storage: "segment", want: "no placement map and no replicas", noStart: true,
 			gone: []string{"state", "log-segments", "map", "promises", "incarnation"},
 		},
 	}
@@ -93,7 +93,7 @@ func TestCheckTakesAKindOfLog(t *testing.T) {
 	if err := start(t, c).Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := datadir.Check(t.Context(), c.DataDir, "paper", ""); err == nil || !strings.Contains(err.Error(), `"paper" is no kind of log`) {
+	if _, err := datadir.Check(t.Context(), c.DataDir, "paper", ""); err == nil || !strings.Contains(err.Error(), `unknown Raft log storage engine "paper"`) {
 		t.Errorf("an unknown one: %v", err)
 	}
 	for kind, sound := range map[string]bool{"segment": true, "pebble": false} {

@@ -84,7 +84,7 @@ func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout
 		return fmt.Errorf("origins: %w", err)
 	}
 	for _, idle := range allowed.Idle() {
-		n.log.Warn("an entry of the setting origins lets no page in", "reason", idle)
+		n.log.Warn("an entry in the origins setting can never match a browser origin", "reason", idle)
 	}
 	pages := origin.NewGuard(allowed, n.how.Dev, n.log)
 	sockets := ws.DefaultConfig()
@@ -160,7 +160,7 @@ func (n *base) handler(
 		routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: path, Handler: h, Always: true})
 	}
 	failover := &frontends.Pages{Own: &pages.Cluster, Nodes: n.storeNodes, Frontends: operators.Frontends}
-	n.background("origins of the cluster", failover.Run)
+	n.background("cluster origins", failover.Run)
 	routes = append(routes, api.Route{Methods: api.ReadMethods(), Path: frontends.Path, Handler: failover.Handler(n.whoTakesClients(failover.Refresh))})
 	site, err := web.New(web.Site{Cluster: n.cluster, Registration: n.cfg.Auth.registration(), SignIn: n.company.Methods(), Peers: failover.Peers})
 	if err != nil {
@@ -184,7 +184,7 @@ func (n *base) handler(
 
 func (n *base) serveReady(w http.ResponseWriter, _ *http.Request) {
 	if n.router != nil && n.router.Unreachable() != nil { // a node that waits for a cluster has no router
-		answerText(w, http.StatusServiceUnavailable, "not ready: this front-end reaches no node of the cluster")
+		answerText(w, http.StatusServiceUnavailable, "not ready: this front-end cannot reach any cluster node")
 		return
 	}
 	if !n.Ready() {

@@ -33,13 +33,14 @@ func (n *base) registerMap() {
 			return 0
 		})
 	}
-	gauge("chatnode_members", "Nodes of the cluster.", func(m *shard.Map) int { return len(m.Nodes) })
-	gauge("chatnode_members_reached", "Those that answer this process; a node counts itself.", n.membersReached)
-	gauge("chatnode_groups", "Groups of the cluster, the meta group included.", func(m *shard.Map) int { return len(m.Groups) })
-	gauge("chatnode_balancing", "1 while slots move until the groups are even.", func(m *shard.Map) int { return int(oneIf(m.Balance.Wanted)) })
-	gauge("chatnode_slot_moves", "Moves of slots that are under way.", func(m *shard.Map) int { return len(m.Moves) })
-	gauge("chatnode_slot_moves_paused", "1 while an operator has paused them.", func(m *shard.Map) int { return int(oneIf(m.MovesPaused)) })
-	gauge("chatnode_level", "Level of the cluster.", func(m *shard.Map) int { return int(m.Level) })
+	gauge("chatnode_members", "Number of store nodes in the cluster.", func(m *shard.Map) int { return len(m.Nodes) })
+	gauge("chatnode_members_reached", "Number of store nodes that this process can reach. A store node counts itself.", n.membersReached)
+	gauge("chatnode_groups", "Number of Raft groups in the cluster, including the meta group.", func(m *shard.Map) int { return len(m.Groups) })
+	gauge("chatnode_balancing",
+		"1 while the cluster is rebalancing slots between Raft groups, otherwise 0.", func(m *shard.Map) int { return int(oneIf(m.Balance.Wanted)) })
+	gauge("chatnode_slot_moves", "Number of slot moves in progress.", func(m *shard.Map) int { return len(m.Moves) })
+	gauge("chatnode_slot_moves_paused", "1 while an operator has paused slot moves, otherwise 0.", func(m *shard.Map) int { return int(oneIf(m.MovesPaused)) })
+	gauge("chatnode_level", "Feature level that the cluster has enabled.", func(m *shard.Map) int { return int(m.Level) })
 }
 
 // clusterCollector reports the other members and the groups as a node sees them. A dead node reports nothing, so the
@@ -57,18 +58,25 @@ func (n *Node) registerCluster() {
 		return prometheus.NewDesc(name, help, []string{"group"}, nil)
 	}
 	m.MustRegister(&clusterCollector{
-		n:         n,
-		up:        prometheus.NewDesc("chatnode_member_up", "1 while a member answers this node.", []string{"member"}, nil),
-		hasLeader: ofGroup("chatnode_group_has_leader", "1 while the replica on this node knows a leader."),
-		applied:   ofGroup("chatnode_group_applied_index", "The last entry of the log that the replica on this node has applied."),
-		voters:    ofGroup("chatnode_group_voters", "Voting replicas that answer this node, which leads the group."),
-		slots:     ofGroup("chatnode_group_slots", "Slots of the group, of 4,096."),
-		desired:   ofGroup("chatnode_group_voters_wanted", "How many the group should have with the present nodes."),
+		n:  n,
+		up: prometheus.NewDesc("chatnode_member_up", "1 if this node can reach the cluster node in the member label, otherwise 0.", []string{"member"}, nil),
+		hasLeader: ofGroup("chatnode_group_has_leader",
+			"1 if this node's replica of the Raft group knows a leader, otherwise 0. Also 0 if this node has no replica and can reach none."),
+		applied: ofGroup("chatnode_group_applied_index", "Index of the last Raft log entry that this node's replica of the Raft group has applied."),
+		voters: ofGroup("chatnode_group_voters",
+			"Number of voting replicas that the Raft group's leader can reach, including itself. Only the leader reports this metric."),
+		slots: ofGroup("chatnode_group_slots", "Number of hash slots, out of 4,096, that the Raft group owns."),
+		desired: ofGroup("chatnode_group_voters_wanted",
+			"Number of voting replicas that the Raft group should have at the current cluster size. Only the leader reports this metric."),
 	})
-	m.gauge("chatnode_replicas_wanted", "The setting cluster.replicas.", func() float64 { return float64(n.cfg.Cluster.Replicas) })
-	m.gauge("chatnode_replicas_damaged", "Replicas on this node with a damaged file.", func() float64 { return float64(len(n.stores.State.Damaged())) })
-	m.gauge("chatnode_disk_reserve_bytes", "The setting storage.reserve_bytes.", func() float64 { return float64(n.cfg.Storage.ReserveBytes) })
-	m.gauge("chatnode_erase_within_seconds", "The setting storage.erase_within.", n.cfg.Storage.EraseWithin.Seconds)
+	m.gauge("chatnode_replicas_wanted",
+		"Configured number of replicas per Raft group (cluster.replicas).", func() float64 { return float64(n.cfg.Cluster.Replicas) })
+	m.gauge("chatnode_replicas_damaged",
+		"Number of replicas on this node that have a corrupt file.", func() float64 { return float64(len(n.stores.State.Damaged())) })
+	m.gauge("chatnode_disk_reserve_bytes",
+		"Configured free disk space below which new messages are rejected (storage.reserve_bytes).", func() float64 { return float64(n.cfg.Storage.ReserveBytes) })
+	m.gauge("chatnode_erase_within_seconds",
+		"Configured deadline for purging deleted messages from disk (storage.erase_within).", n.cfg.Storage.EraseWithin.Seconds)
 }
 
 // Describe implements [prometheus.Collector].

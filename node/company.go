@@ -39,7 +39,7 @@ func pairs(setting string, list []string) (map[string][]string, error) {
 	for _, pair := range list {
 		name, value, _ := strings.Cut(pair, "=")
 		if name == "" || value == "" {
-			return nil, fmt.Errorf("%s: %q is not NAME=VALUE", setting, pair)
+			return nil, fmt.Errorf("%s: %q must have the form NAME=VALUE", setting, pair)
 		}
 		all[name] = append(all[name], value)
 	}
@@ -57,32 +57,32 @@ func (i Issuer) validSignIn(plain bool) (errs faults) {
 	}
 	if !i.signsIn() {
 		if i.Name+i.ClientSecretFile+i.PublicURL+i.GroupsClaim != "" || len(i.Scopes)+len(i.Parameters)+len(i.AdminGroups) > 0 || i.CheckEvery != 0 {
-			errs.add("client_id: give the one that the provider has for this service; without it nobody signs in by the button")
+			errs.add("client_id: required when other single sign-on settings are present: set it to the client ID that the identity provider assigned to chatnode")
 		}
 		return errs
 	}
 	_, anyTenant := auth.TenantPattern(i.Issuer)
 	switch err := auth.CheckURL(i.Issuer, plain); {
 	case len(i.Keys) > 0:
-		errs.add("keys: with client_id the keys are those that the provider publishes")
+		errs.add("keys: cannot be combined with client_id, because single sign-on uses the keys that the identity provider publishes")
 	case err != nil && i.JWKSURL != "": // without it validKeys says so
-		errs.add("issuer: with client_id it has to have a discovery document: %w", err)
+		errs.add("issuer: must be a URL that supports OpenID Connect discovery when client_id is set: %w", err)
 	case strings.Contains(i.Issuer, "/.well-known/"):
-		errs.add("issuer: leave out /.well-known/openid-configuration")
+		errs.add("issuer: remove /.well-known/openid-configuration from the URL")
 	case anyTenant && required["tid"] == nil:
-		errs.add("require: this issuer speaks for every tenant of Microsoft: name yours, as [tid=TENANT-ID]")
+		errs.add("require: this issuer accepts users of every Microsoft tenant: restrict it to your tenant, as in [tid=TENANT-ID]")
 	case i.Issuer == oidc.Google && len(required) == 0:
-		errs.add("require: everybody with a Google account could sign in: name your domain, as [hd=example.org]")
+		errs.add("require: anyone with a Google account could sign in: restrict sign-in to your domain, as in [hd=example.org]")
 	}
 	if name := chat.CleanName(i.Name); name == "" || len([]rune(name)) > chat.NameRunesMax {
-		errs.add("name: give what the button says after \"Continue with\", at most %d characters", chat.NameRunesMax)
+		errs.add("name: set the provider name for the \"Continue with\" button, at most %d characters", chat.NameRunesMax)
 	}
 	if u, err := url.Parse(i.PublicURL); i.PublicURL != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" ||
 		strings.TrimSuffix(i.PublicURL, "/") != u.Scheme+"://"+u.Host) {
-		errs.add("public_url: %q is not where people open the page, as https://chat.example.org", i.PublicURL)
+		errs.add("public_url: %q must be the URL of the web client without a path, such as https://chat.example.org", i.PublicURL)
 	}
 	if i.CheckEvery != 0 && (i.CheckEvery < time.Second || i.CheckEvery > checkEveryMax) {
-		errs.add("check_every: %v is not within 1s and %v", i.CheckEvery, checkEveryMax)
+		errs.add("check_every: %v is out of range: must be between 1s and %v", i.CheckEvery, checkEveryMax)
 	}
 	return errs
 }
@@ -102,7 +102,7 @@ func (i Issuer) admit() func(claims []byte) error {
 func readClientSecret(content []byte) (string, error) {
 	secret := textfile.Word(content)
 	if secret == "" {
-		return "", errors.New("client_secret_file: the file is empty; leave the setting out for a client without a secret")
+		return "", errors.New("client_secret_file: the file is empty: add the secret, or remove the setting if the client has no secret")
 	}
 	return secret, nil
 }
@@ -168,7 +168,8 @@ func (n *base) startCompany() error {
 // validPasswords keeps a cluster from having no way in.
 func (a Auth) validPasswords() error {
 	if !a.Passwords && !slices.ContainsFunc(a.Issuers, Issuer.signsIn) {
-		return errors.New("auth.passwords: nobody could sign in: give an issuer with a client_id in auth.issuers")
+		return errors.New("auth.passwords: disabling passwords leaves no way to sign in: " +
+			"configure single sign-on by adding an issuer with a client_id to auth.issuers")
 	}
 	return nil
 }

@@ -23,10 +23,10 @@ func TestSettingsOfTheButtonAreChecked(t *testing.T) {
 		{"", func(*Issuer) {}},
 		{"", func(i *Issuer) { i.PublicURL, i.CheckEvery = "https://chat.example.org/", time.Hour }},
 		{"", func(i *Issuer) { i.Issuer, i.Require = microsoft, []string{"tid=72f988bf"} }},
-		{"every tenant of Microsoft", func(i *Issuer) { i.Issuer = microsoft }},
-		{"everybody with a Google account", func(i *Issuer) { i.Issuer = "https://accounts.google.com" }},
-		{"leave out /.well-known", func(i *Issuer) { i.Issuer += "/.well-known/openid-configuration" }},
-		{"has to have a discovery document", func(i *Issuer) { i.Issuer, i.JWKSURL = "corp", "https://a.example.org/keys" }},
+		{"every Microsoft tenant", func(i *Issuer) { i.Issuer = microsoft }},
+		{"anyone with a Google account", func(i *Issuer) { i.Issuer = "https://accounts.google.com" }},
+		{"remove /.well-known", func(i *Issuer) { i.Issuer += "/.well-known/openid-configuration" }},
+		{"supports OpenID Connect discovery", func(i *Issuer) { i.Issuer, i.JWKSURL = "corp", "https://a.example.org/keys" }},
 		{"[0].client_id", func(i *Issuer) { i.ClientID, i.Audience = "", []string{"chat"} }},
 		{"[0].name", func(i *Issuer) { i.Name = "\u200b" }},
 		{"[0].keys", func(i *Issuer) { i.Keys = []IssuerKey{{File: "x", Algorithm: "ES256"}} }},
@@ -45,7 +45,7 @@ func TestSettingsOfTheButtonAreChecked(t *testing.T) {
 	}
 	c := valid(t)
 	c.Auth.Passwords = false
-	if err := c.Validate(); err == nil || !strings.Contains(err.Error(), "nobody could sign in") {
+	if err := c.Validate(); err == nil || !strings.Contains(err.Error(), "no way to sign in") {
 		t.Errorf("without passwords and providers: %v", err)
 	}
 }

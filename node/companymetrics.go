@@ -5,7 +5,8 @@ import "github.com/prometheus/client_golang/prometheus"
 // companyEvents counts what happens with identity providers.
 func (m meters) companyEvents() func(provider, event string) {
 	all := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "chatnode_company_events_total", Help: "Sign-ins at identity providers, checks of their sessions, and logouts.",
+		Name: "chatnode_company_events_total",
+		Help: "Number of single sign-on (SSO) events, such as sign-ins, session checks and logouts, by identity provider and event.",
 	}, []string{"provider", "event"})
 	m.MustRegister(all)
 	return func(provider, event string) { all.WithLabelValues(provider, event).Inc() }

@@ -26,15 +26,15 @@ import (
 // Config is all that an operator can set. Start from [Default]. Keys, flags and their help come from the tags of
 // the fields, as package config describes.
 type Config struct {
-	NodeID    string        `json:"node_id" help:"name of this node, for ever; auto draws one for each data directory"`
-	DataDir   string        `json:"data_dir" help:"directory for everything this node keeps"`
-	Zone      string        `json:"zone" help:"failure domain; replicas are spread over zones"`
+	NodeID    string        `json:"node_id" help:"permanent, unique ID of this node; auto generates one for each new data directory"`
+	DataDir   string        `json:"data_dir" help:"directory in which this node stores its data"`
+	Zone      string        `json:"zone" help:"failure domain, such as an availability zone; replicas are spread across zones"`
 	Listen    Listen        `json:"listen"`
 	Advertise Advertise     `json:"advertise"`
-	Origins   []string      `json:"origins" help:"origins of web pages and apps that may use the node besides those of its own host"`
+	Origins   []string      `json:"origins" help:"additional browser origins that may call the API (CORS), such as https://example.org"`
 	Auth      Auth          `json:"auth"`
 	TLS       TLS           `json:"tls"`
-	Insecure  bool          `json:"insecure" help:"allow ports beyond loopback without TLS: the network must be closed"`
+	Insecure  bool          `json:"insecure" help:"allow non-loopback listeners without TLS; use only on a trusted private network"`
 	Storage   Storage       `json:"storage"`
 	Files     Files         `json:"files"`
 	Raft      Raft          `json:"raft"`
@@ -47,92 +47,92 @@ type Config struct {
 	Log       obs.LogConfig `json:"log"`
 	Trace     trace.Config  `json:"trace"`
 	Memory    Memory        `json:"memory"`
-	Proxies   []string      `json:"proxies" help:"networks of proxies that say where a request comes from (X-Forwarded-For), as 10.0.0.0/8"`
+	Proxies   []string      `json:"proxies" help:"networks of reverse proxies whose X-Forwarded-For header is trusted, such as 10.0.0.0/8"`
 	Limits    Limits        `json:"limits"`
 	Drain     Drain         `json:"drain"`
-	StopAfter time.Duration `json:"stop_after" help:"longest graceful stop"`
+	StopAfter time.Duration `json:"stop_after" help:"maximum time to wait for a graceful shutdown"`
 }
 
 // Listen holds the addresses that the node binds. Port 0 takes a free one.
 type Listen struct {
-	Client string `json:"client" help:"address for HTTP and WebSocket clients"`
-	Peer   string `json:"peer" help:"address for other nodes"`
-	Debug  string `json:"debug" help:"loopback address for profiles (default none)"`
+	Client string `json:"client" help:"address to listen on for HTTP and WebSocket clients"`
+	Peer   string `json:"peer" help:"address to listen on for other nodes and front-ends"`
+	Debug  string `json:"debug" help:"loopback address on which to serve pprof profiles and metrics (default: disabled)"`
 }
 
 // Advertise holds the addresses that others reach the node by, when these are
 // not the bound ones.
 type Advertise struct {
-	Client string `json:"client" help:"address that clients reach this node by (default: the bound one)"`
-	Peer   string `json:"peer" help:"address that nodes reach this node by (default: the bound one)"`
+	Client string `json:"client" help:"address that clients use to reach this node (default: the client listen address)"`
+	Peer   string `json:"peer" help:"address that other nodes use to reach this node (default: the peer listen address)"`
 }
 
 // Auth says how callers prove who they are.
 type Auth struct {
 	Secret     string `json:"secret"` // of the tokens; no flag, since flags are public
-	SecretFile string `json:"secret_file" help:"file with the secret that signs tokens"`
-	Audience   string `json:"audience" help:"audience that tokens must name (default: none is asked for)"`
+	SecretFile string `json:"secret_file" help:"file that contains the secret for signing and verifying tokens"`
+	Audience   string `json:"audience" help:"required aud claim of tokens (default: the claim is not checked)"`
 
-	AcceptSecretFiles []string `json:"accept_secret_files" help:"files with further secrets whose tokens hold, while the secret is replaced"`
+	AcceptSecretFiles []string `json:"accept_secret_files" help:"files with additional token secrets to accept during a secret rotation"`
 	Issuers           []Issuer `json:"issuers"` // whose tokens hold besides those of the secrets
-	Registration      string   `json:"registration" help:"who may make an account: open, invite or closed"`
-	Inviters          string   `json:"inviters" help:"whose links to conversations also make accounts: members or admins"`
-	Passwords         bool     `json:"passwords" help:"let people sign in and register by a password; false leaves the company's account"`
-	Findable          string   `json:"findable" help:"who finds a user by name: everyone, shared (members of common conversations) or nobody"`
+	Registration      string   `json:"registration" help:"who can register an account: open (anyone), invite or closed"`
+	Inviters          string   `json:"inviters" help:"whose invitation links allow new users to register: members or admins"`
+	Passwords         bool     `json:"passwords" help:"allow password sign-in and registration; set to false to require SSO"`
+	Findable          string   `json:"findable" help:"who can find a user by name: everyone, shared (users in a common conversation) or nobody"`
 }
 
 // TLS names certificate files. The peer port uses mutual TLS: every node shows a
 // certificate that PeerCA signed, or without these files one that the cluster made.
 type TLS struct {
-	ClientCert string `json:"client_cert" help:"certificate for the client port"`
-	ClientKey  string `json:"client_key" help:"its key"`
-	PeerCert   string `json:"peer_cert" help:"certificate of this node for the peer port, as server and as client"`
-	PeerKey    string `json:"peer_key" help:"its key"`
-	PeerCA     string `json:"peer_ca" help:"certificates of those who may sign peers"`
+	ClientCert string `json:"client_cert" help:"PEM certificate file that enables TLS on the client port"`
+	ClientKey  string `json:"client_key" help:"PEM private key file for tls.client_cert"`
+	PeerCert   string `json:"peer_cert" help:"PEM certificate file for mutual TLS between nodes, instead of automatic certificates"`
+	PeerKey    string `json:"peer_key" help:"PEM private key file for tls.peer_cert"`
+	PeerCA     string `json:"peer_ca" help:"PEM file with the CA certificates that verify other nodes"`
 
-	PeerAuto bool          `json:"peer_auto" help:"a new cluster makes the certificates for the peer port itself, unless they are given"`
-	PeerLife time.Duration `json:"peer_life" help:"how long these last; give all nodes the same"`
+	PeerAuto bool          `json:"peer_auto" help:"let a new cluster issue its own peer certificates, unless tls.peer_cert is set"`
+	PeerLife time.Duration `json:"peer_life" help:"validity period of automatically issued peer certificates"`
 }
 
 // Storage says how data is kept.
 type Storage struct {
-	Log          string `json:"log" help:"how Raft logs are kept: segment, pebble or bolt"`
-	ReserveBytes int64  `json:"reserve_bytes" help:"below so much free disk space appends are refused"`
-	BallastBytes int64  `json:"ballast_bytes" help:"size of a file to delete when the disk is too full for a start"`
-	CacheBytes   int64  `json:"cache_bytes" help:"memory for blocks of the history"`
+	Log          string `json:"log" help:"storage engine for Raft logs: segment, pebble or bolt"`
+	ReserveBytes int64  `json:"reserve_bytes" help:"reject new messages when free disk space falls below this many bytes"`
+	BallastBytes int64  `json:"ballast_bytes" help:"size in bytes of a placeholder file that you can delete when the disk is full"`
+	CacheBytes   int64  `json:"cache_bytes" help:"size in bytes of the in-memory cache for message history"`
 
-	EraseWithin time.Duration `json:"erase_within" help:"deleted texts are in no file after that"`
-	ScrubEvery  time.Duration `json:"scrub_every" help:"pause between two checks of all stored history for damage"`
+	EraseWithin time.Duration `json:"erase_within" help:"deadline for purging the content of deleted messages from disk"`
+	ScrubEvery  time.Duration `json:"scrub_every" help:"interval between background scans of stored data for corruption"`
 }
 
 // Raft holds the timeouts of consensus.
 type Raft struct {
-	ElectionTimeout time.Duration `json:"election_timeout" flag:"election-timeout" help:"silence after which a leader is replaced"`
+	ElectionTimeout time.Duration `json:"election_timeout" flag:"election-timeout" help:"time without leader contact after which a Raft election starts"`
 }
 
 // Cluster says how this node becomes part of one. All but Peers and Replicas count once,
 // when the directory is empty.
 type Cluster struct {
-	Peers         []string      `json:"peers" flag:"peer" help:"peer addresses of nodes of the cluster; repeat it, or separate several by commas"`
-	Groups        int           `json:"groups" flag:"groups" help:"conversation groups of a new cluster; chatnode groups add makes more later"`
-	Replicas      int           `json:"replicas" flag:"replicas" help:"replicas of each group, when there are nodes enough; give all nodes the same"`
+	Peers         []string      `json:"peers" flag:"peer" help:"peer addresses (HOST:PORT) of cluster nodes; repeatable or comma-separated"`
+	Groups        int           `json:"groups" flag:"groups" help:"number of Raft groups (shards) in a new cluster"`
+	Replicas      int           `json:"replicas" flag:"replicas" help:"number of replicas of each Raft group: 1, 3, 5 or 7"`
 	JoinToken     string        `json:"join_token"` // no flag
-	JoinTokenFile string        `json:"join_token_file" flag:"join-token-file" help:"file with the cluster's join token"`
-	JoinTimeout   time.Duration `json:"join_timeout" flag:"join-timeout" help:"longest time to wait for the cluster's answer"`
+	JoinTokenFile string        `json:"join_token_file" flag:"join-token-file" help:"file that contains the token for joining the cluster"`
+	JoinTimeout   time.Duration `json:"join_timeout" flag:"join-timeout" help:"maximum time to keep trying to join the cluster"`
 }
 
 // Memory bounds what the Go runtime takes.
 type Memory struct {
-	LimitBytes int64 `json:"limit_bytes" help:"soft limit of the Go runtime's memory, 0 for none"`
-	GCPercent  int   `json:"gc_percent" help:"growth of the heap that starts a collection"`
-	HugePages  bool  `json:"huge_pages" help:"ask for huge pages for the heap"`
+	LimitBytes int64 `json:"limit_bytes" help:"soft memory limit of the Go runtime in bytes (0 = unlimited)"`
+	GCPercent  int   `json:"gc_percent" help:"heap growth in percent that triggers a garbage collection, like GOGC"`
+	HugePages  bool  `json:"huge_pages" help:"request transparent huge pages for the heap (Linux only)"`
 }
 
 // Limits bounds what one user or one address may do; 0 for any.
 type Limits struct {
-	Upgrades  int `json:"upgrades" help:"WebSockets a second that one address may open, 0 for any"`
-	Writes    int `json:"writes" help:"messages and changes a second of one user, 0 for any"`
-	BadTokens int `json:"bad_tokens" help:"tokens a minute that do not hold, from one address, 0 for any"`
+	Upgrades  int `json:"upgrades" help:"rate limit for new WebSocket connections, per second and IP address (0 = unlimited)"`
+	Writes    int `json:"writes" help:"rate limit for messages and other writes, per second and user (0 = unlimited)"`
+	BadTokens int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute and IP address (0 = unlimited)"`
 }
 
 // Bursts that are taken at once.
@@ -143,7 +143,7 @@ const (
 
 // Drain says how clients are sent to others.
 type Drain struct {
-	PerSecond int `json:"per_second" help:"clients that are sent to others a second, when this process ends or drains"`
+	PerSecond int `json:"per_second" help:"clients per second to redirect to other servers during a drain or shutdown"`
 }
 
 // Bounds of the configuration.
@@ -192,13 +192,13 @@ func (f *faults) add(format string, args ...any) { *f = append(*f, fmt.Errorf(fo
 
 func (f *faults) atLeast(key string, n, least int64) {
 	if n < least {
-		f.add("%s: %d is below %d", key, n, least)
+		f.add("%s: %d is too small: must be at least %d", key, n, least)
 	}
 }
 
 func (f *faults) within(key string, n, least, most int) {
 	if n < least || n > most {
-		f.add("%s: %d is not within %d and %d", key, n, least, most)
+		f.add("%s: %d is out of range: must be between %d and %d", key, n, least, most)
 	}
 }
 
@@ -206,35 +206,35 @@ func (f *faults) within(key string, n, least, most int) {
 func (c Config) Validate() error {
 	errs := faults{c.ValidateFrontend()}
 	if c.DataDir == "" {
-		errs.add("data_dir: say where the data shall be (--data-dir)")
+		errs.add("data_dir: a data directory is required: set --data-dir")
 	}
 	errs = append(errs, validAddress("listen.peer", c.Listen.Peer, true), reachable("peer", c.Listen.Peer, c.Advertise.Peer))
 	if !c.TLS.PeerAuto { // else it depends on the cluster
 		errs = append(errs, c.exposedPeer())
 	}
 	if l := c.TLS.PeerLife; c.TLS.PeerCert == "" && (l < peerLifeLeast || l > peerLifeMax) {
-		errs.add("tls.peer_life: %v is not within %v and %v", l, peerLifeLeast, peerLifeMax)
+		errs.add("tls.peer_life: %v is out of range: must be between %v and %v", l, peerLifeLeast, peerLifeMax)
 	}
 	if !slices.Contains(datadir.LogKinds(), c.Storage.Log) {
-		errs.add("storage.log: %q is none of segment, pebble and bolt", c.Storage.Log)
+		errs.add("storage.log: must be segment, pebble or bolt, got %q", c.Storage.Log)
 	}
 	errs.atLeast("storage.reserve_bytes", c.Storage.ReserveBytes, 0)
 	errs.atLeast("storage.ballast_bytes", c.Storage.BallastBytes, 0)
 	if c.Storage.CacheBytes < 1<<20 {
-		errs.add("storage.cache_bytes: %d is below 1 MiB", c.Storage.CacheBytes)
+		errs.add("storage.cache_bytes: %d is too small: must be at least 1048576 (1 MiB)", c.Storage.CacheBytes)
 	}
 	if c.Storage.ScrubEvery < time.Second {
-		errs.add("storage.scrub_every: %v is below 1s", c.Storage.ScrubEvery)
+		errs.add("storage.scrub_every: %v is too short: must be at least 1s", c.Storage.ScrubEvery)
 	}
 	if e := c.Storage.EraseWithin; e < time.Second || e > eraseWithinMax {
-		errs.add("storage.erase_within: %v is not within 1s and %v", e, eraseWithinMax)
+		errs.add("storage.erase_within: %v is out of range: must be between 1s and %v", e, eraseWithinMax)
 	}
 	if e := c.Raft.ElectionTimeout; e < 50*time.Millisecond || e > time.Minute {
-		errs.add("raft.election_timeout: %v is not within 50ms and 1m", e)
+		errs.add("raft.election_timeout: %v is out of range: must be between 50ms and 1m", e)
 	}
 	errs.within("cluster.groups", c.Cluster.Groups, 1, GroupsMax)
 	if n := c.Cluster.Replicas; n < 1 || n > ReplicasMax || n%2 == 0 {
-		errs.add("cluster.replicas: %d is not an odd number within 1 and %d", n, ReplicasMax)
+		errs.add("cluster.replicas: %d is invalid: must be an odd number between 1 and %d", n, ReplicasMax)
 	}
 	return errors.Join(errs...)
 }
@@ -244,10 +244,10 @@ func (c Config) ValidateFrontend() error {
 	var errs faults
 	// The map refuses what is malformed, but only when the directory is in use.
 	if !shard.ValidNodeID(shard.NodeID(c.NodeID)) {
-		errs.add("node_id: %q is not 1 to %d letters, digits or -_.", c.NodeID, shard.NodeIDBytesMax)
+		errs.add("node_id: %q is invalid: use 1 to %d letters, digits, hyphens, underscores or dots", c.NodeID, shard.NodeIDBytesMax)
 	}
 	if !shard.Printable(c.Zone, shard.ZoneBytesMax) {
-		errs.add("zone: %q is not at most %d visible ASCII characters without spaces", c.Zone, shard.ZoneBytesMax)
+		errs.add("zone: %q is invalid: use at most %d printable ASCII characters without spaces", c.Zone, shard.ZoneBytesMax)
 	}
 	errs = append(errs, c.Listen.validate(), c.TLS.validate(),
 		c.exposed("client", c.Listen.Client, c.TLS.ClientCert, "tls.client_cert and tls.client_key"),
@@ -257,16 +257,16 @@ func (c Config) ValidateFrontend() error {
 		errs.add("origins: %w", err)
 	}
 	if r := c.Auth.Registration; r != "" && !slices.Contains(account.Registrations(), r) {
-		errs.add("auth.registration: %q is none of %s", c.Auth.Registration, strings.Join(account.Registrations(), ", "))
+		errs.add("auth.registration: %q is invalid: must be one of %s", c.Auth.Registration, strings.Join(account.Registrations(), ", "))
 	}
 	if _, ok := usersearch.ParseReach(c.Auth.Findable); !ok && c.Auth.Findable != "" {
-		errs.add("auth.findable: %q is none of %s", c.Auth.Findable, strings.Join(usersearch.Reaches(), ", "))
+		errs.add("auth.findable: %q is invalid: must be one of %s", c.Auth.Findable, strings.Join(usersearch.Reaches(), ", "))
 	}
 	if i := c.Auth.Inviters; i != "" && i != account.Members && i != account.Admins {
-		errs.add("auth.inviters: %q is neither %s nor %s", i, account.Members, account.Admins)
+		errs.add("auth.inviters: %q is invalid: must be %s or %s", i, account.Members, account.Admins)
 	}
 	if c.Cluster.JoinTimeout <= 0 {
-		errs.add("cluster.join_timeout: %v is not above 0", c.Cluster.JoinTimeout)
+		errs.add("cluster.join_timeout: must be positive, got %v", c.Cluster.JoinTimeout)
 	}
 	errs = append(errs, c.Files.validate())
 	errs.atLeast("memory.limit_bytes", c.Memory.LimitBytes, 0)
@@ -279,7 +279,7 @@ func (c Config) ValidateFrontend() error {
 	errs.within("limits.bad_tokens", c.Limits.BadTokens, 0, 1e6)
 	errs.atLeast("drain.per_second", int64(c.Drain.PerSecond), 1)
 	if c.StopAfter <= 0 {
-		errs.add("stop_after: %v is not above 0", c.StopAfter)
+		errs.add("stop_after: must be positive, got %v", c.StopAfter)
 	}
 	return errors.Join(errs...)
 }
@@ -292,14 +292,14 @@ func (l Listen) validate() error {
 			continue // another check names it, or it is a free one
 		}
 		if other, ok := taken[p.addr]; ok {
-			errs.add("%s: %s is %s, too: each has a port of its own", p.key, p.addr, other)
+			errs.add("%s: %s is also used by %s: give each listener its own port", p.key, p.addr, other)
 		}
 		taken[p.addr] = p.key
 	}
 	if l.Debug != "" {
 		errs = append(errs, validAddress("listen.debug", l.Debug, true))
 		if !loopback(l.Debug) {
-			errs.add("listen.debug: %s is reachable from outside; profiles hold what is in memory, so only loopback will do", l.Debug)
+			errs.add("listen.debug: %s is not a loopback address: profiles expose process memory, so use an address such as 127.0.0.1", l.Debug)
 		}
 	}
 	return errors.Join(errs...)
@@ -308,10 +308,10 @@ func (l Listen) validate() error {
 func (t TLS) validate() error {
 	var errs faults
 	if (t.ClientCert == "") != (t.ClientKey == "") {
-		errs.add("tls.client_cert and tls.client_key: give both or none")
+		errs.add("tls.client_cert and tls.client_key: set both or neither")
 	}
 	if n := count(t.PeerCert, t.PeerKey, t.PeerCA); n != 0 && n != 3 {
-		errs.add("tls.peer_cert, tls.peer_key and tls.peer_ca: give all three or none")
+		errs.add("tls.peer_cert, tls.peer_key and tls.peer_ca: set all three or none")
 	}
 	return errors.Join(errs...)
 }
@@ -321,12 +321,12 @@ func (c Config) exposed(port, addr, cert, keys string) error {
 	if c.Insecure || loopback(addr) || cert != "" {
 		return nil
 	}
-	return fmt.Errorf("listen.%s: %s is reachable from outside: give %s, or say --insecure when the network is closed", port, addr, keys)
+	return fmt.Errorf("listen.%s: %s is reachable from other machines but has no TLS: set %s, or pass --insecure on a trusted private network", port, addr, keys)
 }
 
 // exposedPeer refuses a peer port beyond loopback in a cluster that makes no certificates.
 func (c Config) exposedPeer() error {
-	return c.exposed("peer", c.Listen.Peer, c.TLS.PeerCert, "tls.peer_cert, tls.peer_key and tls.peer_ca (this cluster makes no certificates)")
+	return c.exposed("peer", c.Listen.Peer, c.TLS.PeerCert, "tls.peer_cert, tls.peer_key and tls.peer_ca (this cluster does not issue its own certificates)")
 }
 
 // reachable refuses to tell others an address that stands for all of a machine's:
@@ -338,10 +338,10 @@ func reachable(name, bound, told string) error {
 	}
 	switch {
 	case told == "" && everyAddress(bound):
-		return fmt.Errorf("listen.%s: %s is every address of this machine, and nobody can dial that: "+
-			"give the one that others shall use, --advertise-%s HOST:PORT", name, bound, name)
+		return fmt.Errorf("listen.%s: %s is a wildcard address, which cannot be advertised: "+
+			"set a reachable address with --advertise-%s HOST:PORT", name, bound, name)
 	case everyAddress(told):
-		return fmt.Errorf("advertise.%s: %s is every address of a machine, and nobody can dial that", name, told)
+		return fmt.Errorf("advertise.%s: %s is a wildcard address: use a host name or IP address that other machines can connect to", name, told)
 	}
 	return malformed
 }
@@ -359,14 +359,14 @@ func everyAddress(addr string) bool {
 func validAddress(key, addr string, portZero bool) error {
 	_, port, err := net.SplitHostPort(addr)
 	if err != nil {
-		return fmt.Errorf("%s: %q is not HOST:PORT", key, addr)
+		return fmt.Errorf("%s: %q must have the form HOST:PORT", key, addr)
 	}
 	n, err := strconv.Atoi(port)
 	if err != nil || n < 0 || n > 65535 || n == 0 && !portZero {
-		return fmt.Errorf("%s: %q is not a port", key, port)
+		return fmt.Errorf("%s: %q is not a valid port number", key, port)
 	}
 	if !shard.Printable(addr, shard.AddrBytesMax) {
-		return fmt.Errorf("%s: %q is not at most %d visible ASCII characters", key, addr, shard.AddrBytesMax)
+		return fmt.Errorf("%s: %q is invalid: use at most %d printable ASCII characters", key, addr, shard.AddrBytesMax)
 	}
 	return nil
 }
@@ -413,7 +413,7 @@ func fromFile(key, value, file string) (string, error) {
 		return value, nil
 	}
 	if value != "" {
-		return "", fmt.Errorf("%s and %s_file: give one of them", key, key)
+		return "", fmt.Errorf("%s and %s_file: set only one of them", key, key)
 	}
 	content, err := textfile.ReadFile(file)
 	if err != nil {

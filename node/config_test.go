@@ -17,15 +17,15 @@ func TestEveryAddressIsNoneToTell(t *testing.T) {
 		{"[::1]:1", "", ""},
 		{"10.0.0.1:1", "", ""},
 		{"n1.example.org:1", "", ""},
-		{"0.0.0.0:0", "", "give the one that others shall use, --advertise-"},
-		{"[::]:1", "", "give the one that others shall use, --advertise-"},
-		{"[::%eth0]:1", "", "give the one that others shall use, --advertise-"},
-		{"[::ffff:0.0.0.0]:1", "", "give the one that others shall use, --advertise-"},
-		{":1", "", "give the one that others shall use, --advertise-"},
+		{"0.0.0.0:0", "", "set a reachable address with --advertise-"},
+		{"[::]:1", "", "set a reachable address with --advertise-"},
+		{"[::%eth0]:1", "", "set a reachable address with --advertise-"},
+		{"[::ffff:0.0.0.0]:1", "", "set a reachable address with --advertise-"},
+		{":1", "", "set a reachable address with --advertise-"},
 		{"0.0.0.0:1", "n1.example.org:1", ""},
 		{"[::]:1", "10.0.0.1:1", ""},
-		{"10.0.0.1:1", "0.0.0.0:1", "every address of a machine"},
-		{"[::]:1", "[::]:1", "every address of a machine"},
+		{"10.0.0.1:1", "0.0.0.0:1", "is a wildcard address: use a host name"},
+		{"[::]:1", "[::]:1", "is a wildcard address: use a host name"},
 	}
 	for _, tt := range tests {
 		for _, port := range []string{"client", "peer"} {

@@ -23,7 +23,7 @@ const (
 
 var errCutOff = &chat.Error{
 	Op: "route", Code: chat.Unavailable, NoEffect: true, RetryAfter: time.Second,
-	Msg: "this front-end reaches no node of the cluster; nothing was done: try another address, or later",
+	Msg: "this front-end cannot reach any cluster node, so the request had no effect: try another address or retry later",
 }
 
 // watchNodes tells operators and clients when the front-end has lost all nodes. Its clients would else wait in
@@ -36,7 +36,7 @@ func (f *Frontend) watchNodes(ctx context.Context) {
 		case f.membersReached(f.view.Map()) > 0:
 			if logged != 0 {
 				f.router.CutOff(nil)
-				f.log.Info("the front-end reaches the cluster again", "away_ms", mono.Since(reached).Milliseconds())
+				f.log.Info("front-end reconnected to the cluster", "away_ms", mono.Since(reached).Milliseconds())
 			}
 			reached, logged = mono.Now(), 0
 		case mono.Since(reached) >= after:
@@ -44,7 +44,8 @@ func (f *Frontend) watchNodes(ctx context.Context) {
 			f.sessions.EndAll(errCutOff.Code, errCutOff.Msg, now)
 			if logged == 0 || mono.Since(logged) >= cutOffLogEvery {
 				logged = mono.Now()
-				f.log.Error("the front-end reaches no node and sends its clients away", "since_ms", mono.Since(reached).Milliseconds())
+				f.log.Error("front-end cannot reach any cluster node and is disconnecting its clients; "+
+					"check the network and cluster.peers", "since_ms", mono.Since(reached).Milliseconds())
 				f.attached.TellMissing(ctx)
 			}
 		}
@@ -75,7 +76,7 @@ func (f *Frontend) serveMoved(w http.ResponseWriter, r *http.Request) {
 	var m frontends.Moved
 	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, frontends.ReportBytesMax)).Decode(&m)
 	if err != nil || !f.prover().Proves(frontends.MovedText(f.cluster, m.Peer), m.Proof) {
-		p := wire.ProblemOf(chat.E("moved", chat.Forbidden, "only nodes of this cluster use this route", err))
+		p := wire.ProblemOf(chat.E("moved", chat.Forbidden, "only nodes of this cluster may call this endpoint", err))
 		p.RequestID = w.Header().Get("X-Request-Id")
 		p.SetHeaders(w.Header().Set)
 		w.WriteHeader(p.Status)

@@ -67,11 +67,11 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	if err := n.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the log", logged("reaches no node"))
-	eventually(t, "readiness", says("GET", "/readyz", "", "reaches no node"))
+	eventually(t, "the log", logged("cannot reach any cluster node"))
+	eventually(t, "readiness", says("GET", "/readyz", "", "cannot reach any cluster node"))
 	eventually(t, "the metric", says("GET", "/metrics", "", "\nchatnode_members_reached 0\n"))
-	eventually(t, "a write", says("POST", "/v1/conversations", `{"conv":"room","kind":"group"}`, "reaches no node"))
-	eventually(t, "a read", says("GET", "/v1/feed", "", "reaches no node"))
+	eventually(t, "a write", says("POST", "/v1/conversations", `{"conv":"room","kind":"group"}`, "cannot reach any cluster node"))
+	eventually(t, "a read", says("GET", "/v1/feed", "", "cannot reach any cluster node"))
 	for err == nil {
 		_, _, err = socket.ReadMessage()
 	}
@@ -83,6 +83,6 @@ func TestFrontendWithoutNodes(t *testing.T) {
 	}
 
 	startAt(peers[1])
-	eventually(t, "the log", logged("reaches the cluster again"))
+	eventually(t, "the log", logged("reconnected to the cluster"))
 	eventually(t, "a write", says("POST", "/v1/conversations", `{"kind":"direct","to":"bob"}`, `"seq":1`))
 }

@@ -60,12 +60,12 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 	}
 	dst, err := answer(dst, n.lists.Over(r), g, req)
 	if errors.Is(err, store.ErrCorrupt) && membership.Replaceable(n.agent.Map(), n.self) {
-		err = chat.E("read", chat.Unavailable, "the replica here is damaged", nil)
+		err = chat.E("read", chat.Unavailable, "this node's replica is corrupt: retry the request", nil)
 	}
 	return dst, err
 }
 
-const restartAdvice = "start the node again, and it copies its data from the others"
+const restartAdvice = "restart the node to rebuild its data from the other nodes"
 
 // fatal ends the process. After damage it says whether starting again repairs it.
 func (n *Node) fatal(err error) {
@@ -87,14 +87,14 @@ func (n *Node) noteDamage(cause error) {
 		return
 	}
 	if err := datadir.NoteDamage(n.dir, store.DamagedPlace(cause)); err != nil {
-		n.log.Warn("the damage cannot be noted for the next start", "err", err)
+		n.log.Warn("failed to record the data corruption for repair at the next start", "err", err)
 	}
 }
 
 // damageError says in one line what is damaged and what to do.
 func damageError(cause error, advice string) error {
 	place := store.DamagedPlace(cause)
-	return chat.Plain("run", chat.Corrupt, fmt.Sprintf("stored bytes are damaged (%s): %s", place, advice), store.Corrupt(place, nil))
+	return chat.Plain("run", chat.Corrupt, fmt.Sprintf("stored data is corrupt (%s): %s", place, advice), store.Corrupt(place, nil))
 }
 
 // discardStores gives up all replicas of a node that does not run, provided that every group has
@@ -111,10 +111,10 @@ func (n *Node) discardStores(ctx context.Context, damage error) error {
 		return err
 	}
 	if !membership.Replaceable(m, id.Node) {
-		return errors.New("a repair needs three replicas of every group")
+		return errors.New("automatic repair requires three replicas of every Raft group")
 	}
 	if _, ok := m.Node(id.Node); !ok {
-		return errors.New("the directory is not that of a member")
+		return errors.New("the data directory does not belong to a current cluster node")
 	}
 	if err := membership.LoadCertificate(dir, n.keys, m, n.log); err != nil {
 		return err
@@ -127,7 +127,7 @@ func (n *Node) discardStores(ctx context.Context, damage error) error {
 	})
 	defer pool.Close()
 	pool.SetMap(m)
-	n.log.Warn("stored data is damaged: asking the other nodes to go on without the replicas here", "damage", damage)
+	n.log.Warn("stored data is corrupt; asking the other nodes to drop this node's replicas so that they can be rebuilt", "damage", damage)
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Cluster.JoinTimeout)
 	defer cancel()
 	if err := membership.LeaveAll(ctx, pool, m, id.Node); err != nil {

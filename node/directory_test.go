@@ -54,7 +54,7 @@ func TestAnotherStorageIsRefused(t *testing.T) {
 					_ = n.Stop(t.Context())
 					continue
 				}
-				want := `this directory keeps its logs as "` + kind + `"; start it with storage.log: ` + kind
+				want := `was created with the Raft log storage engine "` + kind + `": start the node with storage.log: ` + kind
 				if chat.CodeOf(err) != chat.Invalid || !strings.Contains(err.Error(), want) {
 					t.Errorf("%s on %s: %v, want %s", other, kind, err, want)
 				}

@@ -26,7 +26,7 @@ type drained struct {
 func (n *base) Drain(over time.Duration) {
 	n.draining.Store(true)
 	n.front.drain(over)
-	n.log.Info("clients are sent to others", "connections", n.front.ws.Len(), "over_ms", n.front.time(over).Milliseconds())
+	n.log.Info("draining: redirecting clients to other servers", "connections", n.front.ws.Len(), "over_ms", n.front.time(over).Milliseconds())
 }
 
 // Drain also gives the leaderships away, and wins no other from the placement loop.
@@ -59,7 +59,7 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 func (n *base) Resume() {
 	n.front.resume()
 	n.draining.Store(false)
-	n.log.Info("clients are taken again")
+	n.log.Info("drain canceled: accepting clients again")
 }
 
 // time is how long the clients have when nothing else is asked for.

@@ -205,7 +205,7 @@ func TestEnrolment(t *testing.T) {
 	until(t, "the removal among the events", func() error {
 		var got struct{ Events []admin.Event }
 		err := askOf(&n1.base, "GET", "/v1/admin/events", "", &got)
-		if err == nil && !slices.ContainsFunc(got.Events, func(e admin.Event) bool { return e.By == "ops" && e.Text == "asked for remove" }) {
+		if err == nil && !slices.ContainsFunc(got.Events, func(e admin.Event) bool { return e.By == "ops" && e.Text == "requested remove" }) {
 			err = fmt.Errorf("%+v", got.Events)
 		}
 		return err

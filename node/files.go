@@ -31,11 +31,11 @@ import (
 
 // Files says how uploaded files are kept.
 type Files struct {
-	Dir       string        `json:"dir" help:"directory for uploaded files (default: files in the data directory)"`
-	MaxBytes  int64         `json:"max_bytes" help:"size of the largest file that may be uploaded"`
-	UserBytes int64         `json:"user_bytes" help:"what all files of one user may take, 0 for any"`
-	Keep      time.Duration `json:"keep" help:"files are deleted after that and their messages stay, 0 for never; give all nodes the same"`
-	S3        string        `json:"s3" help:"bucket that large files move to, as s3://BUCKET/PREFIX?endpoint=URL&from=8MiB; the same on all nodes"`
+	Dir       string        `json:"dir" help:"directory for attachments (default: files in the data directory)"`
+	MaxBytes  int64         `json:"max_bytes" help:"maximum size of an attachment in bytes"`
+	UserBytes int64         `json:"user_bytes" help:"storage quota in bytes for the attachments of each user (0 = unlimited)"`
+	Keep      time.Duration `json:"keep" help:"delete attachments after this time, but keep their messages (0 = never)"`
+	S3        string        `json:"s3" help:"S3 bucket for large attachments: s3://BUCKET/PREFIX?endpoint=URL&from=8MiB"`
 }
 
 func defaultFiles() Files { return Files{MaxBytes: 4 << 30} }
@@ -43,11 +43,11 @@ func defaultFiles() Files { return Files{MaxBytes: 4 << 30} }
 func (f Files) validate() error {
 	var errs faults
 	if f.MaxBytes < 1 || f.MaxBytes > 1<<40 {
-		errs.add("files.max_bytes: %d is not within 1 byte and 1 TiB", f.MaxBytes)
+		errs.add("files.max_bytes: %d is out of range: must be between 1 byte and 1 TiB", f.MaxBytes)
 	}
 	errs.atLeast("files.user_bytes", f.UserBytes, 0)
 	if f.Keep != 0 && f.Keep < time.Second {
-		errs.add("files.keep: %v is neither 0 nor at least 1s", f.Keep)
+		errs.add("files.keep: %v is invalid: must be 0 (keep forever) or at least 1s", f.Keep)
 	}
 	if _, err := offload.ParseSetting(f.S3); f.S3 != "" && err != nil {
 		errs.add("files.s3: %v", err)
@@ -104,7 +104,7 @@ func claimFilesDir(root, owner string) error {
 	case errors.Is(err, fs.ErrNotExist) || err == nil && len(was) == 0:
 		return cmp.Or(os.MkdirAll(root, 0o700), os.WriteFile(path, []byte(owner), 0o600))
 	case err == nil && string(was) != owner:
-		return fmt.Errorf("%s belongs to another node or cluster: give this node a directory of its own, or delete %s to take it over", root, path)
+		return fmt.Errorf("%s belongs to another node or cluster: give this node its own directory, or delete %s to take this one over", root, path)
 	default:
 		return err
 	}
@@ -124,7 +124,7 @@ func (n *Node) catchUp(ctx context.Context, g shard.GroupID) (err error) {
 	var index uint64
 	switch leader, known := n.host.Leader(g); {
 	case !known || leader == "":
-		err = chat.E("files", chat.NotLeader, "the group has no leader", nil)
+		err = chat.E("files", chat.NotLeader, "the Raft group has no leader", nil)
 	case leader == n.self:
 		index, err = n.host.Position(ctx, g)
 	default:
@@ -225,7 +225,7 @@ func (n *Node) serveFiles(peers *peer.Server) {
 		defer context.AfterFunc(ctx, func() { n.uploads.port.Close() })()
 		server.Serve(ctx, n.uploads.port)
 	})
-	n.background("keeper of files", n.uploads.keeper.Run)
+	n.background("attachment reconciler", n.uploads.keeper.Run)
 	n.fillBucket()
 	n.registerFiles()
 	if n.cfg.Files.Keep > 0 {
@@ -233,7 +233,7 @@ func (n *Node) serveFiles(peers *peer.Server) {
 			Level: n.level, Led: n.host.Led, Propose: n.host.Propose, Logger: n.log,
 			View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
 		}}
-		n.background("expiry of files", expire.Run)
+		n.background("attachment expiry", expire.Run)
 	}
 }
 

@@ -129,7 +129,7 @@ func (n *Node) filesCopied(ctx context.Context, mv shard.Move) error {
 func (n *Node) filesArrived(ctx context.Context, mv shard.Move) error {
 	m := n.agent.Map()
 	if now, ok := m.MoveOf(mv.From); ok && now.ID == mv.ID && now.State != shard.MoveSwitched {
-		return errors.New("this node has not heard of the switch yet")
+		return errors.New("this node has not yet learned that the slots switched to the target Raft group")
 	}
 	return n.targetHasFiles(ctx, mv, func(node *shard.NodeStatus, s *shard.GroupStatus) bool {
 		return node.Epoch >= m.Epoch && s.FilesMissing == 0 && !s.FilesUnknown
@@ -160,7 +160,7 @@ func (n *Node) targetHasFiles(ctx context.Context, mv shard.Move, has func(*shar
 	}
 	asking.Wait()
 	if have := int(complete.Load()); 2*have <= len(target.Replicas) {
-		return fmt.Errorf("%d of %d replicas of group %d have the uploaded files", have, len(target.Replicas), mv.To)
+		return fmt.Errorf("only %d of %d replicas of Raft group %d have all attachments", have, len(target.Replicas), mv.To)
 	}
 	return nil
 }

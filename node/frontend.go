@@ -52,7 +52,7 @@ func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger)
 func (f *Frontend) start(ctx context.Context) error {
 	secret, err := f.cfg.Auth.secret()
 	if err == nil && secret == "" {
-		err = errors.New("auth.secret: a front-end needs the secret of the store nodes: give --auth-secret-file")
+		err = errors.New("auth.secret: a front-end needs the same token secret as the store nodes: set --auth-secret-file")
 	}
 	if err == nil {
 		secret, err = givenSecret(f.cfg, false)
@@ -101,7 +101,7 @@ func (f *Frontend) start(ctx context.Context) error {
 		return err
 	}
 	f.background("reports", f.reports)
-	f.background("watch of the nodes", f.watchNodes)
+	f.background("node reachability watcher", f.watchNodes)
 	f.log.Info("front-end started", "ready", f.Ready(), "node", f.self, "cluster", f.cluster, "client",
 		f.addrs.Client, "took_ms", time.Since(f.started).Milliseconds())
 	return nil
@@ -117,8 +117,8 @@ func (f *Frontend) openDir() (err error) {
 	}
 	f.run("directory", func(context.Context) error { return f.dir.Close() })
 	if id, known := f.dir.Identity(); known {
-		return chat.E("start", chat.Conflict, "the data directory belongs to node "+string(id.Node)+", which has replicas: "+
-			"give the front-end a directory of its own, or none", nil)
+		return chat.E("start", chat.Conflict, "the data directory belongs to node "+string(id.Node)+", which stores replicas: give the front-end its own "+
+			"directory, or omit --data-dir", nil)
 	}
 	return nil
 }

@@ -79,11 +79,11 @@ func TestFrontendSaysWhatIsWrong(t *testing.T) {
 		peer   string
 		change func(*Config)
 	}{
-		{"auth.secret and the auth.audience", n.addrs.Peer, func(c *Config) { c.Auth.Secret = strings.Repeat("x", 32) }},
-		{"auth.secret and the auth.audience", n.addrs.Peer, func(c *Config) { c.Auth.Audience = "others" }},
-		{"needs the secret of the store nodes", n.addrs.Peer, func(c *Config) { c.Auth.Secret = "" }},
+		{"different auth.secret or auth.audience", n.addrs.Peer, func(c *Config) { c.Auth.Secret = strings.Repeat("x", 32) }},
+		{"different auth.secret or auth.audience", n.addrs.Peer, func(c *Config) { c.Auth.Audience = "others" }},
+		{"needs the same token secret as the store nodes", n.addrs.Peer, func(c *Config) { c.Auth.Secret = "" }},
 		{"a port for clients", n.addrs.Client, func(*Config) {}},
-		{"n1 is a member of the cluster", n.addrs.Peer, func(c *Config) { c.NodeID = "n1" }},
+		{"n1 is already the ID of a store node", n.addrs.Peer, func(c *Config) { c.NodeID = "n1" }},
 	} {
 		wrong := c
 		wrong.NodeID, wrong.DataDir = "f1", ""

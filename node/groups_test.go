@@ -36,12 +36,12 @@ func TestGroupsAreAddedAndReserved(t *testing.T) {
 	awaitHealth(t, p)
 	for _, tt := range []struct{ verb, body, want string }{
 		{"add", `{}`, "at least 1"},
-		{"add", `{"count":256}`, "at most 256 groups"},
-		{"isolate", `{"slot":4096}`, "0 to 4095"},
+		{"add", `{"count":256}`, "the maximum is 256"},
+		{"isolate", `{"slot":4096}`, "between 0 and 4095"},
 		{"isolate", `{"conv":"mistyped"}`, "no such conversation"},
-		{"release", `{"slot":1}`, "no group is reserved"},
-		{"move", `{"slot":1,"to":2}`, "numbers 1 to 1"},
-		{"move", `{"slot":4095,"count":2,"to":1}`, "a move takes"},
+		{"release", `{"slot":1}`, "no Raft group is reserved"},
+		{"move", `{"slot":1,"to":2}`, "between 1 and 1"},
+		{"move", `{"slot":4095,"count":2,"to":1}`, "a move must include"},
 	} {
 		until(t, "the refusal of "+tt.verb+" "+tt.body, func() error {
 			if err := askOf(p, "POST", admin.GroupsPath+tt.verb, tt.body, new(any)); err == nil || !strings.Contains(err.Error(), tt.want) {

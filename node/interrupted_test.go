@@ -73,7 +73,7 @@ func TestJoinDoesNotFound(t *testing.T) {
 	if err == nil {
 		t.Errorf("it made cluster %s", n.cluster)
 		_ = n.Stop(t.Context())
-	} else if chat.CodeOf(err) != chat.WrongClust || !strings.Contains(err.Error(), "complete it with chatnode start") {
+	} else if chat.CodeOf(err) != chat.WrongClust || !strings.Contains(err.Error(), "finish it with chatnode start") {
 		t.Errorf("join = %v, want what to do instead", err)
 	}
 	if n := startsReady(t, c, Options{}); n.cluster != p.Cluster {

@@ -62,7 +62,7 @@ var prefixForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,15}:$`)
 func (c Config) validIssuers() error {
 	var errs faults
 	if n := len(c.Auth.Issuers); n > issuersMax {
-		errs.add("auth.issuers: %d are more than %d", n, issuersMax)
+		errs.add("auth.issuers: %d issuers are configured, but the maximum is %d", n, issuersMax)
 	}
 	names, prefixes := make(map[string]bool), make(map[string]bool)
 	for n, i := range c.Auth.Issuers {
@@ -71,22 +71,23 @@ func (c Config) validIssuers() error {
 		}
 		switch {
 		case i.Issuer == "":
-			fault("issuer: give it as the tokens name it in iss")
+			fault("issuer: required: set it to the value of the iss claim in the provider's tokens")
 		case names[i.Issuer]:
-			fault("issuer: %s is there already; audience may be a list", i.Issuer)
+			fault("issuer: %s is listed twice: use one entry with a list of audiences", i.Issuer)
 		}
 		if len(i.Audience) == 0 && !i.signsIn() || slices.Contains(i.Audience, "") {
-			fault("audience: give what its tokens for this service name in aud, or tokens for other services would do")
+			fault("audience: required, so that tokens issued for other services are rejected: set it to the aud claim of tokens issued for chatnode")
 		}
 		switch {
 		case i.Prefix != "" && !prefixForm.MatchString(i.Prefix):
-			fault("prefix: %q is not 1 to 16 letters, digits or ._- and a colon, as corp:", i.Prefix)
+			fault("prefix: %q is invalid: use 1 to 16 letters, digits, dots, underscores or hyphens followed by a colon, such as corp:", i.Prefix)
 		case i.Prefix == "" && len(c.Auth.Issuers) > 1:
-			fault("prefix: give each issuer one, as corp:, or they could name each other's users")
+			fault("prefix: required with multiple issuers, so that one issuer cannot impersonate another's users: set a prefix such as corp:")
 		case i.Prefix == "" && c.Auth.Registration != account.Closed:
-			fault("prefix: give one, as corp:, or whoever registers could take the name of one of its users; or set auth.registration to closed")
+			fault("prefix: required, so that no one can register the name of one of this issuer's users: set a prefix such as corp:, " +
+				"or set auth.registration to closed")
 		case prefixes[i.Prefix]:
-			fault("prefix: %s is that of another issuer, who could name its users", i.Prefix)
+			fault("prefix: %s is already used by another issuer: each issuer needs a unique prefix", i.Prefix)
 		}
 		names[i.Issuer], prefixes[i.Prefix] = true, true
 		if err := i.validSCIM(); err != nil {
@@ -105,24 +106,24 @@ func (c Config) validIssuers() error {
 func (i Issuer) validKeys(plain bool) error {
 	switch {
 	case len(i.Keys) > 0 && i.JWKSURL != "":
-		return errors.New("keys and jwks_url: give one of them")
+		return errors.New("keys and jwks_url: set only one of them")
 	case len(i.Keys) > issuerKeysMax:
-		return fmt.Errorf("keys: %d are more than %d", len(i.Keys), issuerKeysMax)
+		return fmt.Errorf("keys: %d keys are configured, but the maximum is %d", len(i.Keys), issuerKeysMax)
 	case len(i.Keys) == 0 && i.JWKSURL != "":
 		if err := auth.CheckURL(i.JWKSURL, plain); err != nil {
 			return fmt.Errorf("jwks_url: %w", err)
 		}
 	case len(i.Keys) == 0 && i.Issuer != "":
 		if err := auth.CheckURL(i.Issuer, plain); err != nil {
-			return fmt.Errorf("issuer: without jwks_url or keys it has to have a discovery document: %w", err)
+			return fmt.Errorf("issuer: must be a URL that supports OpenID Connect discovery unless jwks_url or keys is set: %w", err)
 		}
 	}
 	for _, k := range i.Keys {
 		if k.File == "" {
-			return errors.New("keys: each needs the file that holds it")
+			return errors.New("keys: each key must specify a file")
 		}
 		if !slices.Contains(auth.Algorithms(), k.Algorithm) {
-			return fmt.Errorf("keys: the algorithm %q of %s is none of %v", k.Algorithm, k.File, auth.Algorithms())
+			return fmt.Errorf("keys: unsupported algorithm %q for %s: must be one of %v", k.Algorithm, k.File, auth.Algorithms())
 		}
 	}
 	return nil
@@ -160,7 +161,7 @@ func (n *base) openIssuers() error {
 		if len(conf.Keys) == 0 {
 			published := auth.NewPublished(conf.Issuer, conf.JWKSURL, n.cfg.Insecure, n.verifier.Forget, n.log)
 			use(published)
-			n.background("keys of an issuer", published.Run)
+			n.background("issuer key refresh", published.Run)
 			continue
 		}
 		s := &source{setting: fmt.Sprintf("auth.issuers[%d].keys", at), files: conf.keyFiles(), use: func(contents [][]byte) error {

@@ -45,10 +45,10 @@ func TestIssuersAreChecked(t *testing.T) {
 		"the same prefix":          {[]Issuer{corp, with(func(i *Issuer) { i.Issuer, i.Prefix = "https://b.example.org", "corp:" })}, "issuers[1].prefix"},
 		"a prefix within another":  {[]Issuer{with(func(i *Issuer) { i.Prefix = "corp:eu:" })}, "issuers[0].prefix"},
 		"a prefix without end":     {[]Issuer{with(func(i *Issuer) { i.Prefix = "corp" })}, "issuers[0].prefix"},
-		"no place for keys":        {[]Issuer{with(func(i *Issuer) { i.Issuer = "corp" })}, "discovery document"},
+		"no place for keys":        {[]Issuer{with(func(i *Issuer) { i.Issuer = "corp" })}, "OpenID Connect discovery"},
 		"keys without TLS":         {[]Issuer{with(func(i *Issuer) { i.JWKSURL = "http://a.example.org/keys" })}, "https"},
 		"keys and a URL":           {[]Issuer{with(func(i *Issuer) { i.JWKSURL, i.Keys = "https://a.example.org/keys", key })}, "one of them"},
-		"an algorithm nobody does": {[]Issuer{with(func(i *Issuer) { i.Keys = []IssuerKey{{File: "x", Algorithm: "none"}} })}, "none of"},
+		"an algorithm nobody does": {[]Issuer{with(func(i *Issuer) { i.Keys = []IssuerKey{{File: "x", Algorithm: "none"}} })}, "unsupported algorithm"},
 		"a key without file":       {[]Issuer{with(func(i *Issuer) { i.Keys = []IssuerKey{{Algorithm: "ES256"}} })}, "file"},
 	} {
 		c := valid(t)

@@ -47,7 +47,7 @@ func listen(ctx context.Context, key, addr string) (net.Listener, error) {
 	var lc net.ListenConfig
 	l, err := lc.Listen(ctx, "tcp", addr)
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return nil, permanent.Error(fmt.Errorf("%s: %s is in use by another process: stop that one, or give this node another port", key, addr))
+		return nil, permanent.Error(fmt.Errorf("%s: %s is in use by another process: stop that process or choose another port", key, addr))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", key, err)
@@ -105,7 +105,9 @@ func (n *base) dialer(protocol string) peer.Dialer { return n.guard().Dialer(pro
 
 // seats bounds the connections of a port.
 func (n *base) seats(l net.Listener, port string, most, silent int) *connlimit.Listener {
-	return connlimit.New(l, connlimit.Config{Port: port, Max: most, SilentMax: silent, BeginMax: beginPerCPU * runtime.GOMAXPROCS(0), BeginFor: beginFor, Logger: n.log})
+	return connlimit.New(l, connlimit.Config{
+		Port: port, Max: most, SilentMax: silent, BeginMax: beginPerCPU * runtime.GOMAXPROCS(0), BeginFor: beginFor, Logger: n.log,
+	})
 }
 
 // beginPerCPU is how many connections of a port may make their TLS handshake or send their first request at
@@ -121,7 +123,7 @@ const (
 func (n *base) clientSeats(l net.Listener) (port *connlimit.Listener, requests int) {
 	connections, requests := n.files.Clients(n.router.Map(), n.cfg.Storage.Log == "bolt")
 	if n.files.Limit < fdbudget.Low {
-		n.log.Warn("this process may open few files: raise the limit (ulimit -n, LimitNOFILE= of systemd)",
+		n.log.Warn("the open file limit is low and restricts client connections; raise it with ulimit -n or systemd's LimitNOFILE=",
 			"limit", n.files.Limit, "client_connections", connections)
 	}
 	return n.seats(l, "client", connections, connections), requests

@@ -23,19 +23,20 @@ type meters struct{ *prometheus.Registry }
 // raft are what the Raft host counts.
 func (m meters) raft() raftgroup.Metrics {
 	counter := m.counter
-	commands := counter("chatnode_proposed_commands_total", "Commands handed to Raft by groups that this node leads.")
-	bytes := counter("chatnode_proposed_bytes_total", "Bytes of the entries that carried them.")
-	entries := counter("chatnode_proposed_entries_total", "Raft entries that carried them.")
-	refused := counter("chatnode_proposals_refused_total", "Proposals that met a full queue.")
-	led := counter("chatnode_leaderships_won_total", "Terms in which this node began to lead a group.")
-	lost := counter("chatnode_leaderships_lost_total", "Terms in which it ceased to.")
-	reads := counter("chatnode_read_rounds_total", "Quorum rounds that confirmed reads.")
-	readers := counter("chatnode_read_round_readers_total", "Reads that they confirmed.")
-	cuts := counter("chatnode_log_cuts_total", "Times a group's log was cut.")
-	installs := counter("chatnode_snapshots_installed_total", "Snapshots taken from a leader.")
-	dead := counter("chatnode_peers_found_dead_total", "Times a peer's process was found to have ended.")
+	commands := counter("chatnode_proposed_commands_total", "Number of commands proposed to the Raft groups that this node leads.")
+	bytes := counter("chatnode_proposed_bytes_total", "Total size in bytes of the Raft log entries that this node proposed.")
+	entries := counter("chatnode_proposed_entries_total", "Number of Raft log entries that this node proposed. One entry contains a batch of commands.")
+	refused := counter("chatnode_proposals_refused_total",
+		"Number of proposals rejected as busy because the leader's queue was full or they waited in it too long.")
+	led := counter("chatnode_leaderships_won_total", "Number of times this node became the leader of a Raft group.")
+	lost := counter("chatnode_leaderships_lost_total", "Number of times this node lost the leadership of a Raft group.")
+	reads := counter("chatnode_read_rounds_total", "Number of quorum checks that this node ran to confirm its leadership for linearizable reads.")
+	readers := counter("chatnode_read_round_readers_total", "Number of linearizable reads confirmed by quorum checks. One check can confirm many reads.")
+	cuts := counter("chatnode_log_cuts_total", "Number of times this node truncated the log of a Raft group.")
+	installs := counter("chatnode_snapshots_installed_total", "Number of Raft snapshots that this node received from a leader and installed.")
+	dead := counter("chatnode_peers_found_dead_total", "Number of times this node detected that the process of another node had exited.")
 	commit := prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "chatnode_commit_seconds", Help: "From handing an entry to Raft until it is durable on a quorum and applied.", Buckets: commitBuckets,
+		Name: "chatnode_commit_seconds", Help: "Time from proposing a Raft log entry until it is durable on a quorum and applied.", Buckets: commitBuckets,
 	})
 	m.MustRegister(commit)
 	return raftgroup.Metrics{
@@ -60,13 +61,15 @@ func (m meters) raft() raftgroup.Metrics {
 
 // router are what the router counts.
 func (m meters) router() router.Metrics {
-	retried := m.counter("chatnode_route_retries_total", "Proposals that were sent again.")
-	moved := m.counter("chatnode_route_moved_total", "Attempts that met a node that does not lead.")
-	forwarded := m.counter("chatnode_route_forwarded_total", "Proposals that went to another node.")
-	busy := m.counter("chatnode_route_busy_total", "Requests refused for their number or bytes.")
-	expired := m.counter("chatnode_route_expired_total", "Proposals that met their deadline.")
+	retried := m.counter("chatnode_route_retries_total", "Number of times this process retried a write proposal.")
+	moved := m.counter("chatnode_route_moved_total", "Number of routing attempts that reached a node that was not the leader of the Raft group.")
+	forwarded := m.counter("chatnode_route_forwarded_total", "Number of write proposals that this process forwarded to another node.")
+	busy := m.counter("chatnode_route_busy_total", "Number of requests rejected as busy because too many requests or bytes were in flight.")
+	expired := m.counter("chatnode_route_expired_total", "Number of write proposals that failed as unavailable because their deadline passed.")
 	recovered := prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "chatnode_route_recovery_seconds", Help: "How long a group took no proposals.", Buckets: commitBuckets,
+		Name:    "chatnode_route_recovery_seconds",
+		Help:    "Duration of each period in which a Raft group accepted no writes from this process, such as during a failover.",
+		Buckets: commitBuckets,
 	})
 	m.MustRegister(recovered)
 	return router.Metrics{
@@ -77,55 +80,72 @@ func (m meters) router() router.Metrics {
 
 // registerFront registers what is sampled of clients when somebody looks.
 func (n *base) registerFront(socket *ws.Server, port *connlimit.Listener) {
-	n.metrics.gauge("chatnode_files_uploads", "Uploads whose bytes are coming in.", func() float64 { return float64(n.uploads.service.Uploads()) })
+	n.metrics.gauge("chatnode_files_uploads",
+		"Number of attachment uploads that this process is currently receiving.", func() float64 { return float64(n.uploads.service.Uploads()) })
 	n.registerMap()
 	m := n.metrics
-	m.gauge("chatnode_client_connections", "Connections to the client port.", func() float64 { return float64(port.Stats().Open) })
-	m.gauge("chatnode_client_connections_max", "How many it may have; the limit of open files decides.", func() float64 { return float64(port.Stats().Max) })
-	m.sampled("chatnode_client_connections_displaced_total", "Connections without a request that were closed for newer ones.",
+	m.gauge("chatnode_client_connections",
+		"Number of open connections to the client port, including WebSockets.", func() float64 { return float64(port.Stats().Open) })
+	m.gauge("chatnode_client_connections_max",
+		"Maximum number of connections to the client port, derived from the open file limit.", func() float64 { return float64(port.Stats().Max) })
+	m.sampled("chatnode_client_connections_displaced_total", "Number of idle client connections closed to admit new ones at the connection limit.",
 		func() float64 { return float64(port.Stats().GaveWay) })
-	m.sampled("chatnode_client_connections_refused_total", "Requests that were refused because others had taken all connections.",
+	m.sampled("chatnode_client_connections_refused_total", "Number of requests rejected as busy because the connection limit was reached. Should be 0.",
 		func() float64 { return float64(port.Stats().Refused) })
-	m.sampled("chatnode_client_connections_late_total", "Connections whose client had given up before the node came to them.",
+	m.sampled("chatnode_client_connections_late_total",
+		"Number of connections that the client closed before the server handled them. Growth indicates CPU overload.",
 		func() float64 { return float64(port.Stats().Late) })
-	m.gauge("chatnode_connections", "WebSocket connections.", func() float64 { return float64(socket.Len()) })
-	m.gauge("chatnode_conversations_open", "Conversations that a connected client has open.", func() float64 { return float64(n.hub.Len()) })
-	m.gauge("chatnode_proposals_in_flight", "Proposals in flight and waiting on this node.", func() float64 {
+	m.gauge("chatnode_connections", "Number of open WebSocket connections.", func() float64 { return float64(socket.Len()) })
+	m.gauge("chatnode_conversations_open",
+		"Number of conversations that at least one client of this process is subscribed to.", func() float64 { return float64(n.hub.Len()) })
+	m.gauge("chatnode_proposals_in_flight", "Number of write proposals that are in flight or queued in this process.", func() float64 {
 		proposals, _ := n.router.InFlight()
 		return float64(proposals)
 	})
-	m.sampled("chatnode_socket_overflows_total", "Connections broken off because the transport dropped a frame.",
+	m.sampled("chatnode_socket_overflows_total", "Number of WebSocket connections closed because the transport dropped a frame. Should be 0.",
 		func() float64 { return float64(socket.Overflows()) })
-	m.gauge("chatnode_ready", "1 while the node is ready.", func() float64 { return oneIf(n.Ready()) })
+	m.gauge("chatnode_ready", "1 if this process is ready to serve clients, otherwise 0.", func() float64 { return oneIf(n.Ready()) })
 }
 
 // registerStore registers what is sampled of replicas.
 func (n *Node) registerStore() {
 	n.registerCluster()
 	m := n.metrics
-	m.gauge("chatnode_groups_led", "Groups that this node leads.", func() float64 { return float64(len(n.host.Led())) })
-	m.gauge("chatnode_disk_free_bytes", "Free space of the data directory's file system.", func() float64 { return float64(n.reserve.Free()) })
-	m.gauge("chatnode_erasures_waiting", "Deleted messages whose texts may still be in files of this node.", func() float64 {
+	m.gauge("chatnode_groups_led",
+		"Number of Raft groups that this node leads. The sum over all nodes should equal the number of Raft groups.",
+		func() float64 { return float64(len(n.host.Led())) })
+	m.gauge("chatnode_disk_free_bytes",
+		"Free space in bytes on the file system that contains the data directory.", func() float64 { return float64(n.reserve.Free()) })
+	m.gauge("chatnode_erasures_waiting", "Number of deleted messages whose content may not have been purged from this node's disk yet.", func() float64 {
 		waiting, _ := jobs.Waiting(n.host)
 		return float64(waiting)
 	})
-	m.gauge("chatnode_erasures_oldest_seconds", "How long ago the first of them was deleted.", func() float64 {
+	m.gauge("chatnode_erasures_oldest_seconds", "Time since the deletion of the oldest message that has not been purged from this node's disk.", func() float64 {
 		_, oldest := jobs.Waiting(n.host)
 		return since(oldest).Seconds()
 	})
-	m.gauge("chatnode_log_bytes", "Raft logs on disk.", func() float64 { return float64(n.stores.Logs.Stats().Bytes) })
-	m.sampled("chatnode_log_syncs_total", "Syncs of the Raft logs.", func() float64 { return float64(n.stores.Logs.Stats().Syncs) })
-	m.sampled("chatnode_log_sync_seconds_total", "Time spent in them.", func() float64 { return n.stores.Logs.Stats().SyncTime.Seconds() })
-	m.gauge("chatnode_state_buffered_bytes", "State in memory that is in no table yet.", func() float64 { return float64(n.stores.State.Stats().BufferedBytes) })
-	m.gauge("chatnode_state_layers", "Tables of the state that lie over each other.", func() float64 { return float64(n.stores.State.Stats().Layers) })
-	m.sampled("chatnode_state_held_seconds_total", "Time that applying waited for state to be written.",
+	m.gauge("chatnode_log_bytes", "Size in bytes of the Raft logs on this node's disk.", func() float64 { return float64(n.stores.Logs.Stats().Bytes) })
+	m.sampled("chatnode_log_syncs_total",
+		"Number of times the Raft logs were synced to disk (fsync).", func() float64 { return float64(n.stores.Logs.Stats().Syncs) })
+	m.sampled("chatnode_log_sync_seconds_total",
+		"Total time spent syncing the Raft logs to disk.", func() float64 { return n.stores.Logs.Stats().SyncTime.Seconds() })
+	m.gauge("chatnode_state_buffered_bytes",
+		"Bytes of applied state that are buffered in memory and not yet flushed to disk. At most 128 MB plus one batch per Raft group.",
+		func() float64 { return float64(n.stores.State.Stats().BufferedBytes) })
+	m.gauge("chatnode_state_layers",
+		"Number of overlapping layers of tables in the state store (read amplification). At 32 or more, heavy write load is throttled.",
+		func() float64 { return float64(n.stores.State.Stats().Layers) })
+	m.sampled("chatnode_state_held_seconds_total",
+		"Total time that applying Raft log entries stalled while state was flushed to disk. Growth indicates that the disk is the bottleneck.",
 		func() float64 { return n.stores.State.Stats().Held.Seconds() })
 	if n.search != nil {
-		m.gauge("chatnode_search_index_behind_seconds", "How long ago the search index had everything.", func() float64 { return n.search.Behind().Seconds() })
-		m.sampled("chatnode_search_indexed_entries_total", "Entries of conversations that the search index has read.",
+		m.gauge("chatnode_search_index_behind_seconds",
+			"Time since the search index was last up to date. A few seconds is normal, and more after an import.",
+			func() float64 { return n.search.Behind().Seconds() })
+		m.sampled("chatnode_search_indexed_entries_total", "Number of conversation entries that the search indexer has processed.",
 			func() float64 { return float64(n.search.Entries()) })
 	}
-	m.sampled("chatnode_feed_dropped_total", "Entries left out of the live feed; subscribers read them from the log.",
+	m.sampled("chatnode_feed_dropped_total", "Number of entries dropped from the internal fan-out stream. Subscribers read these entries from storage instead.",
 		func() float64 { return float64(n.bus.Dropped()) })
 }
 
@@ -142,12 +162,15 @@ func (n *Node) registerFiles() {
 		}
 	}
 	m := n.metrics
-	m.gauge("chatnode_files_bytes", "Uploaded files of this node's groups, here or in the bucket.",
+	m.gauge("chatnode_files_bytes", "Total size in bytes of the attachments in this node's Raft groups, whether stored locally or in S3.",
 		sum(func(s *shard.GroupStatus) int64 { return s.FileBytes }))
-	m.gauge("chatnode_files_missing", "Files and previews that this node should have and lacks.",
+	m.gauge("chatnode_files_missing", "Number of attachments and previews that this node should store but does not have.",
 		sum(func(s *shard.GroupStatus) int64 { return int64(s.FilesMissing + s.FilesLost) }))
-	m.gauge("chatnode_files_lost", "Those of them that no replica has.", sum(func(s *shard.GroupStatus) int64 { return int64(s.FilesLost) }))
-	m.sampled("chatnode_files_fetched_total", "Copies that this node has fetched from others.", func() float64 { return float64(n.uploads.keeper.Fetched()) })
+	m.gauge("chatnode_files_lost",
+		"Number of attachments and previews that are missing from this node and from every other replica.",
+		sum(func(s *shard.GroupStatus) int64 { return int64(s.FilesLost) }))
+	m.sampled("chatnode_files_fetched_total",
+		"Number of attachment files that this node has copied from other nodes.", func() float64 { return float64(n.uploads.keeper.Fetched()) })
 }
 
 // expiry tells monitoring when a certificate ends.
@@ -174,7 +197,8 @@ func (e enrolledExpiry) Collect(to chan<- prometheus.Metric) {
 
 func expiryGauge(which string, end func() time.Time) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "chatnode_certificate_expiry_timestamp_seconds", Help: "When a certificate in use ends.",
+		Name:        "chatnode_certificate_expiry_timestamp_seconds",
+		Help:        "Unix time at which a certificate in use expires. The certificate label is client, peer or peer_ca.",
 		ConstLabels: prometheus.Labels{"certificate": which},
 	}, func() float64 { return float64(end().Unix()) })
 }

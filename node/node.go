@@ -93,14 +93,14 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 		return nil, errors.Join(failed, unclosed)
 	}
 	if err := n.discardStores(ctx, failed); err != nil {
-		log.Error("damaged data cannot be repaired", "damage", failed, "err", err)
+		log.Error("cannot repair corrupt data automatically", "damage", failed, "err", err)
 		return nil, damageError(failed, datadir.DamageAdvice)
 	}
 	if unclosed != nil { // a storage engine that has failed is left running: it takes a new process
 		return nil, permanent.Transient(damageError(failed, restartAdvice))
 	}
 	n = newNode(cfg, how, log)
-	n.log.Warn("damaged stores were discarded and are copied anew from the others", "file", store.DamagedPlace(failed))
+	n.log.Warn("discarded the corrupt data stores; rebuilding them from the other nodes", "file", store.DamagedPlace(failed))
 	if err := n.start(ctx); err != nil {
 		return nil, n.abort(ctx, err)
 	}
@@ -178,7 +178,7 @@ func (n *Node) start(ctx context.Context) error {
 	}
 	// What a failed neighbour left to this node while clients went is handed on.
 	n.run("leaderships", func(ctx context.Context) error { n.host.HandOver(ctx); return nil })
-	n.background("leaderships of a drain", n.giveLeadershipsAway)
+	n.background("leadership transfer for drain", n.giveLeadershipsAway)
 	n.registerStore()
 	if err := n.startFront(ctx, bound.client, n.feed, admin.Deps{
 		Cluster: n.agent.Cluster(), Copies: n.copies, Frontends: func(context.Context) []frontends.Frontend { return n.fronts.List() },
@@ -192,7 +192,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.watch()
 	if n.how.Dev {
 		if err := n.agent.UseLevel(ctx, fsm.LevelMax); err != nil {
-			n.log.Warn("the cluster stays at its level", "err", err)
+			n.log.Warn("failed to raise the cluster's feature level; the current level stays in effect", "err", err)
 		}
 	}
 	if err := n.writeRunFile(); err != nil {
@@ -222,7 +222,7 @@ func (n *Node) weighSecret(secret string) []error {
 func (n *Node) logDoubts(doubts []error) {
 	for _, doubt := range doubts {
 		if doubt != nil {
-			n.log.Warn("the secret of the tokens should be another one", "err", doubt)
+			n.log.Warn("the token secret is insecure and should be replaced", "err", doubt)
 		}
 	}
 }

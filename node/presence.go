@@ -19,8 +19,8 @@ import (
 
 // Presence says how others see who is connected.
 type Presence struct {
-	Profile string `json:"profile" help:"how soon others see that somebody has gone silent: standard or fast; give all nodes the same"`
-	Default string `json:"default" help:"how others see who connects: online or invisible"`
+	Profile string `json:"profile" help:"how quickly unresponsive clients are shown as offline: standard (60s) or fast (30s)"`
+	Default string `json:"default" help:"initial presence status of a new connection: online or invisible"`
 }
 
 // presenceProfile is how often connections are asked whether they live, and after which silence
@@ -37,10 +37,10 @@ func presenceProfiles() map[string]presenceProfile {
 func (p Presence) validate() error {
 	var errs faults
 	if _, ok := presenceProfiles()[p.Profile]; !ok {
-		errs.add("presence.profile: %q is neither standard nor fast", p.Profile)
+		errs.add("presence.profile: must be standard or fast, got %q", p.Profile)
 	}
 	if s := p.state(); s != wire.StateOnline && s != wire.StateInvisible {
-		errs.add("presence.default: %q is neither online nor invisible", p.Default)
+		errs.add("presence.default: must be online or invisible, got %q", p.Default)
 	}
 	return errors.Join(errs...)
 }
@@ -143,7 +143,7 @@ func (n *Node) saveSeen(g shard.GroupID, seen map[chat.UserID]uint64) {
 		c := user.Touch{User: part[0].User, Seen: part}
 		n.router.Propose(string(c.User), fsm.Encode(nil, c), time.Time{}, func(_ fsm.Result, err error) {
 			if err != nil {
-				n.log.Debug("when users were online last is not written", "group", g, "err", err)
+				n.log.Debug("failed to save last-seen times", "group", g, "err", err)
 			}
 		})
 	}

@@ -12,9 +12,9 @@ import (
 
 // Previews says whether and where this node reads web pages for the previews of links.
 type Previews struct {
-	Enabled   bool     `json:"enabled" help:"read the pages that users link to, for previews in their messages"`
-	PerMinute int      `json:"per_minute" help:"pages a minute that this node reads for one user"`
-	Allow     []string `json:"allow" help:"networks that are not public whose pages any user may see a preview of, as 10.0.0.0/8"`
+	Enabled   bool     `json:"enabled" help:"fetch linked web pages to generate link previews"`
+	PerMinute int      `json:"per_minute" help:"rate limit for link previews, per user and minute on this node"`
+	Allow     []string `json:"allow" help:"private networks from which link previews may be fetched, such as 10.0.0.0/8"`
 }
 
 func defaultPreviews() Previews { return Previews{Enabled: true, PerMinute: 30} }

@@ -9,17 +9,17 @@ import (
 
 // Private says whether users may begin conversations that the service cannot read.
 type Private struct {
-	Allow  string `json:"allow" help:"conversations that only their members can read (not reviewed by others yet): no, yes or always"`
-	Member string `json:"member" help:"a user who has to be a member of every new private conversation, such as an archive"`
+	Allow  string `json:"allow" help:"allow end-to-end encrypted conversations (not independently reviewed): no, yes or always"`
+	Member string `json:"member" help:"user who must be a member of every new end-to-end encrypted conversation, such as an archive bot"`
 }
 
 func (p Private) validate() error {
 	var errs faults
 	if p.Allow != "" && p.Allow != "no" && p.Allow != "yes" && p.Allow != "always" {
-		errs.add("private.allow: %q is none of no, yes, always", p.Allow)
+		errs.add("private.allow: must be no, yes or always, got %q", p.Allow)
 	}
 	if p.Member != "" && !chat.ValidUserID(p.Member) {
-		errs.add("private.member: a user id has %s", chat.UserIDRule)
+		errs.add("private.member: invalid user ID: it must have %s", chat.UserIDRule)
 	}
 	return errors.Join(errs...)
 }

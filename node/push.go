@@ -22,27 +22,27 @@ import (
 
 // Push says how people are told of messages while they do not look.
 type Push struct {
-	Enabled   bool     `json:"enabled" help:"tell people of messages while they do not look"`
-	Preview   bool     `json:"preview" help:"show the text of messages in notices"`
-	PerSecond int      `json:"per_second" help:"users a second whom this node tells of messages"`
-	Allow     []string `json:"allow" help:"networks that are not public in which push services may be, as 10.0.0.0/8"`
-	Resume    string   `json:"resume" help:"id of a restored cluster that may call the devices and hooks of its backup"`
+	Enabled   bool     `json:"enabled" help:"send push notifications to users with unread messages"`
+	Preview   bool     `json:"preview" help:"include the message text in push notifications"`
+	PerSecond int      `json:"per_second" help:"maximum number of users that this node notifies per second"`
+	Allow     []string `json:"allow" help:"private networks that webhooks and push services may be in, such as 10.0.0.0/8"`
+	Resume    string   `json:"resume" help:"ID of this cluster; re-enables push notifications and webhooks after a restore"`
 	FCM       FCM      `json:"fcm"`
 	APNS      APNS     `json:"apns"`
 }
 
 // FCM says how Google knows who sends notices to apps.
 type FCM struct {
-	KeyFile string `json:"key_file" help:"key file of a service account of Google, for apps that hear of messages by FCM"`
+	KeyFile string `json:"key_file" help:"Google service account key file for Firebase Cloud Messaging (FCM)"`
 }
 
 // APNS says the same for Apple.
 type APNS struct {
-	KeyFile string `json:"key_file" help:"key file of Apple (.p8), for apps that hear of messages by APNs"`
-	KeyID   string `json:"key_id" help:"its id"`
-	TeamID  string `json:"team_id" help:"the team that it belongs to"`
-	Topic   string `json:"topic" help:"bundle id of the app"`
-	Sandbox bool   `json:"sandbox" help:"the app is being developed"`
+	KeyFile string `json:"key_file" help:"Apple key file (.p8) for the Apple Push Notification service (APNs)"`
+	KeyID   string `json:"key_id" help:"key ID of the APNs key"`
+	TeamID  string `json:"team_id" help:"Apple developer team ID that owns the APNs key"`
+	Topic   string `json:"topic" help:"bundle ID of the app that receives APNs notifications"`
+	Sandbox bool   `json:"sandbox" help:"use the APNs sandbox environment, for development builds of the app"`
 }
 
 func defaultPush() Push { return Push{Enabled: true, Preview: true, PerSecond: 1000} }
@@ -56,7 +56,7 @@ func (p Push) validate() error {
 		errs.add("push.allow: %w", err)
 	}
 	if n := count(p.APNS.KeyFile, p.APNS.KeyID, p.APNS.TeamID, p.APNS.Topic); n != 0 && n != 4 {
-		errs.add("push.apns.key_file, push.apns.key_id, push.apns.team_id and push.apns.topic: give all four or none")
+		errs.add("push.apns.key_file, push.apns.key_id, push.apns.team_id and push.apns.topic: set all four or none")
 	}
 	return errors.Join(errs...)
 }
@@ -149,8 +149,8 @@ func (n *Node) startPush() error {
 	senders[push.Hook] = hook
 	// The setting names the cluster, so that a configuration copied from production does not release a rehearsal.
 	if datadir.IsRestored(n.cluster) && n.cfg.Push.Resume != n.cluster {
-		n.log.Warn("this cluster was restored, so it sends no notifications and calls no hooks: "+
-			"unless it is a rehearsal, set push.resume to its id on every node", "cluster", n.cluster)
+		n.log.Warn("push notifications and webhooks are disabled because this cluster was restored; unless this is a restore test, "+
+			"set push.resume to the cluster ID on every node", "cluster", n.cluster)
 		return nil
 	}
 	n.notices, err = push.NewWorker(push.Config{
@@ -217,7 +217,7 @@ func (n *Node) countTargets(ctx context.Context) (sum uint64, err error) {
 	}
 	for _, r := range reads {
 		if !r.Answered {
-			return 0, chat.E("push", chat.Unavailable, "a group has no leader", nil)
+			return 0, chat.E("push", chat.Unavailable, "a Raft group has no leader: try again later", nil)
 		}
 		count, err := user.TargetCountQuery{}.Decode(r.Answer)
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 // notices counts what became of notices, and of requests to hooks.
 func (m meters) notices() func(kind string, r push.Result) {
 	all := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "chatnode_push_notices_total", Help: "Notices to push services and requests to hooks, by how they ended.",
+		Name: "chatnode_push_notices_total", Help: "Number of push notification and webhook delivery attempts, by kind and result.",
 	}, []string{"kind", "result"})
 	m.MustRegister(all)
 	return func(kind string, r push.Result) { all.WithLabelValues(kind, r.String()).Inc() }
@@ -23,13 +23,18 @@ func (m meters) notified(w *push.Worker) {
 		labels := prometheus.Labels{"kind": kind}
 		m.MustRegister(
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-				Name: "chatnode_push_waiting", Help: "Devices and hooks that are told later, because their service takes nothing.", ConstLabels: labels,
+				Name:        "chatnode_push_waiting",
+				Help:        "Number of push subscriptions and webhooks that are waiting for a retry because delivery failed, by kind.",
+				ConstLabels: labels,
 			}, func() float64 { return float64(w.Waiting()[kind].Targets) }),
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-				Name: "chatnode_push_oldest_seconds", Help: "Age of the oldest message that one of them has not heard of.", ConstLabels: labels,
+				Name:        "chatnode_push_oldest_seconds",
+				Help:        "Age of the oldest undelivered message among the push subscriptions and webhooks that are waiting for a retry, by kind.",
+				ConstLabels: labels,
 			}, func() float64 { return max(since(w.Waiting()[kind].Since), 0).Seconds() }),
 		)
 	}
-	m.gauge("chatnode_push_behind_seconds", "How long users wait for their turn to be told.",
+	m.gauge("chatnode_push_behind_seconds",
+		"Time that users wait in the queue before their notifications are sent. Growth indicates that push.per_second is too low.",
 		func() float64 { return w.Behind().Truncate(time.Millisecond).Seconds() })
 }

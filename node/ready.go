@@ -46,8 +46,8 @@ func (n *base) awaitService(ctx context.Context) error {
 		case ctx.Err() != nil:
 			return nil // who started it stops it
 		default:
-			n.log.Warn("not ready yet: no quorum for every group; going on",
-				"advice", "start the missing nodes; only if their disks are lost for good, see chatnode recover --help")
+			n.log.Warn("node is not ready: some Raft groups have no quorum; still waiting",
+				"advice", "start the missing nodes; only if their disks are permanently lost, see chatnode recover --help")
 			n.background("missing members", n.view.TellMissing)
 			n.background("readiness", n.awaitQuorum)
 			return nil

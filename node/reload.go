@@ -71,10 +71,10 @@ func (s *source) look(log *slog.Logger, asked bool) {
 	switch {
 	case err == nil:
 		s.used = found
-		log.Info("changed files are in use", "setting", s.setting, "files", s.files)
+		log.Info("reloaded a setting; the changed files are in use", "setting", s.setting, "files", s.files)
 	case asked || found != s.blamed:
 		s.blamed = found
-		log.Warn("changed files cannot be used; what was there stays in use", "setting", s.setting, "files", s.files, "err", err)
+		log.Warn("failed to reload changed files; the previous contents stay in use", "setting", s.setting, "files", s.files, "err", err)
 	}
 }
 
@@ -114,7 +114,7 @@ func (n *base) watch() {
 				return
 			case <-n.reload:
 				asked = true
-				n.log.Info("asked to look at certificates and secrets again", "settings", len(n.sources))
+				n.log.Info("reloading certificates and secrets on request", "settings", len(n.sources))
 			case <-tick.C:
 			}
 			for _, s := range n.sources {

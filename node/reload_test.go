@@ -96,7 +96,7 @@ func TestRenewedCertificate(t *testing.T) {
 	}
 	a.write("live.key", a.read("third.key"))
 	look(1, true)
-	shows("asked to look", "third", 1)
+	shows("reloading certificates and secrets", "third", 1)
 
 	a.write("live.pem", a.read("third.pem"), a.read("ca.pem"))
 	look(2, false)
@@ -203,7 +203,7 @@ func TestRenewedAuthority(t *testing.T) {
 	old.write("node.pem", newer.read("node.pem"))
 	old.write("node.key", newer.read("node.key"))
 	look()
-	if signer() != old || !strings.Contains(log.String(), "would refuse") {
+	if signer() != old || !strings.Contains(log.String(), "would reject") {
 		t.Errorf("shows what others refuse\n%s", log)
 	}
 	old.write("live-ca.pem", before, old.read("ca.pem"), newer.read("ca.pem"))
@@ -232,7 +232,7 @@ func TestWhatIsNoCertificate(t *testing.T) {
 		"DER":          {block.Bytes, key, "openssl x509 -inform der"},
 		"passphrase":   {good, []byte("-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n"), "passphrase"},
 		"RTF":          {append([]byte(`{\rtf1\ansi `), good...), key, "an RTF document"},
-		"half a chain": {append(good, good[:100]...), key, "breaks off"},
+		"half a chain": {append(good, good[:100]...), key, "is truncated"},
 		"switched":     {key, good, "switched"},
 	} {
 		if _, err := keyPair("tls.client_cert", tt.cert, tt.key); err == nil || !strings.Contains(err.Error(), tt.want) {

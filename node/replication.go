@@ -93,7 +93,7 @@ func (n *Node) openReplication(listener net.Listener) (rpc net.Listener, err err
 	n.background("backfill", n.backfill.Run)
 	purge := jobs.Purge{Within: n.cfg.Storage.EraseWithin, Level: n.level, Replicas: n.host, Logs: n.stores.Logs, Logger: n.log}
 	n.background("purge", purge.Run)
-	n.background("follower of the search index", n.search.Run)
+	n.background("search indexer", n.search.Run)
 	trim := jobs.Retention{
 		Every: min(trimEvery, n.cfg.Storage.EraseWithin/4), Level: n.level, Led: n.host.Led, Propose: n.host.Propose, Logger: n.log,
 		View: func(g shard.GroupID) (jobs.View, error) { return n.host.View(g) },
@@ -312,6 +312,6 @@ func (n *Node) startPlacement() error {
 	})
 	n.background("placement", loop.Run)
 	n.background("mover", n.mover.Run)
-	n.background("sizes of slots", n.measureSlots)
+	n.background("slot size measurement", n.measureSlots)
 	return nil
 }

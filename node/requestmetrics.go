@@ -21,12 +21,17 @@ type requestMeter struct {
 
 func (m meters) requests(transport string) *requestMeter {
 	labels := prometheus.Labels{"transport": transport}
-	all := prometheus.NewCounter(prometheus.CounterOpts{Name: "chatnode_requests_total", Help: "Requests of clients.", ConstLabels: labels})
+	all := prometheus.NewCounter(prometheus.CounterOpts{Name: "chatnode_requests_total", Help: "Number of client requests by transport (http or ws), " +
+		"excluding pings and admin endpoints.", ConstLabels: labels})
 	errors := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "chatnode_request_errors_total", Help: "Those that were answered with an error, by its code and whose fault it is.", ConstLabels: labels,
+		Name:        "chatnode_request_errors_total",
+		Help:        "Number of client requests that failed, by error code. The fault label is service for codes with a 5xx status, otherwise client.",
+		ConstLabels: labels,
 	}, []string{"code", "fault"})
 	seconds := prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "chatnode_request_seconds", Help: "How long clients waited for an answer.", ConstLabels: labels, Buckets: requestBuckets,
+		Name:        "chatnode_request_seconds",
+		Help:        "Latency of conversation requests by kind (read or write), excluding long polls, subscriptions and file transfers.",
+		ConstLabels: labels, Buckets: requestBuckets,
 	}, []string{"kind"})
 	m.MustRegister(all, errors, seconds)
 	r := &requestMeter{all: all, errors: errors, reads: seconds.WithLabelValues("read"), writes: seconds.WithLabelValues("write")}

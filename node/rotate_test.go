@@ -160,7 +160,7 @@ func TestShortCertificatesAndRotations(t *testing.T) {
 	}
 	for _, p := range all[1:] { // connections that are open outlive their certificates
 		if _, err := peer.MeetAt(t.Context(), p.dialer(peer.ALPN), all[0].addrs.Peer, p.cluster, p.view.Map().Nodes[1], 1<<62); err != nil &&
-			!strings.Contains(err.Error(), "one for front-ends") {
+			!strings.Contains(err.Error(), "is a front-end certificate") {
 			t.Errorf("%s opens no new connection: %v", p.self, err)
 		}
 	}

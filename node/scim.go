@@ -22,9 +22,9 @@ func (i Issuer) scimID() string {
 func (i Issuer) validSCIM() error {
 	switch all := []string{scim.ByExternalID, scim.ByUserName, scim.ByEmail}; {
 	case !slices.Contains(all, i.scimID()):
-		return fmt.Errorf("scim_id: %q is none of %v", i.SCIMID, all)
+		return fmt.Errorf("scim_id: %q is invalid: must be one of %v", i.SCIMID, all)
 	case i.SCIMID != "" && i.SCIMTokenFile == "":
-		return errors.New("scim_id: SCIM is off without scim_token_file")
+		return errors.New("scim_id: has no effect unless scim_token_file is set, which enables SCIM")
 	}
 	return nil
 }
@@ -73,6 +73,6 @@ func (n *base) scimRoute() (api.Route, error) {
 // only front-ends may have been given the tokens.
 func (n *Node) finishRosters() {
 	for _, i := range n.cfg.Auth.Issuers {
-		n.background("people of an issuer", func(ctx context.Context) { n.accounts.Roster(i.Prefix).Run(ctx, n.host.Led) })
+		n.background("SCIM provisioning", func(ctx context.Context) { n.accounts.Roster(i.Prefix).Run(ctx, n.host.Led) })
 	}
 }

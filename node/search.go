@@ -11,7 +11,7 @@ import (
 
 // Search says how the node finds messages by their words.
 type Search struct {
-	Index bool `json:"index" help:"keep an index for searches; without one they read the messages themselves"`
+	Index bool `json:"index" help:"maintain a full-text search index; without it, searches scan the messages"`
 }
 
 // openSearch opens the index of the local replicas, which is followed once these run.
@@ -19,7 +19,7 @@ func (n *Node) openSearch() {
 	dir := n.dir.Join(datadir.SearchDir)
 	if !n.cfg.Search.Index {
 		if err := os.RemoveAll(dir); err != nil { // erased texts would stay in it
-			n.log.Warn("the search index cannot be removed", "dir", dir, "err", err)
+			n.log.Warn("failed to delete the disabled search index, which may still contain deleted messages; delete the directory manually", "dir", dir, "err", err)
 		}
 		return
 	}

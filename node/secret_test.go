@@ -27,7 +27,7 @@ func TestWeakSecrets(t *testing.T) {
 	}
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas, c.Auth.Secret = 1, 1, weak
-	if _, err := run(c, Options{Bootstrap: true}); err == nil || !strings.Contains(err.Error(), "want at least 32") {
+	if _, err := run(c, Options{Bootstrap: true}); err == nil || !strings.Contains(err.Error(), "use at least 32") {
 		t.Errorf("a new cluster: %v, want a refusal", err)
 	}
 	c.Auth.Secret = `{\rtf1\ansi correct horse battery staple 1234}`

@@ -47,7 +47,7 @@ func (n *Node) recount(ctx context.Context, m *shard.Map, had map[shard.GroupID]
 			err = state.Recount(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
-			n.log.Warn("the size of a group was not counted anew", "group", uint32(g), "err", err)
+			n.log.Warn("failed to recalculate the size of a Raft group", "group", uint32(g), "err", err)
 		}
 	}
 }

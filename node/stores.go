@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-var errDiskFull = chat.E("propose", chat.DiskFull, "the disk of the group's leader is below its reserve; reads go on", nil)
+var errDiskFull = chat.E("propose", chat.DiskFull, "writes are rejected because the leader of the Raft group is low on disk space; reads still work", nil)
 
 // openStores opens the watch over the free space, the log and the state.
 func (n *Node) openStores() (err error) {
@@ -20,7 +20,7 @@ func (n *Node) openStores() (err error) {
 		return err
 	}
 	if err := datadir.KeepBallast(n.dir, n.cfg.Storage.BallastBytes, int64(n.reserve.Free())-n.cfg.Storage.ReserveBytes); err != nil {
-		n.log.Warn("the ballast file cannot be kept", "err", err)
+		n.log.Warn("failed to create or resize the ballast file", "err", err)
 	}
 	n.background("disk watch", n.reserve.Run)
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{

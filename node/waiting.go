@@ -62,7 +62,7 @@ func (n *Node) newWaitingRoom(ctx context.Context, bound *ports, secret string) 
 		return w.own, nil
 	}
 	w.lobby.Told = func(why string) {
-		n.log.Info("the data directory is empty, and the node waits for a cluster", "data_dir", n.cfg.DataDir, "reason", why)
+		n.log.Info("the data directory is empty; the node is waiting for a cluster", "data_dir", n.cfg.DataDir, "reason", why)
 		if n.how.Waiting != nil {
 			n.how.Waiting(n.addrs, why)
 		}
@@ -144,7 +144,7 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 	p, err := auth.NewVerifier(w.own, time.Now, w.n.log).Verify(token)
 	switch {
 	case r.Method != http.MethodPost || r.URL.Path != InitPath:
-		msg := "this node waits for a cluster"
+		msg := "this node is waiting for a cluster"
 		if why := w.lobby.Why(); err == nil && p.Admin && why != "" { // it names addresses
 			msg += ": " + why
 		}
@@ -152,13 +152,13 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 	case err != nil:
 		return Initialized{}, err
 	case !p.Admin:
-		return Initialized{}, chat.E("init", chat.Forbidden, "the token has no admin scope: give --auth-secret-file", nil)
+		return Initialized{}, chat.E("init", chat.Forbidden, "the token has no admin scope: pass --auth-secret-file", nil)
 	}
 	plan, err := w.lobby.Init(r.Context())
 	if err != nil {
 		return Initialized{}, err
 	}
-	w.n.log.Info("an operator has this node make a cluster", "cluster", plan.Cluster, "by", p.User)
+	w.n.log.Info("created a new cluster at an operator's request", "cluster", plan.Cluster, "by", p.User)
 	if plan.Given {
 		plan.Token = ""
 	}

@@ -22,7 +22,7 @@ func TestConfigSaysWhereFrom(t *testing.T) {
 	if code != exitOK || strings.Contains(text+errs, secret) || !strings.Contains(errs, "data_dir") || !strings.Contains(errs, "CHATNODE_TYPO") {
 		t.Errorf("config: code %d, %s%s", code, text, errs)
 	}
-	if _, errs, _ := runApp(t, nil, "config", "--data-dir", t.TempDir()); !strings.Contains(errs, "auth.secret: without a secret") {
+	if _, errs, _ := runApp(t, nil, "config", "--data-dir", t.TempDir()); !strings.Contains(errs, "auth.secret: a secret for signing tokens is required") {
 		t.Errorf("config without a secret says %q", errs)
 	}
 	out, _, code := runApp(t, environ, append(args, "--json")...)

@@ -93,7 +93,7 @@ func TestBundle(t *testing.T) {
 	})
 	runWith(t, operator, 1, "", "debug", "bundle", file) // it exists
 	for name, want := range map[string]string{
-		"status.json": `"n3"`, "series-24h.json": "appends", "node-n1/events.json": "an account was added", "node-n2/metrics.txt": "chatnode_member_up",
+		"status.json": `"n3"`, "series-24h.json": "appends", "node-n1/events.json": "created a user account", "node-n2/metrics.txt": "chatnode_member_up",
 		"node-n2/settings.json": `"node_id": "n2"`, "node-n2/goroutine.pprof": "raftgroup", "node-n2/heap.pprof": "inuse_space", "node-n2/cpu.pprof": "cpu",
 	} {
 		if !strings.Contains(files[name], want) {

@@ -47,7 +47,7 @@ func TestHangUp(t *testing.T) {
 	caught := make(chan os.Signal, 1) // what is caught here is not ignored there, even if these tests run with nohup
 	signal.Notify(caught, syscall.SIGHUP)
 	defer signal.Stop(caught)
-	const looked = "asked to look at certificates"
+	const looked = "reloading certificates and secrets"
 	for _, tt := range []struct {
 		name           string
 		wrap           []string

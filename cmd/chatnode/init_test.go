@@ -129,7 +129,7 @@ func (m *machines) healthy(i int) (r admin.ClusterReport) {
 	return r
 }
 
-const waitsForInit = "no peer has one: chatnode init makes it"
+const waitsForInit = "no peer belongs to a cluster yet: create one with chatnode init"
 
 func TestNodesWaitForInitAndMakeOneCluster(t *testing.T) {
 	const joinToken = "the-join-token-of-all-machines"
@@ -248,7 +248,7 @@ func TestInitWantsANodeThatTheOthersLookFor(t *testing.T) {
 		out, _ := m.start(i, "CHATNODE_CLUSTER_PEERS="+m.peers[0])
 		m.says(out, waitsForInit)
 	}
-	if said, code := m.run(1, m.env, "init", "--wait", "5m"); code != exitFailure || !strings.Contains(said, "not among its own peers") {
+	if said, code := m.run(1, m.env, "init", "--wait", "5m"); code != exitFailure || !strings.Contains(said, "not listed in its own cluster.peers") {
 		t.Errorf("init ended with %d: %s", code, said)
 	}
 }

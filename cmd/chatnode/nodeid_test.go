@@ -28,7 +28,7 @@ func TestDirectoryKeepsItsNodeID(t *testing.T) {
 	with := func(command string, more ...string) []string {
 		return slices.Concat([]string{command}, plain[1:], more)
 	}
-	const ready, refused = "ready ", `belongs to node "first" and node_id says "other"`
+	const ready, refused = "ready ", `belongs to node "first", but node_id is "other"`
 	for _, tt := range []struct {
 		name string
 		line []string

@@ -145,7 +145,7 @@ func TestStopWhileJoining(t *testing.T) {
 	line := append(nodeLine(t, "join", filepath.Join(t.TempDir(), "n1")), "--peer", "127.0.0.1:1")
 	ctx, stop := context.WithTimeout(t.Context(), clustertest.Patience)
 	defer stop()
-	errs := &watched{word: "not joined yet", seen: stop}
+	errs := &watched{word: "attempt to join the cluster failed", seen: stop}
 	a := &app{
 		stdin: strings.NewReader(""), stdout: io.Discard, stderr: errs,
 		environ: []string{"HOME=" + t.TempDir(), "CHATNODE_CLUSTER_JOIN_TOKEN=" + clustertest.JoinToken},

@@ -77,7 +77,7 @@ func Load[T any](flags *pflag.FlagSet, src Source, into *T) (out Loaded, err err
 		case flags.Changed(s.Flag):
 			o.From, o.Name = "flag", "--"+s.Flag
 		case inEnv:
-			o.From, o.Name = "env", envName(src.EnvPrefix, s.Key)
+			o.From, o.Name = "env", EnvName(src.EnvPrefix, s.Key)
 			v.Set(s.Key, value)
 		case v.InConfig(s.Key):
 			o.From, o.Name = "file", out.File
@@ -112,7 +112,7 @@ func findFile(src Source) (string, error) {
 func hidden(src Source, read string) (warnings []string) {
 	for _, path := range src.Search {
 		if _, err := os.Stat(path + ".txt"); err == nil && read == "" {
-			warnings = append(warnings, fmt.Sprintf("%s.txt is not read: name it %s", path, path))
+			warnings = append(warnings, fmt.Sprintf("ignoring %s.txt: rename it to %s to use it as the configuration file", path, path))
 		}
 	}
 	return warnings
@@ -123,7 +123,7 @@ func readFile(v *viper.Viper, path string) ([]byte, error) {
 	switch kind {
 	case ".yaml", ".yml", ".toml", ".json":
 	default:
-		return nil, fmt.Errorf("configuration file %s: want the ending .yaml, .toml or .json", path)
+		return nil, fmt.Errorf("configuration file %s: the name must end in .yaml, .yml, .toml or .json", path)
 	}
 	content, err := textfile.ReadFile(path)
 	if err == nil {
@@ -143,7 +143,7 @@ func readFile(v *viper.Viper, path string) ([]byte, error) {
 // no flag, are read by their own rules.
 func unseen(v *viper.Viper, path, key string) error {
 	if s, ok := v.Get(key).(string); ok && v.InConfig(key) && textfile.Unseen(s) != "" {
-		return fmt.Errorf("configuration file %s: %s begins or ends with %s: type the value anew", path, key, textfile.Unseen(s))
+		return fmt.Errorf("configuration file %s: the value of %s begins or ends with %s: retype the value", path, key, textfile.Unseen(s))
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func unseen(v *viper.Viper, path, key string) error {
 func environment(src Source, settings []Value) (map[string]string, []string) {
 	byName := make(map[string]string)
 	for _, s := range settings {
-		byName[envName(src.EnvPrefix, s.Key)] = s.Key
+		byName[EnvName(src.EnvPrefix, s.Key)] = s.Key
 	}
 	values := make(map[string]string)
 	var warnings []string
@@ -165,26 +165,27 @@ func environment(src Source, settings []Value) (map[string]string, []string) {
 		if key, known := byName[name]; known {
 			values[key] = value
 		} else if !slices.Contains(src.Others, name) {
-			warnings = append(warnings, "the environment variable "+name+" is no setting")
+			warnings = append(warnings, "ignoring the environment variable "+name+": it does not match any setting")
 		}
 	}
 	slices.Sort(warnings)
 	return values, warnings
 }
 
-func envName(prefix, key string) string {
+// EnvName returns the name of the environment variable for a key, such as CHATNODE_LOG_LEVEL for log.level.
+func EnvName(prefix, key string) string {
 	return prefix + "_" + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(key))
 }
 
-// explain turns the decoder's report about unknown keys into one that says
-// what to do.
+// explain rewrites a decoding error for the operator. It has to inspect the text, because mapstructure has no error type
+// for unknown keys. If that text changes, the error is still reported, only without the hint about spelling.
 func explain(err error, file string, content []byte) error {
 	said := err.Error()
 	if _, faults, ok := strings.Cut(said, "\n\n"); ok { // below a line that says that there are some
 		said = strings.ReplaceAll(faults, "'' has", "the top level has")
 	}
 	if strings.Contains(said, "invalid keys") {
-		return fmt.Errorf("configuration file %s has keys that nobody knows (a typing error?): %s%s", file, said, textfile.Suspect(content))
+		return fmt.Errorf("configuration file %s contains unknown settings (check the spelling): %s%s", file, said, textfile.Suspect(content))
 	}
-	return fmt.Errorf("configuration: %s%s", said, textfile.Suspect(content))
+	return fmt.Errorf("invalid configuration: %s%s", said, textfile.Suspect(content))
 }

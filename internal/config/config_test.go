@@ -96,7 +96,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"a typo in the file", Source{File: write(t, "c.yaml", "log:\n  lefel: debug\n")}, "lefel"},
 		{"a file that is not there", Source{File: filepath.Join(t.TempDir(), "none.yaml")}, "no such file"},
-		{"a file of another kind", Source{File: write(t, "c.ini", "x")}, "ending"},
+		{"a file of another kind", Source{File: write(t, "c.ini", "x")}, "must end in"},
 		{"broken yaml", Source{File: write(t, "c.yaml", ":\n- [")}, "c.yaml"},
 		{"a duration that is none", Source{EnvPrefix: "T", Environ: []string{"T_LOG_EVERY=soon"}}, "log.every"},
 	}
@@ -132,11 +132,11 @@ func TestTypes(t *testing.T) {
 		{name: "a fraction without unit", file: "log: {every: 1.5}\n", want: "log.every 15s"},
 		{name: "quoted, without unit", file: "log: {every: \"15\"}\n", want: "log.every 15s"},
 		{name: "without unit in JSON", file: `{"log": {"every": 15}}`, ext: ".json", want: "log.every 15s"},
-		{name: "a broken number", file: "count: 2.5\n", want: "count 2.5 whole"},
-		{name: "a broken number in JSON", file: `{"count": 3.9}`, ext: ".json", want: "count 3.9 whole"},
+		{name: "a broken number", file: "count: 2.5\n", want: "count 2.5 integer"},
+		{name: "a broken number in JSON", file: `{"count": 3.9}`, ext: ".json", want: "count 3.9 integer"},
 		{name: "a number that only just does not fit", file: "count: 9223372036854775808\n", want: "count"},
-		{name: "a number out of all bounds", file: "count: 1e300\n", want: "count whole"},
-		{name: "truth for a number", file: "count: true\n", want: "count whole"},
+		{name: "a number out of all bounds", file: "count: 1e300\n", want: "count integer"},
+		{name: "truth for a number", file: "count: true\n", want: "count integer"},
 		{name: "a number for text", file: "listen: 007\n", want: "listen quotes"},
 		{name: "a number among texts", file: "peers: [a, 1]\n", want: "peers[1] quotes"},
 		{name: "truth for text", file: "listen: yes\n", want: ""}, // YAML 1.2: text
@@ -235,7 +235,7 @@ func TestFilesAsTheyAreSaved(t *testing.T) {
 		"YAML, carriage return": {"c.yml", strings.ReplaceAll(yaml, "\n", ""), ""},
 		"TOML, marked":          {"c.toml", "\ufefflisten = \"file\"\r\n[log]\r\nlevel = \"high\"\r\n", ""},
 		"JSON, UTF-16":          {"c.json", utf16(`{"listen": "file", "log": {"level": "high"}}`), ""},
-		"Latin-1":               {"c.yaml", "listen: file\n# f\xfcr alle\n", "line 2 holds what is not UTF-8"},
+		"Latin-1":               {"c.yaml", "listen: file\n# f\xfcr alle\n", "line 2 is not valid UTF-8"},
 		"RTF":                   {"c.yaml", `{\rtf1\ansi listen: file}`, "RTF"},
 		"a space that is none":  {"c.yaml", "listen: file\u00a0\n", "listen begins or ends with an invisible character (U+00A0)"},
 		"no-break indentation":  {"c.yaml", "listen: file\nlog:\n\u00a0\u00a0level: high\n", "line 3 has an invisible character"},

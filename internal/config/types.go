@@ -26,18 +26,18 @@ func strict(from, to reflect.Type, data any) (any, error) {
 	case to == durationType:
 		return duration(from, data)
 	case isText && text == "" && to.Kind() != reflect.String && to.Kind() != reflect.Slice:
-		return nil, errors.New("the value is empty: give one, or leave the setting out")
+		return nil, errors.New("the value is empty: set a value or remove the setting")
 	case to.Kind() == reflect.Int || to.Kind() == reflect.Int64:
 		return whole(data)
 	case to.Kind() == reflect.Bool && !isText && from.Kind() != reflect.Bool:
-		return nil, fmt.Errorf("%v is neither true nor false", data)
+		return nil, fmt.Errorf("%v is not a boolean: use true or false", data)
 	case to.Kind() == reflect.String && !isText:
 		// Without the value: it may be a secret.
-		return nil, fmt.Errorf("want text and not a value of type %v: write it in quotes", from)
+		return nil, fmt.Errorf("expected a string but got a value of type %v: put the value in quotes", from)
 	case isText && to.Kind() == reflect.Slice && to.Elem().Kind() == reflect.Struct:
 		var list []any // the environment has text only
 		if text != "" && json.Unmarshal([]byte(text), &list) != nil {
-			return nil, errors.New("want a list in JSON, as [{…}]")
+			return nil, errors.New("expected a JSON array, such as [{…}]")
 		}
 		return list, nil
 	case isText && to.Kind() == reflect.Slice:
@@ -55,13 +55,13 @@ func duration(from reflect.Type, data any) (any, error) {
 	case from == durationType:
 		return data, nil
 	case ok && text == "":
-		return nil, errors.New("the value is empty: give a duration as 15s, or leave the setting out")
+		return nil, errors.New("the value is empty: set a duration such as 15s, or remove the setting")
 	case ok:
 		if d, err := time.ParseDuration(text); err == nil && text != "0" {
 			return d, nil
 		}
 	}
-	return nil, fmt.Errorf("%v is no duration with a unit, as 15s or 500ms", data)
+	return nil, fmt.Errorf("%v is not a valid duration: include a unit, as in 15s or 500ms", data)
 }
 
 func whole(data any) (any, error) {
@@ -81,5 +81,5 @@ func whole(data any) (any, error) {
 	case int, int64:
 		return data, nil
 	}
-	return nil, fmt.Errorf("%v is no whole number", data)
+	return nil, fmt.Errorf("%v is not an integer", data)
 }

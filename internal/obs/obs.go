@@ -13,8 +13,8 @@ import (
 
 // LogConfig says what is logged and how.
 type LogConfig struct {
-	Level  string `json:"level" help:"debug, info, warn or error"`
-	Format string `json:"format" help:"text or json"`
+	Level  string `json:"level" help:"minimum log level: debug, info, warn or error"`
+	Format string `json:"format" help:"log format: text or json"`
 }
 
 // Validate reports a level or a format that nobody knows.
@@ -23,7 +23,7 @@ func (c LogConfig) Validate() error {
 		return err
 	}
 	if c.Format != "text" && c.Format != "json" {
-		return fmt.Errorf("log.format: %q is neither text nor json", c.Format)
+		return fmt.Errorf("log.format: must be text or json, got %q", c.Format)
 	}
 	return nil
 }
@@ -31,7 +31,7 @@ func (c LogConfig) Validate() error {
 func level(s string) (slog.Level, error) {
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(s)); err != nil {
-		return 0, fmt.Errorf("log.level: %q is none of debug, info, warn and error", s)
+		return 0, fmt.Errorf("log.level: must be debug, info, warn or error, got %q", s)
 	}
 	return l, nil
 }
@@ -58,7 +58,7 @@ func NewRegistry(version string) *prometheus.Registry {
 	reg := prometheus.NewRegistry()
 	build := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name:        "chatnode_build_info",
-		Help:        "Always 1; the label names the version that runs.",
+		Help:        "Always 1. The version label contains the version of the running binary.",
 		ConstLabels: prometheus.Labels{"version": version},
 	}, func() float64 { return 1 })
 	reg.MustRegister(

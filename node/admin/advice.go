@@ -9,7 +9,8 @@ import (
 )
 
 // LostForGood is the way out when a majority cannot be started again.
-const LostForGood = "only if their disks are lost for good: chatnode recover makes a new cluster from the directories that are left (docs/disasters.md)"
+const LostForGood = "only if the disks of those nodes are permanently lost: run chatnode recover to build a new cluster from the remaining data " +
+	"directories (docs/operations/disaster-recovery.md)"
 
 // advice says what to do about copies that are missing, the worst first. The console's judge.js follows the same rules.
 func (r *ClusterReport) advice() []string {
@@ -22,7 +23,7 @@ func (r *ClusterReport) advice() []string {
 			}
 		}
 		needed := len(silent) - (len(g.Replicas)-1)/2
-		text := fmt.Sprintf("a majority is missing: start at least %d of %s; then all goes on, and nothing is lost", needed, strings.Join(silent, ", "))
+		text := fmt.Sprintf("quorum is lost: start at least %d of the nodes %s; the cluster then resumes without data loss", needed, strings.Join(silent, ", "))
 		if g.Leader == "" && needed > 0 && !slices.Contains(out, text) {
 			out = append(out, text)
 		}
@@ -34,13 +35,13 @@ func (r *ClusterReport) advice() []string {
 		switch {
 		case n.Reachable || n.State != "active":
 		case r.replaceable(n.Node):
-			out = append(out, fmt.Sprintf("start %s; if it is gone for good: chatnode remove %[1]s", n.Node))
+			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, run chatnode remove %[1]s", n.Node))
 		default:
-			out = append(out, fmt.Sprintf("start %s; if it is gone for good: join another node, then chatnode remove %[1]s", n.Node))
+			out = append(out, fmt.Sprintf("start node %s; if it is permanently lost, add another node and then run chatnode remove %[1]s", n.Node))
 		}
 	}
 	if len(r.Nodes) == 2 {
-		out = append(out, "two nodes do not survive the loss of one: join a third")
+		out = append(out, "a two-node cluster cannot tolerate a node failure: add a third node")
 	}
 	return out
 }

@@ -149,7 +149,7 @@ func (a *admin) record(ctx context.Context, rec meta.Record) {
 		err = res.Err("audit")
 	}
 	if err != nil {
-		a.Logger.Warn("an action may be missing from the audit; this log has it", "action", rec.Action, "request_id", rec.Request, "err", err)
+		a.Logger.Warn("failed to write an audit record; the action may appear only in this server log", "action", rec.Action, "request_id", rec.Request, "err", err)
 	}
 }
 
@@ -191,14 +191,14 @@ func (a *admin) audit(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	records, err := askMeta(r.Context(), a, "the audit", meta.AuditQuery{After: uint64(after), SinceMS: since})
+	records, err := askMeta(r.Context(), a, "the audit log", meta.AuditQuery{After: uint64(after), SinceMS: since})
 	return AuditPage{Records: append([]meta.Record{}, records...), More: len(records) == meta.RecordsPageMax}, err
 }
 
 // askMeta reads what group 0 has from level 3 on.
 func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T]) (answer T, err error) {
 	if !a.audits() {
-		return answer, chat.E("control", chat.Busy, what+" needs level 3: chatnode upgrade says how the cluster gets there", nil)
+		return answer, chat.E("control", chat.Busy, what+" requires feature level 3: run chatnode upgrade to see how to enable it", nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
@@ -213,7 +213,7 @@ func (a *admin) recordedEvents(ctx context.Context, after int64, logged []Event)
 	}
 	ctx, cancel := context.WithTimeout(ctx, auditTimeout)
 	defer cancel()
-	records, _ := askMeta(ctx, a, "the audit", meta.AuditQuery{SinceMS: after, NewestFirst: true})
+	records, _ := askMeta(ctx, a, "the audit log", meta.AuditQuery{SinceMS: after, NewestFirst: true})
 	told := make(map[string]bool)
 	for i := range logged {
 		told[logged[i].Request] = true
@@ -222,13 +222,13 @@ func (a *admin) recordedEvents(ctx context.Context, after int64, logged []Event)
 		if rec.Request != "" && told[rec.Request] && rec.Result == chat.OK {
 			continue
 		}
-		e := Event{Node: string(rec.Node), N: rec.N, Time: rec.TimeMS, Level: "INFO", Text: "asked for " + rec.Action, By: rec.Actor, Facts: [][]string{}}
+		e := Event{Node: string(rec.Node), N: rec.N, Time: rec.TimeMS, Level: "INFO", Text: "requested " + rec.Action, By: rec.Actor, Facts: [][]string{}}
 		for field := range strings.FieldsSeq(rec.Target) {
 			name, value, _ := strings.Cut(field, "=")
 			e.Facts = append(e.Facts, []string{name, value})
 		}
 		if rec.Result != chat.OK {
-			e.Text, e.Facts = "refused "+rec.Action, append(e.Facts, []string{"reason", string(rec.Result)})
+			e.Text, e.Facts = "rejected "+rec.Action, append(e.Facts, []string{"reason", string(rec.Result)})
 		}
 		events = append(events, e)
 	}

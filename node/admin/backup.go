@@ -39,11 +39,11 @@ func (a *admin) backup(r *http.Request) (any, error) {
 // backedUp gives the map, unless this is a front-end or a node of another cluster than the one that is named, if one is.
 func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 	if a.Copies == nil {
-		return nil, chat.E("backup", chat.Forbidden, "a front-end has nothing to back up: ask a store node", nil)
+		return nil, chat.E("backup", chat.Forbidden, "a front-end stores no data to back up: send the request to a store node", nil)
 	}
 	m, err := a.known("backup")
 	if err == nil && cluster != "" && cluster != m.Cluster {
-		return nil, chat.E("backup", chat.WrongClust, "this node belongs to another cluster", nil)
+		return nil, chat.E("backup", chat.WrongClust, "this node belongs to a different cluster than the backup request specifies", nil)
 	}
 	return m, err
 }
@@ -53,7 +53,7 @@ func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
 	g, err := strconv.ParseUint(strings.TrimPrefix(r.URL.Path, BackupPath+"/"), 10, 32)
 	if err != nil {
-		return chat.E("backup", chat.Invalid, "want "+BackupPath+"/GROUP", err)
+		return chat.E("backup", chat.Invalid, "invalid Raft group number: the path must be "+BackupPath+"/GROUP", err)
 	}
 	if _, err := a.backedUp(r.URL.Query().Get("cluster")); err != nil {
 		return err
@@ -75,7 +75,7 @@ func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
 		return w.Write(p)
 	}), func() { _ = port.SetWriteDeadline(time.Now()) }) // nobody is left to write to when it fails
 	if err != nil && began {
-		a.Logger.WarnContext(r.Context(), "a backup broke off", "group", g, "err", err)
+		a.Logger.WarnContext(r.Context(), "streaming a Raft group to a backup client failed", "group", g, "err", err)
 		panic(http.ErrAbortHandler) // else the stream would seem to be complete
 	}
 	return err

@@ -25,7 +25,7 @@ func (a *admin) backupFile(w http.ResponseWriter, r *http.Request) error {
 	var f rows.File
 	row, err := base64.RawURLEncoding.DecodeString(r.URL.Query().Get("row"))
 	if err != nil || !flat.Decode(row, f.Walk) {
-		return chat.E("backup", chat.Invalid, "row is not the row of a file: use chatnode backup", err)
+		return chat.E("backup", chat.Invalid, "the row parameter is not a valid attachment record: use chatnode backup to call this endpoint", err)
 	}
 	if _, err := a.known("backup"); err != nil {
 		return err
@@ -53,7 +53,7 @@ func (a *admin) backupFile(w http.ResponseWriter, r *http.Request) error {
 		return w.Write(p)
 	}), data, size)
 	if err != nil {
-		a.Logger.WarnContext(r.Context(), "a file of a backup broke off", "err", err)
+		a.Logger.WarnContext(r.Context(), "streaming an attachment to a backup client failed", "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	return nil

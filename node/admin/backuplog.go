@@ -34,7 +34,8 @@ func parseAsk(u *url.URL) (ask tail.Ask, err error) {
 	number := func(text string, most uint64) uint64 {
 		n, bad := strconv.ParseUint(text, 10, 64)
 		if bad != nil || n > most {
-			err = chat.E("backup", chat.Invalid, "want "+BackupLogPath+"/GROUP?after=INDEX&term=TERM&bytes=N: use chatnode backup", bad)
+			err = chat.E("backup", chat.Invalid,
+				"invalid request: the URL must be "+BackupLogPath+"/GROUP?after=INDEX&term=TERM&bytes=N; use chatnode backup to call this endpoint", bad)
 		}
 		return n
 	}
@@ -62,7 +63,7 @@ func (a *admin) backupLog(w http.ResponseWriter, r *http.Request) error {
 	case a.Archives.reads <- struct{}{}:
 		defer func() { <-a.Archives.reads }()
 	default:
-		return chat.E("backup", chat.Busy, "too many backups read logs from this node", nil)
+		return chat.E("backup", chat.Busy, "too many backups are reading Raft logs from this node: try again later", nil)
 	}
 	segment, err := a.Archives.collect(r.Context(), ask)
 	_ = port.SetWriteDeadline(time.Now().Add(BackupStill)) // else the write fails
@@ -124,7 +125,7 @@ func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 
 func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
 	if call.Group == shard.Meta { // which has secrets
-		return nil, chat.E("read log", chat.NotFound, "group 0 is in no backup", nil)
+		return nil, chat.E("read log", chat.NotFound, "the meta group (Raft group 0) contains secrets and cannot be backed up", nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, copyWait)
 	defer cancel()
@@ -151,7 +152,7 @@ func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
 func (a *Archives) ServeLog(ctx context.Context, request []byte, to io.Writer) error {
 	var call logCall
 	if err := json.Unmarshal(request, &call); err != nil {
-		return chat.E("read log", chat.Invalid, "malformed call", err)
+		return chat.E("read log", chat.Invalid, "malformed request to read a Raft log", err)
 	}
 	segment, err := a.readLog(ctx, call)
 	for piece := range slices.Chunk(segment, copyChunk) {

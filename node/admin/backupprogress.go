@@ -64,7 +64,7 @@ func OpenArchives(dir string, copies *Copies) *Archives {
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		a.known = Backups{}
-		copies.Logger.Warn("the time of the last backup is not known until the next one", "err", err)
+		copies.Logger.Warn("cannot read the time of the last backup; it is unknown until the next backup completes", "err", err)
 	}
 	copies.Host.KeepLogsFor(slices.Collect(maps.Values(a.known.Following)))
 	return a
@@ -79,7 +79,7 @@ func (a *Archives) Backups() Backups {
 
 func decodeProgress(text []byte) (p tail.Progress, err error) {
 	if err := json.Unmarshal(text, &p); err != nil || len(p.Archive) > archiveNameBytesMax || len(p.Indexes) > shard.GroupsMax || p.AgeMS < 0 || p.AgeMS > 1<<40 {
-		return p, chat.E("backup", chat.Invalid, "this is not the progress of a backup: use chatnode backup", err)
+		return p, chat.E("backup", chat.Invalid, "invalid backup progress report: use chatnode backup to call this endpoint", err)
 	}
 	return p, nil
 }
@@ -136,7 +136,7 @@ func (b Backups) with(p tail.Progress, now time.Time) Backups {
 func (a *admin) backupProgress(r *http.Request) (any, error) {
 	text, err := io.ReadAll(r.Body)
 	if err != nil {
-		return nil, chat.E("backup", chat.Invalid, "the request cannot be read", err)
+		return nil, chat.E("backup", chat.Invalid, "cannot read the request body", err)
 	}
 	p, err := decodeProgress(text)
 	if err != nil {
@@ -158,7 +158,7 @@ func (a *admin) backupProgress(r *http.Request) (any, error) {
 		}
 	}
 	if len(told) == 0 {
-		return nil, chat.E("backup", chat.Unavailable, "no node has taken note of the backup", err)
+		return nil, chat.E("backup", chat.Unavailable, "no node recorded the progress of the backup: check chatnode status", err)
 	}
 	return map[string]any{"told": told}, nil
 }

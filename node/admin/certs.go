@@ -87,14 +87,14 @@ func (a *admin) rotateAuthority(r *http.Request) (any, error) {
 	case err != nil:
 		return nil, err
 	case m.Trust.Mode == shard.TLSOff:
-		return nil, chat.E("certs", chat.Conflict, "the cluster has no authority: chatnode certs enable makes one", nil)
+		return nil, chat.E("certs", chat.Conflict, "the cluster has no certificate authority to rotate: create one with chatnode certs enable", nil)
 	}
 	return a.addAuthority(r, m)
 }
 
 func (a *admin) trustToChange(ctx context.Context) (*shard.Map, error) {
 	if a.OwnCertificates {
-		return nil, chat.E("certs", chat.Conflict, "the nodes have certificates of yours (tls.peer_cert): replace their files instead", nil)
+		return nil, chat.E("certs", chat.Conflict, "the nodes use certificates that you supplied (tls.peer_cert): replace those files instead", nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
@@ -111,6 +111,6 @@ func (a *admin) addAuthority(r *http.Request, m *shard.Map) (any, error) {
 	if err := a.propose(r.Context(), rec, meta.AddAuthority{From: m.Trust.Version, Authority: authority}); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("the cluster moves to a new authority", "authority", name)
+	a.by(r).Info("switching the cluster to a new certificate authority", "authority", name)
 	return CertificatesChange{m.Trust.Version + 1}, nil
 }

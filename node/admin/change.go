@@ -19,7 +19,7 @@ type TransferRequest struct {
 func (a *admin) transfer(r *http.Request) (any, error) {
 	var req TransferRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil {
-		return nil, chat.E("transfer", chat.Invalid, `want {"group": NUMBER, "to": "NODE"}`, err)
+		return nil, chat.E("transfer", chat.Invalid, `the body must be {"group": NUMBER, "to": "NODE"}`, err)
 	}
 	m, err := a.known("transfer")
 	if err != nil {
@@ -27,17 +27,17 @@ func (a *admin) transfer(r *http.Request) (any, error) {
 	}
 	group, ok := m.Group(req.Group)
 	if !ok {
-		return nil, chat.E("transfer", chat.NotFound, "no such group", nil)
+		return nil, chat.E("transfer", chat.NotFound, "no such Raft group: chatnode groups lists them", nil)
 	}
 	if !group.Has(req.To) {
-		return nil, chat.E("transfer", chat.NotMember, "that node holds no replica of the group", nil)
+		return nil, chat.E("transfer", chat.NotMember, "the target node has no replica of this Raft group: chatnode groups lists the replicas", nil)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()
 	if err := a.moveLeader(ctx, req.Group, req.To); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("a leadership was handed over", "group", uint32(req.Group), "to", string(req.To))
+	a.by(r).Info("transferred leadership of a Raft group", "group", uint32(req.Group), "to", string(req.To))
 	return req, nil
 }
 
@@ -45,7 +45,7 @@ func (a *admin) transfer(r *http.Request) (any, error) {
 func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID) error {
 	leader, ok := a.Router.GroupLeader(g)
 	if !ok {
-		return chat.E("transfer", chat.NotLeader, "nobody leads the group now", nil)
+		return chat.E("transfer", chat.NotLeader, "the Raft group currently has no leader: check chatnode status", nil)
 	}
 	if leader == to {
 		return a.leads(ctx, g, to)
@@ -58,14 +58,14 @@ func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID
 func (a *admin) leads(ctx context.Context, g shard.GroupID, id shard.NodeID) error {
 	s, err := a.Cluster.Status(ctx, id)
 	if err != nil {
-		return chat.E("transfer", chat.Unavailable, "the node does not answer", err)
+		return chat.E("transfer", chat.Unavailable, "the node is unreachable: check chatnode status", err)
 	}
 	for i := range s.Groups {
 		if st := &s.Groups[i]; st.Group == g && (st.Leads || st.Changing) {
 			return nil
 		}
 	}
-	return chat.E("transfer", chat.NotLeader, "nobody leads the group now", nil)
+	return chat.E("transfer", chat.NotLeader, "the Raft group currently has no leader: check chatnode status", nil)
 }
 
 // RemoveRequest asks for the end of a node's membership.
@@ -78,11 +78,11 @@ type RemoveRequest struct {
 func (a *admin) remove(r *http.Request) (any, error) {
 	var req RemoveRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Node == "" {
-		return nil, chat.E("remove", chat.Invalid, `want {"node": "NODE"}`, err)
+		return nil, chat.E("remove", chat.Invalid, `the body must be {"node": "NODE"}`, err)
 	}
 	if err := a.propose(r.Context(), recordOf(r), meta.SetNodeState{ID: req.Node, State: shard.Leaving}); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("a node is being removed", "node", string(req.Node))
+	a.by(r).Info("removing a node from the cluster", "node", string(req.Node))
 	return req, nil
 }

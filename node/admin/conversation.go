@@ -33,7 +33,7 @@ const ConversationPath = "/v1/admin/conversations"
 func (a *admin) conversation(r *http.Request) (any, error) {
 	id := chat.ConvID(strings.TrimPrefix(r.URL.Path, ConversationPath+"/"))
 	if !chat.ValidConvID(id) {
-		return nil, chat.E("conversation", chat.Invalid, "want "+ConversationPath+"/ID", nil)
+		return nil, chat.E("conversation", chat.Invalid, "invalid conversation ID: the path must be "+ConversationPath+"/ID", nil)
 	}
 	m, err := a.known("conversation")
 	if err != nil {
@@ -43,7 +43,7 @@ func (a *admin) conversation(r *http.Request) (any, error) {
 	defer cancel()
 	first, err := router.Ask(ctx, a.Router, reads.Query{Conv: id, All: true, Mode: reads.After, Limit: 1})
 	if err == nil && len(first.Entries) == 0 {
-		err = chat.E("conversation", chat.NotFound, "there is no such conversation", nil)
+		err = chat.E("conversation", chat.NotFound, "no such conversation", nil)
 	}
 	if err != nil {
 		return nil, err

@@ -69,13 +69,13 @@ func (c *Copies) Position(ctx context.Context, g shard.GroupID) (uint64, error) 
 // Copy implements [peer.Copies].
 func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.Writer) error {
 	if c.Reserve.Full() {
-		return chat.E("copy", chat.DiskFull, fmt.Sprintf("the disk of node %s is below its reserve", c.Self), nil)
+		return chat.E("copy", chat.DiskFull, fmt.Sprintf("node %s has less free disk space than storage.reserve_bytes: free some space and retry", c.Self), nil)
 	}
 	select {
 	case c.place <- struct{}{}:
 		defer func() { <-c.place }()
 	default:
-		return chat.E("copy", chat.Busy, fmt.Sprintf("node %s is at another backup", c.Self), nil)
+		return chat.E("copy", chat.Busy, fmt.Sprintf("node %s is busy with another backup: try again later", c.Self), nil)
 	}
 	if c.ctx.Err() != nil {
 		return errCopyStops
@@ -110,7 +110,7 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 	return errors.Join(err, snap.Close())
 }
 
-var errCopyStops = chat.E("copy", chat.ShuttingDn, "the node stops", nil)
+var errCopyStops = chat.E("copy", chat.ShuttingDn, "the node is shutting down", nil)
 
 // Collect writes the copy of a group that any node of the cluster gives: a follower, if one
 // can, since the leader has most to do. What it shows was acknowledged before the call, or
@@ -142,24 +142,24 @@ func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, rel
 		if err == nil || began || ctx.Err() != nil {
 			return err
 		}
-		c.Logger.DebugContext(ctx, "a replica gives no copy", "group", uint32(g), "node", id, "err", err)
+		c.Logger.DebugContext(ctx, "failed to get a backup snapshot from a replica", "group", uint32(g), "node", id, "err", err)
 	}
 	return err
 }
 
 func errNoReplica(g shard.GroupID) error {
-	return chat.E("copy", chat.Unavailable, fmt.Sprintf("no replica of group %d answers", g), nil)
+	return chat.E("copy", chat.Unavailable, fmt.Sprintf("no replica of Raft group %d is reachable: check chatnode status", g), nil)
 }
 
 // locate finds the replicas to ask, and the entry that one needs to show all that was acknowledged before the call.
 func (c *Copies) locate(ctx context.Context, g shard.GroupID) (sources []shard.NodeID, position uint64, err error) {
 	group, ok := c.Router.Map().Group(g)
 	if !ok || g == shard.Meta {
-		return nil, 0, chat.E("copy", chat.NotFound, fmt.Sprintf("there is no group %d of conversations", g), nil)
+		return nil, 0, chat.E("copy", chat.NotFound, fmt.Sprintf("Raft group %d does not exist or does not store conversations", g), nil)
 	}
 	leader, ok := c.Router.GroupLeader(g)
 	if !ok {
-		return nil, 0, chat.E("copy", chat.NotLeader, fmt.Sprintf("nobody leads group %d now", g), nil)
+		return nil, 0, chat.E("copy", chat.NotLeader, fmt.Sprintf("Raft group %d currently has no leader: check chatnode status", g), nil)
 	}
 	position, err = c.position(ctx, leader, g)
 	return c.sources(group, leader), position, err

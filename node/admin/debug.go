@@ -46,7 +46,8 @@ func (a *admin) debug(r *http.Request) (any, error) {
 		return nil, err
 	}
 	if !slices.Contains(DebugParts(), part) || seconds > int64(ProfileMax/time.Second) {
-		return nil, chat.E("debug", chat.Invalid, fmt.Sprintf("want a part of %s, and at most %v", strings.Join(DebugParts(), ", "), ProfileMax), nil)
+		return nil, chat.E("debug", chat.Invalid, fmt.Sprintf("the debug part must be one of %s, "+
+			"and a profile may last at most %v", strings.Join(DebugParts(), ", "), ProfileMax), nil)
 	}
 	if node == "" || node == a.Self {
 		return a.Past.debug(r.Context(), part, seconds)
@@ -55,7 +56,7 @@ func (a *admin) debug(r *http.Request) (any, error) {
 	defer cancel()
 	b, err := a.Recall(ctx, node, recallDebug+part, seconds)
 	if code := chat.CodeOf(err); err != nil && code != chat.UnknownType && code != chat.Conflict {
-		err = chat.E("debug", chat.Unavailable, fmt.Sprintf("node %s does not answer", node), err)
+		err = chat.E("debug", chat.Unavailable, fmt.Sprintf("node %s is unreachable", node), err)
 	}
 	return json.RawMessage(b), err
 }
@@ -74,12 +75,12 @@ func (p History) debug(ctx context.Context, part string, seconds int64) (DebugAn
 		err = pprof.Lookup(strings.TrimSuffix(part, ".pprof")).WriteTo(&out, 0)
 	case "cpu.pprof":
 		if err := pprof.StartCPUProfile(&out); err != nil {
-			return DebugAnswer{}, chat.E("debug", chat.Conflict, "somebody else profiles this process now", err)
+			return DebugAnswer{}, chat.E("debug", chat.Conflict, "another CPU profile of this process is in progress: try again later", err)
 		}
 		mono.Sleep(ctx, min(time.Duration(seconds)*time.Second, ProfileMax))
 		pprof.StopCPUProfile()
 	default:
-		err = chat.E("debug", chat.UnknownType, "this version does not have this part", nil)
+		err = chat.E("debug", chat.UnknownType, "this node's version does not support the requested debug part", nil)
 	}
 	return DebugAnswer{out.Bytes()}, err
 }

@@ -25,11 +25,11 @@ func (a *admin) drain(r *http.Request) (any, error) {
 	err := json.NewDecoder(r.Body).Decode(&req)
 	switch {
 	case err != nil:
-		return nil, chat.E("drain", chat.Invalid, `want {"node": "NODE", "over_ms": NUMBER, "off": false}`, err)
+		return nil, chat.E("drain", chat.Invalid, `the body must be {"node": "NODE", "over_ms": NUMBER, "off": false}`, err)
 	case req.OverMS < 0 || req.OverMS > drainMax.Milliseconds():
-		return nil, chat.E("drain", chat.Invalid, fmt.Sprintf("over_ms: want 0 to %d, which is a day", drainMax.Milliseconds()), nil)
+		return nil, chat.E("drain", chat.Invalid, fmt.Sprintf("over_ms must be between 0 and %d (one day)", drainMax.Milliseconds()), nil)
 	case req.Node != "" && req.Node != a.Self:
-		return nil, chat.E("drain", chat.Conflict, fmt.Sprintf("this is %s: ask %s itself", a.Self, req.Node), nil)
+		return nil, chat.E("drain", chat.Conflict, fmt.Sprintf("this request reached %s: send it directly to %s, the process to drain", a.Self, req.Node), nil)
 	case req.Off:
 		a.Resume()
 	default:

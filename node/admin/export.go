@@ -18,7 +18,7 @@ const exportBufferBytes = 32 << 10
 func (a *admin) export(w http.ResponseWriter, r *http.Request) error {
 	conv, user := chat.ConvID(r.URL.Query().Get("conv")), chat.UserID(r.URL.Query().Get("user"))
 	if (conv == "") == (user == "") {
-		return chat.E("export", chat.Invalid, "want "+ExportPath+"?conv=ID or ?user=ID", nil)
+		return chat.E("export", chat.Invalid, "specify either a conversation or a user: "+ExportPath+"?conv=ID or ?user=ID", nil)
 	}
 	m, err := a.known("export")
 	if err != nil {
@@ -52,9 +52,9 @@ func (a *admin) export(w http.ResponseWriter, r *http.Request) error {
 	}
 	switch {
 	case err == nil:
-		a.by(r).Info("an export was made", "conv", string(conv), "user", string(user), "entries", s.Entries, "sha256", s.SHA256)
+		a.by(r).Info("export completed", "conv", string(conv), "user", string(user), "entries", s.Entries, "sha256", s.SHA256)
 	case began:
-		a.by(r).Warn("an export broke off", "conv", string(conv), "user", string(user), "err", err)
+		a.by(r).Warn("export failed before it was complete", "conv", string(conv), "user", string(user), "err", err)
 		panic(http.ErrAbortHandler)
 	}
 	return err

@@ -78,7 +78,8 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 	return func(r *http.Request) (any, error) {
 		var c groupsChange
 		if err := json.NewDecoder(r.Body).Decode(&c.GroupsRequest); err != nil && r.ContentLength != 0 {
-			return nil, chat.E("groups", chat.Invalid, `want an object with some of "count": NUMBER, "conv": "ID", "slot": NUMBER, "to": NUMBER`, err)
+			return nil, chat.E("groups", chat.Invalid,
+				`the body must be a JSON object with any of "count": NUMBER, "conv": "ID", "slot": NUMBER, "to": NUMBER`, err)
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 		defer cancel()
@@ -87,7 +88,7 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 			return nil, err
 		}
 		if fsm.Level(c.m.Level) < fsm.LevelOf(fsm.TagAddGroups) {
-			return nil, chat.E("groups", chat.Busy, "adding groups and moving slots need level 3: chatnode upgrade says how the cluster gets there", nil)
+			return nil, chat.E("groups", chat.Busy, "adding Raft groups and moving slots require feature level 3: run chatnode upgrade to see how to enable it", nil)
 		}
 		cmds, err := verb(ctx, &c)
 		if err == nil {
@@ -98,7 +99,7 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 		}
 		m, err := router.Ask(ctx, a.Router, meta.MapQuery{})
 		if err != nil {
-			return nil, chat.E("groups", chat.Unavailable, "it has begun, and no more is known: do not repeat it before you have looked at chatnode status", err)
+			return nil, chat.E("groups", chat.Unavailable, "the change was accepted, but its result could not be read: check chatnode status before you retry", err)
 		}
 		for own := a.Map(); own != nil && own.Epoch < m.Epoch && mono.Sleep(ctx, levelPoll); own = a.Map() { // so that its status shows the change
 		}
@@ -129,14 +130,14 @@ func (a *admin) proposeAll(ctx context.Context, rec meta.Record, cmds []fsm.Comm
 func (a *admin) founders(ctx context.Context, m *shard.Map, count int) ([][]shard.NodeID, error) {
 	if have := len(m.Groups) - 1; count < 1 || count > shard.GroupsMax-have {
 		return nil, chat.E("add groups", chat.Invalid, fmt.Sprintf(
-			"cannot add %d: a cluster has at most %d groups, and this one has %d", count, shard.GroupsMax, have), nil)
+			"cannot add %d Raft groups: the maximum is %d, and the cluster already has %d", count, shard.GroupsMax, have), nil)
 	}
 	return placement.Founders(viewOf(m, a.ask(ctx, m)), a.rules(), count)
 }
 
 func (a *admin) addGroups(ctx context.Context, c *groupsChange) ([]fsm.Command, error) {
 	if c.Count < 1 {
-		return nil, chat.E("add groups", chat.Invalid, `want {"count": NUMBER}, at least 1`, nil)
+		return nil, chat.E("add groups", chat.Invalid, `the body must be {"count": NUMBER} with a count of at least 1`, nil)
 	}
 	all, err := a.founders(ctx, c.m, c.Count)
 	c.group = shard.GroupID(len(c.m.Groups))
@@ -151,17 +152,17 @@ func (a *admin) addGroups(ctx context.Context, c *groupsChange) ([]fsm.Command, 
 func (a *admin) findSlot(ctx context.Context, c *groupsChange) error {
 	switch {
 	case (c.Conv == "") == (c.Slot == nil):
-		return chat.E("groups", chat.Invalid, `want either "conv" or "slot"`, nil)
+		return chat.E("groups", chat.Invalid, `specify exactly one of "conv" and "slot"`, nil)
 	case c.Slot != nil && *c.Slot >= shard.Slots:
-		return chat.E("groups", chat.Invalid, fmt.Sprintf("slots have the numbers 0 to %d", shard.Slots-1), nil)
+		return chat.E("groups", chat.Invalid, fmt.Sprintf("the slot number must be between 0 and %d", shard.Slots-1), nil)
 	case c.Slot != nil:
 		return nil
 	case !chat.ValidConvID(c.Conv):
-		return chat.E("groups", chat.Invalid, "that is not the id of a conversation", nil)
+		return chat.E("groups", chat.Invalid, "invalid conversation ID", nil)
 	}
 	first, err := router.Ask(ctx, a.Router, reads.Query{Conv: c.Conv, All: true, Mode: reads.After, Limit: 1})
 	if err == nil && len(first.Entries) == 0 || chat.CodeOf(err) == chat.NotFound {
-		err = chat.E("groups", chat.NotFound, "there is no such conversation", nil)
+		err = chat.E("groups", chat.NotFound, "no such conversation", nil)
 	}
 	c.Slot = new(shard.SlotOf(string(c.Conv)))
 	return err
@@ -207,7 +208,7 @@ func (a *admin) release(ctx context.Context, c *groupsChange) ([]fsm.Command, er
 	}
 	var ok bool
 	if c.group, ok = c.m.Balance.GroupFor(*c.Slot); !ok {
-		return nil, chat.E("release", chat.NotFound, fmt.Sprintf("no group is reserved for slot %d", *c.Slot), nil)
+		return nil, chat.E("release", chat.NotFound, fmt.Sprintf("no Raft group is reserved for slot %d", *c.Slot), nil)
 	}
 	return []fsm.Command{meta.Release{Slot: *c.Slot}}, nil
 }
@@ -225,29 +226,29 @@ func (a *admin) moveSlots(ctx context.Context, c *groupsChange) ([]fsm.Command, 
 	kept, reserved := c.m.Balance.SlotFor(c.To)
 	switch {
 	case c.Count < 0 || count > MoveSlotsMax || int(first)+count > shard.Slots:
-		return refuse(chat.Invalid, "a move takes 1 to %d of the slots 0 to %d", MoveSlotsMax, shard.Slots-1)
+		return refuse(chat.Invalid, "a move must include 1 to %d slots, with numbers between 0 and %d", MoveSlotsMax, shard.Slots-1)
 	case !known || c.To == shard.Meta:
-		return refuse(chat.NotFound, "the groups of conversations have the numbers 1 to %d", len(c.m.Groups)-1)
+		return refuse(chat.NotFound, "the target Raft group must be between 1 and %d", len(c.m.Groups)-1)
 	case reserved:
-		return refuse(chat.Conflict, "group %d is reserved for slot %d", c.To, kept)
+		return refuse(chat.Conflict, "Raft group %d is reserved for slot %d: choose another target", c.To, kept)
 	case cmd.From == c.To:
-		return refuse(chat.Conflict, "slot %d is in group %d already", first, c.To)
+		return refuse(chat.Conflict, "slot %d is already in Raft group %d", first, c.To)
 	}
 	v := viewOf(c.m, a.ask(ctx, c.m))
 	w := placement.Weigh(v)
 	var bytes int64
 	for s := first; s < first+shard.Slot(count); s++ {
 		if _, reserved := c.m.Balance.GroupFor(s); reserved {
-			return refuse(chat.Conflict, "slot %d has a group of its own: release it first", s)
+			return refuse(chat.Conflict, "slot %d has a dedicated Raft group: run chatnode groups release first", s)
 		}
 		if c.m.GroupOf(s) != cmd.From {
-			return refuse(chat.Conflict, "the slots of a move must be in one group, and %d is not where %d is", s, first)
+			return refuse(chat.Conflict, "all slots of a move must be in the same Raft group, but slots %d and %d are not", s, first)
 		}
 		cmd.Slots.Add(s)
 		bytes += w.Bytes(s)
 	}
 	if why := placement.Obstacle(v, a.rules(), cmd.From, c.To, bytes); why != "" {
-		return refuse(chat.Busy, "no move begins while %s", why)
+		return refuse(chat.Busy, "cannot start a slot move while %s", why)
 	}
 	c.group = c.To
 	return []fsm.Command{cmd}, nil

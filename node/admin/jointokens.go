@@ -48,12 +48,12 @@ func (a *admin) joinToken(r *http.Request) (any, error) {
 	err := json.NewDecoder(r.Body).Decode(&req)
 	hash, malformed := tokenHash(req.Hash)
 	if err != nil || malformed != nil {
-		return nil, chat.E("join-token", chat.Invalid, `want {"hash": "64 HEXADECIMAL DIGITS"}`, errors.Join(err, malformed))
+		return nil, chat.E("join-token", chat.Invalid, `the body must be {"hash": "64 HEXADECIMAL DIGITS"}`, errors.Join(err, malformed))
 	}
 	if err := a.propose(r.Context(), about(r, hash), meta.SetToken{Token: hash}); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("the join token was replaced")
+	a.by(r).Info("rotated the join token")
 	return req, nil
 }
 
@@ -69,31 +69,31 @@ func (a *admin) createToken(r *http.Request) (any, error) {
 	err := json.NewDecoder(r.Body).Decode(&req)
 	hash, malformed := tokenHash(req.Hash)
 	if err != nil || malformed != nil || req.TTLSeconds <= 0 {
-		return nil, chat.E("join-token", chat.Invalid, `want {"hash": "64 HEXADECIMAL DIGITS", "ttl_seconds": NUMBER}`, errors.Join(err, malformed))
+		return nil, chat.E("join-token", chat.Invalid, `the body must be {"hash": "64 HEXADECIMAL DIGITS", "ttl_seconds": NUMBER}`, errors.Join(err, malformed))
 	}
 	if err := a.propose(r.Context(), about(r, hash), meta.CreateToken{Token: hash, LifeMS: int64(req.TTLSeconds) * 1000, For: req.Node}); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("a join token was made", "id", hash.ID(), "for", string(req.Node))
+	a.by(r).Info("created a single-use join token", "id", hash.ID(), "for", string(req.Node))
 	return req, nil
 }
 
 func (a *admin) revokeToken(r *http.Request) (any, error) {
 	var req RevokeTokenRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.ID == "" {
-		return nil, chat.E("join-token", chat.Invalid, `want {"id": "ID"}`, err)
+		return nil, chat.E("join-token", chat.Invalid, `the body must be {"id": "ID"}`, err)
 	}
 	if len(req.ID) != len(meta.TokenHash{}.ID()) { // perhaps the token itself, which must not be recorded
-		return nil, chat.E("join-token", chat.Invalid, "that is no id of a join token: chatnode join-token list shows them", nil)
+		return nil, chat.E("join-token", chat.Invalid, "invalid join token ID: chatnode join-token list shows the IDs", nil)
 	}
 	if err := a.propose(r.Context(), recordOf(r), meta.RevokeToken{ID: req.ID}); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("a join token was revoked", "id", req.ID)
+	a.by(r).Info("revoked a join token", "id", req.ID)
 	return req, nil
 }
 
 func (a *admin) joinTokens(r *http.Request) (any, error) {
-	all, err := askMeta(r.Context(), a, "a one-use join token", meta.TokensQuery{})
+	all, err := askMeta(r.Context(), a, "a single-use join token", meta.TokensQuery{})
 	return JoinTokens{append([]meta.Token{}, all...)}, err
 }

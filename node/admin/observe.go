@@ -29,7 +29,7 @@ func (a *admin) observe(r *http.Request) (any, error) {
 	err := json.NewDecoder(r.Body).Decode(&req)
 	switch {
 	case err != nil || (req.User == "") == (req.Refresh == ""):
-		err = chat.E("observe", chat.Invalid, `want {"user": "NAME", "password": "…"} or {"refresh_token": "…"}`, err)
+		err = chat.E("observe", chat.Invalid, `the body must be {"user": "NAME", "password": "…"} or {"refresh_token": "…"}`, err)
 	case req.Refresh != "":
 		out.Pass, err = a.Accounts.PassBySession(r.Context(), req.Refresh, a.trust)
 	default:
@@ -57,7 +57,8 @@ func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 		}
 	}
 	if !current {
-		return chat.E("observe", chat.Unavailable, "no copy of this account is known to be current: try another node, or use a token", nil)
+		return chat.E("observe", chat.Unavailable,
+			"cannot verify the account because no up-to-date replica is available: try another node, or use an admin token", nil)
 	}
 	return nil
 }

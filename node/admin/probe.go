@@ -20,7 +20,7 @@ type ProbeRequest struct {
 func (a *admin) probe(r *http.Request) (any, error) {
 	var req ProbeRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) {
-		return nil, chat.E("probe", chat.Invalid, `want {"conv": "ID"}`, err)
+		return nil, chat.E("probe", chat.Invalid, `the body must be {"conv": "ID"}`, err)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()

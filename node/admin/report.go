@@ -80,6 +80,9 @@ type GroupReport struct {
 	Rate        float64     `json:"rate"`                   // commands a second
 	StoredBytes int64       `json:"stored_bytes"`           // of its histories in a disk's tables
 	ReservedFor *shard.Slot `json:"reserved_for,omitempty"` // it takes no other slot
+
+	// CatchingUp lists the nodes whose replicas are expected to become voters and have not been promoted yet.
+	CatchingUp []shard.NodeID `json:"catching_up,omitempty"`
 }
 
 // ClusterReport is the whole cluster as one node gathered it.
@@ -127,14 +130,16 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 			out.worsen(Degraded, "node %s does not answer", n.Node)
 		}
 		if n.FilesLost > 0 {
-			out.worsen(Degraded, "node %s lacks %d files or previews that no other replica has: restore them, or delete their messages", n.Node, n.FilesLost)
+			out.worsen(Degraded,
+				"node %s is missing %d attachments or previews that no other replica has: restore them from a backup, or delete their messages", n.Node, n.FilesLost)
 		}
 		if n.DiskFull {
-			out.worsen(Degraded, "node %s has less free space than its reserve: groups that it leads take no appends (disk_full)", n.Node)
+			out.worsen(Degraded,
+				"node %s has less free disk space than storage.reserve_bytes, so the Raft groups that it leads reject new messages (disk_full): free some space", n.Node)
 		}
 		for _, g := range answers[n.Node].status.Groups {
 			if g.Damaged != "" {
-				out.worsen(Degraded, "the replica of group %d on node %s is damaged (%s): it is copied anew when a majority of sound ones runs",
+				out.worsen(Degraded, "the replica of Raft group %d on node %s is corrupt (%s): it is rebuilt automatically when a majority of intact replicas is running",
 					g.Group, n.Node, g.Damaged)
 			}
 		}
@@ -186,14 +191,15 @@ func (r *ClusterReport) judge(g *GroupReport, wanted int) {
 	}
 	switch {
 	case g.Leader == "" && g.Slots == 0 && g.Group != shard.Meta:
-		r.worsen(Degraded, "group %d, which has no slots, has no leader", g.Group)
+		r.worsen(Degraded, "Raft group %d has no leader, but it owns no slots, so clients are not affected", g.Group)
 	case g.Leader == "":
-		r.worsen(Down, "group %d has no leader", g.Group)
+		r.worsen(Down, "Raft group %d has no leader", g.Group)
 	case reached < voters:
-		r.worsen(Degraded, "group %d has %d of %d voting replicas", g.Group, reached, voters)
+		r.worsen(Degraded, "Raft group %d has only %d of %d voting replicas available", g.Group, reached, voters)
 	case len(waiting) > copies-voters:
 		for _, p := range waiting {
-			r.worsen(Degraded, "the replica of group %d on node %s has no vote yet", g.Group, p.Node)
+			g.CatchingUp = append(g.CatchingUp, p.Node)
+			r.worsen(Degraded, "the replica of Raft group %d on node %s is still catching up and cannot vote yet", g.Group, p.Node)
 		}
 	}
 }

@@ -70,12 +70,12 @@ func TestMergeJudgesHealth(t *testing.T) {
 			"a": status("a", leads(0, "a", "b", "c"), follows(1, 10)),
 			"b": status("b", follows(0, 10), leads(1, "a", "b")),
 			"c": status("c", follows(0, 10), follows(1, 10)),
-		}, Degraded, "b", 0, "group 1 has 2 of 3 voting replicas"},
+		}, Degraded, "b", 0, "group 1 has only 2 of 3 voting replicas"},
 		{"members are changing", three, map[shard.NodeID]answer{
 			"a": status("a", leads(0, "a", "b", "c"), follows(1, 10)),
 			"b": status("b", follows(0, 10), changing),
 			"c": status("c", follows(0, 10), follows(1, 10)),
-		}, Degraded, "b", 0, "group 1 has 2 of 3 voting replicas"},
+		}, Degraded, "b", 0, "group 1 has only 2 of 3 voting replicas"},
 		{"no leader", three, map[shard.NodeID]answer{
 			"a": status("a", leads(0, "a", "b", "c"), follows(1, 10)), "b": down, "c": down,
 		}, Down, "", 0, "group 1 has no leader"},
@@ -86,20 +86,20 @@ func TestMergeJudgesHealth(t *testing.T) {
 			"a": status("a", leads(0, "a", "b", "c"), follows(1, 10)),
 			"b": full,
 			"c": status("c", follows(0, 10), follows(1, 10)),
-		}, Degraded, "b", 0, "node b has less free space than its reserve"},
+		}, Degraded, "b", 0, "node b has less free disk space than storage.reserve_bytes"},
 		{"one replica more than wanted has no vote yet", testMap(t, "a", "b", "c", "d"), map[shard.NodeID]answer{
 			"a": status("a", leads(0, "a", "b", "c", "d"), follows(1, 10)),
 			"b": status("b", follows(0, 10), leads(1, "a", "b", "c")),
 			"c": status("c", follows(0, 10), follows(1, 10)),
 			"d": status("d", follows(0, 10), follows(1, 10)),
-		}, Degraded, "b", 0, "the replica of group 1 on node d has no vote yet"},
+		}, Degraded, "b", 0, "the replica of Raft group 1 on node d is still catching up"},
 		{"the meta group wants five", testMap(t, "a", "b", "c", "d", "e"), map[shard.NodeID]answer{
 			"a": status("a", leads(0, "a", "b", "c"), follows(1, 10)),
 			"b": status("b", follows(0, 10), leads(1, "a", "b", "c", "d", "e")),
 			"c": status("c", follows(0, 10), follows(1, 10)),
 			"d": status("d", follows(0, 10), follows(1, 10)),
 			"e": status("e", follows(0, 10), follows(1, 10)),
-		}, Degraded, "b", 0, "group 0 has 3 of 5 voting replicas"},
+		}, Degraded, "b", 0, "group 0 has only 3 of 5 voting replicas"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -30,11 +30,11 @@ func permitted(r *http.Request, p auth.Principal) error {
 	case p.Has(need):
 		return nil
 	case p.Roles == 0:
-		why = "the token has no admin scope (chatnode token --admin makes one that has)"
+		why = "the token has no admin scope: create an admin token with chatnode token --admin"
 	case need == 0:
-		why = fmt.Sprintf("this needs a full administrator, and the token has only %s", p.Roles.Scope())
+		why = fmt.Sprintf("this operation requires full administrator rights, but the token has only %s", p.Roles.Scope())
 	default:
-		why = fmt.Sprintf("this needs the role %s, and the token has only %s", need.Scope(), p.Roles.Scope())
+		why = fmt.Sprintf("this operation requires the role %s, but the token has only %s", need.Scope(), p.Roles.Scope())
 	}
 	return chat.E("control", chat.Forbidden, why, nil)
 }

@@ -148,7 +148,7 @@ func (a *admin) fail(w http.ResponseWriter, r *http.Request, err error) {
 	p.NoToken = auth.Bearer(r.Header.Get("Authorization")) == ""
 	p.RequestID = w.Header().Get("X-Request-Id")
 	if p.Code == chat.Internal {
-		a.Logger.Error("control request failed", "err", err, "request_id", p.RequestID)
+		a.Logger.Error("admin request failed", "err", err, "request_id", p.RequestID)
 	}
 	p.SetHeaders(w.Header().Set)
 	w.WriteHeader(p.Status)
@@ -220,5 +220,5 @@ func (a *admin) known(op string) (*shard.Map, error) {
 	if m := a.Map(); m != nil {
 		return m, nil
 	}
-	return nil, chat.E(op, chat.Unavailable, "this node does not know the cluster yet", nil)
+	return nil, chat.E(op, chat.Unavailable, "this node has not loaded the cluster metadata yet: try again shortly", nil)
 }

@@ -62,7 +62,7 @@ func (s *Samples) Run(ctx context.Context) {
 func (s *Samples) take(now time.Time) {
 	families, err := s.metrics.Gather()
 	if err != nil {
-		s.log.Debug("metrics are incomplete", "err", err)
+		s.log.Debug("failed to collect some metrics", "err", err)
 	}
 	tick := now.Round(SampleEvery).UnixMilli() / SampleEvery.Milliseconds()
 	s.mu.Lock()

@@ -40,12 +40,13 @@ func (r *ClusterReport) compareSecrets() {
 	var parts []string
 	refused := false
 	for _, key := range keys {
-		parts = append(parts, fmt.Sprintf("key id %s on %s", key, strings.Join(signers[key], ", ")))
+		parts = append(parts, fmt.Sprintf("key ID %s on %s", key, strings.Join(signers[key], ", ")))
 		refused = refused || slices.ContainsFunc(all, func(s signer) bool { return !slices.Contains(s.keys, key) })
 	}
 	if refused {
-		r.worsen(Degraded, "the token secret or auth.audience differs, so users are refused by some nodes: %s", strings.Join(parts, "; "))
+		r.worsen(Degraded, "nodes have different values of auth.secret or auth.audience, so some nodes reject valid tokens; "+
+			"use the same values on all nodes: %s", strings.Join(parts, "; "))
 	} else {
-		r.Hints = append(r.Hints, "the token secret is being replaced, and all nodes take both: "+strings.Join(parts, "; "))
+		r.Hints = append(r.Hints, "a rotation of the token secret is in progress, and all nodes accept both secrets: "+strings.Join(parts, "; "))
 	}
 }

@@ -9,15 +9,15 @@ import (
 
 func TestSecretsAreCompared(t *testing.T) {
 	for _, tt := range []struct {
-		name, n1, n2, front string // key ids
+		name, n1, n2, front string // key IDs
 		health              Health
 		said                string
 	}{
 		{"the same", "aa", "aa bb", "aa", Healthy, ""},
 		{"a released version", "aa", "", "aa", Healthy, ""},
-		{"a node", "aa", "bb", "aa", Degraded, "key id bb on n2; key id aa on n1, f1"},
-		{"a front-end", "aa", "aa", "bb aa", Degraded, "key id bb on f1; key id aa on n1, n2"},
-		{"being replaced", "bb aa", "aa bb", "aa bb", Healthy, "all nodes take both: key id bb on n1; key id aa on n2, f1"},
+		{"a node", "aa", "bb", "aa", Degraded, "key ID bb on n2; key ID aa on n1, f1"},
+		{"a front-end", "aa", "aa", "bb aa", Degraded, "key ID bb on f1; key ID aa on n1, n2"},
+		{"being replaced", "bb aa", "aa bb", "aa bb", Healthy, "all nodes accept both secrets: key ID bb on n1; key ID aa on n2, f1"},
 	} {
 		r := ClusterReport{
 			Health:    Healthy,

@@ -43,7 +43,7 @@ func (p History) Recall(kind string, arg int64) ([]byte, error) {
 		}
 		return json.Marshal(answer)
 	}
-	return nil, chat.E("recall", chat.UnknownType, "this version remembers nothing of the kind", nil)
+	return nil, chat.E("recall", chat.UnknownType, "this node's version does not record the requested kind of monitoring data", nil)
 }
 
 // recalled is what a node answered, decoded.
@@ -77,7 +77,7 @@ func number(r *http.Request, name string, absent int64) (int64, error) {
 	}
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n < 0 {
-		return 0, chat.E("control", chat.Invalid, name+" is no number", err)
+		return 0, chat.E("control", chat.Invalid, name+" must be a non-negative integer", err)
 	}
 	return n, nil
 }
@@ -150,7 +150,7 @@ type SeriesReport struct {
 func (a *admin) series(r *http.Request) (any, error) {
 	hours, err := number(r, "hours", spans[0])
 	if err == nil && !slices.Contains(spans, hours) {
-		err = chat.E("series", chat.Invalid, "hours is 1, 6 or 24", nil)
+		err = chat.E("series", chat.Invalid, "hours must be 1, 6 or 24", nil)
 	}
 	if err != nil {
 		return nil, err

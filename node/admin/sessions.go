@@ -49,7 +49,7 @@ func (a *admin) makeAdmin(r *http.Request, req UserRequest) (any, error) {
 	case roles == 0:
 		return UserAnswer{User: req.User, Admin: req.Admin}, a.Accounts.MakeAdmin(r.Context(), req.User, req.Admin)
 	case req.Admin:
-		return nil, chat.E("user", chat.Invalid, "give either admin or roles: a full administrator has all roles", nil)
+		return nil, chat.E("user", chat.Invalid, "set either admin or roles, not both: a full administrator already has all roles", nil)
 	}
 	return UserAnswer{User: req.User, Roles: roles.Names()}, a.Accounts.SetRoles(r.Context(), req.User, roles)
 }

@@ -85,7 +85,7 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 		out.Moves = append(out.Moves, moveReport(&m.Moves[i], r.Groups[m.Moves[i].From].Leader, answers, w))
 	}
 	if out.Paused {
-		r.Hints = append(r.Hints, "moves of slots are paused: chatnode groups resume lets them go on")
+		r.Hints = append(r.Hints, "slot moves are paused: run chatnode groups resume to continue them")
 	}
 	if !out.Done || fsm.Level(m.Level) < fsm.LevelOf(fsm.TagAddGroups) {
 		return
@@ -93,12 +93,13 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 	out.Hot = hotSlots(m, w)
 	for _, hot := range out.Hot {
 		r.Hints = append(r.Hints, fmt.Sprintf(
-			"slot %d takes %.0f commands a second, %.0f %% of all: chatnode groups isolate --slot %[1]d keeps it from delaying the rest of group %[4]d",
+			"slot %d receives %.0f commands per second (%.0f%% of the total): "+
+				"run chatnode groups isolate --slot %[1]d so that it does not slow down the rest of Raft group %[4]d",
 			hot.Slot, hot.Rate, 100*hot.Share, hot.Group))
 	}
 	if even := placement.PlanSlots(v, rules, w, true); len(out.Hot) == 0 && !even.Done && even.Left >= unevenMin {
 		out.Uneven = true
-		r.Hints = append(r.Hints, "the groups differ in load or size: chatnode groups balance makes them even")
+		r.Hints = append(r.Hints, "the Raft groups differ in load or size: run chatnode groups balance to rebalance them")
 	}
 }
 
@@ -106,7 +107,7 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]answer, w *placement.Weights) MoveReport {
 	out := MoveReport{ID: move.ID, From: move.From, To: move.To, Slots: move.Slots.String(), Count: move.Slots.Len(), Step: "beginning"}
 	if leader == "" {
-		out.Step, out.Waits = "unknown", fmt.Sprintf("group %d has no leader", move.From)
+		out.Step, out.Waits = "unknown", fmt.Sprintf("Raft group %d has no leader", move.From)
 	}
 	for _, s := range answers[leader].status.Moves {
 		if s.ID == move.ID {

@@ -52,16 +52,17 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 		a := answers[id]
 		switch {
 		case m.Nodes[i].State == shard.Leaving && (a.err != nil || a.status.Level < to):
-			out = append(out, fmt.Sprintf("node %s is leaving: wait until chatnode members no longer shows it", id))
+			out = append(out, fmt.Sprintf("node %s is being removed: wait until chatnode nodes no longer lists it", id))
 		case a.err != nil || a.status.Node != id:
-			out = append(out, fmt.Sprintf("node %s does not answer: start it with a version that reads level %d, or take it out (chatnode remove %s)", id, to, id))
+			out = append(out, fmt.Sprintf("node %s is unreachable: start it with a version that supports feature level %d, "+
+				"or remove it (chatnode remove %s)", id, to, id))
 		case a.status.Level < to:
-			out = append(out, fmt.Sprintf("node %s reads up to level %d: update it, or take it out (chatnode remove %s)", id, a.status.Level, id))
+			out = append(out, fmt.Sprintf("node %s supports only feature level %d: upgrade it, or remove it (chatnode remove %s)", id, a.status.Level, id))
 		}
 	}
 	for _, f := range fronts {
 		if f.Level < to {
-			out = append(out, fmt.Sprintf("front-end %s reads up to level %d: update it, or end it", f.ID, f.Level))
+			out = append(out, fmt.Sprintf("front-end %s supports only feature level %d: upgrade it or stop it", f.ID, f.Level))
 		}
 	}
 	return out
@@ -86,13 +87,13 @@ func (r *ClusterReport) hints() []string {
 	switch u := &r.Upgrade; {
 	case u.To == 0:
 	case len(u.Missing) == 0:
-		out = append(out, fmt.Sprintf("every node can read level %d: chatnode upgrade --finalize puts it to use", u.To))
+		out = append(out, fmt.Sprintf("every node supports feature level %d: run chatnode upgrade --finalize to enable it", u.To))
 	default:
-		out = append(out, fmt.Sprintf("level %d cannot be used yet: chatnode upgrade says why", u.To))
+		out = append(out, fmt.Sprintf("feature level %d cannot be enabled yet: run chatnode upgrade to see why", u.To))
 	}
 	for _, g := range r.Groups {
 		if g.Leader != "" && g.Level < r.Level && g.Group != shard.Meta {
-			out = append(out, fmt.Sprintf("group %d is on its way to level %d", g.Group, r.Level))
+			out = append(out, fmt.Sprintf("Raft group %d is still switching to feature level %d", g.Group, r.Level))
 		}
 	}
 	return out
@@ -107,7 +108,7 @@ type UpgradeRequest struct {
 func (a *admin) upgrade(r *http.Request) (any, error) {
 	var req UpgradeRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Level == 0 {
-		return nil, chat.E("upgrade", chat.Invalid, `want {"level": NUMBER}`, err)
+		return nil, chat.E("upgrade", chat.Invalid, `the body must be {"level": NUMBER}`, err)
 	}
 	m, err := a.known("upgrade")
 	if err != nil {
@@ -122,7 +123,7 @@ func (a *admin) upgrade(r *http.Request) (any, error) {
 		if err := a.raise(ctx, req.Level); err != nil {
 			return nil, err
 		}
-		a.by(r).Info("the upgrade was finalized", "level", req.Level)
+		a.by(r).Info("finalized the upgrade", "level", req.Level)
 	}
 	a.awaitLevel(ctx, req.Level)
 	return req, nil

@@ -34,12 +34,15 @@ func TestUpgradeIsAHint(t *testing.T) {
 		missing string // part of the one line that says so
 		hints   []string
 	}{
-		{"in the middle", nil, runs("b", "v2", next), runs("c", "v1", old), next, "node c reads up to level", []string{"v1 on c; v2 on a, b", "cannot be used yet"}},
+		{
+			"in the middle", nil, runs("b", "v2", next), runs("c", "v1", old), next,
+			"node c supports only feature level", []string{"v1 on c; v2 on a, b", "cannot be enabled yet"},
+		},
 		{"every node", nil, runs("b", "v2", next), runs("c", "v2", next), next, "", []string{"chatnode upgrade --finalize"}},
-		{"one is away", nil, runs("b", "v2", next), answer{err: errors.New("no answer")}, next, "node c does not answer", []string{"cannot be used yet"}},
-		{"another answers in its place", nil, runs("b", "v2", next), runs("b", "v2", next), next, "node c does not answer", []string{"cannot be used yet"}},
-		{"one is leaving", leaving, runs("b", "v2", next), answer{err: errors.New("no answer")}, next, "node c is leaving", []string{"cannot be used yet"}},
-		{"an absurd level", nil, runs("b", "v2", next), runs("c", "v2", math.MaxUint32), math.MaxUint32, "node ", []string{"cannot be used yet"}},
+		{"one is away", nil, runs("b", "v2", next), answer{err: errors.New("no answer")}, next, "node c is unreachable", []string{"cannot be enabled yet"}},
+		{"another answers in its place", nil, runs("b", "v2", next), runs("b", "v2", next), next, "node c is unreachable", []string{"cannot be enabled yet"}},
+		{"one is leaving", leaving, runs("b", "v2", next), answer{err: errors.New("no answer")}, next, "node c is being removed", []string{"cannot be enabled yet"}},
+		{"an absurd level", nil, runs("b", "v2", next), runs("c", "v2", math.MaxUint32), math.MaxUint32, "node ", []string{"cannot be enabled yet"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			m := tt.m
@@ -55,7 +58,7 @@ func TestUpgradeIsAHint(t *testing.T) {
 				t.Errorf("hints %q, want %q", r.Hints, tt.hints)
 			}
 			older := []frontends.Frontend{{ID: "f", Level: next - 1}}
-			if got := missing(m, nil, older, next); !strings.Contains(got[len(got)-1], "front-end f reads up to level") {
+			if got := missing(m, nil, older, next); !strings.Contains(got[len(got)-1], "front-end f supports only feature level") {
 				t.Errorf("with an older front-end %q", got)
 			}
 			if away := tt.c.err != nil || tt.c.status.Node != "c"; (r.Health == Healthy) == away {

@@ -91,7 +91,7 @@ func onUser(change func(*http.Request, UserRequest) (any, error)) handler {
 	return func(r *http.Request) (any, error) {
 		var req UserRequest
 		if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.User == "" {
-			return nil, chat.E("user", chat.Invalid, `want {"user": "NAME", …}`, err)
+			return nil, chat.E("user", chat.Invalid, `the body must be {"user": "NAME", …}`, err)
 		}
 		return change(r, req)
 	}
@@ -99,7 +99,7 @@ func onUser(change func(*http.Request, UserRequest) (any, error)) handler {
 
 func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 	if len(req.Roles) > 0 {
-		return nil, chat.E("user", chat.Invalid, "add the user first, and give the roles by /v1/admin/users/admin", nil)
+		return nil, chat.E("user", chat.Invalid, "roles cannot be set when adding a user: add the user first, then assign roles with /v1/admin/users/admin", nil)
 	}
 	if !req.Bot {
 		if err := req.signsIn(); err != nil {
@@ -110,7 +110,7 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 			return nil, err
 		}
 		answer := answerOf(added)
-		a.by(r).Info("an account was added", "user", string(added.User), "admin", answer.Admin)
+		a.by(r).Info("created a user account", "user", string(added.User), "admin", answer.Admin)
 		if req.Ticket {
 			answer.Ticket, err = a.Accounts.Ticket(r.Context(), added.User, ticketTTL)
 		}
@@ -127,7 +127,7 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 // signsIn checks that there is one way to sign in.
 func (r *UserRequest) signsIn() error {
 	if r.Ticket == (r.Password != "") {
-		return chat.E("user", chat.Invalid, "give either password, or ticket for the user to choose one", nil)
+		return chat.E("user", chat.Invalid, "set exactly one of password and ticket; a ticket lets the user choose a password", nil)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (a *admin) disableUser(r *http.Request, req UserRequest) (any, error) {
 	if err := a.Accounts.Disable(r.Context(), req.User, req.Disabled); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("an account was switched", "user", string(req.User), "disabled", req.Disabled)
+	a.by(r).Info("disabled or enabled a user account", "user", string(req.User), "disabled", req.Disabled)
 	return UserAnswer{User: req.User, Disabled: req.Disabled, New: chat.CodeOf(unknown) == chat.NotFound}, nil
 }
 
@@ -154,7 +154,7 @@ func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.by(r).Info("a sign-in was reset", "user", string(req.User))
+	a.by(r).Info("reset a user's sign-in credentials", "user", string(req.User))
 	return answer, nil
 }
 
@@ -163,7 +163,7 @@ func (a *admin) invite(r *http.Request) (any, error) {
 	err := json.NewDecoder(r.Body).Decode(&req)
 	ttl := time.Duration(req.TTLSeconds) * time.Second
 	if err != nil || req.TTLSeconds < 1 || req.TTLSeconds > int64(invitationMax/time.Second) {
-		return nil, chat.E("invite", chat.Invalid, "an invitation holds for a second to 30 days", err)
+		return nil, chat.E("invite", chat.Invalid, "the lifetime of an invitation must be between 1 second and 30 days", err)
 	}
 	return InvitationAnswer{Invitation: a.Accounts.Invitation(ttl)}, nil
 }

@@ -83,7 +83,7 @@ func Check(ctx context.Context, path, storage, filesDir string) (r Report, err e
 func kindOf(dir *store.Dir, said string) (string, error) {
 	if said != "" {
 		if !slices.Contains(LogKinds(), said) {
-			return "", chat.E("check", chat.Invalid, fmt.Sprintf("%q is no kind of log: %s", said, strings.Join(LogKinds(), ", ")), nil)
+			return "", chat.E("check", chat.Invalid, fmt.Sprintf("unknown Raft log storage engine %q: must be one of %s", said, strings.Join(LogKinds(), ", ")), nil)
 		}
 		return said, nil
 	}
@@ -135,7 +135,7 @@ func (c *checker) check(ctx context.Context, r *Report) error {
 	// Who joins keeps the map before the identity, and who founds has a plan until
 	// the meta group is there.
 	if m == nil && !unfinished && len(r.Groups) == 0 {
-		r.Fault, r.Sound = "it has an identity and neither a map of the cluster nor a replica: its content is gone", false
+		r.Fault, r.Sound = "the data directory has an identity file but no placement map and no replicas: its data is missing", false
 	}
 	return nil
 }

@@ -9,8 +9,9 @@ import (
 )
 
 // DamageAdvice is what to do about damage that a node cannot repair.
-const DamageAdvice = "keep this directory, which may be the only copy. If the cluster has other nodes, start them and then this one, " +
-	"or replace it once chatnode status shows a leader of every group. Otherwise chatnode recover takes what is sound in it, and chatnode restore a backup"
+const DamageAdvice = "keep this directory, because it may be the only copy of the data. If the cluster has other nodes, " +
+	"start them and then restart this node, or replace this node once chatnode status shows a leader for every Raft group. Otherwise, " +
+	"salvage the intact data with chatnode recover, or restore a backup with chatnode restore"
 
 // DiscardStores removes promises, logs and state of a node that is in no group's configuration.
 // Each goes as a whole, in an order after which an interrupted repair leaves a directory that opens

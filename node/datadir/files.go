@@ -35,10 +35,10 @@ func Incarnation(dir string) (id [16]byte, err error) {
 		err = store.ReplaceFile(dir, incarnationFile, append(b, '\n'))
 	}
 	if err != nil {
-		return id, fmt.Errorf("incarnation: %w", err)
+		return id, fmt.Errorf("read the node's incarnation ID: %w", err)
 	}
 	if n, err := hex.Decode(id[:], []byte(strings.TrimSpace(string(b)))); err != nil || n != len(id) {
-		return id, chat.E("read "+file, chat.Corrupt, "the file is damaged: join again with an empty data directory and a new node id", err)
+		return id, chat.E("read "+file, chat.Corrupt, "the file is corrupt: join the cluster again with an empty data directory and a new node ID", err)
 	}
 	return id, nil
 }

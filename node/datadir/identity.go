@@ -36,7 +36,7 @@ func Open(path string, log *slog.Logger) (*store.Dir, error) {
 
 func (c *identityCopy) restore(path string, log *slog.Logger) error {
 	replace := func(name string, content []byte) error {
-		log.Warn("a damaged file is restored from its copy", "file", filepath.Join(path, name))
+		log.Warn("a corrupt file is being restored from its copy", "file", filepath.Join(path, name))
 		return store.ReplaceFile(path, name, content)
 	}
 	dir, err := store.OpenDamagedDir(path)

@@ -48,7 +48,7 @@ func CheckLogKind(dir *store.Dir, kind string) error {
 		return err
 	}
 	return chat.E("start", chat.Invalid, fmt.Sprintf(
-		"this directory keeps its logs as %q; start it with storage.log: %s", kept, kept), nil)
+		"this data directory was created with the Raft log storage engine %q: start the node with storage.log: %s", kept, kept), nil)
 }
 
 // KeptID is the id that the directory at path keeps, and that counts where nobody has chosen
@@ -66,8 +66,8 @@ func CheckNoLogs(dir *store.Dir) error {
 		return err
 	}
 	return chat.E("start", chat.Corrupt, fmt.Sprintf(
-		"the data directory %s has the logs of a node and no identity file: put the whole directory back, "+
-			"or replace the node (new id, empty directory)", dir.Path()), nil)
+		"the data directory %s contains Raft logs but no identity file: restore the whole directory, "+
+			"or replace the node (new node ID, empty directory)", dir.Path()), nil)
 }
 
 // logKind is the kind of log that the directory was begun with, "" for none. Beside the logs
@@ -91,14 +91,14 @@ const BytesMin = 16 << 20
 func CheckRoom(dir *store.Dir, freeBytes func(dir string) (uint64, error)) error {
 	free, err := freeBytes(dir.Path())
 	if err != nil {
-		return fmt.Errorf("free space of %s: %w", dir.Path(), err)
+		return fmt.Errorf("check free disk space in %s: %w", dir.Path(), err)
 	}
 	if free >= BytesMin {
 		return nil
 	}
 	text := fmt.Sprintf("disk full: %d bytes free in %s; the node needs %d to start", free, dir.Path(), BytesMin)
 	if _, err := os.Stat(dir.Join(ballastFile)); err == nil {
-		text += ": delete " + dir.Join(ballastFile) + ", which only holds space for this"
+		text += ": delete " + dir.Join(ballastFile) + ", a placeholder file that reserves space for this situation"
 	}
 	return chat.E("start", chat.DiskFull, text, nil)
 }

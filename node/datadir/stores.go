@@ -79,14 +79,14 @@ func openAt(path func(name string) string, o Options) (s Stores, err error) {
 		s.Logs, err = seglog.Open(at, seglog.Options{LogOptions: o.LogOptions, FilesMax: o.Files.Segments})
 	}
 	if err != nil {
-		return s, fmt.Errorf("open the log: %w", err)
+		return s, fmt.Errorf("open the Raft log: %w", err)
 	}
 	s.State, err = store.OpenState(path(stateDir), store.StateOptions{
 		Logger: o.Logger, OnFatal: o.OnFatal, OnDamage: o.OnDamage, Reserve: o.Reserve,
 		CacheBytes: o.CacheBytes, TablesMax: o.Files.Tables, Number: rows.EntryNumber,
 	})
 	if err != nil {
-		return s, errors.Join(fmt.Errorf("open the state: %w", err), s.Logs.Close())
+		return s, errors.Join(fmt.Errorf("open the state store: %w", err), s.Logs.Close())
 	}
 	return s, nil
 }

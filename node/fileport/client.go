@@ -192,7 +192,7 @@ func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wai
 }
 
 func (r remote) away(cause error) error {
-	return chat.E("files", chat.Unavailable, "node "+string(r.node)+" does not answer", cause)
+	return chat.E("files", chat.Unavailable, "node "+string(r.node)+" is unreachable", cause)
 }
 
 func (r remote) state(body []byte) (s files.State, err error) {

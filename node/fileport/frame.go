@@ -84,7 +84,7 @@ func (f *failure) walk(c *flat.Codec) {
 	flat.Str(c, &f.Msg, requestBytesMax)
 }
 
-var errMalformed = errors.New("a malformed frame")
+var errMalformed = errors.New("malformed file transfer frame")
 
 // header is what comes before the body of a frame.
 type header struct {

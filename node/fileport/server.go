@@ -162,7 +162,7 @@ func (c *served) answer(body []byte, refusal error) error {
 	}
 	var f failure
 	if f.Code, f.Msg, _ = wire.Explain(refusal); f.Code == chat.Internal {
-		c.Logger.Error("a file cannot be written or read", "err", refusal)
+		c.Logger.Error("failed to read or write an attachment file", "err", refusal)
 	}
 	return writeFrame(c.conn, kindFail, flat.Encode(nil, f.walk))
 }

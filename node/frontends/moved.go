@@ -103,7 +103,7 @@ func (h *AddressAnnouncer) read() (k kept) {
 		err = json.Unmarshal(b, &k)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		h.Logger.Info("the list of earlier front-ends cannot be read and is made anew", "err", err)
+		h.Logger.Info("cannot read the saved list of front-ends; starting with an empty list", "err", err)
 	}
 	k.Sockets = k.Sockets[:min(len(k.Sockets), keptMax)]
 	return k
@@ -112,7 +112,7 @@ func (h *AddressAnnouncer) read() (k kept) {
 func (h *AddressAnnouncer) write(k kept) {
 	b, _ := json.Marshal(k) // it has nothing that JSON lacks
 	if err := store.ReplaceFile(h.Dir, KeptFile, b); err != nil {
-		h.Logger.Warn("the list of front-ends cannot be kept: they are not told if this node moves", "err", err)
+		h.Logger.Warn("cannot save the list of front-ends; they may not be notified if this node restarts at a new address", "err", err)
 	}
 }
 
@@ -127,7 +127,7 @@ func (h *AddressAnnouncer) tellAll(ctx context.Context, sockets []string) {
 		wg.Go(func() {
 			defer func() { <-places }()
 			if err := tell(ctx, transport, socket, body); err != nil {
-				h.Logger.Debug("a front-end was not told of this node's address", "frontend", socket, "err", err)
+				h.Logger.Debug("failed to send this node's address to a front-end", "frontend", socket, "err", err)
 			}
 		})
 	}

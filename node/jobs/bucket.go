@@ -56,12 +56,12 @@ func (b *Bucket) Run(ctx context.Context) {
 	var deleter sync.WaitGroup
 	defer deleter.Wait()
 	deleter.Go(func() {
-		b.repeat(ctx, "deleted files stay in the bucket for now; it will be tried again", func(groups []shard.GroupID) (time.Duration, error) {
+		b.repeat(ctx, "failed to remove deleted attachments from the S3 bucket; will retry", func(groups []shard.GroupID) (time.Duration, error) {
 			return 0, errors.Join(b.deleteOrphans(ctx, groups), b.deleteStrays(ctx, written))
 		})
 	})
 	m := mover{Bucket: b, strays: written, cursors: map[shard.GroupID]rows.FileKey{}, audited: map[shard.GroupID]int64{}}
-	b.repeat(ctx, "large files stay on the nodes for now; it will be tried again", func(groups []shard.GroupID) (time.Duration, error) {
+	b.repeat(ctx, "failed to move large attachments to the S3 bucket; will retry", func(groups []shard.GroupID) (time.Duration, error) {
 		return m.round(ctx, groups)
 	})
 }

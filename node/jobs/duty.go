@@ -93,7 +93,7 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 		}
 		switch {
 		case err != nil: // not raised yet, or led by another now
-			b.deps.Logger.Debug("the feeds of a group have to wait", "group", g, "err", err)
+			b.deps.Logger.Debug("postponed building the conversation lists of a Raft group", "group", g, "err", err)
 			wait = max(wait, pollPause)
 		case has:
 			b.done[g] = true

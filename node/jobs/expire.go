@@ -28,7 +28,7 @@ func (e *Expire) Run(ctx context.Context) {
 				continue
 			}
 			if err := e.group(ctx, g); err != nil && ctx.Err() == nil {
-				e.Deps.Logger.Info("old files are kept for now; it will be tried again", "group", g, "err", err)
+				e.Deps.Logger.Info("failed to delete expired attachments; will retry", "group", g, "err", err)
 			}
 		}
 	}

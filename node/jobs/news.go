@@ -216,7 +216,7 @@ func (n *News) pass(ctx context.Context) bool {
 			continue
 		}
 		if err := n.group(ctx, g); err != nil {
-			n.deps.Logger.Debug("users are told later of new messages", "group", g, "err", err)
+			n.deps.Logger.Debug("failed to queue push notifications for new messages; will retry", "group", g, "err", err)
 			ok = false
 		}
 	}

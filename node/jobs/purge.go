@@ -62,7 +62,7 @@ func (p *Purge) Run(ctx context.Context) {
 			purged = time.Now()
 		}
 		if err != nil && ctx.Err() == nil {
-			p.Logger.Info("deleted texts stay in files for now; it will be tried again", "err", err)
+			p.Logger.Info("failed to purge deleted messages from disk; will retry", "err", err)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (t *Retention) round(ctx context.Context) {
 			}
 			more, err := t.group(ctx, g)
 			if err != nil && ctx.Err() == nil {
-				t.Logger.Info("old texts are kept for now; it will be tried again", "group", g, "err", err)
+				t.Logger.Info("failed to delete messages past their retention period; will retry", "group", g, "err", err)
 			}
 			return !more
 		})

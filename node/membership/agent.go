@@ -111,7 +111,7 @@ func (a *Agent) Epoch() uint64 {
 }
 
 var errRemoved = chat.E("follow the cluster", chat.Forbidden,
-	"this node was removed from the cluster; to come back, join with an empty data directory and a new node id", nil)
+	"this node was removed from the cluster: to rejoin, use an empty data directory and a new node ID", nil)
 
 // Run follows the map until ctx ends.
 func (a *Agent) Run(ctx context.Context) { lookAgain(ctx, a.wake, a.look) }
@@ -181,7 +181,7 @@ func (a *Agent) adopt(m *shard.Map) error {
 		err = a.holder.follow(m)
 	}
 	if err != nil {
-		err = fmt.Errorf("keep the placement map: %w", err)
+		err = fmt.Errorf("save the placement map: %w", err)
 		if !errors.Is(err, store.ErrClosed) {
 			a.fatal(err)
 		}

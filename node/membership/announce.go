@@ -27,10 +27,10 @@ func (a *Agent) announce(ctx context.Context, m *shard.Map) {
 		err = a.update(ctx, own)
 	}
 	if err != nil {
-		a.Logger.Warn("the cluster does not know this node's new addresses yet", "err", err)
+		a.Logger.Warn("failed to announce this node's new addresses to the cluster; will retry", "err", err)
 		return
 	}
-	a.Logger.Info("addresses announced", "client", own.Client, "peer", own.Peer)
+	a.Logger.Info("announced this node's addresses to the cluster", "client", own.Client, "peer", own.Peer)
 }
 
 func (a *Agent) update(ctx context.Context, n shard.Node) error {
@@ -77,10 +77,10 @@ func (a *Agent) displace(ctx context.Context, m *shard.Map, n shard.Node) bool {
 		}
 		had.Peer = nowhere(had.ID)
 		if err := a.update(ctx, had); err != nil {
-			a.Logger.Warn("another node has the address in the map", "peer", n.Peer, "node", had.ID, "err", err)
+			a.Logger.Warn("failed to reassign a peer address that the placement map lists for another node", "peer", n.Peer, "node", had.ID, "err", err)
 			return false
 		}
-		a.Logger.Info("a node has taken over the address of another one", "peer", n.Peer, "node", n.ID, "had_it", had.ID)
+		a.Logger.Info("reassigned a peer address from one node to another", "peer", n.Peer, "node", n.ID, "had_it", had.ID)
 	}
 	return true
 }

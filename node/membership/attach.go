@@ -68,7 +68,7 @@ func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration,
 			return nil, err
 		case mono.Sleep(within, pause):
 		case ctx.Err() != nil:
-			return nil, fmt.Errorf("not attached: %w", ctx.Err())
+			return nil, fmt.Errorf("connecting to the cluster was interrupted: %w", ctx.Err())
 		default:
 			return nil, permanent.Transient(fmt.Errorf("given up after %v: %w", limit, err))
 		}
@@ -125,7 +125,8 @@ func (a *Attached) ask(ctx context.Context) (*shard.Map, error) {
 			case a.Map() != nil && got.m.Cluster != a.Map().Cluster:
 				return got.m, nil // who takes it says what is wrong
 			case best.m != nil && got.m.Cluster != best.m.Cluster:
-				return nil, chat.E("attach", chat.WrongClust, fmt.Sprintf("the nodes at %s and %s belong to different clusters: name the peers of one",
+				return nil, chat.E("attach", chat.WrongClust, fmt.Sprintf("the nodes at %s and %s belong to different clusters: "+
+					"list the nodes of only one cluster in --peer",
 					best.addr, got.addr), nil)
 			case best.m == nil || got.m.Epoch > best.m.Epoch:
 				best = got
@@ -222,7 +223,7 @@ func (a *Attached) adoptLocked(m *shard.Map) error {
 	}
 	if a.Dir != nil {
 		if err := datadir.WriteMap(a.Dir.Path(), m); err != nil {
-			a.Logger.Warn("the addresses of the nodes cannot be kept; clients are served without", "err", err)
+			a.Logger.Warn("failed to save the node addresses to disk; the front-end continues to serve clients", "err", err)
 		}
 	}
 	return nil
@@ -230,10 +231,10 @@ func (a *Attached) adoptLocked(m *shard.Map) error {
 
 func (a *Attached) otherCluster(m *shard.Map) error {
 	if a.router != nil {
-		return chat.E("attach", chat.Unavailable, "another cluster is at the addresses of this one: the front-end has to start anew", nil)
+		return chat.E("attach", chat.Unavailable, "the peer addresses now belong to a different cluster: restart the front-end", nil)
 	}
 	return chat.E("attach", chat.WrongClust, fmt.Sprintf(
-		"the data directory %s has the map of cluster %s, and the peers belong to %s: give the right peers, or another directory",
+		"the data directory %s contains the map of cluster %s, but the peers belong to cluster %s: correct --peer or use another directory",
 		a.Dir.Path(), a.Map().Cluster, m.Cluster), nil)
 }
 
@@ -258,6 +259,6 @@ func (a *Attached) Reaches() bool {
 // TellMissing says in the log why no group is reached.
 func (a *Attached) TellMissing(ctx context.Context) {
 	if _, err := a.ask(ctx); err != nil {
-		a.Logger.Warn("no store node is reached", "err", err)
+		a.Logger.Warn("cannot reach any store node", "err", err)
 	}
 }

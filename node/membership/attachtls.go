@@ -22,8 +22,9 @@ func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error
 			return got.Map, err
 		}
 		if m := a.Map(); m != nil && m.Trust.Mode == shard.TLSRequired {
-			return nil, chat.E("attach", chat.WrongClust, "that node has no TLS, and cluster "+m.Cluster+", which this front-end knows, has: "+
-				"give the right peers, or start it with another directory", nil)
+			return nil, chat.E("attach", chat.WrongClust,
+				"the peer does not use TLS, but this front-end's cluster "+m.Cluster+" requires it: "+
+					"correct --peer or use another data directory", nil)
 		}
 	}
 	return peer.AttachAt(ctx, a.Dial, addr, a.id, a.Node)

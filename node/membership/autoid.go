@@ -41,8 +41,8 @@ func (a *Agent) Succeed(ctx context.Context, joined *shard.Map) {
 	ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 	defer cancel()
 	if err := a.propose(ctx, "remove", meta.SetNodeState{ID: old, State: shard.Leaving}); err != nil {
-		a.Logger.Warn("the node that ran here before stays a member: chatnode remove ends that", "node", old, "err", err)
+		a.Logger.Warn("failed to remove the node that previously ran on this host; remove it with chatnode remove", "node", old, "err", err)
 		return
 	}
-	a.Logger.Info("the node that ran here before is being removed", "node", old)
+	a.Logger.Info("removing the node that previously ran on this host", "node", old)
 }

@@ -87,8 +87,8 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	m.Node = r.Node.ID
 	if known && id.Node != m.Node {
 		return m, chat.E("start", chat.WrongClust, fmt.Sprintf(
-			"the data directory %s belongs to node %q and node_id says %q: leave node_id out (as a flag, "+
-				"in the environment and in the file), give --node-id %s, or give this node a directory of its own",
+			"the data directory %s belongs to node %q, but node_id is %q: unset node_id (flag, environment variable and configuration file), pass --node-id %s, "+
+				"or use another directory",
 			d.Dir.Path(), id.Node, m.Node, id.Node), nil)
 	}
 	plan, unfinished, err := datadir.ReadPlan(d.Dir.Path())
@@ -100,11 +100,12 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	case unfinished && len(c.JoinPeers) > 0:
 		// It would become a cluster beside the one that it shall join.
 		err = chat.E("join", chat.WrongClust, fmt.Sprintf(
-			"in the data directory %s a cluster of its own was begun: complete it with chatnode start, or join with an empty directory", d.Dir.Path()), nil)
+			"the data directory %s contains an unfinished bootstrap of a new cluster: finish it with chatnode start, "+
+				"or join with an empty directory", d.Dir.Path()), nil)
 	case unfinished:
 		m.Plan, err = r.resumePlan(plan)
 	case known:
-		r.unusedToken("this node is a member already")
+		r.unusedToken("this node has already joined a cluster")
 		if m.Map, err = datadir.ReadMap(d.Dir.Path()); err == nil {
 			err = r.sameCluster(ctx, id.Cluster)
 		}
@@ -114,8 +115,9 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 		m.Map, m.Plan, err = r.await(ctx)
 	case !c.Bootstrap:
 		err = chat.E("start", chat.Invalid, fmt.Sprintf(
-			"the data directory %s is empty: if this node has run before, is its disk mounted? Else make a new cluster with --bootstrap, "+
-				"or join one with chatnode join --peer HOST:PORT. If a cluster has lost its disks, see chatnode recover --help", d.Dir.Path()), nil)
+			"the data directory %s is empty: if this node has run before, is its disk mounted? Otherwise, "+
+				"create a cluster with --bootstrap or join one with chatnode join --peer HOST:PORT. If a cluster has lost its disks, "+
+				"see chatnode recover --help", d.Dir.Path()), nil)
 	default:
 		if err = r.noCluster(ctx); err == nil {
 			m.Plan, err = r.newPlan()
@@ -171,7 +173,7 @@ func (r *resolver) newPlan() (*datadir.Plan, error) {
 // operator wants, as any new cluster does, until the cluster has one.
 func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	if p.Restored == "" {
-		r.unusedToken("the cluster was begun with one")
+		r.unusedToken("the interrupted bootstrap already chose a join token")
 		return &p, nil
 	}
 	if _, begun := r.Dir.Watermark(shard.Meta); begun || p.Given {
@@ -191,7 +193,8 @@ func (r *resolver) useToken(p *datadir.Plan) error {
 		return permanent.Error(err)
 	}
 	if len(tokens[0]) < datadir.JoinTokenMin {
-		return permanent.Error(fmt.Errorf("cluster.join_token: %d bytes, want at least %d random ones", len(tokens[0]), datadir.JoinTokenMin))
+		return permanent.Error(fmt.Errorf("cluster.join_token: the token has %d bytes "+
+			"but must have at least %d random bytes", len(tokens[0]), datadir.JoinTokenMin))
 	}
 	p.Token, p.Given = tokens[0], true
 	return nil
@@ -256,7 +259,7 @@ func (a *Agent) UseLevel(ctx context.Context, to fsm.Level) error {
 func (a *Agent) adoptOwn() error {
 	m := a.readOwn()
 	if m == nil {
-		return errors.New("the meta group has no map after its first command")
+		return errors.New("the meta group has no placement map after applying its first command")
 	}
 	return a.adopt(m)
 }

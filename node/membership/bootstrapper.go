@@ -77,9 +77,9 @@ func (l *Bootstrapper) Init(ctx context.Context) (datadir.Plan, error) {
 		f := <-answer
 		return f.plan, f.err
 	case <-l.left:
-		return datadir.Plan{}, chat.E("init", chat.Unavailable, "this node has a cluster now, or stops", nil)
+		return datadir.Plan{}, chat.E("init", chat.Unavailable, "this node has already joined a cluster or is shutting down", nil)
 	case <-ctx.Done():
-		return datadir.Plan{}, chat.E("init", chat.Timeout, "this node is busy with joining a cluster", ctx.Err())
+		return datadir.Plan{}, chat.E("init", chat.Timeout, "this node is busy joining a cluster: check chatnode status", ctx.Err())
 	}
 }
 
@@ -89,7 +89,7 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 	defer close(l.left)
 	for _, addr := range r.Peers {
 		if _, _, err := net.SplitHostPort(addr); err != nil {
-			return nil, nil, permanent.Error(fmt.Errorf("cluster.peers: %q is not HOST:PORT: add the peer port (7401 unless it was set)", addr))
+			return nil, nil, permanent.Error(fmt.Errorf("cluster.peers: %q must have the form HOST:PORT: add the peer port (7401 by default)", addr))
 		}
 	}
 	r.Tokens = lastGood(r.Tokens)
@@ -99,8 +99,7 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 	}
 	if len(tokens) == 0 && len(r.Peers) > 1 {
 		return nil, nil, permanent.Error(fmt.Errorf("the data directory %s is empty: if this node has run before, is its disk mounted? "+
-			"Else it needs a join token to wait for its cluster: give all nodes the same --join-token-file "+
-			"(head -c 32 /dev/urandom | base64 > FILE)", r.Dir.Path()))
+			"A new node needs a join token: generate one (head -c 32 /dev/urandom | base64 > FILE) and pass the same --join-token-file to all nodes", r.Dir.Path()))
 	}
 	prover, err := l.Open()
 	if err != nil {
@@ -116,7 +115,7 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, nil, fmt.Errorf("no cluster yet: %w", ctx.Err())
+			return nil, nil, fmt.Errorf("stopped while waiting for a cluster: %w", ctx.Err())
 		case <-time.After(pause):
 		case answer := <-l.orders:
 			if err := r.claimFounding(ctx, prover); err != nil {
@@ -165,7 +164,7 @@ type sighting struct {
 
 func (s *sighting) String() string {
 	if errors.Is(s.err, peer.ErrNoWaiter) || errors.Is(s.err, peer.ErrOtherSecret) {
-		return fmt.Sprintf("the peer %s: %v", s.addr, s.err)
+		return fmt.Sprintf("peer %s: %v", s.addr, s.err)
 	}
 	return s.err.Error()
 }
@@ -210,11 +209,11 @@ func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, w
 	}
 	switch {
 	case len(refusals) > 0:
-		return nil, "it is not let in: " + strings.Join(refusals, "; "), pause
+		return nil, "joining failed: " + strings.Join(refusals, "; "), pause
 	case len(missing) > 0:
-		return nil, "no peer that answers has one, and " + strings.Join(missing, "; "), pause
+		return nil, "no reachable peer belongs to a cluster, and " + strings.Join(missing, "; "), pause
 	}
-	return nil, "no peer has one: chatnode init makes it", pause
+	return nil, "no peer belongs to a cluster yet: create one with chatnode init", pause
 }
 
 // claimFounding returns nil, and leaves the node marked as founding, if no peer has a cluster or will make one.
@@ -225,17 +224,19 @@ func (r *resolver) claimFounding(ctx context.Context, p peer.Prover) (err error)
 	for _, s := range r.sightPeers(ctx, p) {
 		switch {
 		case s.err != nil:
-			return chat.E("init", chat.Unavailable, "a cluster is made only while all peers wait for one, since any other may have it already; "+s.String(), nil)
+			return chat.E("init", chat.Unavailable,
+				"all peers must be running and waiting before a cluster is created, because a missing peer may already belong to one; "+s.String(), nil)
 		case seen[s.ID] != "":
-			return chat.E("init", chat.Invalid, fmt.Sprintf("the peers %s and %s are the same node: name each node once", seen[s.ID], s.addr), nil)
+			return chat.E("init", chat.Invalid, fmt.Sprintf("the peers %s and %s are the same node: "+
+				"list each node only once in cluster.peers", seen[s.ID], s.addr), nil)
 		case s.Founding && s.ID != r.Lobby.id:
-			return chat.E("init", chat.Unavailable, "the peer "+s.addr+" is making the cluster", nil)
+			return chat.E("init", chat.Unavailable, "the peer "+s.addr+" is already creating the cluster", nil)
 		}
 		seen[s.ID] = s.addr
 	}
 	if seen[r.Lobby.id] == "" {
-		return chat.E("init", chat.Invalid, "this node is not among its own peers, so the others would not find it: "+
-			"ask one that is, or give all nodes the same cluster.peers", nil)
+		return chat.E("init", chat.Invalid, "this node is not listed in its own cluster.peers, so the other nodes would not find it: "+
+			"run chatnode init against a listed node, or set the same cluster.peers on all nodes", nil)
 	}
 	return nil
 }

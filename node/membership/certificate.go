@@ -80,7 +80,7 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	var err error
 	if !time.Now().Before(h.keys.RenewAt()) {
 		if err = renew(ctx); err == nil && !time.Now().Before(h.keys.RenewAt()) {
-			err = errors.New("the new certificate is due at once: do the clocks of the nodes agree?")
+			err = errors.New("the new certificate is already due for renewal: check that the clocks of the nodes are synchronized")
 		} else if err == nil {
 			h.log.Info("certificate renewed", "ends", h.keys.Own().Leaf.NotAfter.UTC().Format(time.RFC3339))
 		}
@@ -88,7 +88,7 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	if err = cmp.Or(err, save()); err != nil {
 		if text := err.Error(); text != h.blamed && ctx.Err() == nil {
 			h.blamed = text
-			h.log.Warn("the certificate for other nodes is not renewed yet", "err", err)
+			h.log.Warn("failed to renew the peer certificate; will retry", "err", err)
 		}
 		return false
 	}
@@ -111,7 +111,7 @@ func LoadCertificate(dir *store.Dir, keys *certs.Keyring, m *shard.Map, log *slo
 		err = keys.Load(file, id.Cluster, id.Node)
 	}
 	if err != nil {
-		log.Warn("the node's certificate cannot be used: it asks for another one", "file", dir.Join(datadir.CertificateFile), "err", err)
+		log.Warn("cannot use the stored peer certificate; requesting a new one", "file", dir.Join(datadir.CertificateFile), "err", err)
 	}
 	if m == nil {
 		return nil
@@ -232,7 +232,7 @@ func (a *Agent) renewAt(ctx context.Context, addr string) (peer.Enrolled, error)
 
 func (a *Agent) useRenewed(got peer.Enrolled) error {
 	if got.Map.Cluster != a.Router.Map().Cluster {
-		return chat.E("enrol", chat.WrongClust, "the node that answered belongs to another cluster", nil)
+		return chat.E("enrol", chat.WrongClust, "the responding node belongs to another cluster", nil)
 	}
 	if err := a.adopt(got.Map); err != nil {
 		return err

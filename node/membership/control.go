@@ -26,7 +26,7 @@ func (a *Agent) Control() Control { return Control{a} }
 // holds and the node id may be used.
 func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 	if j.Token == "" {
-		return nil, chat.E("join", chat.BadToken, "a node joins with the cluster's join token", nil)
+		return nil, chat.E("join", chat.BadToken, "a join token is required to join the cluster", nil)
 	}
 	return c.a.admit(ctx, meta.HashToken(j.Token), j.Node, j.Secret, "")
 }
@@ -34,8 +34,8 @@ func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 // admit lets a node in that has shown a token, and gives the map. secret is as [Deps] has it.
 func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, secret, remote string) (*shard.Map, error) {
 	if secret != "" && secret != a.Secret() {
-		return nil, chat.E("join", chat.Forbidden, "the node would take other tokens than this cluster: "+
-			"give it the auth.secret and the auth.audience of the other nodes (--auth-secret-file, --auth-audience)", nil)
+		return nil, chat.E("join", chat.Forbidden, "the joining node has a different auth.secret or auth.audience, "+
+			"so it would take other tokens than the cluster accepts: use the same values as the other nodes (--auth-secret-file, --auth-audience)", nil)
 	}
 	join := func() error {
 		var cmd fsm.Command = meta.JoinNode{Token: token, Node: n}
@@ -64,11 +64,12 @@ func (c Control) Attach(_ context.Context, n shard.Node) (*shard.Map, error) {
 	case m == nil:
 		return nil, errNoMap
 	case n.Level < m.Level:
-		return nil, chat.E("attach", chat.UnsupportedVer, fmt.Sprintf("the cluster is at level %d and the front-end reads up to %d: upgrade it",
+		return nil, chat.E("attach", chat.UnsupportedVer, fmt.Sprintf("the cluster uses feature level %d, but the front-end supports only level %d: "+
+			"upgrade the front-end",
 			m.Level, n.Level), nil)
 	}
 	if _, member := m.Node(n.ID); member {
-		return nil, chat.E("attach", chat.Conflict, fmt.Sprintf("%s is a member of the cluster: give the front-end a name of its own (--node-id)", n.ID), nil)
+		return nil, chat.E("attach", chat.Conflict, fmt.Sprintf("%s is already the ID of a store node: give the front-end a unique --node-id", n.ID), nil)
 	}
 	return m, nil
 }
@@ -86,7 +87,7 @@ func (c Control) Map(context.Context) (*shard.Map, error) {
 	return nil, errNoMap
 }
 
-var errNoMap = chat.E("map", chat.Unavailable, "this node does not know the cluster yet", nil)
+var errNoMap = chat.E("map", chat.Unavailable, "this node has not loaded the cluster metadata yet: try again shortly", nil)
 
 // Status implements [peer.Control].
 func (c Control) Status(context.Context) (shard.NodeStatus, error) {
@@ -147,5 +148,5 @@ func (c Control) Change(ctx context.Context, ch shard.Change) error {
 	case shard.Transfer:
 		return c.a.Host.TransferLeadership(ctx, ch.Group, ch.Node)
 	}
-	return chat.E("change", chat.UnknownType, "this version does not know the change", nil)
+	return chat.E("change", chat.UnknownType, "this node's version does not support the requested cluster change: upgrade the node", nil)
 }

@@ -29,8 +29,8 @@ const (
 func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	tokens, err := r.Tokens()
 	if err == nil && len(tokens) == 0 {
-		err = errors.New("cluster.join_token: a node joins with the token that chatnode start --bootstrap printed: " +
-			"give --join-token-file, or CHATNODE_CLUSTER_JOIN_TOKEN")
+		err = errors.New("cluster.join_token: a join token is required: pass the token that chatnode start --bootstrap printed in --join-token-file or " +
+			"CHATNODE_CLUSTER_JOIN_TOKEN")
 	}
 	if err != nil {
 		return nil, permanent.Error(err)
@@ -57,7 +57,7 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	// others again.
 	if got.Certificate != nil {
 		if err := cmp.Or(r.Keys.Follow(m), r.Keys.Use(got.Credentials), r.saveCertificate()); err != nil {
-			return nil, fmt.Errorf("keep the certificate: %w", err)
+			return nil, fmt.Errorf("save the peer certificate: %w", err)
 		}
 	}
 	if err := datadir.WriteMap(r.Dir.Path(), m); err != nil {
@@ -74,10 +74,10 @@ func (r *resolver) joinAt(ctx context.Context, addr string, own shard.Node, toke
 			return got, err
 		}
 		if r.Exposed != nil || r.OnlyTLS {
-			return got, chat.E("join", chat.Invalid, "that cluster has no TLS between its nodes: give it some with chatnode certs enable, "+
-				"or say --insecure and --tls-peer-auto=false here when the network is closed", nil)
+			return got, chat.E("join", chat.Invalid, "the cluster does not use TLS between nodes: enable it with chatnode certs enable, or, "+
+				"on a trusted private network, start this node with --insecure and --tls-peer-auto=false", nil)
 		}
-		r.Logger.Info("the cluster has no TLS between its nodes: this one joins without", "peer", addr)
+		r.Logger.Info("the cluster does not use TLS between nodes; joining without TLS", "peer", addr)
 	}
 	m, err := peer.JoinAt(ctx, r.Dial, addr, "", peer.Join{Token: token, Node: own, Secret: r.Secret()})
 	return peer.Enrolled{Map: m}, err
@@ -93,7 +93,7 @@ func (d *Deps) enrolByToken(ctx context.Context, addr string, own shard.Node, to
 func (r *resolver) sameCluster(ctx context.Context, cluster string) error {
 	if addr := r.otherCluster(ctx, cluster); addr != "" {
 		return chat.E("join", chat.WrongClust, fmt.Sprintf(
-			"the data directory %s belongs to cluster %s and the node at %s to another one: give the right peer, or an empty directory",
+			"the data directory %s belongs to cluster %s, but the node at %s belongs to another one: correct --peer or use an empty directory",
 			r.Dir.Path(), cluster, addr), nil)
 	}
 	return nil
@@ -103,8 +103,8 @@ func (r *resolver) sameCluster(ctx context.Context, cluster string) error {
 func (r *resolver) noCluster(ctx context.Context) error {
 	if addr := r.otherCluster(ctx, ""); addr != "" {
 		return chat.E("start", chat.Exists, fmt.Sprintf(
-			"the data directory %s is empty and there is a cluster at %s: if this node was a member, is its disk mounted? "+
-				"Else join with chatnode join --peer %s, or leave --peer out to make another cluster", r.Dir.Path(), addr, addr), nil)
+			"the data directory %s is empty, but a cluster already exists at %s: if this node was part of it, is its disk mounted? Otherwise, "+
+				"run chatnode join --peer %s, or omit --peer to create a separate cluster", r.Dir.Path(), addr, addr), nil)
 	}
 	return nil
 }
@@ -161,14 +161,14 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 				silent++
 			}
 			why = append(why, err)
-			r.Logger.Info("not joined yet", "err", err)
+			r.Logger.Info("attempt to join the cluster failed", "err", err)
 		}
 		if wrong == len(why) {
 			return nil, permanent.Error(errors.Join(why...))
 		}
 		if !mono.Sleep(ctx, pause) {
 			if err := stopped.Err(); err != nil {
-				return nil, fmt.Errorf("not joined: %w", err)
+				return nil, fmt.Errorf("joining the cluster was interrupted: %w", err)
 			}
 			err := fmt.Errorf("given up after %v: %w", r.JoinTimeout, errors.Join(why...))
 			if wrong+silent == len(why) {
@@ -181,14 +181,14 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 }
 
 // errNoPeer says that an address is not one to join at, however long one waits.
-var errNoPeer = errors.New("not a peer for this node")
+var errNoPeer = errors.New("this node cannot join through that peer")
 
 // askAt asks one peer to let this process in. Its error says what to do; stopped ends the
 // search for it.
 func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx context.Context, addr string) (*shard.Map, error)) (*shard.Map, error) {
 	op += " at " + addr
 	if addr == d.Node.Peer {
-		return nil, permanent.Mark(chat.E(op, chat.Invalid, "this is the node itself: name a member of the cluster", nil), errNoPeer)
+		return nil, permanent.Mark(chat.E(op, chat.Invalid, "this is the node's own address: set --peer to another node of the cluster", nil), errNoPeer)
 	}
 	m, err := let(ctx, addr)
 	if err == nil {
@@ -211,7 +211,7 @@ func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx
 
 // advice follows what the cluster says when it does not take a node.
 var advice = map[chat.Code]string{
-	chat.BadToken: ": give the one that its first start or the last chatnode join-token rotate printed, " +
-		"or one of chatnode join-token create (--join-token-file, or CHATNODE_CLUSTER_JOIN_TOKEN)",
-	chat.Exists: " (if this node has run before: is its disk mounted?)",
+	chat.BadToken: ": use the token printed at the cluster's first start or by the last chatnode join-token rotate, " +
+		"or create one with chatnode join-token create; pass it in --join-token-file or CHATNODE_CLUSTER_JOIN_TOKEN",
+	chat.Exists: " (if this node has run before, is its disk mounted?)",
 }

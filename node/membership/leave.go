@@ -22,7 +22,7 @@ const (
 	copiesMin = 3
 )
 
-var errNeeded = errors.New("the sound replicas that answer are no majority")
+var errNeeded = errors.New("the reachable intact replicas do not form a majority")
 
 // Replaceable reports whether the others could do without each of the node's replicas.
 func Replaceable(m *shard.Map, id shard.NodeID) bool {
@@ -88,7 +88,7 @@ func leave(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.Node
 			}
 		}
 		if !mono.Sleep(ctx, leavePoll) {
-			return fmt.Errorf("group %d: %w", g.ID, why)
+			return fmt.Errorf("leave Raft group %d: %w", g.ID, why)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	defer cancel()
 	m, err := h.pool.Map(ctx, *node)
 	if err != nil {
-		h.log.Debug("map not fetched", "node", *node, "err", err)
+		h.log.Debug("failed to fetch the placement map", "node", *node, "err", err)
 		return nil // its next ping tells again
 	}
 	return m

@@ -19,7 +19,7 @@ func (a *Agent) TellMissing(ctx context.Context) {
 			m := &missing[i]
 			why := f.whyMissing(ctx, m)
 			if ctx.Err() == nil {
-				f.log.Warn("a member is not reached", "node", m.ID, "peer", m.Peer, "reason", why)
+				f.log.Warn("cannot reach a cluster node", "node", m.ID, "peer", m.Peer, "reason", why)
 			}
 		})
 	}
@@ -27,17 +27,17 @@ func (a *Agent) TellMissing(ctx context.Context) {
 }
 
 func (f *peerResolver) whyMissing(ctx context.Context, m *shard.Node) string {
-	const elsewhere = " (if it has another address now, name that with --peer)"
+	const elsewhere = " (if the node has moved, pass its new address with --peer)"
 	short, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	met, err := f.meet(short, m.Peer, f.epoch())
 	switch {
 	case err == nil && met.ID != m.ID:
-		return fmt.Sprintf("node %s is there now%s", met.ID, elsewhere)
+		return fmt.Sprintf("the address now belongs to node %s%s", met.ID, elsewhere)
 	case err == nil:
-		return "it answers now"
+		return "the node is reachable again"
 	case chat.CodeOf(err) == chat.WrongClust:
-		return "a node of another cluster is there" + elsewhere
+		return "the address now belongs to a node of another cluster" + elsewhere
 	}
 	return f.diagnose(ctx, m.Peer).Msg + elsewhere
 }

@@ -25,7 +25,7 @@ func (c Outside) refuse() error {
 	for _, n := range c.a.Map().Nodes {
 		at = append(at, n.Client)
 	}
-	return chat.E("control", chat.Forbidden, fmt.Sprintf("this is a front-end, which cannot change the cluster: ask a store node (--addr), as %s",
+	return chat.E("control", chat.Forbidden, fmt.Sprintf("a front-end cannot change the cluster: use --addr to send the request to a store node (%s)",
 		strings.Join(at, ", ")), nil)
 }
 

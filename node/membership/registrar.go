@@ -29,7 +29,7 @@ func (a *Agent) Enrol(ctx context.Context, who *peer.Applicant) (g peer.Grant, e
 		name.Frontend = true
 		g, err = a.grantAttach(ctx, who)
 	default:
-		err = chat.E("enrol", chat.UnknownType, "this version does not know the purpose", nil)
+		err = chat.E("enrol", chat.UnknownType, "this node's version does not support this kind of certificate request: upgrade the node", nil)
 	}
 	if err != nil || g.Map == nil {
 		return g, err
@@ -47,7 +47,7 @@ func (a *Agent) Enrol(ctx context.Context, who *peer.Applicant) (g peer.Grant, e
 // grantJoin is the leader's to do: another replica may not have a token that was made a moment ago.
 func (a *Agent) grantJoin(ctx context.Context, who *peer.Applicant) (g peer.Grant, err error) {
 	if leader, known := a.Router.GroupLeader(shard.Meta); !known {
-		return g, chat.E("join", chat.Unavailable, "the cluster has no leader of group 0 now", nil)
+		return g, chat.E("join", chat.Unavailable, "the meta group (Raft group 0) currently has no leader: check chatnode status", nil)
 	} else if leader != a.own.ID {
 		return peer.Grant{Elsewhere: []string{a.Address(leader)}}, nil
 	}
@@ -84,11 +84,11 @@ func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 		g.Prover = a.Prover()
 	}
 	if !valid && (g.Prover == nil || !signed && g.Map.Trust.Mode == shard.TLSRequired) {
-		return g, chat.E("enrol", chat.Unauthenticated, "the node has no certificate that holds: start it with the auth.secret of the others, "+
-			"and with a join token (chatnode join-token create --node-id "+string(who.Node.ID)+"; --join-token-file)", nil)
+		return g, chat.E("enrol", chat.Unauthenticated, "the node has no valid certificate: start it with the same auth.secret as the other nodes and with a "+
+			"join token (chatnode join-token create --node-id "+string(who.Node.ID)+"; --join-token-file)", nil)
 	}
 	if n, member := g.Map.Node(who.Node.ID); !member || n.Incarnation != who.Node.Incarnation {
-		return g, chat.E("enrol", chat.NotFound, "this node is no member of the cluster", nil)
+		return g, chat.E("enrol", chat.NotFound, "the requesting node is not part of the cluster", nil)
 	}
 	return g, nil
 }
@@ -102,7 +102,7 @@ func (a *Agent) grantAttach(ctx context.Context, who *peer.Applicant) (g peer.Gr
 	return g, err
 }
 
-var errNoAuthority = chat.E("enrol", chat.Unavailable, "no replica of group 0 is reached, which gives certificates", nil)
+var errNoAuthority = chat.E("enrol", chat.Unavailable, "cannot issue a certificate: no replica of the meta group (Raft group 0) is reachable", nil)
 
 // sign makes a certificate by the authority that m names, if the replica here has its key.
 func (a *Agent) sign(m *shard.Map, name certs.Name, public []byte) ([]byte, error) {

@@ -33,10 +33,10 @@ func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 		}
 		err := a.discard(ctx, g)
 		if err == nil {
-			a.Logger.Warn("a damaged replica was discarded and is copied anew from the others", "group", uint32(id), "file", d.File)
+			a.Logger.Warn("discarded a corrupt replica; rebuilding it from the other nodes", "group", uint32(id), "file", d.File)
 			continue
 		}
-		a.Logger.Debug("a damaged replica stays", "group", uint32(id), "err", err)
+		a.Logger.Debug("cannot discard a corrupt replica yet", "group", uint32(id), "err", err)
 		if !d.Blocking {
 			continue // all else of it can still be read and written
 		}

@@ -37,7 +37,7 @@ func (a *Agent) follow(m *shard.Map) bool {
 		}
 		if text := err.Error(); text != a.failed[g.ID] {
 			a.failed[g.ID] = text
-			a.Logger.Error("the placement map cannot be followed", "group", uint32(g.ID), "err", err)
+			a.Logger.Error("failed to create or remove a replica as the placement map requires", "group", uint32(g.ID), "err", err)
 		}
 	}
 	return done
@@ -87,7 +87,7 @@ func (a *Agent) clear(m *shard.Map) error {
 		}
 		left, err := a.Host.Holds(g.ID)
 		if err == nil && left {
-			a.Logger.Info("removing what is left of a replica", "group", uint32(g.ID))
+			a.Logger.Info("removing the leftover data of a replica", "group", uint32(g.ID))
 			err = a.Host.Remove(g.ID)
 		}
 		if err != nil {
@@ -119,6 +119,6 @@ func (a *Agent) Resume(m *shard.Map) error {
 	if _, unfinished, err := datadir.ReadPlan(a.Dir.Path()); unfinished || err != nil {
 		return err // the founder begins the group again where a crash has left it
 	}
-	a.Logger.Warn("no map of the cluster is on disk: it is taken from the replica of the meta group")
+	a.Logger.Warn("the placement map file is missing; restoring it from this node's replica of the meta group")
 	return a.Host.Start(shard.Meta)
 }

@@ -234,7 +234,7 @@ func (f *peerResolver) met(addr string, met peer.Met) (next []string) {
 func (f *peerResolver) compareLocked(met peer.Met) {
 	same := met.Secret == "" || met.Secret == f.secret()
 	if !same && f.others[met.ID] != met.Secret {
-		f.log.Warn("a node takes other tokens than this one: its auth.secret or auth.audience is another", "node", met.ID)
+		f.log.Warn("token settings differ from another node's: set the same auth.secret and auth.audience on all nodes", "node", met.ID)
 	}
 	if same {
 		delete(f.others, met.ID)
@@ -254,7 +254,7 @@ func (f *peerResolver) placeLocked(known *shard.Node, n shard.Node) {
 	default:
 		f.found[n.ID] = finding{node: n, was: known.Peer}
 	}
-	f.log.Info("found a node under another address", "node", n.ID, "peer", n.Peer, "in_the_map", known.Peer)
+	f.log.Info("found a cluster node at a new address", "node", n.ID, "peer", n.Peer, "in_the_map", known.Peer)
 	f.apply(f.presentLocked())
 }
 
@@ -285,7 +285,7 @@ func (s *search) ask(ctx context.Context, addr string) {
 		defer cancel()
 		met, err := s.f.meet(one, addr, s.f.epoch())
 		if err != nil {
-			s.f.log.Debug("no member found", "peer", addr, "err", err)
+			s.f.log.Debug("found no cluster node at a peer address", "peer", addr, "err", err)
 			return
 		}
 		for _, next := range s.f.met(addr, met) {

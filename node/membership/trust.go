@@ -61,7 +61,7 @@ func (a *Agent) advanceTrust(ctx context.Context, m *shard.Map) bool {
 		err = a.propose(ctx, "change certificates", step)
 	}
 	if err != nil {
-		a.Logger.Debug("the change of certificates waits", "err", err)
+		a.Logger.Debug("cannot advance the certificate authority change yet", "err", err)
 	}
 	return false // the newer map shows what is left
 }

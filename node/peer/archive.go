@@ -22,7 +22,7 @@ type Archives interface {
 
 func (s *Server) serveLog(st grpc.ServerStream) error {
 	if s.deps.Archives == nil {
-		return status.Error(codes.Unimplemented, "no logs here")
+		return status.Error(codes.Unimplemented, "this node does not serve Raft logs for backups")
 	}
 	return s.serveBytes(st, s.deps.Archives.ServeLog)
 }

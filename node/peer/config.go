@@ -129,4 +129,4 @@ func errDown(node shard.NodeID) error {
 	return chat.E("forward", chat.NotLeader, "", fmt.Errorf("no connection to node %s", node))
 }
 
-var errBroken = errors.New("the stream to the other node ended")
+var errBroken = errors.New("the stream to the other node was closed")

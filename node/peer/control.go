@@ -62,7 +62,7 @@ func (s *Server) control(ctx context.Context, in []byte) (*frame, error) {
 			out = controlAnswer{Fail: appendFail(nil, err)}
 		}
 	default:
-		out.Fail = appendFail(nil, chat.E("control", chat.Busy, "too many calls at once", nil))
+		out.Fail = appendFail(nil, chat.E("control", chat.Busy, "too many concurrent control requests: try again later", nil))
 	}
 	b, err := json.Marshal(&out)
 	if err != nil {
@@ -74,7 +74,7 @@ func (s *Server) control(ctx context.Context, in []byte) (*frame, error) {
 func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer) error {
 	var call controlCall
 	if err := json.Unmarshal(in, &call); err != nil {
-		return chat.E("control", chat.Invalid, "malformed call", err)
+		return chat.E("control", chat.Invalid, "malformed control request", err)
 	}
 	md, _ := metadata.FromIncomingContext(ctx)
 	from, err := s.callerOf(ctx, md)
@@ -90,20 +90,20 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 	case call.Op != opJoin && call.Op != opAttach && call.Cluster != own, call.Cluster != "" && call.Cluster != own:
 		return chat.E("control", chat.WrongClust, "this node belongs to another cluster", nil)
 	case call.To != "" && call.To != s.deps.Identity.Self:
-		return chat.E("control", chat.NotFound, "another node has this address", nil)
+		return chat.E("control", chat.NotFound, "this address now belongs to a different node", nil)
 	}
 	var m *shard.Map
 	switch call.Op {
 	case opAttach:
 		var n shard.Node
 		if n, err = shard.DecodeNode(call.Node); err != nil || !from.frontend {
-			return chat.E("attach", chat.Invalid, "malformed call", err)
+			return chat.E("attach", chat.Invalid, "malformed attach request from a front-end", err)
 		}
 		m, err = s.deps.Control.Attach(ctx, n)
 	case opJoin:
 		var n shard.Node
 		if n, err = shard.DecodeNode(call.Node); err != nil {
-			return chat.E("join", chat.Invalid, "malformed node", err)
+			return chat.E("join", chat.Invalid, "malformed node description in the join request", err)
 		}
 		m, err = s.deps.Control.Join(ctx, Join{Token: call.Token, Node: n, Secret: call.Secret})
 	case opFronts:
@@ -120,26 +120,26 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 		out.Status = &st
 	case opChange:
 		if call.Change == nil {
-			return chat.E("control", chat.Invalid, "no change is given", nil)
+			return chat.E("control", chat.Invalid, "the request does not specify a cluster change", nil)
 		}
 		err = s.deps.Control.Change(ctx, *call.Change)
 	case opPosition:
 		if s.deps.Copies == nil {
-			return chat.E("control", chat.UnknownType, "no copies here", nil)
+			return chat.E("control", chat.UnknownType, "this node does not serve backup snapshots", nil)
 		}
 		out.Position, err = s.deps.Copies.Position(ctx, call.Group)
 	case opProgress:
 		if s.deps.Archives == nil {
-			return chat.E("control", chat.UnknownType, "no backups here", nil)
+			return chat.E("control", chat.UnknownType, "this node does not track backups", nil)
 		}
 		err = s.deps.Archives.Progressed(call.Progress)
 	case opRecall:
 		if s.deps.Recall == nil {
-			return chat.E("control", chat.UnknownType, "nothing is remembered here", nil)
+			return chat.E("control", chat.UnknownType, "this node does not record monitoring history", nil)
 		}
 		out.Recalled, err = s.deps.Recall(call.Kind, call.Arg)
 	default:
-		return chat.E("control", chat.UnknownType, "this version does not know the call", nil)
+		return chat.E("control", chat.UnknownType, "this node's version does not support the control request: upgrade the node", nil)
 	}
 	if m != nil {
 		out.Map = m.Append(nil)
@@ -155,7 +155,7 @@ func invoke(ctx context.Context, cc *grpc.ClientConn, call *controlCall) (out co
 	}
 	in := frame{owned: true}
 	if err := cc.Invoke(ctx, methodControl, &frame{out: &b}, &in); err != nil {
-		return out, chat.E("control", chat.Unavailable, "the other node does not answer", unanswered{err})
+		return out, chat.E("control", chat.Unavailable, "the other node did not respond", unanswered{err})
 	}
 	if err := json.Unmarshal(in.in, &out); err != nil {
 		return out, errAnswer(err)
@@ -171,7 +171,7 @@ func invoke(ctx context.Context, cc *grpc.ClientConn, call *controlCall) (out co
 }
 
 // ErrUnanswered is in the errors of calls that nobody has answered; see [Diagnose].
-var ErrUnanswered = errors.New("no answer")
+var ErrUnanswered = errors.New("no response")
 
 type unanswered struct{ error }
 
@@ -179,7 +179,7 @@ func (u unanswered) Is(target error) bool { return target == ErrUnanswered }
 func (u unanswered) Unwrap() error        { return u.error }
 
 func errAnswer(cause error) error {
-	return chat.E("control", chat.Internal, "the answer cannot be read", cause)
+	return chat.E("control", chat.Internal, "cannot decode the other node's response", cause)
 }
 
 // JoinAt asks the node at addr to let this node join, and gives the cluster's

@@ -42,12 +42,12 @@ const copyStall = time.Minute
 
 func (s *Server) serveCopy(st grpc.ServerStream) error {
 	if s.deps.Copies == nil {
-		return status.Error(codes.Unimplemented, "no copies here")
+		return status.Error(codes.Unimplemented, "this node does not serve backup snapshots")
 	}
 	return s.serveBytes(st, func(ctx context.Context, request []byte, to io.Writer) error {
 		var call copyCall
 		if json.Unmarshal(request, &call) != nil || call.Group > shard.GroupsMax {
-			return chat.E("copy", chat.Invalid, "malformed call", nil)
+			return chat.E("copy", chat.Invalid, "malformed request for a backup snapshot", nil)
 		}
 		return s.deps.Copies.Copy(ctx, call.Group, call.After, to)
 	})
@@ -90,7 +90,7 @@ func (s *Server) serveBytes(st grpc.ServerStream, answer func(ctx context.Contex
 		case <-moved:
 			still.Reset(copyStall)
 		case <-still.C:
-			return status.Error(codes.DeadlineExceeded, "the copy stands still")
+			return status.Error(codes.DeadlineExceeded, "the transfer stalled because the receiver stopped reading")
 		}
 	}
 }
@@ -170,7 +170,7 @@ func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string,
 	}
 }
 
-var errStill = errors.New("nothing came for a minute")
+var errStill = errors.New("no data received for one minute")
 
 func takeCopy(b []byte, to io.Writer) error {
 	if len(b) == 0 || b[0] != copyBytes && b[0] != copyFail {
@@ -195,5 +195,5 @@ func copyLost(ctx context.Context, node shard.NodeID, err error) error {
 	if cause := context.Cause(ctx); cause != nil {
 		err = cause
 	}
-	return chat.E("copy", chat.Unavailable, fmt.Sprintf("the stream from node %s broke off", node), err)
+	return chat.E("copy", chat.Unavailable, fmt.Sprintf("the data stream from node %s was interrupted", node), err)
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -32,7 +33,7 @@ func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.
 		return chat.E("connect", chat.Invalid, fmt.Sprintf(format, args...), nil)
 	}
 	if _, _, err := net.SplitHostPort(addr); err != nil {
-		return wrong("%q is no address of a node: write HOST:PORT, with its peer port (7401 unless it was set)", addr)
+		return wrong("%q is not a valid peer address: use HOST:PORT with the node's peer port (7401 by default)", addr)
 	}
 	plain := net.Dialer{Timeout: probeTimeout}
 	c, err := plain.DialContext(ctx, "tcp", addr)
@@ -49,49 +50,50 @@ func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.
 			return chat.E("connect", chat.Invalid, text, nil)
 		}
 	}
-	const port = "%s is a port for clients: give the peer port of that node, which its line \"ready client=… peer=…\" names (7401 unless it was set)"
+	const port = "%s is a port for clients: use that node's peer port (7401 by default), which it prints in its \"ready client=… peer=…\" line"
 	switch {
 	case hasTLS && protocol != ALPN, !hasTLS && speaksHTTP(ctx, addr):
 		return wrong(port, addr)
 	case hasTLS && !secure:
-		return wrong("the node at %s uses TLS between nodes and this one does not: give --tls-peer-cert, --tls-peer-key and --tls-peer-ca", addr)
+		return wrong("the node at %s uses TLS between nodes, but this node does not: give --tls-peer-cert, --tls-peer-key and --tls-peer-ca", addr)
 	case !hasTLS && secure && speaksPlainly(ctx, addr):
-		return wrong("this node uses TLS between nodes and the one at %s does not: give all nodes --tls-peer-cert, --tls-peer-key and --tls-peer-ca, or none", addr)
+		return wrong("this node uses TLS between nodes, but the node at %s does not: set --tls-peer-cert, "+
+			"--tls-peer-key and --tls-peer-ca on all nodes or on none", addr)
 	}
-	return chat.E("connect", chat.Timeout, fmt.Sprintf("something listens at %s and does not answer as a node: "+
-		"is it starting, or is this no chatnode?", addr), nil)
+	return chat.E("connect", chat.Timeout, fmt.Sprintf("%s accepts connections but does not respond as a chatnode peer: the node may still be starting, "+
+		"or another program may be using the port", addr), nil)
 }
 
 // amongEnrolled is [Diagnose] for a node whose cluster makes its own certificates. Those renew themselves,
 // so that what is wrong with them may pass.
 func amongEnrolled(ctx context.Context, dial Dialer, secure bool, addr string) *chat.Error {
 	if secure {
-		return chat.E("connect", chat.Invalid, fmt.Sprintf("the cluster of the node at %s makes the certificates of its nodes and front-ends: "+
-			"leave out --tls-peer-cert, --tls-peer-key and --tls-peer-ca", addr), nil)
+		return chat.E("connect", chat.Invalid, fmt.Sprintf("the cluster at %s issues its own peer certificates: remove --tls-peer-cert, "+
+			"--tls-peer-key and --tls-peer-ca", addr), nil)
 	}
-	why := "it has not answered in time"
+	why := "the node did not respond in time"
 	err := opens(ctx, dial, addr)
 	if refusal, ok := errors.AsType[certs.Refusal](err); ok {
 		why = refusal.Error()
 	} else if refusedThere(err) {
-		why = "it refuses the certificate of this process: does that renew, and do the clocks agree?"
+		why = "the node rejected this process's certificate: check that certificate renewal works and that the clocks are synchronized"
 	}
-	return chat.E("connect", chat.Unavailable, fmt.Sprintf("a node is at %s, but %s", addr, why), nil)
+	return chat.E("connect", chat.Unavailable, fmt.Sprintf("cannot connect to the node at %s: %s", addr, why), nil)
 }
 
 // unreached says what to look at when nobody could be connected to.
 func unreached(addr string, err error) string {
 	host, _, _ := net.SplitHostPort(addr) // it was dialed
 	if e, ok := errors.AsType[*net.DNSError](err); ok && !e.IsTimeout {
-		return fmt.Sprintf("the host name %s is not known here", host)
+		return fmt.Sprintf("cannot resolve the host name %s", host)
 	}
 	if errors.Is(err, syscall.ECONNREFUSED) {
-		return fmt.Sprintf("nobody listens at %s: is that node up, and is this its peer port?", addr)
+		return fmt.Sprintf("nobody listens at %s (connection refused): check that the node is running and that this is its peer port", addr)
 	}
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
-		return fmt.Sprintf("nothing answers at %s: is that machine up, and does a firewall let TCP through?", addr)
+		return fmt.Sprintf("connecting to %s timed out: check that the machine is up and that no firewall blocks the port", addr)
 	}
-	return fmt.Sprintf("%s is not reached: %v", addr, err)
+	return fmt.Sprintf("cannot connect to %s: %v", addr, err)
 }
 
 // opens gives the error that a new connection ends with.
@@ -107,21 +109,29 @@ func opens(ctx context.Context, dial Dialer, addr string) error {
 	return err
 }
 
+// certificateAlerts are the TLS alerts that reject a certificate (RFC 8446, section 6.2): bad, unsupported, revoked,
+// expired or unknown certificate, unknown CA, and certificate required.
+var certificateAlerts = []tls.AlertError{42, 43, 44, 45, 46, 48, 116}
+
+// refusedThere reports whether the remote side rejected this process's certificate with a TLS alert.
 func refusedThere(err error) bool {
-	return err != nil && strings.Contains(err.Error(), "remote error") && strings.Contains(err.Error(), "certificate")
+	e, ok := errors.AsType[*net.OpError](err)
+	// Package tls does not export the type of a received alert, but formats it like the corresponding AlertError.
+	return ok && e.Op == "remote error" && slices.ContainsFunc(certificateAlerts, func(a tls.AlertError) bool { return e.Err.Error() == a.Error() })
 }
 
 // refusedTLS says why one end refuses the other's certificate, "" when it does not.
 func refusedTLS(ctx context.Context, dial Dialer, addr string) string {
 	err := opens(ctx, dial, addr)
 	if e, ok := errors.AsType[x509.HostnameError](err); ok {
-		return fmt.Sprintf("the certificate of the node at %s does not name %s: use an address that it names, or give that node another one", addr, e.Host)
+		return fmt.Sprintf("the certificate of the node at %s is not valid for %s: connect to a name that the certificate lists, "+
+			"or reissue the certificate", addr, e.Host)
 	}
 	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fmt.Sprintf("the certificate of the node at %s does not hold here (%v): all nodes need certificates of the authority in --tls-peer-ca", addr, e.Err)
+		return fmt.Sprintf("cannot verify the certificate of the node at %s (%v): all nodes need certificates signed by the CA in --tls-peer-ca", addr, e.Err)
 	}
 	if refusedThere(err) {
-		return fmt.Sprintf("the node at %s refuses this node's certificate (%v): all nodes need certificates of the authority in --tls-peer-ca", addr, err)
+		return fmt.Sprintf("the node at %s rejected this node's certificate (%v): all nodes need certificates signed by the CA in --tls-peer-ca", addr, err)
 	}
 	return ""
 }

@@ -215,7 +215,7 @@ func serveEnrolment(ctx context.Context, c secured, decide Registrar) {
 	}
 	var g Grant
 	if a.Node, err = shard.DecodeNode(q.Node); err != nil || !shard.ValidNodeID(a.Node.ID) {
-		err = chat.E("enrol", chat.Invalid, "malformed node", err)
+		err = chat.E("enrol", chat.Invalid, "malformed node description in the certificate request", err)
 	} else {
 		g, err = decide(ctx, a)
 	}
@@ -235,7 +235,7 @@ type Enrolled struct {
 }
 
 // ErrPlain says that the node at an address answers without TLS, and enrols nobody.
-var ErrPlain = errors.New("the node has no TLS")
+var ErrPlain = errors.New("the node does not use TLS")
 
 // EnrolAt gets a certificate from the node at addr, or from one that it names. The answer is
 // believed when it is proven as the question was, or comes from a member that keys knows.
@@ -252,19 +252,19 @@ func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment,
 		if got, again, err = enrolOnce(ctx, keys, other, e, p); len(again) == 0 && !errors.Is(err, ErrUnanswered) {
 			return got, err
 		}
-		err = chat.E("enrol", chat.Unavailable, "the node that gives certificates, at "+other+", does not answer as one", nil)
+		err = chat.E("enrol", chat.Unavailable, "the certificate-issuing node at "+other+" did not complete a TLS handshake for the certificate request", nil)
 	}
 	return got, err
 }
 
 // errNoHandshake is in the error when somebody listens and ends the attempt at TLS.
-var errNoHandshake = errors.New("no handshake")
+var errNoHandshake = errors.New("TLS handshake failed")
 
 func enrolOnce(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (got Enrolled, elsewhere []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, enrolTime)
 	defer cancel()
 	silent := func(cause error) error {
-		return chat.E("enrol", chat.Unavailable, "the other node does not answer", unanswered{cause})
+		return chat.E("enrol", chat.Unavailable, "the other node did not respond", unanswered{cause})
 	}
 	c, err := dialEnrolment(ctx, addr, keys.Own())
 	if err != nil {
@@ -290,9 +290,10 @@ func enrolOnce(ctx context.Context, keys *certs.Keyring, addr string, e Enrolmen
 		}
 		return got, nil, fault
 	case g.Certificate == nil:
-		return got, g.Elsewhere, chat.E("enrol", chat.Unavailable, "no node can give certificates now", nil)
+		return got, g.Elsewhere, chat.E("enrol", chat.Unavailable, "no node can issue certificates at the moment: check chatnode status", nil)
 	case !p.Proves(text, proof) && !ofMember(keys, c):
-		return got, nil, chat.E("enrol", chat.Forbidden, "who answers there cannot prove that it belongs to the cluster: has it the same secrets?", nil)
+		return got, nil, chat.E("enrol", chat.Forbidden,
+			"the peer could not prove that it belongs to the cluster: check that both sides use the same auth.secret and join token", nil)
 	}
 	got.Certificate = g.Certificate
 	got.Map, err = shard.Decode(g.Map)

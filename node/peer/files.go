@@ -46,7 +46,7 @@ func (s *Server) AdmitFiles(c net.Conn, greeting []byte) error {
 	case err != nil || own == "" || one(md, headerCluster) != own:
 		return chat.E("connect", chat.WrongClust, "", err)
 	case one(md, headerTo) != string(s.deps.Identity.Self):
-		return chat.E("connect", chat.Moved, "another node has this address", nil)
+		return chat.E("connect", chat.Moved, "this address now belongs to a different node", nil)
 	case one(md, headerRole) == roleFrontend:
 		if err := s.proven(md); err != nil {
 			return err
@@ -59,7 +59,7 @@ func (s *Server) AdmitFiles(c net.Conn, greeting []byte) error {
 		}
 	}
 	if !connlimit.Hold(c) {
-		return chat.E("connect", chat.Busy, "the peer port has no place for this connection", nil)
+		return chat.E("connect", chat.Busy, "the peer port has reached its connection limit", nil)
 	}
 	return nil
 }

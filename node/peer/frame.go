@@ -148,7 +148,7 @@ func (rawCodec) Name() string { return "chatnode-frame" }
 func (c rawCodec) Marshal(v any) (mem.BufferSlice, error) {
 	f, ok := v.(*frame)
 	if !ok || f.out == nil {
-		return nil, fmt.Errorf("%w: %T is no frame", errFrame, v)
+		return nil, fmt.Errorf("%w: unexpected type %T", errFrame, v)
 	}
 	out := f.out
 	f.out = nil
@@ -159,7 +159,7 @@ func (c rawCodec) Marshal(v any) (mem.BufferSlice, error) {
 func (c rawCodec) Unmarshal(data mem.BufferSlice, v any) error {
 	f, ok := v.(*frame)
 	if !ok {
-		return fmt.Errorf("%w: %T is no frame", errFrame, v)
+		return fmt.Errorf("%w: unexpected type %T", errFrame, v)
 	}
 	f.free()
 	if f.owned {

@@ -80,8 +80,8 @@ func (s *Server) callerOf(ctx context.Context, md metadata.MD) (c remote, err er
 	if p, ok := peer.FromContext(ctx); ok && !c.frontend {
 		own, _ := p.AuthInfo.(connection)
 		if ofFrontend(own.Conn) {
-			return c, chat.E("connect", chat.Forbidden, "the certificate is one for front-ends (its OU is "+UnitFrontend+"): "+
-				"a member of the cluster needs another one", nil)
+			return c, chat.E("connect", chat.Forbidden, "this is a front-end certificate (its OU is "+UnitFrontend+"): "+
+				"a store node needs a certificate without that OU", nil)
 		}
 		c.outcast = s.deps.Guard.member(one(md, headerFrom), own.Conn)
 	}
@@ -105,11 +105,11 @@ func CheckFrontend(proven bool, minute int64) error {
 		return chat.E("attach", chat.Forbidden, fmt.Sprintf(format, args...), nil)
 	}
 	if !proven {
-		return refuse("the front-end would take other tokens than this cluster: " +
-			"give it the auth.secret and the auth.audience of the store nodes (--auth-secret-file, --auth-audience)")
+		return refuse("the front-end has a different auth.secret or auth.audience than the cluster: " +
+			"use the same values as the store nodes (--auth-secret-file, --auth-audience)")
 	}
 	if apart := minute - time.Now().Unix()/60; apart < -proofMinutes || apart > proofMinutes {
-		return refuse("the clocks of the front-end and of this node are %d minutes apart: set them by a time server", max(apart, -apart))
+		return refuse("the clocks of the front-end and this node differ by %d minutes: synchronize them with NTP", max(apart, -apart))
 	}
 	return nil
 }
@@ -157,7 +157,7 @@ func (c remote) mayCall(op string) error {
 }
 
 func errFrontend() error {
-	return chat.E("forward", chat.Forbidden, "a front-end may not do this: ask a store node", nil)
+	return chat.E("forward", chat.Forbidden, "a front-end is not allowed to perform this operation: send the request to a store node", nil)
 }
 
 // AttachAt asks the node at addr to let this front-end use its cluster, and gives the map. A
@@ -165,7 +165,8 @@ func errFrontend() error {
 func AttachAt(ctx context.Context, dial Dialer, addr string, id *Identity, own shard.Node) (*shard.Map, error) {
 	out, err := invokeAt(id.outgoing(ctx, "", ""), dial, addr, &controlCall{Op: opAttach, Node: own.Append(nil)})
 	if chat.CodeOf(err) == chat.WrongClust {
-		return nil, chat.E("attach", chat.UnsupportedVer, "the node at "+addr+" runs a version that knows no front-ends: upgrade the store nodes first", nil)
+		return nil, chat.E("attach", chat.UnsupportedVer, "the node at "+addr+" runs a version that does not support front-ends: "+
+			"upgrade the store nodes first", nil)
 	}
 	return mapOf(out, err)
 }

@@ -85,7 +85,7 @@ func TestProofHoldsForItsMinutes(t *testing.T) {
 	}
 	old := sent.Copy()
 	old.Set(headerProof, id.proofAt("test", "s", time.Now().Add(-10*time.Minute)))
-	if err := s.proven(old); err == nil || !strings.Contains(err.Error(), "10 minutes apart") {
+	if err := s.proven(old); err == nil || !strings.Contains(err.Error(), "differ by 10 minutes") {
 		t.Errorf("ten minutes old: %v", err)
 	}
 }

@@ -118,7 +118,7 @@ func (g Guard) Verify(id shard.NodeID, c net.Conn) error {
 	}
 	name, _ := certs.NameOf(other) // the handshake has checked it
 	if id != "" && name.ID != id {
-		return certs.Refusal(fmt.Sprintf("the certificate is that of %s, not of %s", name.ID, id))
+		return certs.Refusal(fmt.Sprintf("the certificate was issued to %s, but %s was expected", name.ID, id))
 	}
 	return g.Keys.Member(name)
 }

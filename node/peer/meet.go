@@ -50,7 +50,7 @@ func MeetAt(ctx context.Context, dial Dialer, addr, cluster string, own shard.No
 	if out.Status.Epoch > have {
 		met.Map, err = mapOf(invokeAt(ctx, dial, addr, &controlCall{Op: opMap, Cluster: cluster}))
 		if err == nil && met.Map.Cluster != cluster {
-			err = chat.E("control", chat.WrongClust, "the map is of another cluster", nil)
+			err = chat.E("control", chat.WrongClust, "the placement map belongs to another cluster", nil)
 		}
 	}
 	return met, err
@@ -68,7 +68,7 @@ func (s *Server) meet(call *controlCall, out *controlAnswer) error {
 	}
 	from, err := validNode(call.Node)
 	if err != nil {
-		return chat.E("meet", chat.Invalid, "malformed node", err)
+		return chat.E("meet", chat.Invalid, "malformed node description in the discovery request", err)
 	}
 	for _, n := range s.deps.Meet(from) {
 		out.Nodes = append(out.Nodes, n.Append(nil))

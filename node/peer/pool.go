@@ -99,7 +99,7 @@ func (p *Pool) SetMap(m *shard.Map) {
 		} else if l, err := p.open(n.ID, n.Peer); err == nil {
 			links[n.ID] = l
 		} else {
-			p.deps.Logger.Warn("cannot connect to a node of the map", "node", n.ID, "err", err)
+			p.deps.Logger.Warn("cannot connect to a node listed in the placement map", "node", n.ID, "err", err)
 		}
 	}
 	p.links.Store(&links)
@@ -169,7 +169,7 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 		return a.body, a.err
 	case <-ctx.Done():
 		s.abandon(id)
-		err := chat.E("read", chat.Timeout, "no answer in time", ctx.Err())
+		err := chat.E("read", chat.Timeout, "the read timed out", ctx.Err())
 		span.End(err)
 		return nil, err
 	}

@@ -188,7 +188,7 @@ func (s *Server) serveCalls(st grpc.ServerStream) error {
 	c.close()
 	c.wg.Wait()
 	if errors.Is(err, errFrame) {
-		s.deps.Logger.Warn("closed a stream of malformed frames", "err", err)
+		s.deps.Logger.Warn("closed a peer stream after receiving a malformed frame", "err", err)
 		return status.Error(codes.InvalidArgument, "malformed frame")
 	}
 	return nil
@@ -225,7 +225,7 @@ func (c *serverStream) begin(id uint64) bool {
 	if c.open.Add(1) <= int64(c.s.cfg.CallsMax) {
 		return true
 	}
-	c.fail(id, errBusy("forward", "too many calls from one node"))
+	c.fail(id, errBusy("forward", "too many concurrent requests from one node: try again later"))
 	return false
 }
 
@@ -300,7 +300,7 @@ func (c *serverStream) finish(kind byte, id uint64, body []byte) {
 	if kind != kindData {
 		c.insistLocked(kind, id, nil, body)
 	} else if !c.putLocked(kind, id, nil, body) {
-		c.insistLocked(kindFail, id, nil, appendFail(nil, errBusy("read", "too many bytes wait for one node")))
+		c.insistLocked(kindFail, id, nil, appendFail(nil, errBusy("read", "too much response data is queued for one node: try again later")))
 	}
 	c.unlock()
 }
@@ -320,7 +320,7 @@ func (c *serverStream) read(it item) error {
 	}
 	group := shard.GroupID(g)
 	if !c.reads.Take(group, 1) {
-		c.fail(it.id, errBusy("read", "too many reads from one node"))
+		c.fail(it.id, errBusy("read", "too many concurrent reads from one node: try again later"))
 		return nil
 	}
 	span := c.beginSpan("serve read", it.id)
@@ -335,11 +335,11 @@ func (c *serverStream) read(it item) error {
 		span.End(err)
 		switch {
 		case err != nil && ctx.Err() != nil:
-			c.fail(it.id, chat.E("read", chat.Timeout, "no answer in time", err))
+			c.fail(it.id, chat.E("read", chat.Timeout, "the read timed out", err))
 		case err != nil:
 			c.fail(it.id, c.s.deps.Backend.Refused(group, err))
 		case len(*out) > itemBytesMax:
-			c.fail(it.id, chat.E("read", chat.TooLarge, "the answer is too large", nil))
+			c.fail(it.id, chat.E("read", chat.TooLarge, "the response is too large to send between nodes: request less data", nil))
 		default:
 			c.finish(kindData, it.id, *out)
 		}

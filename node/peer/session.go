@@ -70,7 +70,7 @@ func (s *session) call(kind byte, head, body []byte, c slot) (id uint64, err err
 	}
 	if s.busy >= s.max {
 		s.mu.Unlock()
-		return 0, errBusy("forward", "too many calls to one node")
+		return 0, errBusy("forward", "too many concurrent requests to one node: try again later")
 	}
 	if len(s.free) == 0 {
 		s.slots = append(s.slots, slot{})
@@ -84,7 +84,7 @@ func (s *session) call(kind byte, head, body []byte, c slot) (id uint64, err err
 	}
 	if !s.putLocked(kind, id, head, body) {
 		s.mu.Unlock()
-		return 0, errBusy("forward", "too many bytes wait for one node")
+		return 0, errBusy("forward", "too much request data is queued for one node: try again later")
 	}
 	s.free = s.free[:len(s.free)-1]
 	s.last++
@@ -241,7 +241,7 @@ func (s *session) failAll(last bool) {
 	s.busy = 0
 	s.unlock()
 	slices.SortFunc(all, func(a, b slot) int { return cmp.Compare(a.place, b.place) })
-	err := chat.E("forward", chat.Unavailable, "the connection to another node broke or fell silent", errBroken)
+	err := chat.E("forward", chat.Unavailable, "the connection to another node failed or timed out", errBroken)
 	for i := range all {
 		all[i].answer(fsm.Result{}, err, nil)
 	}

@@ -134,7 +134,7 @@ func (s *splitter) handle(raw net.Conn) {
 // firstByteTLS begins a handshake.
 const firstByteTLS = 0x16
 
-var errProtocol = errors.New("no protocol of this port")
+var errProtocol = errors.New("unrecognized protocol on the peer port")
 
 func (s *splitter) sort(c net.Conn) (*part, net.Conn, error) {
 	if conf := s.guard.own(); conf != nil {

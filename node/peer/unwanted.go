@@ -6,7 +6,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-var errOverdue = chat.E("forward", chat.Busy, "the command waited for another node until its deadline; it was not sent", nil)
+var errOverdue = chat.E("forward", chat.Busy, "the command timed out in the queue for another node and was not sent: it is safe to retry", nil)
 
 // dropUnwanted removes the calls that nobody waits for any more from a frame that is about to be sent. The
 // node that is too slow to take them would otherwise work them off before those that can still succeed.

@@ -36,8 +36,8 @@ type Waiter struct {
 
 // Why [AskWaiter] has no [Waiter] to give, though somebody listens.
 var (
-	ErrNoWaiter    = errors.New("it does not answer as a node that waits")
-	ErrOtherSecret = errors.New("it has another auth.secret or auth.audience")
+	ErrNoWaiter    = errors.New("the peer did not respond as a node that is waiting for a cluster")
+	ErrOtherSecret = errors.New("the peer has a different auth.secret or auth.audience")
 )
 
 // AskWaiter asks whether the node at addr waits for a cluster.

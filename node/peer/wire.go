@@ -50,7 +50,7 @@ func agreed(own uint32, md metadata.MD) uint32 {
 const olderRetry = time.Second
 
 func errOlder(node shard.NodeID) error {
-	e := chat.E("forward", chat.Busy, fmt.Sprintf("node %s runs a version that does not know this yet: update it", node), router.ErrOlder)
+	e := chat.E("forward", chat.Busy, fmt.Sprintf("node %s runs an older version that does not support this request: update it", node), router.ErrOlder)
 	e.RetryAfter = olderRetry
 	return e
 }

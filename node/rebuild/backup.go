@@ -27,11 +27,11 @@ func FromBackup(p *backup.Point) (Source, error) {
 	b := p.Base
 	m, err := shard.Decode(b.Map)
 	if err != nil {
-		return nil, chat.Plain(op, chat.Corrupt, "the placement map in the backup "+b.Path+" cannot be read: restore another one", err)
+		return nil, chat.Plain(op, chat.Corrupt, "the placement map in the backup "+b.Path+" cannot be read: restore a different backup", err)
 	}
 	if len(m.Groups) != len(b.Groups)+1 {
-		return nil, chat.Plain(op, chat.UnsupportedVer, "the conversations in the backup "+b.Path+" are spread over groups "+
-			"in a way that this version does not know: use the version that made it", nil)
+		return nil, chat.Plain(op, chat.UnsupportedVer, "the backup "+b.Path+" distributes conversations over Raft groups in a way that "+
+			"this version does not support: restore it with the version that created it", nil)
 	}
 	return backupSource{p, m}, nil
 }

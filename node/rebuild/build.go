@@ -71,7 +71,8 @@ func Build(ctx context.Context, src Source, o Options) (Report, error) {
 		o.Free = store.FreeBytes
 	}
 	if o.Groups = cmp.Or(o.Groups, from.Groups); o.Groups < 1 || o.Groups > shard.GroupsMax {
-		return Report{}, chat.Plain(op, chat.Invalid, fmt.Sprintf("a cluster cannot have %d groups: give 1 to %d", o.Groups, shard.GroupsMax), nil)
+		return Report{}, chat.Plain(op, chat.Invalid, fmt.Sprintf("a cluster cannot have %d Raft groups: "+
+			"set --groups between 1 and %d", o.Groups, shard.GroupsMax), nil)
 	}
 	if from.Level > fsm.LevelMax {
 		return Report{}, store.TooNew(from.Level)
@@ -141,7 +142,7 @@ func (r *building) run(ctx context.Context) (err error) {
 func (r *building) checkRoom() error {
 	free, err := r.o.Free(r.dir.Path())
 	if err != nil {
-		return fmt.Errorf("free space of %s: %w", r.dir.Path(), err)
+		return fmt.Errorf("check free disk space in %s: %w", r.dir.Path(), err)
 	}
 	need := r.from.Bytes + r.from.Bytes/5 + roomLeast
 	if r.regroups() {
@@ -152,7 +153,7 @@ func (r *building) checkRoom() error {
 	}
 	if free < need {
 		return chat.Plain(op, chat.DiskFull, fmt.Sprintf(
-			"%d bytes are free for %s and %d are needed: free some space, or give a directory on a larger disk", free, r.o.DataDir, need), nil)
+			"only %d bytes are free in %s, but %d are needed: free some space or use a directory on a larger disk", free, r.o.DataDir, need), nil)
 	}
 	return nil
 }
@@ -256,9 +257,9 @@ func (r *building) loadAndRegroup(ctx context.Context, groups []*store.GroupStat
 func explain(err error, path string) error {
 	switch {
 	case store.IsNoSpace(err):
-		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("there is no room in %s: free some space, or give a directory on a larger disk", path), err)
+		return chat.Plain(op, chat.DiskFull, fmt.Sprintf("no disk space is left in %s: free some space or use a directory on a larger disk", path), err)
 	case errors.Is(err, context.Canceled):
-		return chat.Plain(op, chat.Canceled, "the command was interrupted, and nothing is left of what it wrote: run it again", err)
+		return chat.Plain(op, chat.Canceled, "the command was interrupted and its partial output was removed: run it again", err)
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func vacant(path string) error {
 }
 
 func unusable(err error) error {
-	return chat.Plain(op, chat.Invalid, "the data directory cannot be used, check its path and its owner: "+err.Error(), err)
+	return chat.Plain(op, chat.Invalid, "cannot use the data directory (check its path and permissions): "+err.Error(), err)
 }
 
 // open takes a data directory that was vacant a moment ago.
@@ -48,7 +48,7 @@ func open(path string) (*store.Dir, error) {
 }
 
 func notEmpty(path string) error {
-	return chat.Plain(op, chat.Conflict, fmt.Sprintf("%s is not empty: give a directory that is, or that does not exist yet", path), nil)
+	return chat.Plain(op, chat.Conflict, fmt.Sprintf("%s is not empty: specify an empty or nonexistent directory", path), nil)
 }
 
 const lockFile = "LOCK"

@@ -108,7 +108,7 @@ func (m *mover) put(key, val []byte) error {
 	slot, moves, err := fsm.SlotOfRow(key)
 	if err != nil {
 		return chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf(
-			"this version cannot move rows that begin with %x to another group: leave --groups out", key[:min(len(key), 2)]), nil)
+			"this version cannot move records with key prefix %x to another Raft group: omit --groups", key[:min(len(key), 2)]), nil)
 	}
 	if !moves { // [describe] writes it anew; without a cursor of push the last day is looked at again, and nobody is told twice
 		return nil

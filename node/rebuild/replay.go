@@ -74,13 +74,13 @@ func newReplayer(state *store.GroupState) replayer {
 
 func (r replayer) apply(e Entry) error {
 	if index, _ := r.state.Applied(); e.Index <= index {
-		return chat.Plain(op, chat.Corrupt, fmt.Sprintf("in the log of group %d entry %d follows entry %d", r.state.ID(), e.Index, index), nil)
+		return chat.Plain(op, chat.Corrupt, fmt.Sprintf("the log of Raft group %d is out of order: entry %d follows entry %d", r.state.ID(), e.Index, index), nil)
 	}
 	b := r.state.Begin()
 	defer b.Close()
 	if e.Batch != nil {
 		if err := r.machine.Replay(b, e.Index, e.Batch); err != nil {
-			return fmt.Errorf("entry %d of group %d: %w", e.Index, r.state.ID(), err)
+			return fmt.Errorf("replay entry %d of Raft group %d: %w", e.Index, r.state.ID(), err)
 		}
 	}
 	return b.Commit(e.Index, e.Term)

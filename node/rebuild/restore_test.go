@@ -98,7 +98,7 @@ func TestRefusals(t *testing.T) {
 			t.Helper()
 			write(t, filepath.Join(o.DataDir, "notes"))
 			return t.Context()
-		}, chat.Conflict, "is not empty: give a directory that is"},
+		}, chat.Conflict, "is not empty: specify an empty or nonexistent directory"},
 		{"in use", func(t *testing.T, _ *backup.Point, o *Options) context.Context {
 			t.Helper()
 			dir, err := store.OpenDir(o.DataDir)
@@ -125,7 +125,7 @@ func TestRefusals(t *testing.T) {
 				t.Fatal(err)
 			}
 			return t.Context()
-		}, chat.Corrupt, "g0002/000000.part is damaged: restore from another copy"},
+		}, chat.Corrupt, "g0002/000000.part is corrupt): restore from another copy"},
 		{"newer level", func(t *testing.T, b *backup.Point, _ *Options) context.Context {
 			t.Helper()
 			b.Level = 1000

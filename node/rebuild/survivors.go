@@ -72,7 +72,7 @@ func refusal(code chat.Code, format string, args ...any) error {
 func (s *Survivors) open() error {
 	for _, path := range s.left.FilesDirs {
 		if _, err := os.ReadDir(path); err != nil {
-			return refusal(chat.Invalid, "the directory of uploaded files cannot be read, check its path and its owner: %v", err)
+			return refusal(chat.Invalid, "cannot read the attachment directory (check its path and permissions): %v", err)
 		}
 	}
 	for _, path := range s.left.Dirs {
@@ -81,10 +81,10 @@ func (s *Survivors) open() error {
 		}
 	}
 	if s.Map == nil {
-		return refusal(chat.Corrupt, "no directory has a map of the cluster: give the directory of another node, or restore a backup")
+		return refusal(chat.Corrupt, "none of the directories contains a placement map: add the data directory of another node, or restore a backup")
 	}
 	if s.left.Backup != nil && s.left.Backup.Origin().Cluster != s.Map.Cluster {
-		return refusal(chat.WrongClust, "the backup is of cluster %s, and the directories are of cluster %s: give a backup of theirs",
+		return refusal(chat.WrongClust, "the backup belongs to cluster %s, but the directories belong to cluster %s: use a backup of the same cluster",
 			s.left.Backup.Origin().Cluster, s.Map.Cluster)
 	}
 	return nil
@@ -100,9 +100,9 @@ func (s *Survivors) add(path string) error {
 	stopped, err := datadir.OpenStopped(path, len(s.left.Dirs))
 	switch {
 	case errors.Is(err, store.ErrLocked):
-		return refusal(chat.Conflict, "a node runs on %s: stop it first", path)
+		return refusal(chat.Conflict, "a running node is using %s: stop it first", path)
 	case errors.Is(err, store.ErrCorrupt):
-		return refusal(chat.Corrupt, "nothing can be taken from %s (%s): leave it out, or restore a backup", path, humanize.Of(err))
+		return refusal(chat.Corrupt, "cannot recover any data from %s (%s): omit this directory, or restore a backup", path, humanize.Of(err))
 	case err != nil:
 		return err
 	}
@@ -110,7 +110,7 @@ func (s *Survivors) add(path string) error {
 	d.id, _ = d.Dir.Identity()
 	s.dirs = append(s.dirs, d)
 	if first := s.dirs[0]; d.id.Cluster != first.id.Cluster {
-		return refusal(chat.WrongClust, "%s is of cluster %s, and %s is of cluster %s: give the directories of one cluster",
+		return refusal(chat.WrongClust, "%s belongs to cluster %s, but %s belongs to cluster %s: specify directories from only one cluster",
 			first.Dir.Path(), first.id.Cluster, path, d.id.Cluster)
 	}
 	s.origin.Level = max(s.origin.Level, d.id.Level)
@@ -145,7 +145,7 @@ func (s *Survivors) choose(ctx context.Context) error {
 		s.Findings, s.taken = append(s.Findings, f), append(s.taken, best)
 	}
 	if len(o.Lost) == o.Groups {
-		return refusal(chat.Corrupt, "these directories have no sound copy of any conversation: give others, or restore a backup")
+		return refusal(chat.Corrupt, "these directories contain no intact replica of any conversation: specify other directories, or restore a backup")
 	}
 	return nil
 }

@@ -168,8 +168,8 @@ func TestSurvivorsRefuse(t *testing.T) {
 		text string
 	}{
 		{Left{Dirs: []string{sound, busy}}, chat.Conflict, "stop it first"},
-		{Left{Dirs: []string{sound, other}}, chat.WrongClust, "give the directories of one cluster"},
-		{Left{Dirs: []string{other}, Backup: w}, chat.WrongClust, "give a backup of theirs"},
+		{Left{Dirs: []string{sound, other}}, chat.WrongClust, "specify directories from only one cluster"},
+		{Left{Dirs: []string{other}, Backup: w}, chat.WrongClust, "use a backup of the same cluster"},
 		{Left{Dirs: []string{sound, empty}}, chat.Invalid, "is not the data directory"},
 		{Left{Dirs: []string{filepath.Join(empty, "absent")}}, chat.Invalid, "is not the data directory"},
 		{Left{Dirs: []string{sound}, FilesDirs: []string{filepath.Join(empty, "absent")}}, chat.Invalid, "check its path"},

@@ -39,7 +39,7 @@ func (k *Keyring) Load(file []byte, cluster string, node shard.NodeID) error {
 		blocks = append(blocks, block.Bytes)
 	}
 	if len(blocks) < 3 {
-		return errors.New("want a certificate, its authority and its key")
+		return errors.New("the file must contain a certificate, its CA certificate and its private key")
 	}
 	last := len(blocks) - 1
 	parsed, err := x509.ParsePKCS8PrivateKey(blocks[last])
@@ -55,7 +55,7 @@ func (k *Keyring) Load(file []byte, cluster string, node shard.NodeID) error {
 			return err
 		}
 		if name, _ := NameOf(r.own.Leaf); name.Cluster != cluster || name.ID != node {
-			return fmt.Errorf("the certificate is that of %s in cluster %s", name.ID, name.Cluster)
+			return fmt.Errorf("the certificate was issued to %s in cluster %s, not to this node", name.ID, name.Cluster)
 		}
 		r.strict = true
 		return nil

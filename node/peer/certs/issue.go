@@ -83,7 +83,7 @@ func Fingerprint(certificate []byte) string {
 }
 
 // ErrKey refuses a public key.
-var ErrKey = errors.New("the key is no ECDSA key of the curve P-256")
+var ErrKey = errors.New("the key must be an ECDSA key on the P-256 curve")
 
 // Issue signs a certificate for a public key.
 func Issue(a meta.Authority, name Name, public []byte, now time.Time, life time.Duration) ([]byte, error) {
@@ -93,11 +93,11 @@ func Issue(a meta.Authority, name Name, public []byte, now time.Time, life time.
 	}
 	parent, err := x509.ParseCertificate(a.Certificate)
 	if err != nil {
-		return nil, fmt.Errorf("certificate of the authority: %w", err)
+		return nil, fmt.Errorf("parse the CA certificate: %w", err)
 	}
 	signer, err := x509.ParsePKCS8PrivateKey(a.Key)
 	if err != nil {
-		return nil, fmt.Errorf("key of the authority: %w", err)
+		return nil, fmt.Errorf("parse the CA private key: %w", err)
 	}
 	template := &x509.Certificate{
 		Subject: pkix.Name{CommonName: string(name.ID)}, NotBefore: now, NotAfter: now.Add(life),

@@ -87,7 +87,7 @@ func (r *ring) use(c Credentials) error {
 		return err
 	}
 	if !c.Key.PublicKey.Equal(leaf.PublicKey) {
-		return errors.New("the certificate is not that of the key")
+		return errors.New("the certificate does not match the private key")
 	}
 	r.own = &tls.Certificate{Certificate: [][]byte{c.Certificate}, PrivateKey: c.Key, Leaf: leaf}
 	_, err = r.signed(leaf)
@@ -136,7 +136,7 @@ type Refusal string
 func (r Refusal) Error() string { return string(r) }
 
 // ErrNone says that this process cannot open a connection yet.
-const ErrNone = Refusal("this process has no certificate yet")
+const ErrNone = Refusal("this process has no peer certificate yet")
 
 // Signed gives the name in a certificate that a trusted authority has signed, though it may have ended.
 func (k *Keyring) Signed(leaf *x509.Certificate) (Name, error) { return k.ring().signed(leaf) }
@@ -144,7 +144,7 @@ func (k *Keyring) Signed(leaf *x509.Certificate) (Name, error) { return k.ring()
 func (r *ring) signed(leaf *x509.Certificate) (Name, error) {
 	name, ok := NameOf(leaf)
 	if !ok || !slices.ContainsFunc(r.authorities, func(a *x509.Certificate) bool { return issuedBy(leaf, a) && leaf.CheckSignatureFrom(a) == nil }) {
-		return name, Refusal("the certificate is not from this cluster's authority")
+		return name, Refusal("the certificate was not issued by this cluster's certificate authority")
 	}
 	return name, nil
 }
@@ -153,7 +153,7 @@ func (r *ring) signed(leaf *x509.Certificate) (Name, error) {
 func (k *Keyring) Valid(leaf *x509.Certificate, now time.Time) (Name, error) {
 	name, err := k.Signed(leaf)
 	if err == nil && now.After(leaf.NotAfter) {
-		err = Refusal(fmt.Sprintf("the certificate of %s ended at %s, and the clock here says %s",
+		err = Refusal(fmt.Sprintf("the certificate of %s expired at %s (the local time is %s)",
 			name.ID, leaf.NotAfter.UTC().Format(time.RFC3339), now.UTC().Format(time.RFC3339)))
 	}
 	return name, err
@@ -164,7 +164,7 @@ func (k *Keyring) Valid(leaf *x509.Certificate, now time.Time) (Name, error) {
 func (k *Keyring) Member(n Name) error {
 	switch {
 	case n.Frontend:
-		return Refusal("the certificate is that of front-end " + n.ID)
+		return Refusal("expected a store node, but the certificate belongs to front-end " + n.ID)
 	case k.ring().removed(n):
 		return Refusal("node " + n.ID + " was removed from the cluster")
 	}

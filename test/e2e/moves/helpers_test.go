@@ -139,7 +139,7 @@ func (c *cluster) move(otherNode bool, keys ...string) {
 		})
 		clustertest.Until(c.t, "the move of "+key, func() error {
 			said, code := c.try("groups", "move", "--slot", fmt.Sprint(shard.SlotOf(key)), fmt.Sprint(to), "--wait")
-			if strings.Contains(said, "no move begins while") { // a busy node may be late with its status
+			if strings.Contains(said, "cannot start a slot move while") { // a busy node may be late with its status
 				return errors.New(said)
 			}
 			if code != 0 {

@@ -113,7 +113,7 @@ func TestMutualTLS(t *testing.T) {
 		args []string
 		want string
 	}{
-		"another authority": {strange.flags(), "does not hold here"},
+		"another authority": {strange.flags(), "cannot verify the certificate"},
 		"no certificate":    {nil, "give --tls-peer-cert"},
 	} {
 		t.Run(name, func(t *testing.T) {

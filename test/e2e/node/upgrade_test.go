@@ -66,14 +66,14 @@ func TestUpgrade(t *testing.T) {
 	if got := probe(t, c, n1); !strings.Contains(got, `"busy"`) {
 		t.Errorf("a command of the next level: %s, want busy", got)
 	}
-	says(n1, 1, fmt.Sprintf("node n3 reads up to level %d: update it", oldLevel), "upgrade", "--finalize")
+	says(n1, 1, fmt.Sprintf("node n3 supports only feature level %d: upgrade it", oldLevel), "upgrade", "--finalize")
 	n3.Stop(t)
-	away := fmt.Sprintf("node n3 does not answer: start it with a version that reads level %d, or take it out (chatnode remove n3)", newLevel)
+	away := fmt.Sprintf("node n3 is unreachable: start it with a version that supports feature level %d, or remove it (chatnode remove n3)", newLevel)
 	says(n1, 1, away, "upgrade", "--finalize")
 	n3.Binary = next
 	n3.Start(t)
 	c.WaitHealthy(t)
-	says(n1, 0, fmt.Sprintf("hint: every node can read level %d: chatnode upgrade --finalize", newLevel), "status")
+	says(n1, 0, fmt.Sprintf("hint: every node supports feature level %d: run chatnode upgrade --finalize", newLevel), "status")
 	says(n1, 0, fmt.Sprintf("level %d: a probe", newLevel), "upgrade")
 	for range 2 {
 		says(n2, 0, fmt.Sprintf("the cluster uses level %d", newLevel), "upgrade", "--finalize")

@@ -135,7 +135,7 @@ func TestRestoredClusterIsSilent(t *testing.T) {
 	say(t, c, n, "tea", "on the copy")
 	n.Stop(t)
 	ofCopy := func(d pushtest.Delivery) bool { return bytes.Contains(d.Payload, []byte("on the copy")) }
-	if slices.ContainsFunc(s.Journal(), ofCopy) || !strings.Contains(n.Log(), "sends no notifications") {
+	if slices.ContainsFunc(s.Journal(), ofCopy) || !strings.Contains(n.Log(), "push notifications and webhooks are disabled") {
 		t.Errorf("the copy is not silent:\n%s", n.Log())
 	}
 	n.Start(t, "--push-resume", id)

@@ -74,7 +74,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 	clustertest.Until(t, "n1 answers", func() error { _, err := c.Report(t, first); return err })
 	late := woken.tab(first.URL() + "/console")
 	signInToConsole(late, "correct horse")
-	call[string](late, "says", ".error", "known to be current")
+	call[string](late, "says", ".error", "no up-to-date replica")
 
 	second.Start(t)
 	last.Start(t)
