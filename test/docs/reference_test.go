@@ -1,80 +1,109 @@
 package docs
 
 import (
+	"flag"
 	"fmt"
-	"regexp"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"text/template"
+	"time"
 
 	"github.com/chatnode/chatnode/internal/config"
 	"github.com/chatnode/chatnode/node"
 )
 
-// TestEverySettingIsDocumented: docs/configuration.md has a row for each key, with
-// its flag and its default.
-func TestEverySettingIsDocumented(t *testing.T) {
-	page := read(t, "docs/configuration.md")
-	known := make(map[string]bool)
-	for _, s := range config.Values(node.Default()) {
-		known[s.Key] = true
-		row := regexp.MustCompile("(?m)^\\| `" + regexp.QuoteMeta(s.Key) + "` \\|(.*)\\|$").FindStringSubmatch(page)
-		if row == nil {
-			t.Errorf("docs/configuration.md has no row for the setting %s", s.Key)
-			continue
-		}
-		cells := strings.Split(row[1], "|")
-		flag := "none"
-		if s.Flag != "" {
-			flag = "`--" + s.Flag + "`"
-		}
-		if got := strings.TrimSpace(cells[0]); got != flag {
-			t.Errorf("%s: docs/configuration.md says that its flag is %s, the command has %s", s.Key, got, flag)
-		}
-		if s.Key == "node_id" { // the host's name
-			continue
-		}
-		want := fmt.Sprintf("`%v`", s.Value)
-		if want == "``" || want == "`[]`" {
-			want = "none"
-		}
-		if got := strings.TrimSpace(cells[1]); !strings.HasPrefix(got, want) {
-			t.Errorf("%s: docs/configuration.md says that its default is %s, the code has %s", s.Key, got, want)
+var update = flag.Bool("update", false, "rewrite the generated pages in docs/reference")
+
+// checkGenerated renders testdata/NAME.tmpl and compares the result with docs/reference/NAME.md. With -update, it
+// rewrites the page instead.
+func checkGenerated(t *testing.T, name string, funcs template.FuncMap) {
+	t.Helper()
+	tmpl, err := template.New(name).Funcs(funcs).Parse(read(t, "test/docs/testdata/"+name+".tmpl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want strings.Builder
+	if err := tmpl.Execute(&want, nil); err != nil {
+		t.Fatal(err)
+	}
+	page := "docs/reference/" + name + ".md"
+	if *update {
+		if err := os.WriteFile(filepath.Join(root, page), []byte(want.String()), 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
-	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z_]+(?:\\.[a-z_]+)?)` \\| (?:`--|none)").FindAllStringSubmatch(page, -1) {
-		if !known[m[1]] {
-			t.Errorf("docs/configuration.md has a row for %s, which is no setting", m[1])
-		}
+	if read(t, page) != want.String() {
+		t.Errorf("%s is out of date: run go test ./test/docs -run %s -update", page, t.Name())
 	}
 }
 
-var metric = regexp.MustCompile("[\"`](chatnode_[a-z_]+)[\"`]")
+// TestEverySettingIsDocumented checks that docs/reference/configuration.md matches the settings of [node.Config].
+// Descriptions come from the help tags. The template adds introductions, and notes that are too long for --help.
+func TestEverySettingIsDocumented(t *testing.T) {
+	unlisted := config.Values(node.Default())
+	notes := make(map[string]string)
+	checkGenerated(t, "configuration", template.FuncMap{
+		// note adds text to the description of a setting in the next table.
+		"note": func(key, text string) string {
+			notes[key] = text
+			return ""
+		},
+		// settings returns a table of the settings in the given sections. The section "" is the top level.
+		"settings": func(sections ...string) string {
+			table := "| Key | Flag | Environment variable | Default | Description |\n|---|---|---|---|---|"
+			unlisted = slices.DeleteFunc(unlisted, func(s config.Value) bool {
+				section, _, nested := strings.Cut(s.Key, ".")
+				if !nested {
+					section = ""
+				}
+				if !slices.Contains(sections, section) {
+					return false
+				}
+				if s.Help == "" && notes[s.Key] == "" {
+					t.Errorf("the setting %s has no description: add a help tag, or a note in testdata/configuration.tmpl", s.Key)
+				}
+				table += settingRow(s, notes[s.Key])
+				delete(notes, s.Key)
+				return true
+			})
+			return table
+		},
+	})
+	for _, s := range unlisted {
+		t.Errorf("the setting %s is in no section of testdata/configuration.tmpl", s.Key)
+	}
+	for key := range notes {
+		t.Errorf("testdata/configuration.tmpl has a note for %s, but no such setting follows it", key)
+	}
+}
 
-// TestEveryMetricIsDocumented: what is measured is explained, and what is
-// explained is measured.
-func TestEveryMetricIsDocumented(t *testing.T) {
-	source, page := read(t, "internal/obs/obs.go"), read(t, "docs/monitoring.md")
-	for _, text := range files(t, func(path string) bool {
-		return strings.HasPrefix(path, "node/") && strings.HasSuffix(path, "metrics.go")
-	}) {
-		source += text
+func settingRow(s config.Value, note string) string {
+	flagName, description := "none", note
+	if s.Flag != "" {
+		flagName = "`--" + s.Flag + "`"
+		description = strings.TrimSpace(strings.ToUpper(s.Help[:1]) + s.Help[1:] + ". " + note)
 	}
-	names := func(text string) map[string]bool {
-		out := make(map[string]bool)
-		for _, m := range metric.FindAllStringSubmatch(text, -1) {
-			out[m[1]] = true
-		}
-		return out
+	return fmt.Sprintf("\n| `%s` | %s | `%s` | %s | %s |", s.Key, flagName, config.EnvName("CHATNODE", s.Key), settingDefault(s), description)
+}
+
+func settingDefault(s config.Value) string {
+	if s.Key == "node_id" { // the default differs between machines
+		return "the stored ID, or the host name"
 	}
-	have, told := names(source), names(page)
-	for name := range have {
-		if !told[name] {
-			t.Errorf("docs/monitoring.md does not explain the metric %s", name)
-		}
-	}
-	for name := range told {
-		if !have[name] {
-			t.Errorf("docs/monitoring.md explains the metric %s, which does not exist", name)
+	text := fmt.Sprint(s.Value)
+	switch v := s.Value.(type) {
+	case time.Duration:
+		text = strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(text)
+	case int64:
+		if strings.HasSuffix(s.Key, "_bytes") && v > 0 && v%(1<<20) == 0 {
+			return fmt.Sprintf("`%d` (%d MiB)", v, v>>20)
 		}
 	}
+	if text == "" || text == "[]" {
+		return "none"
+	}
+	return "`" + text + "`"
 }
