@@ -1,19 +1,16 @@
-// Package node is the composition root: it builds every part of a running
-// chatnode, joins them, starts them in order and stops them in reverse. It is
-// imported by the command and by tests only.
+// Package node assembles and runs a chatnode server: a store [Node] or a [Frontend]. It defines the configuration, creates
+// the components, starts them in dependency order and stops them in reverse order. Only the chatnode command and tests import it.
 //
-// It owns the order of starting and stopping and the node's configuration. What the
-// parts decide is theirs: node/member which cluster and which groups run here,
-// node/admin what operators may ask, node/datadir what is kept where.
+// Subpackages contain the logic: membership decides which cluster and Raft groups the node belongs to, admin implements the
+// admin API, and datadir defines the layout of the data directory.
 //
 // Invariants:
 //
-//	N1  Nothing is written before every port is bound, the directory is locked
-//	    and the identity in it fits: a start that fails changes nothing.
-//	N2  A part is stopped only after all that use it are stopped.
-//	N3  A fatal error (disk, broken invariant) ends the process with its
-//	    reason; the node never goes on with a part missing.
-//	N4  Without a secret only dev starts, and it makes one of its own.
-//	N5  A port beyond loopback needs TLS, or the operator's word that the
-//	    network is closed.
+//	N1  Nothing is written until every port is bound, the data directory is locked and its identity matches.
+//	    A start that fails these checks changes nothing.
+//	N2  A component is stopped only after all components that use it.
+//	N3  A fatal error, such as a disk failure or a violated invariant, stops the process and reports the
+//	    reason. The node never continues without one of its components.
+//	N4  Only dev mode starts without a token secret, and it generates one.
+//	N5  A non-loopback port requires TLS, unless the operator sets insecure.
 package node

@@ -1,15 +1,14 @@
-// Package config fills a configuration struct from flags, the environment, a
-// file and defaults, in this order of precedence.
+// Package config loads a configuration struct from command-line flags, environment variables, a configuration file and
+// defaults, in that order of precedence.
 //
-// It owns the mapping between the four and nothing else: which settings exist
-// and whether their values make sense is the business of the struct's owner.
+// It only maps these sources to the struct's fields. The package that defines the struct decides which settings exist and
+// validates their values.
 //
 // Invariants:
 //
-//	F1  A key has one name in three spellings: log.level in a file,
-//	    --log-level as a flag, CHATNODE_LOG_LEVEL in the environment.
-//	F2  A key that the struct does not know is an error when it stands in a
-//	    file, and a warning when it stands in the environment (container
-//	    platforms inject variables of their own).
-//	F3  Secrets have no flag: whoever may list processes may read flags.
+//	F1  Each key has one name with three spellings: log.level in a file, --log-level as a flag and
+//	    CHATNODE_LOG_LEVEL in the environment. The struct tag flag can override the flag's name.
+//	F2  An unknown key is an error in a file, but only a warning in the environment, because container
+//	    platforms inject their own variables.
+//	F3  Secrets have no flag, because any user who can list processes can read their flags.
 package config

@@ -1,4 +1,3 @@
-// Package obs makes what the service is observed by: the structured logger and
-// the metrics registry. Both are made once by the program and handed down; no
-// package reaches for a global one.
+// Package obs creates the structured logger and the Prometheus metrics registry. The program creates each once and passes
+// it to its components. No package uses a global logger or registry.
 package obs

@@ -1,12 +1,13 @@
-// Package admin serves what operators ask of a cluster, under /v1/admin/: its status, the
-// move of a leader, the removal of a node, more groups, another join token, a newer level, and
-// the state of each group for backups. Any node answers for all.
+// Package admin implements the admin API under /v1/admin/. It covers cluster status, leadership transfer, node removal,
+// rebalancing, join tokens, certificates, upgrades, user management, the audit log, exports and backups. Any store node can
+// handle a request for the whole cluster.
 //
 // Invariants:
 //
-//	A1  Every route needs the admin scope or the role that it names, and no role opens a route that
-//	    gives rights. An administrator who cannot sign in for lack of a quorum gets a pass for status and series.
-//	A2  Asking the whole cluster is bounded in time and in calls at once; a node that does
-//	    not answer is reported, and not waited for.
-//	A3  A backup shows what was acknowledged before it was asked for, or breaks off.
+//	A1  Every route requires the admin scope or a specific role, and no role gives access to a route that grants
+//	    rights. An administrator who cannot sign in because the cluster has no quorum can get a read-only pass
+//	    for the status and series routes.
+//	A2  A query of all nodes has a timeout and limited concurrency. An unreachable node is reported as such and
+//	    does not block the response.
+//	A3  A backup stream either contains every write acknowledged before the request, or is aborted.
 package admin

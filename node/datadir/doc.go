@@ -1,10 +1,10 @@
-// Package datadir knows what a node keeps in its data directory: the stores of its groups,
-// the placement map, the plan of a cluster that is to be made, and what tells this
-// directory from any other. The lock, the identity and the promises are package store's.
+// Package datadir defines the layout of a node's data directory, and opens and checks its contents: the Raft log and state
+// stores, the placement map, the bootstrap plan and the directory's incarnation ID. Package store manages the lock, identity
+// and watermark files.
 //
 // Invariants:
 //
-//	D1  A directory is used with the kind of log that it was begun with.
-//	D2  Each small file is there as a whole or not at all, also after a power cut.
-//	D3  A check judges as a start would, and changes nothing.
+//	D1  A directory is always opened with the Raft log storage engine that it was created with.
+//	D2  Each small file is replaced atomically, even across a power failure.
+//	D3  An offline check applies the same rules as a start, and changes nothing.
 package datadir

@@ -1,5 +1,5 @@
-// Package fdbudget shares out the open files that the system allows this process. What
-// storage and other nodes may need is kept for them: without it the node would have to end.
+// Package fdbudget divides the process's open file limit among storage, peer connections and clients. It reserves the
+// share for storage and peers first, because a node that cannot open those files has to exit.
 package fdbudget
 
 import (

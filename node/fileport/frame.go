@@ -1,9 +1,9 @@
-// Package fileport carries files between nodes: it is the third protocol of the peer port, beside Raft and gRPC. A
-// connection does one thing at a time, and is used again afterwards.
+// Package fileport transfers attachments between nodes. It is the third protocol of the peer port, next to Raft and gRPC.
+// A connection performs one operation at a time and is then reused.
 //
-// It begins with the byte 'F' (with TLS the protocol is named in the handshake instead) and a greeting. Then the caller
-// sends requests, and each but piece and end gets one answer, ok or fail. The ok of open is followed by the bytes
-// themselves, without frames, so that sendfile can send them.
+// A connection starts with the byte 'F', or with an ALPN name if it uses TLS, followed by a greeting frame. The client
+// then sends requests. Every request except piece and end gets one response, either ok or fail. The ok response to open is
+// followed by the raw file content without framing, so that the server can use sendfile.
 //
 //	frame: length u32 ‖ crc32c u32 of the body ‖ kind u8 ‖ body
 package fileport

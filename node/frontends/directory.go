@@ -1,10 +1,11 @@
-// Package frontends knows which front-ends run. Each tells every store node of itself, again
-// and again, on the stream that it has open there; only their addresses are stored, by the [AddressAnnouncer].
+// Package frontends tracks the running front-ends and helps clients choose one. Each front-end periodically reports its
+// status to every store node over its open stream. Reports are kept in memory. Only the addresses are saved to disk, by the
+// [AddressAnnouncer].
 //
 // Invariants:
 //
-//	D1  A front-end is listed while its stream is open and it has reported lately.
-//	D2  Who drains is listed for operators, and no client is sent there.
+//	D1  A front-end is listed only while its stream is open and it has reported recently.
+//	D2  A draining front-end is listed for operators, but is not offered to clients.
 package frontends
 
 import (

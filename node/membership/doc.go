@@ -1,13 +1,15 @@
-// Package membership makes a node part of a cluster and keeps it one. [Resolve] finds out at a
-// start which cluster that is, and joins one if need be. The [Agent] then follows the
-// placement map: it runs the replicas that the map puts here, tells the cluster where this
-// node is reached, finds members that have moved, and answers their calls.
+// Package membership handles cluster bootstrap, joining and reconciliation with the placement map.
+//
+// At startup, [Resolve] determines which cluster a node belongs to, and joins one if necessary. The [Agent] then runs the
+// replicas that the placement map assigns to the node, announces the node's addresses, finds nodes that have moved, renews
+// the node's certificate and handles control requests. A front-end uses [Attach] instead.
 //
 // Invariants:
 //
-//	M1  A directory belongs to one cluster and one node for ever.
-//	M2  A map is on disk before anybody goes by it; a newer one never gives way to an older.
-//	M3  A replica is wiped only when a map has taken it away.
-//	M4  A member is taken to be at an address only when it answers there itself.
-//	M5  A change of the trust takes its next step only when every process has followed the last one.
+//	M1  A data directory permanently belongs to one cluster and one node.
+//	M2  A node saves a placement map to disk before using it, and never replaces a map with an older one.
+//	M3  A replica is wiped only after the placement map no longer assigns it to the node or, if it is corrupt,
+//	    after it has left its Raft group.
+//	M4  A node's address is accepted only after that node has responded at the address.
+//	M5  A change of the trust settings advances only after every process has applied the previous step.
 package membership

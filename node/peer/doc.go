@@ -1,26 +1,22 @@
-// Package peer is how nodes talk to each other about everything but Raft: it is
-// the gRPC server and client of the peer port.
+// Package peer implements the gRPC server and client of the peer port, which carry the requests between nodes and
+// front-ends. Raft messages and attachments share the port but use their own protocols.
 //
-// Data travels on bidirectional streams of frames, each a batch of items
-// ([item]): forwarded proposals with their answers, reads, and the live feed of
-// conversations. A stream has at most FramesMax frames unacknowledged in each
-// direction, so that under load batches grow by themselves. Control (join,
-// status, membership of groups) is unary and rare.
+// Data is sent over bidirectional streams of frames. Each frame is a batch of items ([item]): forwarded proposals and their
+// results, reads, and the live feed of conversation entries. A stream allows at most FramesMax unacknowledged frames in each
+// direction, so batches grow automatically under load. Control operations, such as join, status and changes of a Raft
+// group's membership, are infrequent unary calls.
 //
 // Invariants:
 //
-//	N1  Each proposal or read that a session accepts is answered exactly once:
-//	    by the other node, or with unavailable when its stream ends or falls
-//	    silent. One that nobody waits for any more is not sent.
-//	N2  Nothing from another node is believed: frames, items and commands are
-//	    checked, and a stream names the cluster and both nodes before it carries
-//	    anything, so an address that was given to another node does no harm.
-//	N3  Queues are bounded: calls and bytes per stream, attachments and bytes per
-//	    feed. A full feed marks a gap, a full stream answers busy.
-//	N4  A feed tells its receivers of every attachment that ended.
-//	N5  A frame's memory is not shared with what outlives its handling, except
-//	    the commands of a received frame, which own it.
-//	N6  With the cluster's own certificates a connection speaks only for the
-//	    process that its certificate names ([Guard]); who has none may enrol,
-//	    and nothing else.
+//	N1  Each proposal or read that a session accepts completes exactly once: with the remote node's response, or
+//	    with unavailable if the stream closes or times out. A call that has been abandoned is not sent.
+//	N2  All input from another node is validated, including frames, items and commands. A stream identifies the
+//	    cluster and both nodes before it carries data, so an address that now belongs to another node is harmless.
+//	N3  Queues are bounded: calls and bytes per stream, and subscriptions and bytes per feed. A full feed records
+//	    a gap, and a full stream responds with busy.
+//	N4  A feed notifies its receivers of every subscription that ends.
+//	N5  A frame's memory is not shared with anything that outlives its handling, except for the commands of a
+//	    received frame, which take ownership of it.
+//	N6  With cluster-issued certificates, a connection can act only as the process in its certificate ([Guard]).
+//	    A process without a certificate can only request one.
 package peer

@@ -1,11 +1,11 @@
-// Package rebuild makes the data directory of a new cluster's first node from what is left
-// of an old one: a backup, or the directories of some of its nodes.
+// Package rebuild implements chatnode restore and chatnode recover. It builds the data directory for the first node of a
+// new cluster from a backup, or from the surviving data directories of an old cluster.
 //
 // Invariants:
 //
-//	R1  A directory that is in use, or has anything in it, is never touched.
-//	R2  A run that fails removes all that it has written.
-//	R3  The plan by which the next start founds the cluster is written last.
-//	R4  The content of a source is never changed, so another run may choose otherwise.
-//	R5  A row moves to another group only if its slot is known. Otherwise the run fails.
+//	R1  A target directory that is in use or not empty is never modified.
+//	R2  A failed run removes everything that it wrote.
+//	R3  The bootstrap plan, from which the next start creates the cluster, is written last.
+//	R4  The content of a source is never changed, so a run can be repeated with different options.
+//	R5  A row moves to another Raft group only if its slot is known. Otherwise the run fails.
 package rebuild
