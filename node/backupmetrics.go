@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-// registerBackups adds the metrics of what the node has heard of backups.
+// registerBackups registers the metrics for the backup progress reported to this node.
 func (n *Node) registerBackups() {
 	seconds := func(t time.Time) float64 {
 		if t.IsZero() {

@@ -16,7 +16,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// followSlots calls changed, from one goroutine, with the first map and with each one that gives a slot another group.
+// followSlots calls changed with the initial placement map, and again whenever a slot is assigned to another Raft
+// group. All calls come from one goroutine.
 func (n *base) followSlots(name string, changed func(m *shard.Map)) {
 	wake := make(chan struct{}, 1)
 	n.onStop("watch for "+name, n.router.Watch(func() {
@@ -40,14 +41,14 @@ func (n *base) followSlots(name string, changed func(m *shard.Map)) {
 	})
 }
 
-// arrivals remembers since when each slot is in its group.
+// arrivals records when each slot moved to its current Raft group.
 type arrivals struct {
-	mu sync.Mutex // guards what follows; taken alone
+	mu sync.Mutex // guards the fields below; never held with another lock
 	m  *shard.Map
-	at [shard.Slots]int64 // as mono.Now; 0 for a slot that has not moved since the start
+	at [shard.Slots]int64 // from mono.Now; 0 if the slot has not moved since the node started
 }
 
-// note takes a newer map, and returns the groups that have got slots by it.
+// note records a newer placement map and returns the Raft groups that gained slots in it.
 func (a *arrivals) note(m *shard.Map) map[shard.GroupID]bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -61,7 +62,8 @@ func (a *arrivals) note(m *shard.Map) map[shard.GroupID]bool {
 	return gained
 }
 
-// of is when a user came to a group. A front may know of that before this node does: then it is now.
+// of returns the time at which user u's slot moved to group g. If the caller knows of a move that this node has not
+// seen yet, it returns the current time.
 func (a *arrivals) of(g shard.GroupID, u chat.UserID) int64 {
 	slot := shard.SlotOf(string(u))
 	a.mu.Lock()
@@ -72,7 +74,7 @@ func (a *arrivals) of(g shard.GroupID, u chat.UserID) int64 {
 	return a.at[slot]
 }
 
-// slotsMoved lets go of what the leaders here did for slots that have left, and takes up those that have come.
+// slotsMoved stops this node's leader tasks for slots that moved away, and starts them for slots that arrived.
 func (n *Node) slotsMoved(m *shard.Map) {
 	n.bus.Resign()
 	for g := range n.arrivals.note(m) {
@@ -83,15 +85,16 @@ func (n *Node) slotsMoved(m *shard.Map) {
 	}
 }
 
-// slotsChanged hears of a step of a move while a replica applies it.
+// slotsChanged is called while a local replica applies a step of a slot move.
 func (n *Node) slotsChanged(c fsm.SlotChange) {
 	if c.Step == fsm.Activated {
 		n.news.Gained(shard.GroupID(c.Group), c.Index)
 	}
 }
 
-// serves refuses a read that a view would answer wrongly because slots have moved: one about an id whose slot the group does not
-// serve, and one without a key, which is about all slots that the map gives the group, unless the view shows just those.
+// serves returns an error if the view r would give a wrong result for a read because slots have moved. A read with a
+// key requires that the group serves the key's slot. A read without a key covers all slots that the map assigns to the
+// group, so the view must contain exactly those slots.
 func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 	holding, err := fsm.ReadHolding(r, uint32(g))
 	if err != nil || holding == nil && !receives(m, g) {
@@ -101,7 +104,7 @@ func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 	switch {
 	case err != nil:
 		return err
-	case holding == nil: // a replica that is behind the map would say of the slots' conversations that there are none
+	case holding == nil: // the replica lags behind the map, and would report the moved conversations as missing
 		return fsm.ErrMoved()
 	case h.Key == "" && (m == nil || holding.Shown() != m.SlotsOf(g)), h.Key != "" && !holding.ServesKey(h.Key):
 		return fsm.ErrMoved()
@@ -111,7 +114,7 @@ func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 	return nil
 }
 
-// receives reports whether a map has just switched slots to a group.
+// receives reports whether g is the target of a move whose slots have switched in m but which has not finished yet.
 func receives(m *shard.Map, g shard.GroupID) bool {
 	if m == nil {
 		return false
@@ -120,12 +123,14 @@ func receives(m *shard.Map, g shard.GroupID) bool {
 	return ok && mv.To == g && mv.State == shard.MoveSwitched
 }
 
-// filesCopied says why slots should not be frozen yet: their target is still fetching files.
+// filesCopied returns an error while the target of a move is still fetching attachments. The slots should not be frozen
+// until then.
 func (n *Node) filesCopied(ctx context.Context, mv shard.Move) error {
 	return n.targetHasFiles(ctx, mv, func(_ *shard.NodeStatus, s *shard.GroupStatus) bool { return s.FilesMissing == 0 })
 }
 
-// filesArrived says why a move that is switched has to stay in the map: without it the source's nodes delete their files.
+// filesArrived returns an error while the target of a switched move may still be missing attachments. The move must
+// stay in the placement map until then, because the source nodes delete their files once it is removed.
 func (n *Node) filesArrived(ctx context.Context, mv shard.Move) error {
 	m := n.agent.Map()
 	if now, ok := m.MoveOf(mv.From); ok && now.ID == mv.ID && now.State != shard.MoveSwitched {
@@ -136,10 +141,11 @@ func (n *Node) filesArrived(ctx context.Context, mv shard.Move) error {
 	})
 }
 
-// statusWait is how long the replicas of a move's target have to say which files they lack.
+// statusWait is how long to wait for the replicas of a move's target to report their missing attachments.
 const statusWait = 2 * time.Second
 
-// targetHasFiles is nil when that goes for a majority of the replicas of a move's target, or no node would give a file up.
+// targetHasFiles returns nil if has is true for a majority of the target group's replicas. It also returns nil if every
+// node of the source group hosts the target group too, because then no node deletes a file.
 func (n *Node) targetHasFiles(ctx context.Context, mv shard.Move, has func(*shard.NodeStatus, *shard.GroupStatus) bool) error {
 	m := n.agent.Map()
 	target := &m.Groups[mv.To]

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// openMover makes what carries slots from the groups that this node leads to others.
+// openMover creates the mover, which moves slots out of the Raft groups that this node leads.
 func (n *Node) openMover() {
 	n.mover = mover.New(mover.DefaultConfig(), mover.Deps{
 		Map: n.agent.Map, Leads: n.host.IsLeader, View: n.wholeView, Local: n.proposeLed, Propose: n.router.ProposeTo, Logger: n.log,
@@ -28,7 +28,8 @@ func (n *Node) wholeView(g shard.GroupID) (mover.View, error) {
 	return v, nil
 }
 
-// proposeLed proposes to a group that this node leads, also below the disk's reserve: giving slots away makes room.
+// proposeLed proposes a command to a Raft group that this node leads. It ignores the disk reserve, because moving slots
+// away frees space.
 func (n *Node) proposeLed(ctx context.Context, g shard.GroupID, c fsm.Command) (fsm.Result, error) {
 	type answer struct {
 		res fsm.Result
@@ -44,7 +45,8 @@ func (n *Node) proposeLed(ctx context.Context, g shard.GroupID, c fsm.Command) (
 	}
 }
 
-// decidesMove reports whether a command is one of the small ones that a move needs to end. Were they refused, slots could stay frozen.
+// decidesMove reports whether cmd is one of the small commands that a slot move needs in order to finish. Rejecting
+// them could leave slots frozen.
 func decidesMove(cmd []byte) bool {
 	tag, _, _ := fsm.Split(cmd)
 	return tag == fsm.TagBeginSlots || tag == fsm.TagAdvanceSlots || tag == fsm.TagActivateSlots

@@ -10,14 +10,14 @@ import (
 
 const measureSlotsEvery = 20 * time.Second
 
-// measureSlots keeps the meter's sizes current until ctx ends.
+// measureSlots periodically updates the slot sizes in the load meter until ctx is canceled.
 func (n *Node) measureSlots(ctx context.Context) {
 	size := func(g shard.GroupID, first, last shard.Slot) int64 {
 		state, err := n.stores.State.Group(g)
 		if err != nil || ctx.Err() != nil {
 			return 0
 		}
-		bytes, _ := state.HistoryBytes(first, last) // damage is found and reported by who reads rows
+		bytes, _ := state.HistoryBytes(first, last) // corruption is detected and reported when the rows are read
 		return bytes
 	}
 	had := make(map[shard.GroupID]shard.SlotSet)
@@ -32,8 +32,9 @@ func (n *Node) measureSlots(ctx context.Context) {
 	}
 }
 
-// recount corrects the sizes of the groups that have given slots away, once all is at rest: the store counts what is written, and
-// the placement would look for room for what is gone. had keeps the slots that each group has had since its last count.
+// recount recalculates the size of each Raft group that has given slots away, once no moves are running. The store's
+// estimate only counts writes, so the placement would otherwise reserve space for data that is gone. The map had tracks
+// the slots that each group has owned since its last recount.
 func (n *Node) recount(ctx context.Context, m *shard.Map, had map[shard.GroupID]shard.SlotSet) {
 	for _, g := range n.host.Groups() {
 		has, before := m.SlotsOf(g), had[g]

@@ -11,21 +11,20 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// BackupPath is where a cluster says what there is to back up; below it is the state of each
-// group.
+// BackupPath is the endpoint that returns a [BackupView]. BackupPath/GROUP streams a snapshot of one Raft group.
 const BackupPath = "/v1/admin/backup"
 
-// BackupStill is how long the stream of a group may stand still. It has no other deadline.
+// BackupStill is how long a backup stream may stall before it is aborted. There is no limit on its total duration.
 const BackupStill = time.Minute
 
-// BackupView is what a backup has to know of the cluster.
+// BackupView is the cluster metadata that a backup needs.
 type BackupView struct {
 	Cluster string `json:"cluster"`
 	Level   uint32 `json:"level"`
-	Map     []byte `json:"map"` // shard.Map.Append
+	Map     []byte `json:"map"` // the placement map, encoded by shard.Map.Append
 }
 
-// backup answers with the newest map there is.
+// backup returns a [BackupView] with the latest committed placement map.
 func (a *admin) backup(r *http.Request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
 	defer cancel()
@@ -36,7 +35,8 @@ func (a *admin) backup(r *http.Request) (any, error) {
 	return BackupView{Cluster: m.Cluster, Level: m.Level, Map: m.Append(nil)}, nil
 }
 
-// backedUp gives the map, unless this is a front-end or a node of another cluster than the one that is named, if one is.
+// backedUp returns the placement map for a backup request. It fails on a front-end, and if cluster is set but is not
+// this node's cluster.
 func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 	if a.Copies == nil {
 		return nil, chat.E("backup", chat.Forbidden, "a front-end stores no data to back up: send the request to a store node", nil)
@@ -48,8 +48,8 @@ func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 	return m, err
 }
 
-// backupGroup streams the state of a group. Once it has begun, an error can only be told by
-// breaking the connection.
+// backupGroup streams a snapshot of one Raft group. Once the response has started, an error can only be signaled by
+// aborting the connection.
 func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
 	g, err := strconv.ParseUint(strings.TrimPrefix(r.URL.Path, BackupPath+"/"), 10, 32)
 	if err != nil {
@@ -59,7 +59,7 @@ func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	port := http.NewResponseController(w)
-	if err := port.SetReadDeadline(time.Time{}); err != nil { // its end would end the request
+	if err := port.SetReadDeadline(time.Time{}); err != nil { // an expiring read deadline would cancel the request
 		return chat.E("backup", chat.Internal, "", err)
 	}
 	began := false
@@ -73,10 +73,10 @@ func (a *admin) backupGroup(w http.ResponseWriter, r *http.Request) error {
 			return 0, err
 		}
 		return w.Write(p)
-	}), func() { _ = port.SetWriteDeadline(time.Now()) }) // nobody is left to write to when it fails
+	}), func() { _ = port.SetWriteDeadline(time.Now()) }) // unblocks a pending write; fails only if the client is gone
 	if err != nil && began {
 		a.Logger.WarnContext(r.Context(), "streaming a Raft group to a backup client failed", "group", g, "err", err)
-		panic(http.ErrAbortHandler) // else the stream would seem to be complete
+		panic(http.ErrAbortHandler) // otherwise the stream would look complete
 	}
 	return err
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// BackupFilePath is where a backup gets the bytes of a file whose row it has met in the stream of a group.
+// BackupFilePath is the endpoint from which a backup downloads an attachment that it found in a Raft group's snapshot.
 const BackupFilePath = BackupPath + "/file"
 
-// BackupFileQuery asks [BackupFilePath] for a file or its preview.
+// BackupFileQuery returns the query parameters that request an attachment, or its preview, from [BackupFilePath].
 func BackupFileQuery(f rows.File, preview bool) url.Values {
 	return url.Values{"row": {base64.RawURLEncoding.EncodeToString(flat.Encode(nil, f.Walk))}, "preview": {strconv.FormatBool(preview)}}
 }
@@ -35,7 +35,7 @@ func (a *admin) backupFile(w http.ResponseWriter, r *http.Request) error {
 		size = f.Preview
 	}
 	port := http.NewResponseController(w)
-	if err := port.SetReadDeadline(time.Time{}); err != nil { // its end would end the request
+	if err := port.SetReadDeadline(time.Time{}); err != nil { // an expiring read deadline would cancel the request
 		return chat.E("backup", chat.Internal, "", err)
 	}
 	data, err := a.Files.OpenStored(r.Context(), f, preview, 0, size)
@@ -44,7 +44,7 @@ func (a *admin) backupFile(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer data.Close()
 	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Length", strconv.FormatInt(size, 10)) // so that a break shows
+	w.Header().Set("Content-Length", strconv.FormatInt(size, 10)) // lets the client detect truncation
 	w.Header().Set("Cache-Control", "no-store")
 	_, err = io.CopyN(writer(func(p []byte) (int, error) {
 		if err := port.SetWriteDeadline(time.Now().Add(BackupStill)); err != nil {

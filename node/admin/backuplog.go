@@ -19,13 +19,13 @@ import (
 	"github.com/chatnode/chatnode/shard/raftgroup"
 )
 
-// BackupLogPath has the log of each group below it, for backups that follow.
+// BackupLogPath is the prefix of the endpoint from which continuous backups read the log of a Raft group.
 const BackupLogPath = BackupPath + "/log"
 
-// logReadsMax bounds the segments that a node holds in memory for backups.
+// logReadsMax limits the number of log segments that a node holds in memory for backups at the same time.
 const logReadsMax = 8
 
-// BackupLogURL is the path and query that ask a cluster for a segment.
+// BackupLogURL returns the path and query that request a log segment from the given cluster.
 func BackupLogURL(cluster string, ask tail.Ask) string {
 	return fmt.Sprintf("%s/%d?cluster=%s&after=%d&term=%d&bytes=%d", BackupLogPath, ask.Group, url.QueryEscape(cluster), ask.After, ask.Term, ask.Bytes)
 }
@@ -46,7 +46,7 @@ func parseAsk(u *url.URL) (ask tail.Ask, err error) {
 	return ask, err
 }
 
-// backupLog answers with a [tail.Segment].
+// backupLog responds with a [tail.Segment] of a Raft group's log.
 func (a *admin) backupLog(w http.ResponseWriter, r *http.Request) error {
 	ask, err := parseAsk(r.URL)
 	if err != nil {
@@ -56,7 +56,7 @@ func (a *admin) backupLog(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	port := http.NewResponseController(w)
-	if err := port.SetReadDeadline(time.Time{}); err != nil { // its end would end the request
+	if err := port.SetReadDeadline(time.Time{}); err != nil { // an expiring read deadline would cancel the request
 		return chat.E("backup", chat.Internal, "", err)
 	}
 	select {
@@ -66,7 +66,7 @@ func (a *admin) backupLog(w http.ResponseWriter, r *http.Request) error {
 		return chat.E("backup", chat.Busy, "too many backups are reading Raft logs from this node: try again later", nil)
 	}
 	segment, err := a.Archives.collect(r.Context(), ask)
-	_ = port.SetWriteDeadline(time.Now().Add(BackupStill)) // else the write fails
+	_ = port.SetWriteDeadline(time.Now().Add(BackupStill)) // if this fails, so does the write
 	if err != nil {
 		return err
 	}
@@ -77,13 +77,15 @@ func (a *admin) backupLog(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// logCall asks a replica for a segment that reaches at least to the entry Position, unless it is too large for that.
+// logCall requests a log segment from a replica. The segment extends at least to the index Position, unless the size
+// limit is reached first.
 type logCall struct {
 	tail.Ask
 	Position uint64 `json:"position"`
 }
 
-// collect gets a segment from any replica that still has it. The code expired says that none has.
+// collect fetches a log segment from any replica that still has it. It returns [chat.Expired] if the replicas have
+// truncated that part of the log.
 func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 	c := a.copies
 	ctx, cancel := context.WithCancel(ctx)
@@ -124,13 +126,13 @@ func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 }
 
 func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
-	if call.Group == shard.Meta { // which has secrets
+	if call.Group == shard.Meta { // the meta group contains secrets
 		return nil, chat.E("read log", chat.NotFound, "the meta group (Raft group 0) contains secrets and cannot be backed up", nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, copyWait)
 	defer cancel()
 	host := a.copies.Host
-	// Waiting for After, too, keeps a backup that is ahead of its cluster from being told that it has everything.
+	// Also wait for After. Otherwise a backup that is ahead of the cluster would be told that it is up to date.
 	if err := host.WaitApplied(ctx, call.Group, max(call.Position, call.After)); err != nil {
 		return nil, err
 	}

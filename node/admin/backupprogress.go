@@ -22,40 +22,41 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// BackupProgressPath takes a [tail.Progress], and passes it to all nodes.
+// BackupProgressPath is the endpoint that accepts a [tail.Progress] report and forwards it to all nodes.
 const BackupProgressPath = BackupPath + "/progress"
 
-// archivesFile is where a node keeps [Backups] in its data directory. Releases without it ignore the file.
+// archivesFile is the file in the data directory that stores [Backups]. Older releases ignore it.
 const archivesFile = "backups.json"
 
-// Limits of what a node remembers of backups.
+// Limits on the continuous backups that a node tracks.
 const (
-	archivesMax         = 8 // then the one that was heard of least recently is forgotten
+	archivesMax         = 8 // beyond this, the backup that reported least recently is dropped
 	archiveNameBytesMax = 64
 )
 
-// Backups is what a node has heard of backups.
+// Backups is the backup progress that has been reported to a node.
 type Backups struct {
-	Saved     time.Time                    `json:"saved,omitzero"` // all that was acknowledged before is in a backup
-	Full      time.Time                    `json:"full,omitzero"`  // the same for full ones
+	Saved     time.Time                    `json:"saved,omitzero"` // all writes acknowledged before this time are in a backup
+	Full      time.Time                    `json:"full,omitzero"`  // like Saved, but for full backups only
 	Following map[string]raftgroup.Archive `json:"following,omitempty"`
 }
 
-// Archives serves backups that follow: it gives them the logs, has these kept for them, and remembers how far backups
-// are. Each node is told and remembers by itself, which works at every level (docs/adr/0064).
+// Archives supports continuous backups: it serves Raft log segments, delays log truncation until they are backed up,
+// and tracks backup progress. Each node stores the progress locally instead of through Raft, which works at every
+// feature level (ADR 0064).
 type Archives struct {
 	copies *Copies
 	dir    string
-	reads  chan struct{} // a token for each segment that is being served
+	reads  chan struct{} // semaphore that limits the segments being served
 
-	writing sync.Mutex // one write of the file at a time; taken before mu
-	mu      sync.Mutex // guards known, whose map is replaced and never changed
+	writing sync.Mutex // serializes writes of the file; lock it before mu
+	mu      sync.Mutex // guards known, whose map is replaced but never modified
 	known   Backups
 }
 
 var _ peer.Archives = (*Archives)(nil)
 
-// OpenArchives reads what the node in a data directory has heard before. Call it before its replicas start.
+// OpenArchives loads the backup progress stored in the data directory dir. Call it before the node's replicas start.
 func OpenArchives(dir string, copies *Copies) *Archives {
 	a := &Archives{copies: copies, dir: dir, reads: make(chan struct{}, logReadsMax)}
 	text, err := os.ReadFile(filepath.Join(dir, archivesFile))
@@ -70,7 +71,7 @@ func OpenArchives(dir string, copies *Copies) *Archives {
 	return a
 }
 
-// Backups returns what the node has heard. The caller does not change its map.
+// Backups returns the reported backup progress. The caller must not modify its map.
 func (a *Archives) Backups() Backups {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -103,10 +104,11 @@ func (a *Archives) Progressed(text []byte) error {
 	return store.ReplaceFile(a.dir, archivesFile, text)
 }
 
-// with adds the word of a backup.
+// with returns a copy of b that includes the progress report p.
 func (b Backups) with(p tail.Progress, now time.Time) Backups {
 	advance := func(known *time.Time) {
-		// A long full backup ends after newer increments. A time in the future comes from a clock that was wrong.
+		// Keep the later time, because a long full backup can finish after newer incremental ones. A stored time in the
+		// future came from a wrong clock, so replace it.
 		if at := now.Add(-time.Duration(p.AgeMS) * time.Millisecond); at.After(*known) || known.After(now) {
 			*known = at
 		}
@@ -132,7 +134,8 @@ func (b Backups) with(p tail.Progress, now time.Time) Backups {
 	return b
 }
 
-// backupProgress tells all nodes that answer. One that does not is told the next time.
+// backupProgress forwards a progress report to all reachable nodes. An unreachable node catches up with the next
+// report.
 func (a *admin) backupProgress(r *http.Request) (any, error) {
 	text, err := io.ReadAll(r.Body)
 	if err != nil {

@@ -17,13 +17,13 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Limits of copies. A copy as a whole has none: how long it takes depends on how much there is.
+// Limits for backup snapshots. There is no overall deadline, because the duration depends on the amount of data.
 const (
-	copyWait  = 15 * time.Second // for a replica to have what was acknowledged
+	copyWait  = 15 * time.Second // time for a replica to apply all acknowledged writes
 	copyChunk = 128 << 10
 )
 
-// CopiesDeps are what copies are made of.
+// CopiesDeps are the dependencies of [Copies].
 type CopiesDeps struct {
 	Self    shard.NodeID
 	Host    *raftgroup.Host
@@ -33,29 +33,28 @@ type CopiesDeps struct {
 	Logger  *slog.Logger
 }
 
-// Copies gives the state of groups away, as streams for backups. An open one keeps the tables
-// of its moment on the disk, so that there is one at a time here, and none while the disk is
-// full.
+// Copies streams snapshots of Raft groups for backups. An open snapshot prevents its table files from being deleted, so
+// a node serves only one at a time, and none while its disk is full.
 type Copies struct {
 	CopiesDeps
-	place chan struct{} // for the one copy of a local replica
+	place chan struct{} // semaphore for the single local snapshot
 	ctx   context.Context
-	end   context.CancelFunc // of all copies: the node stops
+	end   context.CancelFunc // cancels all snapshots when the node stops
 }
 
 var _ peer.Copies = (*Copies)(nil)
 
-// NewCopies makes them; [Copies.Stop] ends them.
+// NewCopies returns a [Copies]. The caller must call [Copies.Stop].
 func NewCopies(d CopiesDeps) *Copies {
 	c := &Copies{CopiesDeps: d, place: make(chan struct{}, 1)}
 	c.ctx, c.end = context.WithCancel(context.Background())
 	return c
 }
 
-// Cancel breaks off all copies, which may take hours.
+// Cancel aborts all running snapshot streams, which could otherwise delay a shutdown for hours.
 func (c *Copies) Cancel() { c.end() }
 
-// Stop waits for the copy of the local replica, and lets nobody take another.
+// Stop aborts all snapshot streams, waits until the local snapshot is closed, and prevents new ones.
 func (c *Copies) Stop() {
 	c.end()
 	c.place <- struct{}{}
@@ -104,7 +103,7 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 			err = errCopyStops
 		}
 	}
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) { // of the snapshot
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) { // the snapshot was read completely
 		err = nil
 	}
 	return errors.Join(err, snap.Close())
@@ -112,10 +111,10 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 
 var errCopyStops = chat.E("copy", chat.ShuttingDn, "the node is shutting down", nil)
 
-// Collect writes the copy of a group that any node of the cluster gives: a follower, if one
-// can, since the leader has most to do. What it shows was acknowledged before the call, or
-// later. When something was written before an error, the whole has to be asked for again.
-// release is called when the node stops meanwhile: it lets go of a write.
+// Collect writes a snapshot of Raft group g to the writer, from whichever node can provide it. It prefers followers,
+// because the leader is busiest. The snapshot contains every write acknowledged before the call. If Collect fails after
+// writing data, the caller must start again. If the node stops during the call, Collect calls release to unblock a
+// pending write.
 func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, release func()) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -151,7 +150,8 @@ func errNoReplica(g shard.GroupID) error {
 	return chat.E("copy", chat.Unavailable, fmt.Sprintf("no replica of Raft group %d is reachable: check chatnode status", g), nil)
 }
 
-// locate finds the replicas to ask, and the entry that one needs to show all that was acknowledged before the call.
+// locate returns the replicas to try, and the log index that a replica must have applied to contain every write
+// acknowledged before the call.
 func (c *Copies) locate(ctx context.Context, g shard.GroupID) (sources []shard.NodeID, position uint64, err error) {
 	group, ok := c.Router.Map().Group(g)
 	if !ok || g == shard.Meta {
@@ -179,7 +179,7 @@ func (c *Copies) position(ctx context.Context, leader shard.NodeID, g shard.Grou
 	return c.Pool.Position(ctx, leader, g)
 }
 
-// sources lists the replicas that are reached: the one here, the other followers, the leader.
+// sources returns the reachable replicas in order of preference: the local follower, other followers, then the leader.
 func (c *Copies) sources(g *shard.Group, leader shard.NodeID) []shard.NodeID {
 	all := slices.DeleteFunc(slices.Clone(g.Replicas), func(id shard.NodeID) bool { return id != c.Self && !c.Pool.Up(id) })
 	place := func(id shard.NodeID) int {

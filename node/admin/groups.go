@@ -19,37 +19,37 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// GroupsPath begins the routes that add groups and move slots; the verb follows.
+// GroupsPath is the prefix of the endpoints that add Raft groups and move slots. The name of the operation follows it.
 const GroupsPath = "/v1/admin/groups/"
 
-// MoveSlotsMax is how many slots one request moves by hand.
+// MoveSlotsMax is the maximum number of slots in one manual move.
 const MoveSlotsMax = 64
 
-// GroupsRequest has the fields of all those routes.
+// GroupsRequest is the request body of all endpoints under [GroupsPath]. Each operation uses some of the fields.
 type GroupsRequest struct {
-	Count int           `json:"count,omitempty"` // add: groups; move: slots from Slot on, 0 for one
-	Conv  chat.ConvID   `json:"conv,omitempty"`  // isolate, release, move: names its slot
-	Slot  *shard.Slot   `json:"slot,omitempty"`  // in place of Conv
-	To    shard.GroupID `json:"to,omitempty"`    // move
+	Count int           `json:"count,omitempty"` // add: number of groups; move: number of slots from Slot (0 means 1)
+	Conv  chat.ConvID   `json:"conv,omitempty"`  // isolate, release, move: selects this conversation's slot
+	Slot  *shard.Slot   `json:"slot,omitempty"`  // alternative to Conv
+	To    shard.GroupID `json:"to,omitempty"`    // move: the target group
 }
 
-// GroupsAnswer says what was begun. The status tells how it goes on, from its Epoch on.
+// GroupsAnswer describes an operation that has started. Status reports with at least this Epoch show its progress.
 type GroupsAnswer struct {
 	Epoch  uint64        `json:"epoch"`
-	Groups int           `json:"groups"`          // of conversations, by now
-	Slot   *shard.Slot   `json:"slot,omitempty"`  // that was named
-	From   shard.GroupID `json:"from,omitempty"`  // the group that it was in
-	Group  shard.GroupID `json:"group,omitempty"` // add: the first new one; else that for the slot
+	Groups int           `json:"groups"`          // number of conversation groups after the change
+	Slot   *shard.Slot   `json:"slot,omitempty"`  // the slot that the request selected
+	From   shard.GroupID `json:"from,omitempty"`  // the group that owned Slot
+	Group  shard.GroupID `json:"group,omitempty"` // add: the first new group; otherwise the slot's target or reserved group
 }
 
-// groupsChange is one request with the map that it is decided by.
+// groupsChange is a request together with the placement map that it is evaluated against.
 type groupsChange struct {
 	GroupsRequest
 	m     *shard.Map
-	group shard.GroupID // for the answer
+	group shard.GroupID // returned in GroupsAnswer.Group
 }
 
-// groupsVerb gives the commands for a request. The first one is recorded in the audit.
+// groupsVerb returns the meta group commands that carry out a request. The first command is recorded in the audit log.
 type groupsVerb func(context.Context, *groupsChange) ([]fsm.Command, error)
 
 func (a *admin) groupRoutes(post func(path string, status int, h handler) api.Route) (routes []api.Route) {
@@ -101,7 +101,7 @@ func (a *admin) changeGroups(verb groupsVerb) handler {
 		if err != nil {
 			return nil, chat.E("groups", chat.Unavailable, "the change was accepted, but its result could not be read: check chatnode status before you retry", err)
 		}
-		for own := a.Map(); own != nil && own.Epoch < m.Epoch && mono.Sleep(ctx, levelPoll); own = a.Map() { // so that its status shows the change
+		for own := a.Map(); own != nil && own.Epoch < m.Epoch && mono.Sleep(ctx, levelPoll); own = a.Map() { // wait until this node's status shows the change
 		}
 		out := GroupsAnswer{Epoch: m.Epoch, Groups: len(m.Groups) - 1, Group: c.group}
 		if c.Slot != nil {
@@ -148,7 +148,8 @@ func (a *admin) addGroups(ctx context.Context, c *groupsChange) ([]fsm.Command, 
 	return []fsm.Command{cmd}, err
 }
 
-// findSlot sets Slot. A conversation must exist: a mistyped id has a slot, too.
+// findSlot sets c.Slot from the request. It verifies that the conversation exists, because a mistyped ID would also
+// hash to a slot.
 func (a *admin) findSlot(ctx context.Context, c *groupsChange) error {
 	switch {
 	case (c.Conv == "") == (c.Slot == nil):
@@ -168,7 +169,8 @@ func (a *admin) findSlot(ctx context.Context, c *groupsChange) error {
 	return err
 }
 
-// isolate reserves a group for a slot. Groups are never removed, so it makes one only when none is to spare.
+// isolate reserves a dedicated Raft group for a slot. Groups are never removed, so it creates one only if there is no
+// spare group.
 func (a *admin) isolate(ctx context.Context, c *groupsChange) ([]fsm.Command, error) {
 	if err := a.findSlot(ctx, c); err != nil {
 		return nil, err
@@ -185,7 +187,8 @@ func (a *admin) isolate(ctx context.Context, c *groupsChange) ([]fsm.Command, er
 	return []fsm.Command{cmd}, nil
 }
 
-// spareGroup is a group that is reserved for a slot already, has it alone, or is empty and will stay so; 0 for none.
+// spareGroup returns a Raft group that can be dedicated to slot s: one that is already reserved for s, owns only s, or
+// is empty and will stay empty. It returns 0 if there is none.
 func spareGroup(m *shard.Map, s shard.Slot) shard.GroupID {
 	if g, ok := m.Balance.GroupFor(s); ok {
 		return g

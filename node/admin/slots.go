@@ -11,41 +11,42 @@ import (
 )
 
 const (
-	hotRateMin = 1000             // commands a second, from which a slot may be worth a group
-	unevenMin  = shard.Slots / 16 // slots that a balancing would move, from which it is advised
+	hotRateMin = 1000             // minimum commands per second for a slot to be reported as hot
+	unevenMin  = shard.Slots / 16 // rebalancing is recommended if it would move at least this many slots
 )
 
-// SlotsReport says what moves between groups, and what should.
+// SlotsReport describes the slot moves in progress and the recommended ones.
 type SlotsReport struct {
-	Balancing bool         `json:"balancing"` // slots move until the groups are even
+	Balancing bool         `json:"balancing"` // rebalancing is in progress
 	Paused    bool         `json:"paused"`
-	Done      bool         `json:"done"` // nothing moves, and nothing is left to move
-	Left      int          `json:"left"` // about how many slots are not where they will be
+	Done      bool         `json:"done"` // no move is running or planned
+	Left      int          `json:"left"` // approximate number of slots that still have to move
 	Moves     []MoveReport `json:"moves"`
-	Waits     []string     `json:"waits"`  // why further moves do not begin
-	Hot       []HotSlot    `json:"hot"`    // that should have groups of their own
-	Uneven    bool         `json:"uneven"` // a balancing is advised
+	Waits     []string     `json:"waits"`  // reasons why further moves have not started
+	Hot       []HotSlot    `json:"hot"`    // slots that should get a dedicated group
+	Uneven    bool         `json:"uneven"` // rebalancing is recommended
 }
 
-// MoveReport is one move that is under way.
+// MoveReport describes one slot move in progress.
 type MoveReport struct {
 	ID         uint64        `json:"id"`
 	From       shard.GroupID `json:"from"`
 	To         shard.GroupID `json:"to"`
-	Slots      string        `json:"slots"` // as "0-15,99"
+	Slots      string        `json:"slots"` // for example "0-15,99"
 	Count      int           `json:"count"`
 	Step       string        `json:"step"`
-	Bytes      int64         `json:"bytes"`       // copied
-	BytesTotal int64         `json:"bytes_total"` // an estimate; 0 for none
+	Bytes      int64         `json:"bytes"`       // bytes copied so far
+	BytesTotal int64         `json:"bytes_total"` // estimated total; 0 if unknown
 	Waits      string        `json:"waits,omitempty"`
 }
 
-// HotSlot is a slot that takes more commands than a whole group should. It names no conversation: ids may name users.
+// HotSlot is a slot that receives more commands than a whole Raft group should. It omits conversation IDs, because they
+// can contain user names.
 type HotSlot struct {
 	Slot  shard.Slot    `json:"slot"`
 	Group shard.GroupID `json:"group"`
 	Rate  float64       `json:"rate"`
-	Share float64       `json:"share"` // of the cluster's commands
+	Share float64       `json:"share"` // fraction of all commands in the cluster
 }
 
 func viewOf(m *shard.Map, answers map[shard.NodeID]answer) *placement.View {
@@ -64,7 +65,8 @@ func (a *admin) rules() placement.Rules {
 	return r
 }
 
-// addSlots completes a report. It plans as the placement does, so any node can say why something waits.
+// addSlots adds slot information to the report. It runs the same planner as the placement loop, so any node can explain
+// why a move is waiting.
 func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers map[shard.NodeID]answer) {
 	v := viewOf(m, answers)
 	w := placement.Weigh(v)
@@ -103,7 +105,7 @@ func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers ma
 	}
 }
 
-// moveReport goes by the word of the source's leader, which carries the move out.
+// moveReport describes a move using the status of the source group's leader, which executes the move.
 func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]answer, w *placement.Weights) MoveReport {
 	out := MoveReport{ID: move.ID, From: move.From, To: move.To, Slots: move.Slots.String(), Count: move.Slots.Len(), Step: "beginning"}
 	if leader == "" {
@@ -114,7 +116,7 @@ func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]
 			out.Step, out.Bytes, out.BytesTotal, out.Waits = s.Step, s.Bytes, s.BytesTotal, s.Waits
 		}
 	}
-	if out.BytesTotal == 0 { // the rows are not counted yet
+	if out.BytesTotal == 0 { // the mover has not counted the rows yet
 		for s := range move.Slots.All() {
 			out.BytesTotal += w.Bytes(s)
 		}
@@ -122,7 +124,9 @@ func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]
 	return out
 }
 
-// hotSlots gives the busiest slots that have company in their groups and take a group's share of all commands, or a quarter.
+// hotSlots returns up to three of the busiest slots that share their Raft group with other slots. A slot qualifies if
+// it receives at least one group's fair share of all commands, or a quarter of them in a cluster with fewer than four
+// groups.
 func hotSlots(m *shard.Map, w *placement.Weights) []HotSlot {
 	hot, counts := []HotSlot{}, m.SlotCounts()
 	for s, rate := range w.Rates {

@@ -12,11 +12,12 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Archives is what a node does for backups that follow. The requests are JSON that this package does not look into.
+// Archives is the node's support for continuous backups. This package passes the JSON requests through without parsing
+// them.
 type Archives interface {
-	// ServeLog writes a piece of the log of a local replica, in writes that fit into a frame.
+	// ServeLog writes a segment of a local replica's Raft log. Each write must fit into one frame.
 	ServeLog(ctx context.Context, request []byte, to io.Writer) error
-	// Progressed takes the word of a backup about how far it is.
+	// Progressed records a progress report from a backup.
 	Progressed(progress []byte) error
 }
 
@@ -27,12 +28,12 @@ func (s *Server) serveLog(st grpc.ServerStream) error {
 	return s.serveBytes(st, s.deps.Archives.ServeLog)
 }
 
-// Log writes what [Archives.ServeLog] of another node gives, in the manner of [Pool.Copy].
+// Log calls [Archives.ServeLog] on another node and writes the result, with the same streaming behavior as [Pool.Copy].
 func (p *Pool) Log(ctx context.Context, node shard.NodeID, request any, to io.Writer) error {
 	return p.fetchBytes(ctx, node, methodLog, request, to)
 }
 
-// Progressed calls [Archives.Progressed] of another node. One of a release without it answers unknown_type.
+// Progressed calls [Archives.Progressed] on another node. A release that predates the call responds with unknown_type.
 func (p *Pool) Progressed(ctx context.Context, node shard.NodeID, progress json.RawMessage) error {
 	_, err := p.control(ctx, node, &controlCall{Op: opProgress, Progress: progress})
 	return err

@@ -16,17 +16,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Copies gives the state of local replicas to other nodes.
+// Copies serves snapshots of local replicas to other nodes.
 type Copies interface {
-	// Position tells of a group that this node leads which entry a copy has to contain to
-	// show all that was acknowledged before the call.
+	// Position returns the log index that a snapshot must include to contain every write acknowledged before the call.
+	// This node must be the leader of g.
 	Position(ctx context.Context, g shard.GroupID) (index uint64, err error)
-	// Copy writes the stream of a state that contains the entry. It ends with ctx.
+	// Copy writes a snapshot of g that includes the log index after. It stops when ctx is canceled.
 	Copy(ctx context.Context, g shard.GroupID, after uint64, to io.Writer) error
 }
 
-// copyCall asks for the copy of a group. The answers are messages whose first byte says
-// what follows: bytes of the stream, or the error that it ended with.
+// copyCall requests a snapshot of a Raft group. The first byte of each response message indicates whether the rest is
+// snapshot data or a final error.
 type copyCall struct {
 	Group shard.GroupID `json:"group"`
 	After uint64        `json:"after"`
@@ -34,10 +34,10 @@ type copyCall struct {
 
 const (
 	copyBytes byte = 1
-	copyFail  byte = 2 // appendFail
+	copyFail  byte = 2 // followed by an error encoded with appendFail
 )
 
-// copyStall is how long a copy may stand still. It has no other deadline.
+// copyStall is how long a snapshot stream may stall before it is aborted. There is no limit on its total duration.
 const copyStall = time.Minute
 
 func (s *Server) serveCopy(st grpc.ServerStream) error {
@@ -53,8 +53,8 @@ func (s *Server) serveCopy(st grpc.ServerStream) error {
 	})
 }
 
-// serveBytes sends what answer writes, for as long as the other side takes it. What is still at it when
-// this returns finds the stream ended.
+// serveBytes streams the output of answer to the peer until the peer stops reading for copyStall. If answer is still
+// running when serveBytes returns, its next write fails.
 func (s *Server) serveBytes(st grpc.ServerStream, answer func(ctx context.Context, request []byte, to io.Writer) error) error {
 	if from, err := s.admit(st); err != nil {
 		return err
@@ -101,7 +101,7 @@ func (s *Server) sendCopy(st grpc.ServerStream, kind byte, p []byte) error {
 	return st.SendMsg(&frame{out: b})
 }
 
-// writerFunc writes all that it is given, or fails.
+// writerFunc adapts a function that either writes all of p or fails to [io.Writer].
 type writerFunc func(p []byte) error
 
 // Write implements [io.Writer].
@@ -112,7 +112,7 @@ func (f writerFunc) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Position asks the node that leads a group; see [Copies].
+// Position calls [Copies.Position] on the node that leads g.
 func (p *Pool) Position(ctx context.Context, node shard.NodeID, g shard.GroupID) (index uint64, err error) {
 	out, err := p.control(ctx, node, &controlCall{Op: opPosition, Group: g})
 	if chat.CodeOf(err) == chat.UnknownType {
@@ -121,8 +121,8 @@ func (p *Pool) Position(ctx context.Context, node shard.NodeID, g shard.GroupID)
 	return out.Position, err
 }
 
-// Copy writes what another node's [Copies] gives, over a connection of its own: nothing else
-// waits behind it. It ends with ctx, and when nothing comes for a minute.
+// Copy streams a snapshot from another node's [Copies]. It uses a dedicated connection, so that it does not delay other
+// traffic. It fails when ctx is canceled or no data arrives for one minute.
 func (p *Pool) Copy(ctx context.Context, node shard.NodeID, g shard.GroupID, after uint64, to io.Writer) error {
 	return p.fetchBytes(ctx, node, methodCopy, copyCall{Group: g, After: after}, to)
 }
@@ -161,7 +161,7 @@ func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string,
 		case err != nil:
 			return copyLost(ctx, node, err)
 		}
-		still.Stop() // while it is written, who takes it has the time
+		still.Stop() // time spent in a slow writer does not count as a stall
 		if err := takeCopy(in.in, to); err != nil {
 			return err
 		}
@@ -187,7 +187,7 @@ func takeCopy(b []byte, to io.Writer) error {
 	return fault
 }
 
-// copyLost is the error of a stream that broke.
+// copyLost returns the error to report for an interrupted stream.
 func copyLost(ctx context.Context, node shard.NodeID, err error) error {
 	if status.Code(err) == codes.Unimplemented {
 		return errOlder(node)

@@ -10,7 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Restore is [Build] from a backup. It repeats the deletions that came later, unless these are nil.
+// Restore runs [Build] with a backup as its source. If later is not nil, it reapplies the deletions made after the
+// restore point.
 func Restore(ctx context.Context, p *backup.Point, later *backup.Deletions, o Options) (Report, error) {
 	src, err := FromBackup(p)
 	if err != nil {
@@ -22,7 +23,7 @@ func Restore(ctx context.Context, p *backup.Point, later *backup.Deletions, o Op
 	return Build(ctx, src, o)
 }
 
-// FromBackup makes a source of a backup, unless this version cannot make a cluster of it.
+// FromBackup returns a [Source] for a backup, or an error if this version cannot restore it.
 func FromBackup(p *backup.Point) (Source, error) {
 	b := p.Base
 	m, err := shard.Decode(b.Map)

@@ -24,47 +24,47 @@ import (
 
 const op = "restore"
 
-// roomLeast is what a new directory takes besides the rows: segments of the log, and what a
-// node needs free to start.
+// roomLeast is the disk space that a new data directory needs in addition to its rows: log segments, and the free space
+// required to start a node.
 const roomLeast = 64 << 20
 
-// scratchDir holds the old groups below the data directory while their rows move to new ones.
+// scratchDir is the subdirectory that holds the old Raft groups while their rows are redistributed to the new ones.
 const scratchDir = "old-groups"
 
-// Options say what becomes of a source.
+// Options configure the data directory that [Build] creates.
 type Options struct {
 	DataDir string
-	Node    shard.NodeID // of the new cluster's first node
-	Groups  int          // of the new cluster; 0 for as many as the old one had
-	Log     string       // storage.log
+	Node    shard.NodeID // ID of the new cluster's first node
+	Groups  int          // number of Raft groups; 0 keeps the old cluster's number
+	Log     string       // the setting storage.log
 	Logger  *slog.Logger
-	Free    func(dir string) (uint64, error) // free space; nil asks the file system
+	Free    func(dir string) (uint64, error) // returns the free disk space; nil queries the file system
 
-	FilesDir      string // files.dir
-	LeaveInBucket bool   // files that were there are not put on the node
+	FilesDir      string // the setting files.dir
+	LeaveInBucket bool   // do not copy attachments from the S3 bucket to the node
 
-	// amend changes the new groups, and may use a directory meanwhile.
+	// amend optionally modifies the new Raft groups after they are loaded. It may store temporary files in scratch.
 	amend func(ctx context.Context, groups []*store.GroupState, scratch string) error
 }
 
-// Report says what was built.
+// Report describes the result of [Build].
 type Report struct {
 	Backup  string       `json:"backup,omitempty"`
-	Started time.Time    `json:"started,omitzero"` // all that was acknowledged before is there
-	Of      string       `json:"of"`               // the old cluster
-	Cluster string       `json:"cluster"`          // the new one
+	Started time.Time    `json:"started,omitzero"` // all writes acknowledged before this time were restored
+	Of      string       `json:"of"`               // ID of the old cluster
+	Cluster string       `json:"cluster"`          // ID of the new cluster
 	Node    shard.NodeID `json:"node"`
 	DataDir string       `json:"data_dir"`
 	Groups  int          `json:"groups"`
 	Bytes   uint64       `json:"bytes"`
 
 	Files         backup.FileCount `json:"files"`
-	FilesInBucket int64            `json:"files_in_bucket"`      // and not on the node
-	LostFiles     []LostFile       `json:"lost_files,omitempty"` // the first of the missing ones
+	FilesInBucket int64            `json:"files_in_bucket"`      // attachments that are only in the S3 bucket
+	LostFiles     []LostFile       `json:"lost_files,omitempty"` // the first lostFilesMax missing attachments
 }
 
-// Build fills an empty data directory from a source. The ordinary start of a node on it
-// makes a new cluster, which others can join.
+// Build fills an empty data directory from src. Starting a node normally on that directory creates a new cluster, which
+// other nodes can join.
 func Build(ctx context.Context, src Source, o Options) (Report, error) {
 	from := src.Origin()
 	if o.Free == nil {
@@ -101,7 +101,7 @@ func Build(ctx context.Context, src Source, o Options) (Report, error) {
 	return r.report, nil
 }
 
-// building is one run.
+// building holds the state of one call to [Build].
 type building struct {
 	src  Source
 	from Origin
@@ -110,7 +110,7 @@ type building struct {
 
 	reserve *store.Reserve
 	files   *files.Dir
-	level   fsm.Level // the highest of the groups so far
+	level   fsm.Level // highest feature level of the groups loaded so far
 	report  Report
 }
 
@@ -124,7 +124,7 @@ func (r *building) run(ctx context.Context) (err error) {
 	if r.reserve, err = store.NewReserve(store.ReserveConfig{Dir: r.dir.Path(), Logger: r.o.Logger, Free: r.o.Free}); err != nil {
 		return err
 	}
-	defer context.AfterFunc(ctx, r.reserve.Close)() // whoever waits for space gives up
+	defer context.AfterFunc(ctx, r.reserve.Close)() // aborts writes that are waiting for disk space
 	stores, err := datadir.OpenStores(r.dir, datadir.Options{
 		LogOptions: store.LogOptions{Reserve: r.reserve}, Kind: r.o.Log, Files: fdbudget.Share(fdbudget.Limit()),
 	})
@@ -158,7 +158,7 @@ func (r *building) checkRoom() error {
 	return nil
 }
 
-// fill writes all groups and their files, and names an administrator if there is one.
+// fill writes all Raft groups and their attachments. It returns the ID of an administrator, if the data contains one.
 func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.UserID, err error) {
 	groups, err := groupsOf(s.State, r.o.Groups)
 	if err == nil {
@@ -181,12 +181,13 @@ func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.User
 	return admin, err
 }
 
-// regroups reports whether the rows are known to go to other groups than they were in.
+// regroups reports whether it is known in advance that rows must move to different Raft groups.
 func (r *building) regroups() bool {
 	return r.o.Groups != r.from.Groups || !slices.Equal(r.from.slots(), shard.Spread(r.o.Groups))
 }
 
-// place puts the rows of the source into the groups of their slots.
+// place loads the source's rows into the Raft groups that own their slots. It tries a direct load first, and starts
+// over with a redistribution if it finds that slots have moved.
 func (r *building) place(ctx context.Context, groups []*store.GroupState) error {
 	if r.regroups() {
 		return r.loadAndRegroup(ctx, groups)
@@ -205,7 +206,7 @@ func (r *building) place(ctx context.Context, groups []*store.GroupState) error 
 	return r.loadAndRegroup(ctx, groups)
 }
 
-// groupsOf opens the groups from 1 to n.
+// groupsOf opens the Raft groups 1 to n.
 func groupsOf(s *store.State, n int) (all []*store.GroupState, err error) {
 	all = make([]*store.GroupState, n)
 	for i := range all {
@@ -216,7 +217,7 @@ func groupsOf(s *store.State, n int) (all []*store.GroupState, err error) {
 	return all, nil
 }
 
-// load brings the groups of the old cluster to the end of what the source has.
+// load calls one to load each Raft group that the source has, and then recreates the lost groups as empty ones.
 func (r *building) load(groups []*store.GroupState, one func(*store.GroupState) (fsm.Level, error)) error {
 	for _, g := range groups {
 		if !r.from.has(g.ID()) {

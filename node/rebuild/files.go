@@ -14,20 +14,21 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// filesAtOnce is how many rows of files are read in one view.
+// filesAtOnce is the number of attachment rows read from one view.
 const filesAtOnce = 1000
 
-// lostFilesMax is how many of the missing files a report names.
+// lostFilesMax is the maximum number of missing attachments listed in a [Report].
 const lostFilesMax = 100
 
-// LostFile is a message of which a file is missing.
+// LostFile identifies a message with a missing attachment.
 type LostFile struct {
 	Conv chat.ConvID `json:"conv"`
 	Seq  chat.Seq    `json:"seq"`
 }
 
-// restoreFiles stores the files that the rows of a restored group name. One that was in the bucket is on the node
-// afterwards, and its row says so: the new cluster must not depend on objects that the old one may delete.
+// restoreFiles restores the attachments that a Raft group references. An attachment that was in the S3 bucket is stored
+// on the node and its row is updated, because the new cluster must not depend on objects that the old cluster may
+// delete.
 func (r *building) restoreFiles(ctx context.Context, state *store.GroupState) error {
 	group := uint32(state.ID())
 	for after := (rows.FileKey{}); ; {
@@ -71,8 +72,8 @@ func nextFiles(state *store.GroupState, after rows.FileKey) (list []rows.File, e
 	return list, errors.Join(err, v.Close())
 }
 
-// restoreFile stores a file and its preview, and reports whether the file is there. One that the source lacks, or has
-// damaged, is only counted: it must not keep anybody from all the rest.
+// restoreFile restores an attachment and its preview, and reports whether the attachment is now on the node. A missing
+// or corrupt file is only counted, so that it does not prevent the rest of the restore.
 func (r *building) restoreFile(ctx context.Context, f *rows.File) (restored bool, err error) {
 	for _, c := range backup.CopiesOf(f) {
 		inBucket := f.Where == rows.InBucket && !c.Preview

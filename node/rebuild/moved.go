@@ -10,29 +10,31 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// The groups of a source end at different moments. Where slots have moved, two of them may show a slot, or none: the one that
-// gave it away ends later than the one that got it. So each slot is taken from the copy that has its newest rows, which may be
-// a group as it was just before it released the slot.
+// Each Raft group in a source ends at a different point in time. If slots were moving, a slot can therefore appear in
+// two groups. It can also appear in none, if the group that gave it away ends later than the group that received it.
+// Each slot is restored from the copy with its latest rows, which may be the state of a group just before it released
+// the slot.
 
-// errMoved ends the loading of groups into their places: slots have moved, and a new cluster has them spread evenly.
+// errMoved aborts a direct load of the Raft groups. Slots have moved, so the rows must be redistributed to match the
+// even assignment of a new cluster.
 var errMoved = errors.New("slots have moved")
 
-// holder is a group at a moment.
+// holder identifies the state of a Raft group at one point in its log.
 type holder struct {
 	group shard.GroupID
-	until uint64 // the first index of its log that is left out; 0 for none
+	until uint64 // first log index that is excluded; 0 for the whole log
 }
 
-// claim is a copy of a slot.
+// claim identifies one copy of a slot's rows.
 type claim struct {
 	holder
-	age uint64 // as [fsm.SlotOwnership.Age]; 0 for the copy in a group that never took part in a move
+	age uint64 // see [fsm.SlotOwnership.Age]; 0 if the group never took part in a move
 }
 
-// claims has the newest copy of each slot.
+// claims records the most recent copy of each slot.
 type claims [shard.Slots]claim
 
-// add notes the copies that a holder has of some slots.
+// add records that by has a copy of the given slots, unless a more recent copy is known.
 func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	for s := range slots.All() {
 		if h.Age() >= c[s].age {
@@ -41,10 +43,11 @@ func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	}
 }
 
-// takes reports whether a slot is taken from a holder. A group that never took part in a move has rows of its own slots only.
+// takes reports whether slot s is restored from the given holder. A group that never took part in a move contains only
+// its own slots, so its rows are always used.
 func (c *claims) takes(from holder, s shard.Slot) bool { return c[s].holder == from || c[s].age == 0 }
 
-// released returns the holders that are earlier than the end of their groups.
+// released returns the holders that refer to an earlier state of a group, from just before it released slots.
 func (c *claims) released() (all []holder) {
 	for _, one := range c {
 		if one.until != 0 && !slices.Contains(all, one.holder) {
@@ -54,7 +57,7 @@ func (c *claims) released() (all []holder) {
 	return all
 }
 
-// load is [loadGroup], and notes which slots the group has had.
+// load calls [loadGroup] and records the slots that the group owned during the replay.
 func (c *claims) load(ctx context.Context, src Source, state *store.GroupState) (fsm.Level, error) {
 	var last *fsm.SlotOwnership
 	level, err := loadGroup(ctx, src, state, func(index uint64, h *fsm.SlotOwnership) error {
@@ -70,7 +73,7 @@ func (c *claims) load(ctx context.Context, src Source, state *store.GroupState) 
 	return level, err
 }
 
-// until is a source whose logs end before an index.
+// until is a [Source] whose logs are cut off before the given index.
 type until struct {
 	Source
 	index uint64

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// vacant refuses a data directory that has something in it.
+// vacant returns an error unless path is an empty directory or does not exist.
 func vacant(path string) error {
 	empty, err := backup.Empty(path)
 	switch {
@@ -31,13 +31,13 @@ func unusable(err error) error {
 	return chat.Plain(op, chat.Invalid, "cannot use the data directory (check its path and permissions): "+err.Error(), err)
 }
 
-// open takes a data directory that was vacant a moment ago.
+// open locks a data directory that [vacant] accepted, and checks that it is still empty.
 func open(path string) (*store.Dir, error) {
 	dir, err := store.OpenDir(path)
 	if err != nil {
 		return nil, err
 	}
-	names, err := os.ReadDir(path) // somebody may have been faster
+	names, err := os.ReadDir(path) // another process may have written to it since
 	if err == nil && slices.ContainsFunc(names, func(e fs.DirEntry) bool { return ours(e.Name()) && e.Name() != lockFile }) {
 		err = notEmpty(path)
 	}
@@ -53,17 +53,18 @@ func notEmpty(path string) error {
 
 const lockFile = "LOCK"
 
-// ours reports whether a name in the data directory is not one of a new file system.
+// ours reports whether a directory entry may belong to chatnode. Only lost+found, which a new file system contains,
+// does not.
 func ours(name string) bool { return name != "lost+found" }
 
-// remove takes away directories that were made, as far as nobody else has put something there.
+// remove deletes the directories that [Build] created, if they are empty.
 func remove(made []string) {
 	for _, dir := range made {
-		_ = os.Remove(dir) // else it is not empty
+		_ = os.Remove(dir) // a directory that is not empty is kept
 	}
 }
 
-// clean removes what was written to a directory that was vacant.
+// clean deletes everything that was written to a previously empty directory.
 func clean(path string) error {
 	names, err := os.ReadDir(path)
 	if errors.Is(err, fs.ErrNotExist) {

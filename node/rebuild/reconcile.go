@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// reconcile mends what groups say of each other, since each ends at a moment of its own. It names an administrator if there is one.
+// reconcile repairs references between Raft groups, which can be inconsistent because each group ends at a different
+// time. It returns the ID of an administrator, if there is one.
 func reconcile(groups []*store.GroupState) (admin chat.UserID, err error) {
 	all := allGroups{spread: shard.Spread(len(groups))}
 	defer all.close()
@@ -42,12 +43,12 @@ type allGroups struct {
 
 func (a *allGroups) close() {
 	for i, v := range a.views {
-		_ = v.Close() // a view holds nothing that could be lost
+		_ = v.Close() // a view is read-only, so nothing can be lost
 		a.batches[i].Close()
 	}
 }
 
-// at is the position of a key's group in views and batches.
+// at returns the index of a key's Raft group in views and batches.
 func at(key []byte) uint32 { return binary.BigEndian.Uint32(key) - 1 }
 
 // Get implements [user.Cluster].

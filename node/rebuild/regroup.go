@@ -14,18 +14,17 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// moveBytes is how much rows are moved between two commits.
+// moveBytes is the amount of row data to move between two commits.
 const moveBytes = 4 << 20
 
-// regroup moves the rows of the old groups into new ones by their slots. The old ones are empty afterwards.
-//
-// Heads and marks hold indexes of their group's log, by which readers tell what is new. So every new group begins at the
-// highest index of the old ones, and at their highest term.
+// regroup moves the rows of the old Raft groups into the new groups that own their slots, and leaves the old groups
+// empty. Conversation heads and read positions store Raft log indexes, which readers compare to detect changes. Every
+// new group therefore starts at the highest index and term of the old groups.
 func regroup(ctx context.Context, src Source, newest *claims, old, groups []*store.GroupState, level fsm.Level) error {
 	m := mover{newest: newest, to: groups, spread: shard.Spread(len(groups)), batches: make([]*store.Batch, len(groups)), hasFeeds: true}
 	defer m.close()
 	for _, g := range old {
-		// An upgrade may have been under way, and rows of two levels must not meet in one group.
+		// An upgrade may have been in progress, and one group must not mix rows of two feature levels.
 		if err := newReplayer(g).add(fsm.RaiseLevel{To: level}); err != nil {
 			return err
 		}
@@ -58,21 +57,21 @@ func regroup(ctx context.Context, src Source, newest *claims, old, groups []*sto
 	return nil
 }
 
-// mover writes rows to the groups of their slots.
+// mover writes each row to the new Raft group that owns its slot.
 type mover struct {
 	newest      *claims
-	from        holder // whose rows come now
+	from        holder // source of the rows being moved
 	to          []*store.GroupState
 	spread      []shard.GroupID
 	index, term uint64
-	hasFeeds    bool // all old groups so far had finished their backfill
+	hasFeeds    bool // all old groups so far had finished their feed backfill
 
-	batches []*store.Batch // of to; nil where none is open
-	pending int            // bytes in them
+	batches []*store.Batch // one for each group in to; nil if not open
+	pending int            // bytes in the open batches
 	key     []byte
 }
 
-// empty moves the rows of a group that is as a holder has it, and drops the group.
+// empty moves the rows out of g, which is in the state identified by h, and then drops g.
 func (m *mover) empty(ctx context.Context, g *store.GroupState, h holder) error {
 	m.from = h
 	if err := m.move(ctx, g); err != nil {
@@ -103,14 +102,15 @@ func (m *mover) move(ctx context.Context, from *store.GroupState) error {
 	return cmp.Or(err, m.commit())
 }
 
-// put writes a row as it is: no checksum covers the group.
+// put writes a row to its new group. The value is copied unchanged, because its checksum does not cover the group
+// prefix.
 func (m *mover) put(key, val []byte) error {
 	slot, moves, err := fsm.SlotOfRow(key)
 	if err != nil {
 		return chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf(
 			"this version cannot move records with key prefix %x to another Raft group: omit --groups", key[:min(len(key), 2)]), nil)
 	}
-	if !moves { // [describe] writes it anew; without a cursor of push the last day is looked at again, and nobody is told twice
+	if !moves { // [describe] recreates group-wide rows; without its cursor, push rescans the last day but sends no duplicates
 		return nil
 	}
 	if !m.newest.takes(m.from, slot) {
@@ -145,12 +145,12 @@ func (m *mover) close() {
 	m.pending = 0
 }
 
-// describe writes the rows about a new group as a whole, from those that were moved into it.
+// describe writes the group-wide rows of a new Raft group, which it derives from the rows moved into the group.
 func describe(w fsm.Writer, group uint32, level fsm.Level, hasFeeds bool) error {
 	if level < fsm.Level2 {
 		return nil
 	}
-	var next []byte // the first conversation that may lack its rows for feeds
+	var next []byte // the first conversation that may be missing its feed rows
 	var err error
 	if !hasFeeds {
 		next, err = rows.NextConv(w, fsm.AppendPrefix(nil, group, fsm.AreaConv))
@@ -159,7 +159,7 @@ func describe(w fsm.Writer, group uint32, level fsm.Level, hasFeeds bool) error 
 	return errors.Join(err, w.Set(key, fsm.AppendChecksum(key, next)), fsm.WriteLevel(w, group, level), user.RecountTargets(w, group), recountFiles(w, group))
 }
 
-// recountFiles writes what the files of each user, and of all, come to in a group.
+// recountFiles recalculates the attachment usage in a Raft group, per user and in total.
 func recountFiles(w fsm.Writer, group uint32) error {
 	sums := make(map[string]rows.Usage)
 	err := rows.ScanFiles(w, group, rows.FileKey{}, func(f rows.File) bool {

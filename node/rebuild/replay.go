@@ -14,8 +14,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// loadGroup installs the snapshot of a group and replays its tail. It gives the level that the group has then. held, unless
-// nil, is told of the group's holding at each index, if it has one.
+// loadGroup installs a Raft group's snapshot, replays the log entries after it, and returns the group's resulting
+// feature level. If held is not nil, it is called at each index at which the group has a slot ownership record.
 func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.SlotOwnership) error) (fsm.Level, error) {
 	in, err := state.NewInstall()
 	if err != nil {
@@ -48,7 +48,7 @@ func loadGroup(ctx context.Context, src Source, state *store.GroupState, held fu
 	return r.level()
 }
 
-// writer ends with its context.
+// writer writes to a snapshot installation, and fails once its context is canceled.
 type writer struct {
 	ctx context.Context //nolint:containedctx // io.Writer has no room for it
 	in  *store.Install
@@ -62,7 +62,7 @@ func (w writer) Write(p []byte) (int, error) {
 	return w.in.Write(p)
 }
 
-// replayer applies entries to a group as its replica would.
+// replayer applies log entries to a Raft group's state, as a replica would.
 type replayer struct {
 	state   *store.GroupState
 	machine fsm.Machine
@@ -106,7 +106,7 @@ func (r replayer) level() (fsm.Level, error) {
 	return r.machine.Level(b)
 }
 
-// add applies a command that no log has, as the next entry.
+// add applies a synthetic command as the next log entry.
 func (r replayer) add(cmd fsm.Command) error {
 	var w fsm.BatchWriter
 	w.Add(chat.Salt{}, fsm.Encode(nil, cmd))
@@ -114,8 +114,9 @@ func (r replayer) add(cmd fsm.Command) error {
 	return r.apply(Entry{Index: index + 1, Term: max(term, 1), Batch: w.Finish(fsm.Stamp{TimeMS: time.Now().UnixMilli()})})
 }
 
-// replaceLost begins groups anew of which nothing is left. Their users have lost their accounts and are still members of
-// conversations in other groups, so their names are kept: whoever registered one would read what its user could read.
+// replaceLost recreates lost Raft groups as empty ones. Users whose accounts were in those groups are still members of
+// conversations in other groups. Their names are therefore reserved: otherwise anyone could register such a name and
+// read that user's conversations.
 func replaceLost(groups []*store.GroupState, lost, slots []shard.GroupID, level fsm.Level) error {
 	if len(lost) == 0 {
 		return nil
@@ -130,7 +131,7 @@ func replaceLost(groups []*store.GroupState, lost, slots []shard.GroupID, level 
 	for _, g := range groups {
 		err := eachMember(g, func(u chat.UserID) error {
 			if home, ok := fresh[slots[shard.SlotOf(string(u))]]; ok && user.ValidName(u) {
-				return home.add(user.Register{User: u}) // refused where it is kept already
+				return home.add(user.Register{User: u}) // has no effect if the name is already reserved
 			}
 			return nil
 		})
@@ -141,7 +142,7 @@ func replaceLost(groups []*store.GroupState, lost, slots []shard.GroupID, level 
 	return nil
 }
 
-// eachMember visits the users who have a mark in a group, once each.
+// eachMember calls fn once for each user who has a read position in the Raft group.
 func eachMember(state *store.GroupState, fn func(chat.UserID) error) error {
 	v, err := state.View()
 	if err != nil {

@@ -11,15 +11,16 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Source is what is left of a cluster.
+// Source provides the remaining data of an old cluster: a backup, or surviving data directories.
 type Source interface {
 	Origin() Origin
-	// Snapshot writes the state of a group as a stream of package store.
+	// Snapshot writes the state of a Raft group in the snapshot format of package store.
 	Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error
-	// Tail gives the entries of a group's log that follow its snapshot, which ends with the index after.
+	// Tail calls apply for each log entry of g that follows its snapshot. The argument after is the snapshot's last
+	// index.
 	Tail(ctx context.Context, g shard.GroupID, after uint64, apply func(Entry) error) error
-	// OpenFile opens an uploaded file or its preview. The caller checks its hash. The file counts as missing
-	// after fs.ErrNotExist and after an error with the code corrupt.
+	// OpenFile opens an attachment or its preview. The caller verifies the hash. The file is treated as missing if the
+	// error is fs.ErrNotExist or has the code corrupt.
 	OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error)
 }
 
@@ -27,12 +28,12 @@ type Source interface {
 type Origin struct {
 	Name      string
 	Cluster   string
-	Level     fsm.Level // that the cluster had at least; its logs may raise it
+	Level     fsm.Level // minimum feature level; replaying the logs may raise it
 	Groups    int
-	Slots     []shard.GroupID // the group of each slot, as some map had it; nil for [shard.Spread]
-	Lost      []shard.GroupID // of which nothing is left: they begin empty
-	Until     time.Time       // all that was acknowledged before is there
-	Bytes     uint64          // of rows and tails
+	Slots     []shard.GroupID // the Raft group of each slot in a recent map; nil means [shard.Spread]
+	Lost      []shard.GroupID // Raft groups with no remaining data, which start empty
+	Until     time.Time       // all writes acknowledged before this time are included
+	Bytes     uint64          // size of the rows and log entries
 	FileBytes uint64
 }
 
@@ -43,11 +44,11 @@ func (o *Origin) slots() []shard.GroupID {
 	return o.Slots
 }
 
-// has reports whether something is left of a group.
+// has reports whether the source has any data for Raft group g.
 func (o *Origin) has(g shard.GroupID) bool { return int(g) <= o.Groups && !slices.Contains(o.Lost, g) }
 
-// Entry is an entry of a group's log. Indexes rise and may leave gaps; terms do not fall.
+// Entry is a Raft log entry. Indexes increase and may have gaps. Terms never decrease.
 type Entry struct {
 	Index, Term uint64
-	Batch       []byte // nil for an entry without commands; not kept
+	Batch       []byte // nil for an entry without commands; must not be retained
 }

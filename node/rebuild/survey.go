@@ -15,27 +15,27 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Finding says what is left of one group.
+// Finding describes the data that survives of one Raft group.
 type Finding struct {
 	Group  shard.GroupID `json:"group"`
-	Copies int           `json:"copies"` // sound ones of voters
+	Copies int           `json:"copies"` // number of voters with an intact replica
 	Voters int           `json:"voters"`
 
-	From       shard.NodeID `json:"from,omitempty"` // whose copy is taken
+	From       shard.NodeID `json:"from,omitempty"` // the node whose replica is used
 	FromBackup bool         `json:"from_backup,omitempty"`
-	Index      uint64       `json:"index"`         // of that copy's last entry
-	Last       time.Time    `json:"last,omitzero"` // when that was written; of a backup, up to when it is complete
+	Index      uint64       `json:"index"`         // last log index of that replica
+	Last       time.Time    `json:"last,omitzero"` // time of that entry, or the time up to which the backup is complete
 
-	Complete bool     `json:"complete"`         // nothing that was acknowledged can be missing
-	Damage   []string `json:"damage,omitempty"` // of copies
+	Complete bool     `json:"complete"`         // no acknowledged write can be missing
+	Damage   []string `json:"damage,omitempty"` // descriptions of corrupt replicas
 
-	quorum bool // the group would work if these nodes were started
+	quorum bool // the surviving nodes form a quorum of this group
 }
 
-// Lost reports whether nothing is left of the group.
+// Lost reports whether no data of the Raft group survives.
 func (f *Finding) Lost() bool { return f.From == "" && !f.FromBackup }
 
-// replica is the copy of a group in one directory.
+// replica is the data of one Raft group in one data directory.
 type replica struct {
 	raftgroup.OfflineState
 	node  shard.NodeID
@@ -45,7 +45,8 @@ type replica struct {
 	bytes, fileBytes uint64
 }
 
-// survey finds out what is left of a group. It gives the copy that has the most, nil for none.
+// survey examines all surviving replicas of a Raft group. It returns the most up-to-date one as best, or nil if there
+// is none.
 func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best *replica, err error) {
 	f.Group = g.ID
 	var sound []shard.NodeID
@@ -63,7 +64,7 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best
 		if r.Damage == nil {
 			sound = append(sound, r.node)
 		}
-		// What can be read of a damaged log is still the beginning of a real one, and may be more than any other has.
+		// The readable part of a corrupt log is still a valid prefix, and may be longer than any other replica's log.
 		if best == nil || r.Compare(&best.OfflineState) > 0 {
 			best = r
 		}
@@ -77,14 +78,15 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best
 	if s.left.RolledBack {
 		return f, best, nil
 	}
-	// An acknowledged entry is on a majority, so any half of the voters has it. The map may know of later voters than the copy.
+	// An acknowledged entry is stored on a majority, so any half of the voters includes a node that has it. Check the
+	// placement map too, because it may list newer voters than the replica knows.
 	mapped := among(sound, g.Replicas)
 	f.Complete = f.Copies > 0 && 2*f.Copies >= f.Voters && 2*mapped >= len(g.Replicas)
 	f.quorum = 2*f.Copies > f.Voters && 2*mapped > len(g.Replicas)
 	return f, best, nil
 }
 
-// among counts the members that are in a list.
+// among returns how many of members are in list.
 func among(list, members []shard.NodeID) (n int) {
 	for _, id := range members {
 		if slices.Contains(list, id) {
@@ -94,7 +96,7 @@ func among(list, members []shard.NodeID) (n int) {
 	return n
 }
 
-// examine reads all of a directory's copy of a group. After an error its state is of no use.
+// examine reads and verifies this directory's replica of g. If it returns an error, the replica's state is unusable.
 func (d *survivor) examine(ctx context.Context, g shard.GroupID) (r *replica, err error) {
 	r = &replica{node: d.id.Node}
 	if r.state, err = d.State.Group(g); err != nil {
@@ -113,7 +115,7 @@ func (d *survivor) examine(ctx context.Context, g shard.GroupID) (r *replica, er
 	return r, r.measure(ctx)
 }
 
-// measure checks and counts the rows.
+// measure verifies the checksum of every row and adds up the sizes of the rows and attachments.
 func (r *replica) measure(ctx context.Context) error {
 	v, err := r.state.View()
 	if err != nil {

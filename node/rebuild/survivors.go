@@ -22,28 +22,31 @@ import (
 
 const opRecover = "recover"
 
-// backupLead is how much later than a node's last entry a backup has to be to count as newer. Their clocks may differ.
+// backupLead is how much later than a node's last log entry a backup must be to be considered newer. It allows for
+// clock skew.
 const backupLead = time.Minute
 
-// Left names what is left of a cluster.
+// Left lists the remaining data of a cluster to recover.
 type Left struct {
-	Dirs      []string // data directories of its nodes
-	FilesDirs []string // their files.dir, where that is not below them
-	Backup    Source   // supplies the groups and files of which the directories have nothing, or less; may be nil
+	Dirs      []string // data directories of the surviving nodes
+	FilesDirs []string // attachment directories (files.dir) that are outside Dirs
+	Backup    Source   // optional; supplies data that is missing or older in Dirs
 
-	// RolledBack says that the directories are of earlier moments. They may have forgotten what they acknowledged.
+	// RolledBack indicates that the directories are older copies, such as disk snapshots, which may be missing
+	// acknowledged writes.
 	RolledBack bool
 }
 
-// Survivors is a [Source] of data directories. Of each group it gives the copy that would win an election, with its
-// whole log: entries that nobody acknowledged may be among it. It holds the directories' locks until it is closed.
+// Survivors is a [Source] that reads surviving data directories. For each Raft group it uses the replica that would win
+// an election, with its whole log, which may include unacknowledged entries. It locks the directories until it is
+// closed.
 type Survivors struct {
-	Map      *shard.Map // the newest that they have
-	Findings []Finding  // by group, from the meta group on
+	Map      *shard.Map // the latest placement map in the directories
+	Findings []Finding  // indexed by Raft group, starting with the meta group
 
 	left   Left
 	dirs   []*survivor
-	taken  []*replica // by group; nil where none is
+	taken  []*replica // the chosen replica of each group; nil if there is none
 	origin Origin
 }
 
@@ -52,7 +55,7 @@ type survivor struct {
 	id store.Identity
 }
 
-// OpenSurvivors opens and reads what is left.
+// OpenSurvivors opens and examines the given directories. The caller must close the result.
 func OpenSurvivors(ctx context.Context, left Left) (*Survivors, error) {
 	s := &Survivors{left: left}
 	err := s.open()
@@ -114,14 +117,14 @@ func (s *Survivors) add(path string) error {
 			first.Dir.Path(), first.id.Cluster, path, d.id.Cluster)
 	}
 	s.origin.Level = max(s.origin.Level, d.id.Level)
-	// Another directory may have a map where this one has none that can be read.
+	// Ignore an unreadable placement map, because another directory may have a readable one.
 	if m, _ := d.Map(); m != nil && (s.Map == nil || m.Epoch > s.Map.Epoch) {
 		s.Map = m
 	}
 	return nil
 }
 
-// choose decides where each group comes from.
+// choose selects the source of each Raft group: a surviving replica or the backup.
 func (s *Survivors) choose(ctx context.Context) error {
 	o := &s.origin
 	o.Name, o.Cluster, o.Groups, o.Level = "directories", s.Map.Cluster, len(s.Map.Groups)-1, max(o.Level, fsm.Level(s.Map.Level))
@@ -132,7 +135,7 @@ func (s *Survivors) choose(ctx context.Context) error {
 			return err
 		}
 		switch {
-		case f.Group == shard.Meta: // the new cluster has its own
+		case f.Group == shard.Meta: // the new cluster creates its own meta group
 		case s.backupHasMore(&f):
 			b := s.left.Backup.Origin()
 			best, f.From, f.FromBackup, f.Index, f.Last = nil, "", true, 0, b.Until
@@ -163,12 +166,12 @@ func (s *Survivors) Startable() bool {
 	return !slices.ContainsFunc(s.Findings, func(f Finding) bool { return !f.quorum })
 }
 
-// Complete reports whether every message that was acknowledged is there.
+// Complete reports whether the recovered data is guaranteed to contain every acknowledged message.
 func (s *Survivors) Complete() bool {
 	return !slices.ContainsFunc(s.Findings[1:], func(f Finding) bool { return !f.Complete })
 }
 
-// Close gives the directories back.
+// Close closes and unlocks the directories.
 func (s *Survivors) Close() (err error) {
 	for _, d := range s.dirs {
 		err = errors.Join(err, d.Close())
@@ -201,7 +204,8 @@ func (s *Survivors) Tail(ctx context.Context, g shard.GroupID, after uint64, app
 	return raftgroup.EachEntry(r.log, after, r.Index, func(index, term uint64, batch []byte) error { return apply(Entry{index, term, batch}) })
 }
 
-// OpenFile implements [Source]. Any directory may have the file, also one whose copy of the group is not taken.
+// OpenFile implements [Source]. It searches all directories, including those whose replica of the Raft group was not
+// chosen.
 func (s *Survivors) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
 	roots := slices.Clone(s.left.FilesDirs)
 	for _, d := range s.dirs {
