@@ -10,21 +10,21 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// How the peer ports are secured.
+// Values of [Certificates.State], which describe the TLS mode between nodes.
 const (
 	PeerTLSOff      = "off"
-	PeerTLSOperator = "operator" // by certificates that the operator gives
+	PeerTLSOperator = "operator" // the operator supplies the certificates
 	PeerTLSEnabling = "enabling"
-	PeerTLSRotating = "rotating" // required, while the authority is replaced
+	PeerTLSRotating = "rotating" // TLS is required, and the CA is being replaced
 	PeerTLSOn       = "on"
 )
 
-// Certificates say how the peer ports are secured.
+// Certificates describes the state of TLS between nodes.
 type Certificates struct {
 	State       string         `json:"state"`
-	Version     uint64         `json:"version"`     // grows with each step of a change
-	Authorities []string       `json:"authorities"` // their fingerprints, the older one first
-	WaitsFor    []shard.NodeID `json:"waits_for"`   // nodes and front-ends that have not taken the last step of a change
+	Version     uint64         `json:"version"`     // increases with each step of a change
+	Authorities []string       `json:"authorities"` // CA fingerprints, oldest first
+	WaitsFor    []shard.NodeID `json:"waits_for"`   // nodes and front-ends that have not applied the latest step
 }
 
 func (a *admin) certificates(r *http.Request) (any, error) {
@@ -64,12 +64,13 @@ func (a *admin) certificates(r *http.Request) (any, error) {
 	return out, nil
 }
 
-// CertificatesChange answers a request for a change, which the cluster then takes to its end by itself.
+// CertificatesChange is the response to a request to enable TLS or rotate the CA. The cluster completes the change in
+// the background.
 type CertificatesChange struct {
-	Version uint64 `json:"version"` // of [Certificates], from which on they show the change
+	Version uint64 `json:"version"` // the first [Certificates.Version] that reflects the change
 }
 
-// enableTLS gives a cluster without TLS an authority. Asked again it answers the same.
+// enableTLS creates a CA for a cluster that does not use TLS yet. It is idempotent.
 func (a *admin) enableTLS(r *http.Request) (any, error) {
 	m, err := a.trustToChange(r.Context())
 	switch {

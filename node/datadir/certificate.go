@@ -9,10 +9,11 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// CertificateFile has the certificate that the cluster gave this node, its authorities, and its key.
+// CertificateFile is the file that stores this node's cluster-issued certificate, the CA certificates and the node's
+// private key.
 const CertificateFile = "peer.pem"
 
-// ReadCertificate gives the content of [CertificateFile], nil when there is none.
+// ReadCertificate returns the content of [CertificateFile], or nil if the file does not exist.
 func ReadCertificate(dir string) ([]byte, error) {
 	b, err := os.ReadFile(filepath.Join(dir, CertificateFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -21,7 +22,7 @@ func ReadCertificate(dir string) ([]byte, error) {
 	return b, err
 }
 
-// WriteCertificate replaces it.
+// WriteCertificate atomically replaces [CertificateFile].
 func WriteCertificate(dir string, content []byte) error {
 	return store.ReplaceFile(dir, CertificateFile, content)
 }

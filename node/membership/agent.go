@@ -19,47 +19,46 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Parts are what the agent works with. They are made after it, since they ask it for
-// addresses and tell it what they hear.
+// Parts are the components that the [Agent] controls. They are created after the agent, because they use it to look up
+// addresses and to report events.
 type Parts struct {
 	Host   *raftgroup.Host
 	Router *router.Router
 	Pool   *peer.Pool
 	State  *store.State
-	Status func() shard.NodeStatus  // of the node, without its groups
-	Files  func(*shard.GroupStatus) // adds what there is to say of its files; may be nil
+	Status func() shard.NodeStatus  // returns the node's status, without its Raft groups
+	Files  func(*shard.GroupStatus) // optional; adds attachment statistics to a group's status
 
-	FrontendsFollowed func(trust uint64) bool // all that are listed have followed a version of the trust; may be nil
+	FrontendsFollowed func(trust uint64) bool // optional; reports whether all front-ends applied a trust version
 }
 
-// Agent makes this node follow the placement map: it runs the groups that the
-// map puts here, removes those that the map took away, and gives every newer map
-// to those who route by it.
+// Agent reconciles this node with the placement map. It runs the replicas that the map assigns to the node, removes the
+// others, and distributes each new map to the components that route requests.
 type Agent struct {
 	Deps
 	Parts
-	own     shard.Node // as the map shall know it
+	own     shard.Node // this node's desired entry in the placement map
 	reserve *store.Reserve
 	fatal   func(error)
 	finder  *peerResolver
 	holder  *holder
-	failed  map[shard.GroupID]string  // what was logged last of groups that cannot follow
-	present atomic.Pointer[shard.Map] // the newest map, with the members where they were found
+	failed  map[shard.GroupID]string  // last error logged for each group, to avoid repeats
+	present atomic.Pointer[shard.Map] // the latest map, with the addresses at which nodes were found
 
-	blockedAt time.Time // when damage began to hold up merging or applying; zero while none does
-	flushed   uint64    // see [Agent.flushTrust]
+	blockedAt time.Time // since when corruption has blocked compaction or applying; zero if not
+	flushed   uint64    // trust version last flushed by [Agent.flushTrust]
 
 	mapWatcher
-	metaIdx atomic.Uint64 // index of the newest entry of the meta group seen here
+	metaIdx atomic.Uint64 // latest log index applied by the local meta group replica
 
-	adopting sync.Mutex // one at a time: the founder adopts besides the agent
+	adopting sync.Mutex // serializes adopt, which bootstrap also calls
 
 	mu   sync.Mutex // guards told
-	told func()     // after a newer map; must not block
+	told func()     // called after each new map; must not block
 }
 
-// NewAgent makes the agent of a node whose cluster is known. fatal is told what the node
-// cannot go on after.
+// NewAgent returns the agent for a node that belongs to a cluster. The agent calls fatal with any error that must stop
+// the node.
 func NewAgent(d Deps, reserve *store.Reserve, fatal func(error)) (*Agent, error) {
 	own, err := d.record()
 	return &Agent{
@@ -67,24 +66,25 @@ func NewAgent(d Deps, reserve *store.Reserve, fatal func(error)) (*Agent, error)
 	}, err
 }
 
-// Connect gives the agent its parts, before any group runs and any other node calls.
+// Connect sets the agent's [Parts]. Call it before any Raft group starts and before the peer port is served.
 func (a *Agent) Connect(p Parts) {
 	a.Parts = p
 	a.connect(p.Router, p.Pool)
 	a.finder = newFinder(a)
 }
 
-// OnMap sets what is called after a newer map.
+// OnMap sets a function to call after each new placement map. The function must not block.
 func (a *Agent) OnMap(fn func()) {
 	a.mu.Lock()
 	a.told = fn
 	a.mu.Unlock()
 }
 
-// Map gives the newest map, with the members where they are, nil while none is known.
+// Map returns the latest placement map, updated with the addresses at which nodes were found. It returns nil if no map
+// is known yet.
 func (a *Agent) Map() *shard.Map { return a.present.Load() }
 
-// Address is where a node's peer port is, "" when that is not known.
+// Address returns the peer address of a node, or "" if it is unknown.
 func (a *Agent) Address(id shard.NodeID) string {
 	if m := a.Map(); m != nil {
 		return m.Peer(id)
@@ -92,7 +92,8 @@ func (a *Agent) Address(id shard.NodeID) string {
 	return ""
 }
 
-// Placed reports whether the newest map gives a node a replica of g. Without a map any node may have one.
+// Placed reports whether the latest placement map assigns a replica of g to the node. It returns true if no map is
+// known yet.
 func (a *Agent) Placed(g shard.GroupID, id shard.NodeID) bool {
 	m := a.Map()
 	if m == nil {
@@ -102,7 +103,7 @@ func (a *Agent) Placed(g shard.GroupID, id shard.NodeID) bool {
 	return ok && row.Has(id)
 }
 
-// Epoch is that of the newest map, 0 while none is known.
+// Epoch returns the epoch of the latest placement map, or 0 if no map is known yet.
 func (a *Agent) Epoch() uint64 {
 	if m := a.Router.Map(); m != nil {
 		return m.Epoch
@@ -113,23 +114,22 @@ func (a *Agent) Epoch() uint64 {
 var errRemoved = chat.E("follow the cluster", chat.Forbidden,
 	"this node was removed from the cluster: to rejoin, use an empty data directory and a new node ID", nil)
 
-// Run follows the map until ctx ends.
+// Run reconciles the node with the placement map until ctx is canceled.
 func (a *Agent) Run(ctx context.Context) { lookAgain(ctx, a.wake, a.look) }
 
-// look takes the newest map there is and acts on it. It reports whether all is
-// as the map wants.
+// look runs one reconciliation against the latest placement map. It reports whether the node now matches the map.
 func (a *Agent) look(ctx context.Context) bool {
 	seen := a.metaIdx.Load()
 	current := a.Host.Applied(shard.Meta) >= seen
 	if m := a.readOwn(); m != nil && a.adopt(m) != nil {
-		return true // the node ends
+		return true // adopt has reported a fatal error
 	}
 	if m := a.fetch(ctx); m != nil {
-		_ = a.adopt(m) // what it cannot do is fatal
+		_ = a.adopt(m) // adopt reports its errors as fatal
 	}
 	m := a.Router.Map()
 	if m == nil {
-		return current // told when there is one, which may be just before it can be read
+		return current // retry if the entry that woke the agent is not readable yet
 	}
 	if _, member := m.Node(a.own.ID); !member {
 		a.fatal(errRemoved)
@@ -141,11 +141,11 @@ func (a *Agent) look(ctx context.Context) bool {
 	return sound && done && current
 }
 
-// readOwn reads the map from the own replica of the meta group.
+// readOwn reads the placement map from the local replica of the meta group. It returns nil if the map is unavailable.
 func (a *Agent) readOwn() *shard.Map {
 	v, err := a.Host.View(shard.Meta)
 	if err != nil {
-		return nil // no replica here
+		return nil // this node has no replica of the meta group
 	}
 	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
 	m, ok, err := meta.Read(v)
@@ -158,8 +158,8 @@ func (a *Agent) readOwn() *shard.Map {
 	return m
 }
 
-// adopt keeps a newer map and gives it to those who route by it. When it returns,
-// this map or a newer one is on disk; that it cannot be is fatal.
+// adopt saves a newer placement map and distributes it to the components that route requests. On success, m or a newer
+// map is on disk. A failure to save the map is fatal.
 func (a *Agent) adopt(m *shard.Map) error {
 	a.adopting.Lock()
 	defer a.adopting.Unlock()
@@ -172,7 +172,7 @@ func (a *Agent) adopt(m *shard.Map) error {
 		return err
 	}
 	err := a.reserve.Await(nil, "placement map", func() error {
-		if err := a.Dir.Raise(fsm.Level(m.Level)); err != nil { // first: the groups follow the map
+		if err := a.Dir.Raise(fsm.Level(m.Level)); err != nil { // must precede the map, which the groups act on
 			return err
 		}
 		return datadir.WriteMap(a.Dir.Path(), m)

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// announce tells the cluster when this node is reached otherwise than the map
-// says.
+// announce updates this node's entry in the placement map if its addresses, zone or supported feature level have
+// changed.
 func (a *Agent) announce(ctx context.Context, m *shard.Map) {
 	own := a.own
 	known, ok := m.Node(own.ID)
@@ -37,21 +37,20 @@ func (a *Agent) update(ctx context.Context, n shard.Node) error {
 	return a.propose(ctx, "announce addresses", meta.UpdateNode{Node: n})
 }
 
-// vacate takes this node's address from the member that has it in the map, which is dead
-// or elsewhere by now, as after a restart that dealt all addresses anew. The map has an
-// address once, so that two nodes that changed places would wait for each other. The
-// address must lead here: of two nodes that claim the same one, by mistake, only the
-// one that is reached by it may have it.
+// vacate takes this node's peer address away from the node that the placement map lists for it. That node has died or
+// moved, for example in a restart that reassigned all addresses. Addresses are unique in the map, so without vacate two
+// nodes that swapped addresses would wait for each other forever. It first verifies that the address leads to this
+// node, in case two nodes claim it by mistake.
 func (a *Agent) vacate(ctx context.Context, m *shard.Map, own shard.Node) bool {
 	met, err := a.finder.meet(ctx, own.Peer, m.Epoch)
 	self, _ := met.Self()
 	return err == nil && self.ID == own.ID && self.Incarnation == own.Incarnation && a.displace(ctx, m, own)
 }
 
-// vacateFor does it for a node that joins with the address of a dead member, as a new
-// container may. It listens there and does not serve yet, so that whoever answers is
-// somebody else. A member that is only slow must keep its address: it gets twice the usual
-// time, and counts as there while this node's connection to it works.
+// vacateFor frees the address of a dead node for a joining node that reuses it, as a new container may. The joining
+// node listens but does not serve yet, so any response at that address comes from another process. A node that is
+// merely slow must keep its address: it gets twice the usual timeout, and counts as alive while this node's connection
+// to it works.
 func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	m := a.Router.Map()
 	if m == nil {
@@ -63,13 +62,14 @@ func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	if err != nil {
 		return false
 	}
-	_ = conn.Close() // it has shown that somebody listens
+	_ = conn.Close() // the dial only checks that something is listening
 	_, err = a.finder.meet(short, joins.Peer, m.Epoch)
 	connected := slices.ContainsFunc(m.Nodes, func(n shard.Node) bool { return n.Peer == joins.Peer && a.Pool.Up(n.ID) })
 	return errors.Is(err, peer.ErrUnanswered) && !connected && a.displace(ctx, m, joins)
 }
 
-// displace lets the map forget who had the address of n.
+// displace clears the peer address of any other node that the placement map lists at n's address. It reports whether it
+// succeeded.
 func (a *Agent) displace(ctx context.Context, m *shard.Map, n shard.Node) bool {
 	for _, had := range m.Nodes {
 		if had.ID == n.ID || had.Peer != n.Peer {
@@ -85,6 +85,5 @@ func (a *Agent) displace(ctx context.Context, m *shard.Map, n shard.Node) bool {
 	return true
 }
 
-// nowhere stands in the map for the address of a member that is not known. The name
-// is one that never resolves (RFC 6761).
+// nowhere returns a placeholder for a node whose address is unknown. The host name never resolves (RFC 6761).
 func nowhere(id shard.NodeID) string { return string(id) + ".invalid:1" }

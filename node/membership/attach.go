@@ -21,11 +21,11 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// attachGrace is how long the others may take once a peer has answered: all that are named
-// have to be of one cluster.
+// attachGrace is how long to wait for the remaining peers after the first one responds, to verify that all belong to
+// the same cluster.
 const attachGrace = 200 * time.Millisecond
 
-// Attached is a front-end's view of the cluster that it uses, and is no member of.
+// Attached is a front-end's view of its cluster. A front-end follows the placement map but is not listed in it.
 type Attached struct {
 	Deps
 	mapWatcher
@@ -33,16 +33,16 @@ type Attached struct {
 	fatal   func(error)
 	present atomic.Pointer[shard.Map]
 	holder  *holder
-	offered atomic.Pointer[certs.Credentials] // by the node that answered last
+	offered atomic.Pointer[certs.Credentials] // the certificate from the latest response
 
-	adopting sync.Mutex // one at a time: a renewal brings a map, too
+	adopting sync.Mutex // serializes adopt, which certificate renewal also calls
 
 	mu   sync.Mutex // guards told
-	told []string   // where nodes have said that they are now, the newest last
+	told []string   // new addresses that nodes have announced, latest last
 }
 
-// Attach asks the peers that the operator has named, and those of a map that was kept, to let
-// this front-end use their cluster, until one does, all refuse, or the time is over.
+// Attach connects a front-end to its cluster. It contacts the configured peers and the nodes in the saved placement
+// map, and retries until one accepts, all reject it permanently, or limit has elapsed.
 func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration, fatal func(error)) (*Attached, error) {
 	a := &Attached{Deps: d, mapWatcher: newHearing(d.Logger), id: id, fatal: fatal, holder: newHolder(&d)}
 	var kept *shard.Map
@@ -75,7 +75,7 @@ func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration,
 	}
 }
 
-// AskAlso adds an address to those that are asked while no node is reached.
+// AskAlso adds a peer address to try while no node is reachable.
 func (a *Attached) AskAlso(peer string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -85,7 +85,7 @@ func (a *Attached) AskAlso(peer string) {
 	}
 }
 
-// ask asks all peers at once.
+// ask sends an attach request to all known peers concurrently, and returns the latest placement map that it receives.
 func (a *Attached) ask(ctx context.Context) (*shard.Map, error) {
 	a.mu.Lock()
 	peers := slices.Concat(a.Peers, a.told)
@@ -123,7 +123,7 @@ func (a *Attached) ask(ctx context.Context) (*shard.Map, error) {
 			case got.err != nil:
 				why = append(why, got.err)
 			case a.Map() != nil && got.m.Cluster != a.Map().Cluster:
-				return got.m, nil // who takes it says what is wrong
+				return got.m, nil // adopt reports the cluster mismatch
 			case best.m != nil && got.m.Cluster != best.m.Cluster:
 				return nil, chat.E("attach", chat.WrongClust, fmt.Sprintf("the nodes at %s and %s belong to different clusters: "+
 					"list the nodes of only one cluster in --peer",
@@ -144,11 +144,11 @@ func (a *Attached) ask(ctx context.Context) (*shard.Map, error) {
 	return nil, why.err()
 }
 
-// refusals say why no peer has let a front-end in.
+// refusals holds the error from each peer that did not accept the front-end.
 type refusals []error
 
-// err gives the answer that holds for the whole cluster, if there is one; else all, which are
-// worth another attempt unless each of them will stay.
+// err returns a rejection that applies to the whole cluster, if there is one. Otherwise it joins all errors, and marks
+// the result as permanent only if each of them is permanent.
 func (r refusals) err() error {
 	for _, err := range r {
 		if code := chat.CodeOf(err); code == chat.Forbidden || code == chat.Conflict {
@@ -161,7 +161,8 @@ func (r refusals) err() error {
 	return permanent.Error(errors.Join(r...))
 }
 
-// Connect gives the parts that go by the map, before any node is heard.
+// Connect sets the router and the connection pool, and passes the current map to them. Call it before any ping is
+// received.
 func (a *Attached) Connect(r *router.Router, p *peer.Pool) {
 	a.connect(r, p)
 	m := a.Map()
@@ -169,14 +170,15 @@ func (a *Attached) Connect(r *router.Router, p *peer.Pool) {
 	p.SetMap(m)
 }
 
-// Run follows the map until ctx ends.
+// Run keeps the placement map up to date until ctx is canceled.
 func (a *Attached) Run(ctx context.Context) { lookAgain(ctx, a.wake, a.look) }
 
-// look takes a newer map. While no node is reached it asks again where they are.
+// look adopts a newer placement map, if there is one. While no node is reachable, it attaches again to find their
+// current addresses.
 func (a *Attached) look(ctx context.Context) bool {
 	m := a.fetch(ctx)
 	if m == nil && !a.up() {
-		m, _ = a.ask(ctx) // it goes on without
+		m, _ = a.ask(ctx) // on failure, keep the current map
 	}
 	if m != nil {
 		if err := a.adopt(m); err != nil {
@@ -191,8 +193,8 @@ func (a *Attached) up() bool {
 	return slices.ContainsFunc(a.Map().Nodes, func(n shard.Node) bool { return a.pool.Up(n.ID) })
 }
 
-// adopt goes by a map unless it is older than the present one. One of the same epoch may have
-// members at other addresses.
+// adopt switches to m unless it is older than the current map. It accepts a map of the same epoch, because node
+// addresses may differ.
 func (a *Attached) adopt(m *shard.Map) error {
 	a.adopting.Lock()
 	defer a.adopting.Unlock()
@@ -238,17 +240,17 @@ func (a *Attached) otherCluster(m *shard.Map) error {
 		a.Dir.Path(), a.Map().Cluster, m.Cluster), nil)
 }
 
-// Map gives the newest map; there is one from the start.
+// Map returns the latest placement map. It is never nil after [Attach] succeeds.
 func (a *Attached) Map() *shard.Map { return a.present.Load() }
 
-// Epoch is that of the newest map.
+// Epoch returns the epoch of the latest placement map.
 func (a *Attached) Epoch() uint64 { return a.Map().Epoch }
 
-// Serves reports whether clients find a part of the conversations. While others have no leader,
-// as after a crash, there is no better front-end to go to.
+// Serves reports whether the front-end can serve at least some conversations. Raft groups without a leader do not make
+// it unready, because another front-end could not serve them either.
 func (a *Attached) Serves() bool { return a.Reaches() }
 
-// Reaches reports the same.
+// Reaches reports whether the leader of at least one conversation group is reachable.
 func (a *Attached) Reaches() bool {
 	return slices.ContainsFunc(a.Map().Groups, func(g shard.Group) bool {
 		leader, ok := a.router.GroupLeader(g.ID)
@@ -256,7 +258,7 @@ func (a *Attached) Reaches() bool {
 	})
 }
 
-// TellMissing says in the log why no group is reached.
+// TellMissing logs why no store node is reachable.
 func (a *Attached) TellMissing(ctx context.Context) {
 	if _, err := a.ask(ctx); err != nil {
 		a.Logger.Warn("cannot reach any store node", "err", err)

@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// attachAt asks one node for the map, and for a certificate where the cluster makes them. A front-end that
-// knows its cluster to require TLS never goes on without.
+// attachAt requests the placement map from one node, and a certificate if the cluster issues them. A front-end that
+// knows that its cluster requires TLS never falls back to plaintext.
 func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error) {
 	if a.Keys != nil {
 		got, err := peer.EnrolAt(ctx, a.Keys, addr, peer.Enrolment{Purpose: peer.ToAttach, Node: a.Node}, a.id.Prover())
@@ -30,19 +30,20 @@ func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error
 	return peer.AttachAt(ctx, a.Dial, addr, a.id, a.Node)
 }
 
-// followTrust goes by the trust of the present map, and takes the certificate that came with it if one is due.
+// followTrust applies the trust settings of the current map. If a renewal is due, it installs the certificate that was
+// received with the map.
 func (a *Attached) followTrust() error {
 	if err := a.holder.follow(a.Map()); err != nil {
 		return err
 	}
 	if c := a.offered.Swap(nil); c != nil && !time.Now().Before(a.Keys.RenewAt()) {
-		_ = a.Keys.Use(*c) // one that does not hold is asked for again
+		_ = a.Keys.Use(*c) // an invalid certificate is requested again later
 	}
 	return nil
 }
 
-// KeepCertificate renews the front-end's certificate, which is in memory only, until ctx ends. followed is
-// called when [Attached.Followed] has changed.
+// KeepCertificate renews the front-end's certificate, which is stored only in memory, until ctx is canceled. It calls
+// followed whenever [Attached.Followed] changes.
 func (a *Attached) KeepCertificate(ctx context.Context, followed func()) {
 	a.holder.keep(ctx, func(ctx context.Context) bool {
 		before := a.Followed()
@@ -62,5 +63,5 @@ func (a *Attached) renew(ctx context.Context) error {
 	return a.adopt(m)
 }
 
-// Followed is the newest version of the map's trust that asks nothing more of this front-end.
+// Followed returns the latest version of the cluster's trust settings that this front-end has fully applied.
 func (a *Attached) Followed() uint64 { return a.holder.Followed() }

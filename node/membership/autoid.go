@@ -9,18 +9,19 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// autoIDBytes of the directory's incarnation make an automatic id differ from earlier ones of the same host.
+// autoIDBytes is the number of bytes of the directory's incarnation ID that distinguish automatic node IDs on the same
+// host.
 const autoIDBytes = 3
 
-// autoID is the id of a node on host whose directory has the incarnation. It is the same after a crash during
-// the first join, and another one after the disk was lost.
+// autoID derives a node ID from the host name and the data directory's incarnation ID. The result is the same after a
+// crash during the first join, and different after the disk is lost.
 func autoID(host shard.NodeID, incarnation [16]byte) shard.NodeID {
 	suffix := "-" + hex.EncodeToString(incarnation[:autoIDBytes])
 	return host[:min(len(host), shard.NodeIDBytesMax-len(suffix))] + shard.NodeID(suffix)
 }
 
-// predecessor finds the member that own comes after: it has an automatic id of the same host, had both of
-// own's addresses, and did not answer there when own joined.
+// predecessor finds the node that own replaces. That node has an automatic ID from the same host, had the same client
+// and peer addresses, and did not respond when own joined.
 func predecessor(m *shard.Map, own shard.Node) (shard.NodeID, bool) {
 	host := own.ID[:strings.LastIndexByte(string(own.ID), '-')]
 	for _, n := range m.Nodes {
@@ -31,8 +32,9 @@ func predecessor(m *shard.Map, own shard.Node) (shard.NodeID, bool) {
 	return "", false
 }
 
-// Succeed removes the member whose disk was lost, if this node with an automatic id has just joined in its place.
-// joined is the map of that moment. Otherwise the groups would lack a replica until that member counts as dead.
+// Succeed removes the node that this node replaces, after this node has joined with a new automatic ID because its disk
+// was lost. The argument joined is the placement map at the time of the join. Without this, Raft groups would be
+// missing a replica until the old node is declared dead.
 func (a *Agent) Succeed(ctx context.Context, joined *shard.Map) {
 	old, ok := predecessor(joined, a.own)
 	if !ok {

@@ -20,56 +20,56 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Deps are what a member needs of its node.
+// Deps are the dependencies that this package needs from the node or front-end.
 type Deps struct {
 	Dir    *store.Dir
-	Node   shard.Node    // this one, as others reach it; its directory adds the incarnation
-	Peers  []string      // where the operator says that other members may be
-	Dial   peer.Dialer   // for calls to other nodes
-	TLS    bool          // whether it uses the operator's certificates
-	Secret func() string // differs between nodes that verify tokens otherwise, "" while there is none
+	Node   shard.Node    // this node's ID and advertised addresses, without the incarnation
+	Peers  []string      // configured peer addresses of other nodes
+	Dial   peer.Dialer   // opens connections to other nodes
+	TLS    bool          // whether Dial uses operator-supplied certificates
+	Secret func() string // returns a fingerprint of the token settings, or "" if none
 	Logger *slog.Logger
 
-	Keys            *certs.Keyring           // the cluster's certificates; nil beside the operator's
-	CertificateLife time.Duration            // of those that this node signs
-	Prover          func() peer.Prover       // of the secret of the tokens
-	JoinTokens      func() ([]string, error) // as [Config.Tokens]
+	Keys            *certs.Keyring           // cluster-issued certificates; nil with operator-supplied ones
+	CertificateLife time.Duration            // validity of the certificates that this node signs
+	Prover          func() peer.Prover       // proves knowledge of the token secret
+	JoinTokens      func() ([]string, error) // see [Config.Tokens]
 }
 
-// record is this node as the map shall know it.
+// record returns this node's entry for the placement map, including its incarnation ID.
 func (d *Deps) record() (own shard.Node, err error) {
 	own = d.Node
 	own.Incarnation, err = datadir.Incarnation(d.Dir.Path())
 	return own, err
 }
 
-// Config says how a node becomes part of a cluster.
+// Config specifies how a node creates or joins a cluster.
 type Config struct {
-	AnyID       bool          // nobody has chosen the node id: that of the directory goes before it
-	AutoID      bool          // an empty directory adds some digits to the node id
-	Lobby       *Bootstrapper // where the node waits when the directory is empty and it has peers; nil for not at all
-	Bootstrap   bool          // make a cluster when the directory is empty
-	JoinPeers   []string      // join the cluster of one of these when it is empty
+	AnyID       bool          // no node ID was configured, so prefer the directory's ID
+	AutoID      bool          // append a random suffix to the node ID if the directory is empty
+	Lobby       *Bootstrapper // waits for a cluster if the directory is empty; nil disables waiting
+	Bootstrap   bool          // create a cluster if the directory is empty
+	JoinPeers   []string      // peers to join through if the directory is empty
 	JoinTimeout time.Duration
-	Groups      int                      // of conversations in a new cluster
-	HasToken    bool                     // the operator has given a join token
-	Tokens      func() ([]string, error) // it in all its readings, the right one first; none when it was not given
-	Unfit       error                    // why no new cluster may begin with the node's secret
-	NewTLS      bool                     // a new cluster makes certificates for its nodes
-	Exposed     error                    // why the peer port must not be without TLS
-	OnlyTLS     bool                     // no cluster without TLS is joined, though the port may be without
+	Groups      int                      // number of conversation groups in a new cluster
+	HasToken    bool                     // a join token is configured
+	Tokens      func() ([]string, error) // returns the possible decodings of the join token, preferred first
+	Unfit       error                    // if set, why the token secret is too weak for a new cluster
+	NewTLS      bool                     // a new cluster issues certificates for its nodes
+	Exposed     error                    // if set, why the peer port requires TLS
+	OnlyTLS     bool                     // never join a cluster without TLS, even if Exposed is nil
 }
 
-// Membership is what [Resolve] finds out.
+// Membership is the result of [Resolve].
 type Membership struct {
 	Node  shard.NodeID
-	Map   *shard.Map    // the newest that is known, if one is
-	Plan  *datadir.Plan // of a cluster that the node has yet to make
-	Drawn bool          // the id is an automatic one, and new
+	Map   *shard.Map    // the latest known placement map, or nil
+	Plan  *datadir.Plan // set if the node still has to create the cluster
+	Drawn bool          // the node ID was generated during this start
 }
 
-// Resolve finds out which cluster a node is part of. A directory that has an identity keeps
-// it; an empty one becomes the founder of a new cluster or joins one.
+// Resolve determines which cluster a node belongs to. A data directory that has an identity keeps it. With an empty
+// directory, the node creates or joins a cluster.
 func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	r := resolver{Deps: d, Config: c}
 	id, known := d.Dir.Identity()
@@ -98,7 +98,7 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	switch {
 	case err != nil:
 	case unfinished && len(c.JoinPeers) > 0:
-		// It would become a cluster beside the one that it shall join.
+		// Resuming the bootstrap would create a second cluster instead of joining the requested one.
 		err = chat.E("join", chat.WrongClust, fmt.Sprintf(
 			"the data directory %s contains an unfinished bootstrap of a new cluster: finish it with chatnode start, "+
 				"or join with an empty directory", d.Dir.Path()), nil)
@@ -132,8 +132,8 @@ func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	return m, err
 }
 
-// secure settles whether the peer port has TLS, before it is served. That of a cluster which is to
-// be founded with TLS refuses everybody until it has its certificate.
+// secure decides whether the peer port uses TLS, before the port is served. If the node is about to create a cluster
+// with TLS, the port rejects all connections until the node has its certificate.
 func (r *resolver) secure(p *datadir.Plan) error {
 	if r.Keys == nil {
 		return nil
@@ -151,13 +151,13 @@ func (r *resolver) secure(p *datadir.Plan) error {
 	return err
 }
 
-// resolver is one run of [Resolve].
+// resolver holds the state of one call to [Resolve].
 type resolver struct {
 	Deps
 	Config
 }
 
-// newPlan decides the new cluster's id and token and writes them down.
+// newPlan chooses the new cluster's ID and join token, and saves them in the data directory.
 func (r *resolver) newPlan() (*datadir.Plan, error) {
 	if r.Unfit != nil {
 		return nil, permanent.Error(r.Unfit)
@@ -169,8 +169,8 @@ func (r *resolver) newPlan() (*datadir.Plan, error) {
 	return &p, p.Write(r.Dir.Path())
 }
 
-// resumePlan goes on with a plan. One that begins with a backup gets the join token that the
-// operator wants, as any new cluster does, until the cluster has one.
+// resumePlan continues an unfinished bootstrap. A cluster restored from a backup adopts the configured join token, like
+// any new cluster, unless it already has one.
 func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	if p.Restored == "" {
 		r.unusedToken("the interrupted bootstrap already chose a join token")
@@ -186,7 +186,7 @@ func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	return &p, err
 }
 
-// useToken gives a plan the join token that the operator wants, if there is one.
+// useToken sets the plan's join token to the configured one, if there is one.
 func (r *resolver) useToken(p *datadir.Plan) error {
 	tokens, err := r.Tokens()
 	if err != nil || len(tokens) == 0 {
@@ -200,8 +200,8 @@ func (r *resolver) useToken(p *datadir.Plan) error {
 	return nil
 }
 
-// unusedToken says that a join token was given for nothing: a mistyped one, or one of
-// another cluster, would not show.
+// unusedToken logs that the configured join token is ignored. Otherwise the operator might assume that a mistyped token
+// had been accepted.
 func (r *resolver) unusedToken(why string) {
 	if r.HasToken {
 		r.Logger.Info("the join token is not used", "reason", why)
@@ -210,10 +210,10 @@ func (r *resolver) unusedToken(why string) {
 
 const foundTimeout = 30 * time.Second
 
-// Found makes the cluster that this node has planned: the meta group with this node alone,
-// and its first command. Every step may have been done before a crash, or half of it, and
-// is done again: a promise says that the group was begun, not that its first entry is there.
-// The plan stays, for the token in it: the cluster keeps its hash only.
+// Found creates the cluster described by p: it starts the meta group with this node as its only voter, and proposes the
+// bootstrap command. Every step is repeated after a crash, because the store's watermark shows only that the group was
+// started, not that its first entry was written. The plan file is kept because it contains the join token, of which the
+// cluster stores only a hash.
 func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 	defer cancel()
@@ -231,18 +231,18 @@ func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	if err == nil {
 		err = a.adoptOwn()
 	}
-	if err == nil && p.Admin != "" { // or the next user who is added would become one
+	if err == nil && p.Admin != "" { // otherwise the next new user would become an administrator
 		err = a.propose(ctx, "bootstrap", meta.ClaimAdmin{User: p.Admin})
 	}
 	if err == nil {
 		err = a.foundTrust(ctx)
 	}
-	a.Wake() // it starts the groups
+	a.Wake() // the agent starts the conversation groups
 	return err
 }
 
-// UseLevel raises a cluster that this node is alone in to a level that it reads: there is
-// no older version to wait for.
+// UseLevel raises the feature level of a single-node cluster, which has no older nodes to wait for. It does nothing in
+// a larger cluster.
 func (a *Agent) UseLevel(ctx context.Context, to fsm.Level) error {
 	m := a.readOwn()
 	if m == nil || len(m.Nodes) != 1 || fsm.Level(m.Level) >= to {
@@ -252,10 +252,10 @@ func (a *Agent) UseLevel(ctx context.Context, to fsm.Level) error {
 	if err := a.Cluster().Raise(ctx, shard.Meta, uint32(to)); err != nil {
 		return err
 	}
-	return a.adoptOwn() // who asks whether the node serves goes by the map
+	return a.adoptOwn() // the readiness check reads the level from the map
 }
 
-// adoptOwn takes the map that the own replica of the meta group has.
+// adoptOwn adopts the placement map from the local replica of the meta group.
 func (a *Agent) adoptOwn() error {
 	m := a.readOwn()
 	if m == nil {

@@ -20,21 +20,21 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// How a waiting node looks for a cluster.
+// Timing of a waiting node's attempts to find a cluster.
 const (
 	lobbyPause    = time.Second
-	refusedPause  = 10 * time.Second // each attempt is an entry in the cluster's log
-	lobbyJoinTime = 5 * time.Second  // at one peer
+	refusedPause  = 10 * time.Second // longer, because each attempt adds an entry to the cluster's log
+	lobbyJoinTime = 5 * time.Second  // timeout for joining through one peer
 )
 
-// Bootstrapper is where a node with an empty directory stays until one of its peers has a cluster, which it joins,
-// or until an operator has it make one. It never makes one by itself.
+// Bootstrapper holds a node with an empty data directory until it can join the cluster of a peer, or until an operator
+// runs chatnode init. It never creates a cluster automatically.
 //
-// A node makes a cluster only after it has marked itself as founding, and then every peer has proven that it
-// waits and is not founding. Of two nodes that try at once at least one sees the other's mark, so nodes that
-// name each other never make two (docs/adr/0062-nodes-wait-for-init.md).
+// To create a cluster, a node first marks itself as founding. Every peer must then prove that it is waiting and not
+// founding. If two nodes try at the same time, at least one sees the other's flag, so nodes that list each other never
+// create two clusters (ADR 0062).
 type Bootstrapper struct {
-	// Open begins to serve other nodes and operators. It is called only if the node has to wait.
+	// Open starts serving requests from other nodes and operators. It is called only if the node has to wait.
 	Open func() (peer.Prover, error)
 	// Told is called whenever the reason for waiting changes.
 	Told func(why string)
@@ -43,33 +43,33 @@ type Bootstrapper struct {
 	founding atomic.Bool
 	why      atomic.Pointer[string]
 	orders   chan chan<- founded
-	left     chan struct{} // closed when the node waits no more
+	left     chan struct{} // closed when the node stops waiting
 }
 
-// founded answers an order to make the cluster.
+// founded is the result of a request to create the cluster.
 type founded struct {
 	plan datadir.Plan
 	err  error
 }
 
-// NewLobby makes a lobby; set its functions before [Resolve] gets it.
+// NewLobby returns a [Bootstrapper]. Set its Open and Told functions before passing it to [Resolve].
 func NewLobby() *Bootstrapper {
 	l := &Bootstrapper{orders: make(chan chan<- founded), left: make(chan struct{})}
-	_, _ = rand.Read(l.id[:]) // ends the process when the system gives nothing
+	_, _ = rand.Read(l.id[:]) // never returns an error
 	l.why.Store(new(string))
 	return l
 }
 
-// Waiter is what the node says to its peers.
+// Waiter returns the waiting state that the node reports to its peers.
 func (l *Bootstrapper) Waiter() peer.Waiter {
 	return peer.Waiter{ID: l.id, Founding: l.founding.Load()}
 }
 
-// Why says what the node waits for.
+// Why returns the reason why the node is still waiting.
 func (l *Bootstrapper) Why() string { return *l.why.Load() }
 
-// Init has the node make a cluster. It returns when that is decided and on disk. The plan is Given unless the
-// node has drawn the join token, which then is shown nowhere else.
+// Init tells the node to create a cluster, and returns once the plan is on disk. If the plan's Given field is false,
+// the node generated the join token, and the caller must show it to the operator.
 func (l *Bootstrapper) Init(ctx context.Context) (datadir.Plan, error) {
 	answer := make(chan founded, 1)
 	select {
@@ -83,7 +83,8 @@ func (l *Bootstrapper) Init(ctx context.Context) (datadir.Plan, error) {
 	}
 }
 
-// await gives the map of the cluster that the node has joined, or the plan of the one that it is to make.
+// await blocks until the node joins a cluster or is told to create one. It returns the placement map in the first case
+// and the plan in the second.
 func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error) {
 	l := r.Lobby
 	defer close(l.left)
@@ -128,8 +129,8 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 	}
 }
 
-// lastGood reads the join token anew each time, so that a wrong one can be replaced while the node waits.
-// A pipe can be read once only.
+// lastGood wraps read so that it falls back to the last successful result. The join token is reread on every attempt,
+// so that the operator can correct it while the node waits, but a pipe can be read only once.
 func lastGood(read func() ([]string, error)) func() ([]string, error) {
 	var last []string
 	return func() ([]string, error) {
@@ -143,7 +144,7 @@ func lastGood(read func() ([]string, error)) func() ([]string, error) {
 	}
 }
 
-// planFor plans the cluster, and hands its token to the operator who has ordered it.
+// planFor plans the new cluster and sends the plan, with its join token, to the caller of [Bootstrapper.Init].
 func (r *resolver) planFor(answer chan<- founded) (*datadir.Plan, error) {
 	p, err := r.newPlan()
 	if err != nil {
@@ -151,11 +152,11 @@ func (r *resolver) planFor(answer chan<- founded) (*datadir.Plan, error) {
 		return nil, err
 	}
 	answer <- founded{plan: *p}
-	p.Given = true // a service's output is kept in a journal
+	p.Given = true // prevents printing the token, which would end up in the system journal
 	return p, p.Write(r.Dir.Path())
 }
 
-// sighting is what was found at a peer's address.
+// sighting is the result of probing one peer address.
 type sighting struct {
 	addr string
 	peer.Waiter
@@ -169,7 +170,7 @@ func (s *sighting) String() string {
 	return s.err.Error()
 }
 
-// sightPeers asks all peers at once whether they wait.
+// sightPeers checks concurrently whether each peer is waiting for a cluster.
 func (r *resolver) sightPeers(ctx context.Context, p peer.Prover) []sighting {
 	addrs := slices.Compact(slices.Sorted(slices.Values(r.Peers)))
 	all := make([]sighting, len(addrs))
@@ -184,8 +185,8 @@ func (r *resolver) sightPeers(ctx context.Context, p peer.Prover) []sighting {
 	return all
 }
 
-// tryPeers joins at the first peer that lets it. Else it says why the node goes on waiting, and for how long.
-// No refusal ends the node: whoever listens at a peer's address could send one.
+// tryPeers joins through the first peer that accepts this node. If none does, it returns the reason and the delay
+// before the next attempt. A rejection never stops the node, because any process at a peer's address could send one.
 func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, why string, pause time.Duration) {
 	var refusals, missing []string
 	pause = lobbyPause
@@ -216,7 +217,8 @@ func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, w
 	return nil, "no peer belongs to a cluster yet: create one with chatnode init", pause
 }
 
-// claimFounding returns nil, and leaves the node marked as founding, if no peer has a cluster or will make one.
+// claimFounding returns nil, and leaves the node marked as founding, if no peer belongs to a cluster or is creating
+// one.
 func (r *resolver) claimFounding(ctx context.Context, p peer.Prover) (err error) {
 	r.Lobby.founding.Store(true)
 	defer func() { r.Lobby.founding.Store(err == nil) }()

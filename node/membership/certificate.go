@@ -21,23 +21,24 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// holder keeps the certificate of a node or a front-end fresh, and its connections within the map's trust.
+// holder renews the certificate of a node or front-end, and closes connections that the cluster's trust settings no
+// longer allow.
 type holder struct {
-	keys     *certs.Keyring // nil beside the operator's certificates
+	keys     *certs.Keyring // nil with operator-supplied certificates
 	log      *slog.Logger
 	wake     chan struct{}
 	followed atomic.Uint64 // see [holder.Followed]
-	blamed   string        // what was logged last of a failure
+	blamed   string        // last error logged, to avoid repeats
 }
 
 func newHolder(d *Deps) *holder {
 	return &holder{keys: d.Keys, log: d.Logger, wake: make(chan struct{}, 1)}
 }
 
-// Followed is the newest version of the map's trust that asks nothing more of this process.
+// Followed returns the latest version of the cluster's trust settings that this process has fully applied.
 func (h *holder) Followed() uint64 { return h.followed.Load() }
 
-// follow takes a newer map, before anybody dials by it.
+// follow applies the trust settings of a newer map. Call it before any connection is opened with that map.
 func (h *holder) follow(m *shard.Map) error {
 	if h.keys == nil {
 		return nil
@@ -45,8 +46,8 @@ func (h *holder) follow(m *shard.Map) error {
 	return h.keys.Follow(m)
 }
 
-// keep calls look when there is a newer map, when a renewal is due, and again after it was not done.
-// The clock may jump, so it never sleeps long.
+// keep calls look when a new map arrives, when a renewal is due, and after a failed attempt. It never sleeps for long,
+// because the wall clock may jump.
 func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool)) {
 	if h.keys == nil {
 		return
@@ -71,7 +72,8 @@ func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool
 	}
 }
 
-// refresh does what the trust of m asks: renew gets a certificate, and save keeps it. It reports whether all is done.
+// refresh applies the trust settings of m. It calls renew if a new certificate is due, and save to persist the state.
+// It reports whether both succeeded.
 func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.Context) error, save func() error) bool {
 	if h.keys.Mode() == shard.TLSOff {
 		return true
@@ -99,8 +101,8 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	return true
 }
 
-// LoadCertificate gives keys what a member's directory has: its certificate, and its map, which may be nil.
-// A certificate that is lost or damaged is replaced once the node runs.
+// LoadCertificate loads a node's stored certificate and the placement map m, which may be nil, into keys. A missing or
+// corrupt certificate is not an error: the node requests a new one after it starts.
 func LoadCertificate(dir *store.Dir, keys *certs.Keyring, m *shard.Map, log *slog.Logger) error {
 	id, known := dir.Identity()
 	if keys == nil || !known {
@@ -119,20 +121,20 @@ func LoadCertificate(dir *store.Dir, keys *certs.Keyring, m *shard.Map, log *slo
 	return keys.Follow(m)
 }
 
-// saveCertificate writes the keyring to the directory, unless it is there.
+// saveCertificate writes the keyring to the data directory if it has changed.
 func (d *Deps) saveCertificate() error {
 	file, err := d.Keys.Encode()
 	if err != nil || file == nil {
 		return err
 	}
-	if kept, _ := datadir.ReadCertificate(d.Dir.Path()); bytes.Equal(kept, file) { // one that cannot be read is replaced
+	if kept, _ := datadir.ReadCertificate(d.Dir.Path()); bytes.Equal(kept, file) { // an unreadable file is replaced
 		return nil
 	}
 	return datadir.WriteCertificate(d.Dir.Path(), file)
 }
 
-// KeepCertificate renews the node's certificate until ctx ends. On the leader of the meta group it also
-// takes a change of the trust to its end.
+// KeepCertificate renews the node's certificate until ctx is canceled. On the leader of the meta group, it also drives
+// TLS enablement and CA rotation to completion.
 func (a *Agent) KeepCertificate(ctx context.Context) {
 	a.holder.keep(ctx, func(ctx context.Context) bool {
 		m := a.Router.Map()
@@ -141,29 +143,30 @@ func (a *Agent) KeepCertificate(ctx context.Context) {
 	})
 }
 
-// flushTrust puts a changed trust, with its keys, into the files of the own replica of the meta group. After a
-// power cut the log would be replayed only with a quorum, and a node whose certificate has ended finds none.
+// flushTrust flushes the local meta group replica to disk after the trust settings change, so that the CA keys survive
+// a power failure. Replaying the log instead would need a quorum, which a node with an expired certificate cannot
+// reach.
 func (a *Agent) flushTrust(ctx context.Context) error {
-	var version uint64 // 0 without a replica
+	var version uint64 // 0 if this node has no replica
 	_ = a.viewMeta(func(r fsm.Reader) error {
 		m, ok, err := meta.Read(r)
 		if err == nil && ok {
 			version = m.Trust.Version
 		}
-		return err // the agent reads it, too, and minds damage
+		return err // the agent's own read handles corruption
 	})
 	if version == 0 {
-		a.flushed = 0 // a later replica begins empty
+		a.flushed = 0 // a replica added later starts empty
 	}
-	if version == a.flushed || a.reserve.Full() { // a flush would wait for space, and renewals with it
+	if version == a.flushed || a.reserve.Full() { // a flush would wait for disk space and block renewals
 		return nil
 	}
 	state, err := a.State.Group(shard.Meta)
 	if err != nil {
 		return err
 	}
-	// A flush can find too little space although the reserve is there. It then waits until there is more or the store
-	// is closed, and the disk counts as full meanwhile.
+	// A flush can run out of space even above the reserve. It then blocks until space is freed or the store is closed,
+	// and the disk is reported as full in the meantime.
 	done := make(chan error, 1)
 	go func() { done <- state.Barrier() }()
 	for !a.reserve.Full() {
@@ -181,8 +184,8 @@ func (a *Agent) flushTrust(ctx context.Context) error {
 	return nil
 }
 
-// renew gets a certificate. A replica of the meta group signs its own, and needs no quorum for it: so a
-// cluster comes back that was off for longer than its certificates last.
+// renew obtains a new certificate. A node with a replica of the meta group signs its own without a quorum, so a cluster
+// can restart even after all its certificates have expired.
 func (a *Agent) renew(ctx context.Context) error {
 	m := a.Router.Map()
 	if m == nil || m.Trust.Mode == shard.TLSOff {
@@ -215,7 +218,8 @@ func (a *Agent) signOwn(m *shard.Map) error {
 	return a.Keys.Use(certs.Credentials{Certificate: der, Key: key})
 }
 
-// renewAt asks another node. A member that has lost its certificate joins again, with the directory that it has.
+// renewAt requests a certificate from the node at addr. A node that has lost its certificate authenticates with a join
+// token instead, and keeps its data.
 func (a *Agent) renewAt(ctx context.Context, addr string) (peer.Enrolled, error) {
 	got, err := peer.EnrolAt(ctx, a.Keys, addr, peer.Enrolment{Purpose: peer.ToRenew, Node: a.own}, a.Prover())
 	if chat.CodeOf(err) != chat.Unauthenticated {
@@ -240,7 +244,7 @@ func (a *Agent) useRenewed(got peer.Enrolled) error {
 	return a.Keys.Use(got.Credentials)
 }
 
-// signers are the peer addresses of the other replicas of the meta group, those that are reached first.
+// signers returns the peer addresses of the other meta group replicas, reachable ones first.
 func (a *Agent) signers() []string {
 	var up, down []string
 	m := a.Map()

@@ -8,12 +8,12 @@ import (
 	"github.com/chatnode/chatnode/shard/placement"
 )
 
-// Cluster reaches every node of the cluster, this one included.
+// Cluster implements [placement.Cluster] on a store node. It can call any node, including this one.
 type Cluster struct{ a *Agent }
 
 var _ placement.Cluster = Cluster{}
 
-// Cluster is the cluster as the placement loop and operators act on it.
+// Cluster returns the interface through which the placement loop and the admin API act on the cluster.
 func (a *Agent) Cluster() Cluster { return Cluster{a} }
 
 // LeadsMeta implements [placement.Cluster].
@@ -35,7 +35,7 @@ func (c Cluster) Status(ctx context.Context, of shard.NodeID) (shard.NodeStatus,
 	return c.a.Pool.Status(ctx, of)
 }
 
-// Raise implements [placement.Cluster]. The level of the meta group is the cluster's.
+// Raise implements [placement.Cluster]. Raising the meta group raises the feature level of the cluster.
 func (c Cluster) Raise(ctx context.Context, g shard.GroupID, to uint32) error {
 	res, err := c.a.Router.RaiseLevel(ctx, g, fsm.Level(to))
 	if err == nil {

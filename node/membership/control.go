@@ -14,16 +14,15 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Control answers what other nodes ask of this one.
+// Control handles control requests from other nodes and front-ends.
 type Control struct{ a *Agent }
 
 var _ peer.Control = Control{}
 
-// Control is this node as the others call it.
+// Control returns the handler for this node's control requests.
 func (a *Agent) Control() Control { return Control{a} }
 
-// Join implements [peer.Control]: the meta group decides whether the token
-// holds and the node id may be used.
+// Join implements [peer.Control]. The meta group checks that the token is valid and that the node ID is available.
 func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 	if j.Token == "" {
 		return nil, chat.E("join", chat.BadToken, "a join token is required to join the cluster", nil)
@@ -31,7 +30,8 @@ func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 	return c.a.admit(ctx, meta.HashToken(j.Token), j.Node, j.Secret, "")
 }
 
-// admit lets a node in that has shown a token, and gives the map. secret is as [Deps] has it.
+// admit adds a node that presented a join token to the cluster, and returns the new placement map. The argument secret
+// is the fingerprint from [Deps.Secret].
 func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, secret, remote string) (*shard.Map, error) {
 	if secret != "" && secret != a.Secret() {
 		return nil, chat.E("join", chat.Forbidden, "the joining node has a different auth.secret or auth.audience, "+
@@ -57,7 +57,7 @@ func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, s
 	return a.newestMap(ctx)
 }
 
-// Attach implements [peer.Control]. A front-end has no part in the map: nothing is kept of it.
+// Attach implements [peer.Control]. It stores nothing, because front-ends are not part of the placement map.
 func (c Control) Attach(_ context.Context, n shard.Node) (*shard.Map, error) {
 	m := c.a.Map()
 	switch {
@@ -74,7 +74,7 @@ func (c Control) Attach(_ context.Context, n shard.Node) (*shard.Map, error) {
 	return m, nil
 }
 
-// newestMap is the map that the meta group has now.
+// newestMap reads the latest committed placement map from the meta group.
 func (a *Agent) newestMap(ctx context.Context) (*shard.Map, error) {
 	return router.Ask(ctx, a.Router, meta.MapQuery{})
 }
@@ -108,10 +108,9 @@ func (c Control) Status(context.Context) (shard.NodeStatus, error) {
 	return s, nil
 }
 
-// groupStatus is what others are told of a replica. Raft shows a configuration
-// before it is committed. One that is lost again must not have moved the map: who is
-// not in the map wipes its replica. So the placement goes by those that lead and are
-// not changing.
+// groupStatus converts a replica's Raft status for other nodes. Raft exposes a configuration before it is committed,
+// and such a configuration can still be lost. The placement map must not follow it, because a node that is dropped from
+// the map wipes its replica. Leads is therefore true only for a leader with a committed configuration.
 func groupStatus(g shard.GroupID, st raftgroup.GroupStatus, bytes int64) shard.GroupStatus {
 	one := shard.GroupStatus{
 		Group: g, Leader: st.Leader, Leads: st.Ready && st.PeersCommitted, Changing: st.Ready && !st.PeersCommitted, Term: st.Term, State: st.State,
@@ -127,7 +126,7 @@ func groupStatus(g shard.GroupID, st raftgroup.GroupStatus, bytes int64) shard.G
 	return one
 }
 
-// groupBytes is the size of a group's state, about.
+// groupBytes returns the approximate size of a Raft group's state.
 func (a *Agent) groupBytes(g shard.GroupID) int64 {
 	st, err := a.State.Group(g)
 	if err != nil {

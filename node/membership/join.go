@@ -18,14 +18,13 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// How a joining node asks.
+// Bounds of the backoff between join attempts.
 const (
 	joinPauseLeast = 100 * time.Millisecond
 	joinPauseMost  = 2 * time.Second
 )
 
-// join asks the peers in turn until one lets this node in, and claims the
-// directory for their cluster.
+// join tries the peers until one accepts this node, and then binds the data directory to that cluster.
 func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	tokens, err := r.Tokens()
 	if err == nil && len(tokens) == 0 {
@@ -53,8 +52,8 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Certificate and map first: a directory with an identity must be able to find the
-	// others again.
+	// Save the certificate and the map before the identity, so that a node with an identity can always reconnect to the
+	// others.
 	if got.Certificate != nil {
 		if err := cmp.Or(r.Keys.Follow(m), r.Keys.Use(got.Credentials), r.saveCertificate()); err != nil {
 			return nil, fmt.Errorf("save the peer certificate: %w", err)
@@ -66,8 +65,8 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	return m, r.Dir.Claim(m.Cluster, own.ID)
 }
 
-// joinAt enrols at a peer. It sends the token itself only where the cluster makes no certificates, and
-// the connection has the operator's, or may be without.
+// joinAt joins through one peer. It sends the join token itself only if the cluster does not issue certificates, and
+// the connection either uses operator-supplied certificates or is allowed to be plaintext.
 func (r *resolver) joinAt(ctx context.Context, addr string, own shard.Node, token string) (got peer.Enrolled, err error) {
 	if r.Keys != nil {
 		if got, err = r.enrolByToken(ctx, addr, own, token); !errors.Is(err, peer.ErrPlain) {
@@ -88,8 +87,8 @@ func (d *Deps) enrolByToken(ctx context.Context, addr string, own shard.Node, to
 	return peer.EnrolAt(ctx, d.Keys, addr, peer.Enrolment{Purpose: peer.ToJoin, Node: own, Token: hash.ID(), Secret: d.Secret()}, peer.TokenProver(hash))
 }
 
-// sameCluster refuses to go on when a peer that this start names belongs to
-// another cluster than the directory. A peer that does not answer says nothing.
+// sameCluster returns an error if a configured peer belongs to a different cluster than the data directory. Unreachable
+// peers are ignored.
 func (r *resolver) sameCluster(ctx context.Context, cluster string) error {
 	if addr := r.otherCluster(ctx, cluster); addr != "" {
 		return chat.E("join", chat.WrongClust, fmt.Sprintf(
@@ -99,7 +98,7 @@ func (r *resolver) sameCluster(ctx context.Context, cluster string) error {
 	return nil
 }
 
-// noCluster refuses to make a cluster beside the one of a named peer.
+// noCluster returns an error if a configured peer already belongs to a cluster, to avoid creating a second one.
 func (r *resolver) noCluster(ctx context.Context) error {
 	if addr := r.otherCluster(ctx, ""); addr != "" {
 		return chat.E("start", chat.Exists, fmt.Sprintf(
@@ -109,12 +108,12 @@ func (r *resolver) noCluster(ctx context.Context) error {
 	return nil
 }
 
-// otherCluster asks all named peers at once and gives the address of one that belongs to
-// another cluster, "" when none says so.
+// otherCluster queries all configured peers concurrently. It returns the address of one that belongs to a different
+// cluster, or "" if there is none.
 func (r *resolver) otherCluster(ctx context.Context, cluster string) string {
 	own, err := r.record()
 	if err != nil {
-		return "" // it shows where it matters
+		return "" // a later step reports this error
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -138,8 +137,8 @@ func (r *resolver) otherCluster(ctx context.Context, cluster string) string {
 	return ""
 }
 
-// askPeers asks one peer after the other, again and again, until one lets this node
-// in, the reason why none does stays as it is, or the time is over.
+// askPeers tries the peers in order, with backoff, until one accepts this node, the failure is permanent, or the join
+// timeout expires.
 func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, addr string) (*shard.Map, error)) (*shard.Map, error) {
 	stopped := ctx
 	ctx, cancel := context.WithTimeout(ctx, r.JoinTimeout)
@@ -147,7 +146,7 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 	pause := joinPauseLeast
 	for {
 		var why []error
-		wrong, silent := 0, 0 // peers that will never be reached, and those where no node is, it seems
+		wrong, silent := 0, 0 // peers that are misconfigured, and peers that timed out
 		for _, addr := range r.JoinPeers {
 			m, err := r.askAt(ctx, stopped, "join", addr, let)
 			switch {
@@ -174,17 +173,17 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 			if wrong+silent == len(why) {
 				return nil, permanent.Error(err)
 			}
-			return nil, permanent.Transient(err) // whatever the others said
+			return nil, permanent.Transient(err) // at least one failure may be temporary
 		}
 		pause = min(2*pause, joinPauseMost)
 	}
 }
 
-// errNoPeer says that an address is not one to join at, however long one waits.
+// errNoPeer marks a peer address for which retrying cannot help.
 var errNoPeer = errors.New("this node cannot join through that peer")
 
-// askAt asks one peer to let this process in. Its error says what to do; stopped ends the
-// search for it.
+// askAt calls let to join or attach through one peer, and adds advice for the operator to any error. The context
+// stopped bounds the diagnosis of a failed connection.
 func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx context.Context, addr string) (*shard.Map, error)) (*shard.Map, error) {
 	op += " at " + addr
 	if addr == d.Node.Peer {
@@ -209,7 +208,7 @@ func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx
 	return nil, chat.E(op, e.Code, e.Msg+advice[e.Code], e.Err)
 }
 
-// advice follows what the cluster says when it does not take a node.
+// advice is the text appended to a join rejection, by error code.
 var advice = map[chat.Code]string{
 	chat.BadToken: ": use the token printed at the cluster's first start or by the last chatnode join-token rotate, " +
 		"or create one with chatnode join-token create; pass it in --join-token-file or CHATNODE_CLUSTER_JOIN_TOKEN",

@@ -13,26 +13,26 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// A replica that forgets its votes and entries while it counts towards a quorum can undo acknowledged
-// messages. So a damaged one has the others take it out of the group first, and is wiped only then.
+// A replica that loses its votes and log entries while it counts towards a quorum can cause acknowledged messages to be
+// lost. A corrupt replica is therefore removed from its Raft group first, and wiped only afterwards.
 
 const (
 	leavePoll = 50 * time.Millisecond
-	// copiesMin is how many replicas a group needs so that the others are a majority without one.
+	// copiesMin is the smallest number of replicas that still leaves a majority when one is lost.
 	copiesMin = 3
 )
 
 var errNeeded = errors.New("the reachable intact replicas do not form a majority")
 
-// Replaceable reports whether the others could do without each of the node's replicas.
+// Replaceable reports whether every Raft group on the node keeps a majority without it.
 func Replaceable(m *shard.Map, id shard.NodeID) bool {
 	return m != nil && !slices.ContainsFunc(m.Groups, func(g shard.Group) bool { return g.Has(id) && len(g.Replicas) < copiesMin })
 }
 
-// survey is what the undamaged replicas of a group on other nodes say of themselves.
+// survey holds the status of a Raft group's intact replicas on other nodes.
 type survey map[shard.NodeID]shard.GroupStatus
 
-// ask surveys the replicas of g but that of self.
+// ask collects the status of all replicas of g except the one on self.
 func ask(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID) survey {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -40,7 +40,7 @@ func ask(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID
 	var wg sync.WaitGroup
 	for i, id := range g.Replicas {
 		if id != self {
-			wg.Go(func() { answers[i], _ = pool.Status(ctx, id) }) // a silent node has no replica to count on
+			wg.Go(func() { answers[i], _ = pool.Status(ctx, id) }) // an unreachable node counts as having no replica
 		}
 	}
 	wg.Wait()
@@ -55,10 +55,9 @@ func ask(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID
 	return s
 }
 
-// leader gives the replica that leads with a committed configuration, if a majority of its voters
-// is in the survey and shares its term and its voters. A deposed leader has no such majority.
-// They must also be a majority of all the group's replicas: wiped ones vote for anybody, and together
-// with one that has missed their removal they could elect it.
+// leader returns the leader, if it has a committed configuration and a majority of its voters in the survey report the
+// same term and voters. A deposed leader has no such majority. These voters must also be a majority of all the group's
+// replicas: wiped replicas vote for any candidate, and could elect a replica that missed their removal.
 func (s survey) leader(replicas int) (shard.NodeID, bool) {
 	for id, r := range s {
 		agree := 0
@@ -74,7 +73,8 @@ func (s survey) leader(replicas int) (shard.NodeID, bool) {
 	return "", false
 }
 
-// leave returns nil once the committed configuration of g does not have self, whose replica must not run.
+// leave removes self from the Raft configuration of g, and returns nil once that change is committed. The local replica
+// must be stopped.
 func leave(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID) error {
 	why := errNeeded
 	for {
@@ -93,8 +93,8 @@ func leave(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.Node
 	}
 }
 
-// LeaveAll takes a node whose stores cannot be opened out of all its groups. It stays in the map,
-// so the placement adds its replicas again as soon as they run.
+// LeaveAll removes a node whose stores cannot be opened from all its Raft groups. The node stays in the placement map,
+// so the placement loop adds its replicas back once they are running.
 func LeaveAll(ctx context.Context, pool *peer.Pool, m *shard.Map, self shard.NodeID) error {
 	for i := range m.Groups {
 		if g := &m.Groups[i]; g.Has(self) {

@@ -11,32 +11,31 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Timing of the agent. It acts when it is told; the ticks are for what nobody
-// told it.
+// Timing of the agent. It normally reacts to notifications. The periodic tick catches changes that caused none.
 const (
 	agentEvery      = 5 * time.Second
-	agentRetry      = 20 * time.Millisecond // the first time, then twice as long each time
-	agentRetryLater = 2 * time.Second       // at most
+	agentRetry      = 20 * time.Millisecond // first retry delay, which doubles each time
+	agentRetryLater = 2 * time.Second       // maximum retry delay
 	fetchTimeout    = 3 * time.Second
 )
 
-// mapWatcher is how a process learns from the pings of nodes who leads, and of newer maps.
+// mapWatcher learns about Raft leaders and newer placement maps from the pings of other nodes.
 type mapWatcher struct {
 	router *router.Router
 	pool   *peer.Pool
 	log    *slog.Logger
 	wake   chan struct{}
-	ahead  atomic.Pointer[shard.NodeID] // a node that has a newer map, nil when none is known
+	ahead  atomic.Pointer[shard.NodeID] // a node that has a newer map, or nil
 }
 
 func newHearing(log *slog.Logger) mapWatcher {
 	return mapWatcher{log: log, wake: make(chan struct{}, 1)}
 }
 
-// connect gives it its parts, before any node is heard.
+// connect sets the router and the connection pool. Call it before any ping is received.
 func (h *mapWatcher) connect(r *router.Router, p *peer.Pool) { h.router, h.pool = r, p }
 
-// Wake makes the process look. It does not block.
+// Wake triggers a reconciliation. It does not block.
 func (h *mapWatcher) Wake() { wake(h.wake) }
 
 func wake(c chan<- struct{}) {
@@ -46,7 +45,7 @@ func wake(c chan<- struct{}) {
 	}
 }
 
-// Heard is told, by other nodes' pings, of their maps and what they lead.
+// Heard handles a ping from another node, which carries that node's map epoch and the Raft groups that it leads.
 func (h *mapWatcher) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID) {
 	for _, g := range led {
 		h.router.LeaderChanged(g, node)
@@ -56,13 +55,14 @@ func (h *mapWatcher) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID)
 	}
 }
 
-// FetchMap has a node asked for its map. It does not block.
+// FetchMap schedules a request for the given node's placement map. It does not block.
 func (h *mapWatcher) FetchMap(node shard.NodeID) {
 	h.ahead.Store(&node)
 	h.Wake()
 }
 
-// fetch asks the node that is known to have a newer map; nil when there is none.
+// fetch requests the placement map from the node that is known to have a newer one. It returns nil if there is no such
+// node or the request fails.
 func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	node := h.ahead.Swap(nil)
 	if node == nil {
@@ -73,14 +73,13 @@ func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	m, err := h.pool.Map(ctx, *node)
 	if err != nil {
 		h.log.Debug("failed to fetch the placement map", "node", *node, "err", err)
-		return nil // its next ping tells again
+		return nil // the node's next ping triggers another attempt
 	}
 	return m
 }
 
-// lookAgain calls look when it is woken, now and then, and after it was not done:
-// soon at first, for most often something is under way, and rarely when that does
-// not help.
+// lookAgain calls look on every wake-up and periodically. While look returns false, it retries with exponential
+// backoff, starting quickly because the cause is usually a change in progress.
 func lookAgain(ctx context.Context, wake <-chan struct{}, look func(context.Context) (done bool)) {
 	tick := time.NewTicker(agentEvery)
 	defer tick.Stop()

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// TellMissing says in the log why members are not reached, and what to do about it.
+// TellMissing logs, for each unreachable cluster node, the reason and what to do about it.
 func (a *Agent) TellMissing(ctx context.Context) {
 	f := a.finder
 	missing := f.missing()

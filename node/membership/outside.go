@@ -11,15 +11,15 @@ import (
 	"github.com/chatnode/chatnode/shard/placement"
 )
 
-// Outside is the cluster as operators see it through a front-end, which cannot change it.
+// Outside implements [placement.Cluster] on a front-end. It can read the status of nodes, and rejects all changes.
 type Outside struct{ a *Attached }
 
 var _ placement.Cluster = Outside{}
 
-// Cluster is the cluster for operators.
+// Cluster returns the read-only view of the cluster for the admin API.
 func (a *Attached) Cluster() Outside { return Outside{a} }
 
-// refuse names the nodes that do what a front-end cannot.
+// refuse returns an error that lists the store nodes to send the request to instead.
 func (c Outside) refuse() error {
 	var at []string
 	for _, n := range c.a.Map().Nodes {

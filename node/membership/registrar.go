@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Enrol is the [peer.Registrar] of this node. Secrets stay with the replicas of the meta group,
-// so any other node sends the applicant to them.
+// Enrol is this node's [peer.Registrar], which handles certificate requests. Only replicas of the meta group have the
+// CA key, so other nodes redirect the applicant to them.
 func (a *Agent) Enrol(ctx context.Context, who *peer.Applicant) (g peer.Grant, err error) {
 	if a.Map() == nil {
 		return g, errNoMap
@@ -44,14 +44,15 @@ func (a *Agent) Enrol(ctx context.Context, who *peer.Applicant) (g peer.Grant, e
 	return g, err
 }
 
-// grantJoin is the leader's to do: another replica may not have a token that was made a moment ago.
+// grantJoin handles a join request on the leader of the meta group, and redirects it otherwise. A follower might not
+// have a token that was just created.
 func (a *Agent) grantJoin(ctx context.Context, who *peer.Applicant) (g peer.Grant, err error) {
 	if leader, known := a.Router.GroupLeader(shard.Meta); !known {
 		return g, chat.E("join", chat.Unavailable, "the meta group (Raft group 0) currently has no leader: check chatnode status", nil)
 	} else if leader != a.own.ID {
 		return peer.Grant{Elsewhere: []string{a.Address(leader)}}, nil
 	}
-	if _, err := a.newestMap(ctx); err != nil { // after it the replica has all that was acknowledged
+	if _, err := a.newestMap(ctx); err != nil { // ensures that the local replica has all acknowledged writes
 		return g, err
 	}
 	var token meta.TokenHash
@@ -70,8 +71,9 @@ func (a *Agent) grantJoin(ctx context.Context, who *peer.Applicant) (g peer.Gran
 	return g, err
 }
 
-// grantRenewal knows a member by its certificate. One that has ended counts together with the secret of
-// the tokens, and while the port takes plain connections the secret alone is more than those prove.
+// grantRenewal authenticates a cluster node by its certificate. An expired certificate is accepted together with proof
+// of the token secret. While the peer port still allows plaintext connections, the secret alone is enough, because
+// those connections prove even less.
 func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 	g := peer.Grant{Map: a.Router.Map()}
 	var signed, valid bool
@@ -104,7 +106,8 @@ func (a *Agent) grantAttach(ctx context.Context, who *peer.Applicant) (g peer.Gr
 
 var errNoAuthority = chat.E("enrol", chat.Unavailable, "cannot issue a certificate: no replica of the meta group (Raft group 0) is reachable", nil)
 
-// sign makes a certificate by the authority that m names, if the replica here has its key.
+// sign issues a certificate with the signing CA of m. It returns errNoAuthority if the local replica does not have that
+// CA's key.
 func (a *Agent) sign(m *shard.Map, name certs.Name, public []byte) ([]byte, error) {
 	var authority meta.Authority
 	var found bool
@@ -112,14 +115,14 @@ func (a *Agent) sign(m *shard.Map, name certs.Name, public []byte) ([]byte, erro
 		authority, found, err = meta.ReadAuthority(r, m.Trust.SigningAuthority())
 		return err
 	})
-	if err != nil || !found { // another replica may be sound
+	if err != nil || !found { // another replica may be intact
 		return nil, errNoAuthority
 	}
 	name.Cluster, name.Epoch = m.Cluster, m.Epoch
 	return certs.Issue(authority, name, public, time.Now(), a.CertificateLife)
 }
 
-// viewMeta reads the own replica of the meta group.
+// viewMeta calls read with a view of the local meta group replica.
 func (a *Agent) viewMeta(read func(fsm.Reader) error) error {
 	v, err := a.Host.View(shard.Meta)
 	if err != nil {

@@ -12,15 +12,15 @@ import (
 
 const (
 	leaveTimeout = 5 * time.Second
-	// blockedMax is how long damage may hold up merging or applying while no repair is possible.
+	// blockedMax is how long unrepairable corruption may block compaction or applying before the node exits.
 	blockedMax = time.Minute
 )
 
-// repair wipes the damaged replicas that their groups can do without. [Agent.follow] starts them
-// again, empty, and the placement has them filled. It reports whether no damage was known.
+// repair wipes each corrupt replica whose Raft group keeps a majority without it. [Agent.follow] then restarts the
+// replica empty, and the placement loop adds it back. It returns true if there was no known corruption.
 func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 	damaged := a.State.Damaged()
-	for id := range damaged { // of all groups first: this is what readers wait for
+	for id := range damaged { // transfer all leadership first, because reads are waiting for it
 		if g, ok := m.Group(id); ok {
 			a.stepDown(ctx, g)
 		}
@@ -38,7 +38,7 @@ func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 		}
 		a.Logger.Debug("cannot discard a corrupt replica yet", "group", uint32(id), "err", err)
 		if !d.Blocking {
-			continue // all else of it can still be read and written
+			continue // the rest of the replica can still be read and written
 		}
 		blocked = true
 		if len(g.Replicas) < copiesMin || !a.blockedAt.IsZero() && time.Since(a.blockedAt) > blockedMax {
@@ -54,7 +54,7 @@ func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 	return len(damaged) == 0
 }
 
-// stepDown hands the leadership of g, if it is here, to an undamaged voter.
+// stepDown transfers the leadership of g to an intact voter, if this node is the leader.
 func (a *Agent) stepDown(ctx context.Context, g *shard.Group) {
 	if leader, _ := a.Host.Leader(g.ID); leader != a.own.ID {
 		return
@@ -68,14 +68,14 @@ func (a *Agent) stepDown(ctx context.Context, g *shard.Group) {
 	}
 }
 
-// discard wipes the replica of g. After an error its data is as it was.
+// discard removes the local replica from g and wipes it. If the removal fails, the data is unchanged.
 func (a *Agent) discard(ctx context.Context, g *shard.Group) error {
 	if _, ok := ask(ctx, a.Pool, g, a.own.ID).leader(len(g.Replicas)); !ok {
-		return errNeeded // to stop would cost the group its quorum
+		return errNeeded // stopping this replica would cost the group its quorum
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()
-	a.Host.Stop(g.ID) // the placement would add a running replica again at once
+	a.Host.Stop(g.ID) // the placement loop would immediately add a running replica back
 	if err := leave(ctx, a.Pool, g, a.own.ID); err != nil {
 		return err
 	}

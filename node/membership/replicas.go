@@ -11,8 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// follow starts and removes groups as the map says. It reports whether all is
-// done.
+// follow starts and removes local replicas to match m. It reports whether all of them succeeded.
 func (a *Agent) follow(m *shard.Map) bool {
 	done := true
 	running := a.Host.Groups()
@@ -43,9 +42,8 @@ func (a *Agent) follow(m *shard.Map) bool {
 	return done
 }
 
-// start runs the local replica of a group. The replicas that a conversation group is made with
-// begin it, all with the same first entry, again when a crash has cut that short; every
-// other one starts empty and is filled by the group's leader.
+// start runs the local replica of g. The founding replicas of a conversation group each bootstrap it with the same
+// first entry, and repeat that if a crash interrupted it. Any other replica starts empty and is filled by the leader.
 func (a *Agent) start(g *shard.Group) error {
 	if g.ID != shard.Meta && g.Epoch == 1 {
 		var founders []raftgroup.Server
@@ -59,8 +57,8 @@ func (a *Agent) start(g *shard.Group) error {
 	return a.Host.Start(g.ID)
 }
 
-// remove wipes a replica that the map has taken away, unless the group's own
-// configuration still counts on it: then the map's next step comes first.
+// remove wipes a replica that the placement map no longer assigns to this node. It does nothing while the replica is
+// still the leader and part of the group's Raft configuration.
 func (a *Agent) remove(g shard.GroupID) error {
 	servers, err := a.Host.Configuration(g)
 	if err == nil && a.Host.IsLeader(g) && slices.ContainsFunc(servers, func(s raftgroup.Server) bool { return s.ID == a.own.ID }) {
@@ -69,16 +67,16 @@ func (a *Agent) remove(g shard.GroupID) error {
 	a.Logger.Info("replica removed", "group", uint32(g))
 	err = a.Host.Remove(g)
 	if g == shard.Meta {
-		a.metaIdx.Store(0) // nothing is applied here any more: there is nothing to wait for
+		a.metaIdx.Store(0) // without a replica, there is no applied index to wait for
 	}
 	return err
 }
 
-// clear wipes what is left of replicas that the map has taken away, when a crash came
-// before that was done. They are not started any more, so that nobody else would.
+// clear wipes the leftover data of replicas whose removal was interrupted by a crash. Those replicas are never started
+// again, so [Agent.follow] would not remove them.
 func (a *Agent) clear(m *shard.Map) error {
 	if _, member := m.Node(a.own.ID); !member {
-		return nil // nothing is started
+		return nil // a removed node starts no replicas
 	}
 	for i := range m.Groups {
 		g := &m.Groups[i]
@@ -97,11 +95,10 @@ func (a *Agent) clear(m *shard.Map) error {
 	return nil
 }
 
-// Resume starts the replicas of a node that has been a member, before anything
-// else may depend on them. Without a map, after a first start that was cut or when
-// the file is lost, it starts its replica of the meta group, which has the map in
-// it. A promise tells of one: every replica leaves it when it starts, and it is the
-// first thing that goes when the replica is taken away.
+// Resume starts the replicas of a restarting node, before anything depends on them. If m is nil, because the first
+// start was interrupted or the map file was lost, it starts only the local meta group replica, which contains the map.
+// The store's watermark shows whether that replica exists: it is written when a replica starts and deleted first when
+// the replica is removed.
 func (a *Agent) Resume(m *shard.Map) error {
 	if m != nil {
 		if err := a.adopt(m); err != nil {
@@ -117,7 +114,7 @@ func (a *Agent) Resume(m *shard.Map) error {
 		return nil
 	}
 	if _, unfinished, err := datadir.ReadPlan(a.Dir.Path()); unfinished || err != nil {
-		return err // the founder begins the group again where a crash has left it
+		return err // [Agent.Found] resumes the interrupted bootstrap
 	}
 	a.Logger.Warn("the placement map file is missing; restoring it from this node's replica of the meta group")
 	return a.Host.Start(shard.Meta)

@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Serves reports whether every group that is needed has a leader that this node knows,
-// and its replicas here begin to hear of theirs.
+// Serves reports whether this node knows a leader for the meta group and for every Raft group that owns slots, and
+// [Agent.Reaches] is true. Groups that this node leads must also be ready and at the cluster's feature level.
 func (a *Agent) Serves() bool {
 	m := a.Router.Map()
 	if m == nil {
@@ -19,14 +19,14 @@ func (a *Agent) Serves() bool {
 	for i := range m.Groups {
 		g := m.Groups[i].ID
 		if g != shard.Meta && m.SlotSum(g) == 0 {
-			continue // no request goes to a group without slots, which may be new
+			continue // a group without slots receives no requests, and may be new
 		}
 		leader, ok := a.Router.GroupLeader(g)
 		if !ok {
 			return false
 		}
 		if s, ok := a.Host.Status(g); ok && leader == a.own.ID && (!s.Ready || s.Level < m.Level) {
-			return false // of a new cluster: the placement loop raises it
+			return false // in a new cluster, the placement loop has yet to raise the level
 		}
 	}
 	return a.Reaches()
@@ -37,8 +37,8 @@ const (
 	levelPoll    = 5 * time.Millisecond
 )
 
-// AwaitLevel returns when all groups of a new cluster have its level, or soon after. A
-// cluster with other nodes serves meanwhile, and its groups rise one by one.
+// AwaitLevel waits, for at most levelTimeout, until all Raft groups of a single-node cluster have reached its feature
+// level. In a larger cluster it returns immediately, and the groups are raised while the cluster serves.
 func (a *Agent) AwaitLevel(ctx context.Context) {
 	if m := a.Router.Map(); m == nil || len(m.Nodes) != 1 {
 		return
@@ -49,9 +49,9 @@ func (a *Agent) AwaitLevel(ctx context.Context) {
 	}
 }
 
-// Reaches reports whether some conversation group has a leader that its replica
-// here hears of, or, without a replica here, that this node has heard of. While only
-// some have none, as after a crash, there is no better node to go to.
+// Reaches reports whether this node knows a leader for at least one conversation group. For a group with a local
+// replica, only that replica's view counts. One group is enough, because another node could not serve the leaderless
+// groups either.
 func (a *Agent) Reaches() bool {
 	m := a.Router.Map()
 	if m == nil {

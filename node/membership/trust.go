@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// foundTrust gives a new cluster its authority, and this node its certificate.
+// foundTrust creates the CA of a new cluster and issues this node's first certificate.
 func (a *Agent) foundTrust(ctx context.Context) error {
 	m := a.Router.Map()
 	if a.Keys == nil || a.Keys.Mode() == shard.TLSOff { // see [resolver.secure]
@@ -38,8 +38,8 @@ func (a *Agent) foundTrust(ctx context.Context) error {
 	return a.saveCertificate()
 }
 
-// advanceTrust takes the next step of a change, on the leader of the meta group, when all processes
-// have followed the last one. It reports whether nothing is left to do.
+// advanceTrust proposes the next step of TLS enablement or CA rotation. It acts only on the leader of the meta group,
+// after all processes have applied the previous step. It reports whether the change is complete.
 func (a *Agent) advanceTrust(ctx context.Context, m *shard.Map) bool {
 	if m == nil || m.Trust.Steady() {
 		return true
@@ -63,7 +63,7 @@ func (a *Agent) advanceTrust(ctx context.Context, m *shard.Map) bool {
 	if err != nil {
 		a.Logger.Debug("cannot advance the certificate authority change yet", "err", err)
 	}
-	return false // the newer map shows what is left
+	return false // the next map shows whether more steps remain
 }
 
 func (a *Agent) allFollowed(ctx context.Context, m *shard.Map) bool {

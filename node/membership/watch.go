@@ -2,14 +2,13 @@ package membership
 
 import "github.com/chatnode/chatnode/fsm"
 
-// watchedMeta is the meta group's machine that tells the agent when something
-// was applied.
+// watchedMeta wraps the meta group's state machine to notify the agent of each applied entry.
 type watchedMeta struct {
 	fsm.Machine
 	applied func(index uint64)
 }
 
-// WatchMeta wraps the meta group's machine.
+// WatchMeta wraps the meta group's state machine so that each applied entry wakes the agent.
 func (a *Agent) WatchMeta(m fsm.Machine) fsm.Machine { return &watchedMeta{m, a.metaApplied} }
 
 // Apply implements [fsm.Machine].
@@ -24,7 +23,7 @@ func (w *watchedMeta) Replay(tx fsm.Writer, index uint64, payload []byte) error 
 	return w.Machine.Replay(tx, index, payload)
 }
 
-// Reset implements [fsm.Machine]: after an install the rows are new.
+// Reset implements [fsm.Machine]. It wakes the agent, because installing a snapshot replaces the placement map.
 func (w *watchedMeta) Reset() {
 	w.Machine.Reset()
 	w.applied(0)

@@ -21,72 +21,73 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// ALPNEnrol is the protocol by which a process gets a certificate: one question and one answer, each
+// ALPNEnrol is the protocol with which a process requests a certificate. It has one request and one response, each
+// encoded as
 //
 //	length u32 BE ‖ JSON ‖ length u32 BE ‖ proof
 //
-// Neither end need know the other's certificate. Each proves that it has a secret, the hash of a
-// join token or the secret of the tokens, by an HMAC of what it says and of keying material that
-// is exported from this very TLS session. Who stands in between has two sessions and no secret,
-// so he can pass nothing on. No secret travels.
+// Neither side needs to know the other's certificate. Each proves that it has a shared secret, either the hash of a
+// join token or the token secret, with an HMAC over its message and keying material exported from the TLS session. A
+// man in the middle has two different sessions and no secret, so it cannot relay the proofs. The secret itself is never
+// sent.
 const ALPNEnrol = "chatnode-enrol/1"
 
-// Purpose says why a process enrols.
+// Purpose is the reason for a certificate request.
 type Purpose string
 
-// The purposes.
+// The reasons for a certificate request.
 const (
-	ToJoin   Purpose = "join"   // proven by a join token
-	ToRenew  Purpose = "renew"  // of a member; proven by its certificate, and by the secret of the tokens when that has ended
-	ToAttach Purpose = "attach" // of a front-end; proven by the secret of the tokens
+	ToJoin   Purpose = "join"   // a new node; authenticated by a join token
+	ToRenew  Purpose = "renew"  // a cluster node; authenticated by its certificate, plus the token secret if expired
+	ToAttach Purpose = "attach" // a front-end; authenticated by the token secret
 )
 
-// Limits of an enrolment.
+// Limits for certificate requests.
 const (
 	questionBytesMax = 8 << 10
 	answerBytesMax   = 2 * shard.EncodedBytesMax
 	proofBytesMax    = 64
-	enrolTime        = 15 * time.Second // a join waits for the meta group
+	enrolTime        = 15 * time.Second // long enough for a join to commit in the meta group
 	enrolHandshake   = 2 * time.Second
-	enrolmentsMax    = 256 // at once
+	enrolmentsMax    = 256 // concurrent requests
 )
 
-// Enrolment is what a process says to get a certificate.
+// Enrolment is a request for a certificate.
 type Enrolment struct {
 	Purpose Purpose
 	Node    shard.Node
-	Token   string // the id of the join token
-	Secret  string // as [Identity] has it
+	Token   string // ID of the join token
+	Secret  string // fingerprint of the token settings, as in [Identity]
 }
 
-// Applicant is an enrolment as the node sees it that is asked.
+// Applicant is an [Enrolment] as received by the node that handles it.
 type Applicant struct {
 	Enrolment
-	Key    []byte            // the public one, to be certified
-	Minute int64             // of its clock, in Unix time
-	Shown  *x509.Certificate // whose key it has, nil for none; nobody has checked it
-	Remote string            // where it comes from
+	Key    []byte            // the public key to certify
+	Minute int64             // the applicant's clock, in minutes since the Unix epoch
+	Shown  *x509.Certificate // the applicant's TLS certificate, not verified yet; may be nil
+	Remote string            // the applicant's IP address
 
 	text, proof []byte
 }
 
-// Knows reports whether the applicant has the secret of p.
+// Knows reports whether the applicant proved knowledge of p's secret.
 func (a *Applicant) Knows(p Prover) bool { return p.Proves(a.text, a.proof) }
 
-// Grant is the answer to an applicant: a certificate and the map, or whom to ask instead.
+// Grant is the response to an [Applicant]: either a certificate and the placement map, or other nodes to try.
 type Grant struct {
 	Certificate []byte
 	Map         *shard.Map
-	Prover      Prover   // by which the applicant knows who answers
-	Elsewhere   []string // peer addresses
+	Prover      Prover   // authenticates the response to the applicant
+	Elsewhere   []string // peer addresses to try instead
 }
 
-// Registrar decides about an applicant. Errors with a code reach it as such.
+// Registrar approves or rejects a certificate request. The code of a returned error is passed on to the applicant.
 type Registrar func(context.Context, *Applicant) (Grant, error)
 
 type question struct {
 	Purpose Purpose `json:"purpose"`
-	Node    []byte  `json:"node"` // shard.Node.Append
+	Node    []byte  `json:"node"` // encoded by shard.Node.Append
 	Token   string  `json:"token,omitempty"`
 	Secret  string  `json:"secret,omitempty"`
 	Key     []byte  `json:"key"`
@@ -94,13 +95,13 @@ type question struct {
 }
 
 type grant struct {
-	Fail        []byte   `json:"fail,omitempty"` // appendFail
+	Fail        []byte   `json:"fail,omitempty"` // encoded by appendFail
 	Elsewhere   []string `json:"elsewhere,omitempty"`
 	Certificate []byte   `json:"certificate,omitempty"`
 	Map         []byte   `json:"map,omitempty"`
 }
 
-// TokenProver proves that a process has a join token.
+// TokenProver is a [Prover] that proves possession of a join token.
 type TokenProver meta.TokenHash
 
 // Prove implements [Prover].
@@ -113,13 +114,13 @@ func (t TokenProver) Prove(text []byte) []byte {
 // Proves implements [Prover].
 func (t TokenProver) Proves(text, proof []byte) bool { return hmac.Equal(t.Prove(text), proof) }
 
-// The sides of an enrolment, so that neither's proof does for the other.
+// Each proof includes the sender's role, so that one side's proof cannot be replayed as the other's.
 const (
 	sideAsks    = "asks"
 	sideAnswers = "answers"
 )
 
-// boundText is what a side proves: its message, in this session.
+// boundText returns the data that a proof covers: the sender's role, its message and the TLS session.
 func boundText(c withTLS, side string, body []byte) ([]byte, error) {
 	state := c.ConnectionState()
 	exported, err := state.ExportKeyingMaterial("EXPORTER-"+ALPNEnrol, nil, sha256.Size)
@@ -148,7 +149,7 @@ func say(c secured, side string, message any, p Prover) error {
 	return err
 }
 
-// hear reads a message. Whether proof holds for text is the caller's to find out.
+// hear reads a message. The caller must verify that proof is valid for text.
 func hear(c secured, side string, bytesMax uint32, message any) (text, proof []byte, err error) {
 	body, proof, err := readMessage(c, bytesMax)
 	if err == nil {
@@ -179,7 +180,8 @@ func readMessage(r io.Reader, bytesMax uint32) (body, proof []byte, err error) {
 	return body, proof, err
 }
 
-// ServeEnrolments answers on the listener that [Split] gave for them, which it closes, until ctx ends.
+// ServeEnrolments serves certificate requests on the enrolment listener from [Split] until ctx is canceled, and then
+// closes the listener.
 func ServeEnrolments(ctx context.Context, l net.Listener, decide Registrar) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -193,7 +195,7 @@ func ServeEnrolments(ctx context.Context, l net.Listener, decide Registrar) {
 				serveEnrolment(ctx, c.(secured), decide)
 			})
 		default:
-			c.Close() // it asks again
+			c.Close() // the applicant retries
 		}
 	}
 }
@@ -202,13 +204,13 @@ func serveEnrolment(ctx context.Context, c secured, decide Registrar) {
 	ctx, cancel := context.WithTimeout(ctx, enrolTime)
 	defer cancel()
 	context.AfterFunc(ctx, func() { _ = c.Close() })
-	_ = c.SetReadDeadline(time.Now().Add(enrolHandshake)) // reading tells
+	_ = c.SetReadDeadline(time.Now().Add(enrolHandshake)) // if this fails, so does the read
 	var q question
 	text, proof, err := hear(c, sideAsks, questionBytesMax, &q)
 	if err != nil {
 		return
 	}
-	host, _, _ := net.SplitHostPort(c.RemoteAddr().String()) // that of TCP has a port
+	host, _, _ := net.SplitHostPort(c.RemoteAddr().String()) // a TCP address always has a port
 	a := &Applicant{
 		Enrolment: Enrolment{Purpose: q.Purpose, Token: q.Token, Secret: q.Secret},
 		Key:       q.Key, Minute: q.Minute, Shown: certificateOf(c), Remote: host, text: text, proof: proof,
@@ -225,20 +227,20 @@ func serveEnrolment(ctx context.Context, c secured, decide Registrar) {
 	} else if g.Map != nil {
 		out.Map = g.Map.Append(nil)
 	}
-	_ = say(c, sideAnswers, &out, g.Prover) // who hears nothing asks again
+	_ = say(c, sideAnswers, &out, g.Prover) // the applicant retries if it gets no response
 }
 
-// Enrolled is what a process has got.
+// Enrolled is the result of a successful certificate request.
 type Enrolled struct {
 	certs.Credentials
 	Map *shard.Map
 }
 
-// ErrPlain says that the node at an address answers without TLS, and enrols nobody.
+// ErrPlain is returned when the remote node responds only in plaintext, and therefore issues no certificates.
 var ErrPlain = errors.New("the node does not use TLS")
 
-// EnrolAt gets a certificate from the node at addr, or from one that it names. The answer is
-// believed when it is proven as the question was, or comes from a member that keys knows.
+// EnrolAt requests a certificate from the node at addr, and follows its redirects. It trusts the response only if the
+// response proves the same secret as p, or comes from a cluster node that keys can verify.
 func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (Enrolled, error) {
 	got, elsewhere, err := enrolOnce(ctx, keys, addr, e, p)
 	if errors.Is(err, errNoHandshake) && answersPlainly(ctx, addr) {
@@ -246,7 +248,7 @@ func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment,
 	}
 	for _, other := range elsewhere[:min(len(elsewhere), shard.ReplicasMax)] {
 		if other == e.Node.Peer {
-			continue // a dead member had this address
+			continue // the applicant reuses a dead node's address
 		}
 		var again []string
 		if got, again, err = enrolOnce(ctx, keys, other, e, p); len(again) == 0 && !errors.Is(err, ErrUnanswered) {
@@ -257,7 +259,7 @@ func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment,
 	return got, err
 }
 
-// errNoHandshake is in the error when somebody listens and ends the attempt at TLS.
+// errNoHandshake marks a connection that was accepted but failed during the TLS handshake.
 var errNoHandshake = errors.New("TLS handshake failed")
 
 func enrolOnce(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (got Enrolled, elsewhere []string, err error) {
@@ -311,7 +313,7 @@ func dialEnrolment(ctx context.Context, addr string, own *tls.Certificate) (secu
 	if err != nil {
 		return secured{}, err
 	}
-	conf := &tls.Config{NextProtos: []string{ALPNEnrol}, MinVersion: tls.VersionTLS13, InsecureSkipVerify: true} // the proofs stand in
+	conf := &tls.Config{NextProtos: []string{ALPNEnrol}, MinVersion: tls.VersionTLS13, InsecureSkipVerify: true} // the proofs authenticate the server instead
 	if own != nil {
 		conf.Certificates = []tls.Certificate{*own}
 	}
@@ -319,14 +321,15 @@ func dialEnrolment(ctx context.Context, addr string, own *tls.Certificate) (secu
 	if err = t.HandshakeContext(ctx); err == nil && t.ConnectionState().NegotiatedProtocol == ALPNEnrol {
 		return t, nil
 	}
-	raw.Close() // nothing was said
+	raw.Close() // no data was sent
 	if ctx.Err() != nil {
 		return secured{}, ctx.Err()
 	}
 	return secured{}, errors.Join(errNoHandshake, err)
 }
 
-// ClusterAt gives the cluster that the node at addr says to belong to, if it enrols others. Nothing proves it.
+// ClusterAt returns the cluster ID in the certificate of the node at addr, if that node serves certificate requests.
+// The result is not authenticated.
 func ClusterAt(ctx context.Context, addr string) (cluster string, ok bool) {
 	c, err := dialEnrolment(ctx, addr, nil)
 	if err != nil {
@@ -337,7 +340,7 @@ func ClusterAt(ctx context.Context, addr string) (cluster string, ok bool) {
 	return name.Cluster, ok
 }
 
-// answersPlainly reports whether a node answers at addr without TLS, be it with a refusal.
+// answersPlainly reports whether a node at addr responds in plaintext. A rejection counts as a response.
 func answersPlainly(ctx context.Context, addr string) bool {
 	_, err := MeetAt(ctx, nil, addr, "", shard.Node{}, 0)
 	return chat.CodeOf(err) == chat.WrongClust

@@ -15,10 +15,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Guard decides about TLS at both ends of a process's peer connections. The zero value has none.
+// Guard applies the TLS policy to a process's inbound and outbound peer connections. The zero value uses no TLS.
 type Guard struct {
-	Own  func() *tls.Config // the operator's certificates, asked for each connection; nil, or giving nil, for none
-	Keys *certs.Keyring     // the cluster's; nil beside the operator's
+	Own  func() *tls.Config // returns the operator-supplied TLS settings for each connection; it or its result may be nil
+	Keys *certs.Keyring     // cluster-issued certificates; nil with operator-supplied ones
 }
 
 func (g Guard) own() *tls.Config {
@@ -41,7 +41,8 @@ func (g Guard) track(c net.Conn, other *x509.Certificate) {
 	}
 }
 
-// Dialer dials peer ports for one protocol, with TLS where it is due at that moment.
+// Dialer returns a dialer for one protocol of the peer port. Each connection uses TLS if the mode at that time calls
+// for it.
 func (g Guard) Dialer(protocol string) Dialer {
 	if g.own() != nil {
 		return TLSDialer(g.Own, protocol)
@@ -65,7 +66,7 @@ func (g Guard) Dialer(protocol string) Dialer {
 		}
 		t := secure(tls.Client, raw, &tls.Config{
 			Certificates: []tls.Certificate{*own}, NextProtos: []string{protocol}, MinVersion: tls.VersionTLS13,
-			InsecureSkipVerify: true, VerifyConnection: g.verifyServer, // the certificate names a node, and no host
+			InsecureSkipVerify: true, VerifyConnection: g.verifyServer, // the certificate identifies a node, not a host name
 		})
 		if err := t.HandshakeContext(ctx); err != nil {
 			return nil, errors.Join(err, raw.Close())
@@ -86,14 +87,14 @@ func (g Guard) verifyServer(s tls.ConnectionState) error {
 	return err
 }
 
-// verifyClient lets a removed node through: it may ask for the map, and learn of its removal.
+// verifyClient accepts a removed node, so that it can fetch the placement map and learn of its removal.
 func (g Guard) verifyClient(s tls.ConnectionState) error {
 	_, err := g.Keys.Valid(s.PeerCertificates[0], time.Now())
 	return err
 }
 
-// server configures the accepting end with the cluster's certificates, nil while this node has none.
-// Who comes to enrol needs no certificate, and gets no other protocol.
+// server returns the server TLS configuration for cluster-issued certificates, or nil if this node has no certificate
+// yet. Only the enrolment protocol is available without a client certificate.
 func (g Guard) server() *tls.Config {
 	if g.Keys == nil || g.Keys.Own() == nil {
 		return nil
@@ -109,21 +110,21 @@ func (g Guard) server() *tls.Config {
 	}}
 }
 
-// Verify refuses a connection whose other end does not have the certificate of that member. The
-// operator's certificates name nobody: each opens the port for any node.
+// Verify returns an error unless the remote side of c has the certificate of node id. It accepts plaintext connections,
+// and operator-supplied certificates, which do not identify a node.
 func (g Guard) Verify(id shard.NodeID, c net.Conn) error {
 	other := certificateOf(c)
 	if g.Keys == nil || other == nil {
 		return nil
 	}
-	name, _ := certs.NameOf(other) // the handshake has checked it
+	name, _ := certs.NameOf(other) // verified during the handshake
 	if id != "" && name.ID != id {
 		return certs.Refusal(fmt.Sprintf("the certificate was issued to %s, but %s was expected", name.ID, id))
 	}
 	return g.Keys.Member(name)
 }
 
-// Expecting refuses to talk to anybody but one node.
+// Expecting wraps dial so that it fails unless the remote side is node id.
 func (g Guard) Expecting(dial Dialer, id shard.NodeID) Dialer {
 	if g.Keys == nil {
 		return dial
@@ -140,7 +141,7 @@ func (g Guard) Expecting(dial Dialer, id shard.NodeID) Dialer {
 	}
 }
 
-// member refuses a caller that is not the member whose name it gives, if it gives one.
+// member returns an error unless the caller's certificate belongs to a cluster node, and matches from if that is set.
 func (g Guard) member(from string, c net.Conn) error {
 	if err := g.Verify(shard.NodeID(from), c); err != nil {
 		return chat.E("connect", chat.Forbidden, err.Error(), nil)

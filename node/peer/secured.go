@@ -10,32 +10,33 @@ import (
 	"sync/atomic"
 )
 
-// crypto/tls makes a system call for each record, and each may wake the other end. Files and snapshots go in larger steps.
+// Buffer sizes. crypto/tls makes one system call per record, and each call may wake the receiver, so files and
+// snapshots are transferred in larger batches.
 const (
 	recordBytes    = 16 << 10
 	bulkBytes      = 128 << 10
-	idleReadBytes  = 64 << 10 // with which gRPC and Raft wait on idle connections: only larger reads get a buffer
-	recordsFraming = 1 << 10  // room for the headers and tags in bulkBytes
+	idleReadBytes  = 64 << 10 // read size of idle gRPC and Raft connections; only larger reads are buffered
+	recordsFraming = 1 << 10  // space for the record headers and tags of bulkBytes
 )
 
 type bulkBuffer = [bulkBytes + recordsFraming]byte
 
 var bulkBuffers = sync.Pool{New: func() any { return new(bulkBuffer) }}
 
-// secured is a connection with TLS that moves many records with one system call, and closes at once.
+// secured is a TLS connection that transfers many records per system call, and whose Close never blocks.
 type secured struct {
 	*tls.Conn
 	below *buffered
 }
 
-// secure puts TLS on a connection. side is [tls.Client] or [tls.Server].
+// secure wraps a connection in TLS. The argument side is [tls.Client] or [tls.Server].
 func secure(side func(net.Conn, *tls.Config) *tls.Conn, raw net.Conn, conf *tls.Config) secured {
 	below := &buffered{Conn: raw}
 	return secured{side(below, conf), below}
 }
 
-// Close does not say goodbye, for which TLS would wait five seconds when the peer is cut off. All protocols of the port tell
-// their own ends.
+// Close skips the TLS close_notify alert, which could block for five seconds if the peer is unreachable. Every protocol
+// on the port detects truncation itself.
 func (s secured) Close() error { return s.below.Close() }
 
 // Read implements [net.Conn].
@@ -64,21 +65,21 @@ func (s secured) Write(p []byte) (written int, err error) {
 	return written, nil
 }
 
-// buffered is the connection below TLS. It has buffers only while large reads or writes are under way.
+// buffered is the connection underneath TLS. It holds buffers only during large reads and writes.
 type buffered struct {
 	net.Conn
 
 	readAhead atomic.Bool
-	in        *bulkBuffer // TLS lets one goroutine read at a time
-	unread    []byte      // of in
+	in        *bulkBuffer // needs no lock, because TLS serializes reads
+	unread    []byte      // the unconsumed part of in
 
 	whole    sync.Mutex // keeps the chunks of one write together
-	mu       sync.Mutex // guards what follows: TLS also writes while it reads
+	mu       sync.Mutex // guards the fields below, because TLS also writes during reads
 	gathered []byte     // nil unless records are being gathered
-	failed   error      // of a flush, after which records are missing that TLS takes for sent
+	failed   error      // a failed flush, which lost records that TLS considers sent
 }
 
-// NetConn is the connection below.
+// NetConn returns the underlying connection.
 func (b *buffered) NetConn() net.Conn { return b.Conn }
 
 // Read implements [net.Conn].
@@ -93,7 +94,7 @@ func (b *buffered) Read(p []byte) (n int, err error) {
 	}
 	n = copy(p, b.unread)
 	if b.unread = b.unread[n:]; len(b.unread) > 0 {
-		return n, nil // a socket repeats its error
+		return n, nil // the socket returns any error again on the next read
 	}
 	bulkBuffers.Put(b.in)
 	b.in, b.unread = nil, nil

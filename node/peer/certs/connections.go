@@ -13,17 +13,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// connections are those of the peer port, of both directions. They are not wrapped to learn of their
-// end, which would cost plain ones sendfile and writev: a closed one is found by asking it.
+// connections tracks the inbound and outbound peer connections. It detects closed sockets by probing them instead of
+// wrapping them, because a wrapper would disable sendfile and writev on plaintext connections.
 type connections struct {
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	all   []connection
-	prune int // at this length
+	prune int // remove closed connections when all reaches this length
 }
 
 type connection struct {
 	socket socket
-	other  *x509.Certificate // nil without TLS
+	other  *x509.Certificate // the remote certificate; nil without TLS
 }
 
 type socket interface {
@@ -36,7 +36,8 @@ func (c connection) closed() bool {
 	return err != nil || raw.Control(func(uintptr) {}) != nil
 }
 
-// Track notes a TCP connection and the certificate at its other end, nil for none. [Keyring.Sweep] may close it.
+// Track registers a TCP connection and the remote certificate, which is nil without TLS, so that [Keyring.Sweep] can
+// close it.
 func (k *Keyring) Track(c net.Conn, other *x509.Certificate) {
 	s, ok := c.(socket)
 	if !ok {
@@ -52,14 +53,14 @@ func (k *Keyring) Track(c net.Conn, other *x509.Certificate) {
 	o.all = append(o.all, connection{s, other})
 }
 
-// Connections are closed one by one, so that the others carry the traffic while each is opened anew.
+// Sweep closes connections one at a time, so that the remaining ones carry the traffic while each is reopened.
 const (
 	sweepPause  = 20 * time.Millisecond
 	sweepWithin = 5 * time.Second
 )
 
-// Sweep closes the connections that would not be let in now, except for the end of a
-// certificate: its holder has renewed it since.
+// Sweep closes the connections that the current trust settings would reject. It ignores certificate expiry, because the
+// remote process has renewed its certificate since it connected.
 func (k *Keyring) Sweep(ctx context.Context) {
 	r, o := k.ring(), &k.open
 	var stale []connection
@@ -75,7 +76,7 @@ func (k *Keyring) Sweep(ctx context.Context) {
 	})
 	o.mu.Unlock()
 	for _, c := range stale {
-		_ = c.socket.Close() // whoever uses it learns by his next read
+		_ = c.socket.Close() // the connection's user sees an error on its next read
 		mono.Sleep(ctx, min(sweepPause, sweepWithin/time.Duration(len(stale))))
 	}
 }

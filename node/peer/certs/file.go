@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Encode gives the certificate, the authorities and the key as one PEM file, so that they are
-// replaced together. It is nil while there is no certificate.
+// Encode returns the certificate, the CA certificates and the private key as one PEM file, so that they can be replaced
+// atomically. It returns nil if there is no certificate yet.
 func (k *Keyring) Encode() ([]byte, error) {
 	r := k.ring()
 	if r.own == nil {
@@ -27,8 +27,8 @@ func (k *Keyring) Encode() ([]byte, error) {
 	return append(out, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...), err
 }
 
-// Load takes what [Keyring.Encode] gave, if it is whole and that of the node. It comes before the
-// first map. A node that has a certificate and loses its map goes on with TLS.
+// Load reads a file written by [Keyring.Encode], and fails if it is incomplete or belongs to another node. Call it
+// before following the first map. A node that has a certificate keeps requiring TLS even if its map is lost.
 func (k *Keyring) Load(file []byte, cluster string, node shard.NodeID) error {
 	file, err := textfile.Decode(file)
 	if err != nil {

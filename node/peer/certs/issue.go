@@ -19,15 +19,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// UnitFrontend is the organizational unit of certificates that open the peer port to front-ends only.
+// UnitFrontend is the organizational unit (OU) that restricts a certificate to front-end access on the peer port.
 const UnitFrontend = "chatnode-frontend"
 
-// Name is whom a certificate is for. It stands there as chatnode://CLUSTER/node/ID?epoch=N.
+// Name identifies the owner of a certificate. It is encoded as the URI chatnode://CLUSTER/node/ID?epoch=N.
 type Name struct {
 	Cluster  string
 	ID       shard.NodeID
 	Frontend bool
-	Epoch    uint64 // of a map that has the node
+	Epoch    uint64 // epoch of a placement map that lists the node
 }
 
 const scheme = "chatnode"
@@ -39,7 +39,7 @@ func (n Name) role() string {
 	return "node"
 }
 
-// NameOf reads the name in a certificate. ok is false for one that no cluster has made.
+// NameOf returns the [Name] in a certificate. It returns false if the certificate has no such name.
 func NameOf(c *x509.Certificate) (n Name, ok bool) {
 	if len(c.URIs) != 1 || c.URIs[0].Scheme != scheme {
 		return n, false
@@ -51,7 +51,7 @@ func NameOf(c *x509.Certificate) (n Name, ok bool) {
 	return n, err == nil && role == n.role() && shard.ValidNodeID(n.ID)
 }
 
-// NewKey draws a key, and gives its public part as [Issue] takes it.
+// NewKey generates a private key, and returns its public key in the encoding that [Issue] expects.
 func NewKey() (key *ecdsa.PrivateKey, public []byte, err error) {
 	if key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader); err == nil {
 		public, err = x509.MarshalPKIXPublicKey(key.Public())
@@ -59,7 +59,8 @@ func NewKey() (key *ecdsa.PrivateKey, public []byte, err error) {
 	return key, public, err
 }
 
-// NewAuthority draws an authority. It has no end (RFC 5280, 4.1.2.5): it lasts until it is replaced.
+// NewAuthority generates a CA. Its certificate has no expiry date (RFC 5280, section 4.1.2.5), so it is valid until it
+// is rotated.
 func NewAuthority(cluster string) (a meta.Authority, err error) {
 	key, _, err := NewKey()
 	if err != nil {
@@ -76,13 +77,13 @@ func NewAuthority(cluster string) (a meta.Authority, err error) {
 	return a, err
 }
 
-// Fingerprint names an authority to people.
+// Fingerprint returns a short hash that identifies a CA certificate to operators.
 func Fingerprint(certificate []byte) string {
 	sum := sha256.Sum256(certificate)
 	return hex.EncodeToString(sum[:8])
 }
 
-// ErrKey refuses a public key.
+// ErrKey is returned for a key of an unsupported type.
 var ErrKey = errors.New("the key must be an ECDSA key on the P-256 curve")
 
 // Issue signs a certificate for a public key.

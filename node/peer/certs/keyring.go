@@ -14,21 +14,21 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Keyring is what a process shows and trusts. The zero value has nothing, and lets connections
-// be without TLS.
+// Keyring holds a process's own certificate and the CAs that it trusts. The zero value is empty and allows plaintext
+// connections.
 type Keyring struct {
 	now atomic.Pointer[ring]
-	mu  sync.Mutex // one change at a time
+	mu  sync.Mutex // serializes changes
 
 	open connections
 }
 
-// ring is one state of a keyring. Nobody changes it once it is there.
+// ring is an immutable snapshot of a [Keyring].
 type ring struct {
-	m           *shard.Map // nil while none is known
+	m           *shard.Map // nil until a placement map is known
 	authorities []*x509.Certificate
 	own         *tls.Certificate
-	strict      bool // TLS is required while no map tells of it
+	strict      bool // require TLS even if no map requires it
 }
 
 func (k *Keyring) ring() *ring {
@@ -49,12 +49,13 @@ func (k *Keyring) change(fn func(*ring) error) error {
 	return err
 }
 
-// Require refuses connections without TLS before any map says so, as while a cluster is founded.
+// Require rejects plaintext connections before any placement map requires TLS, for example while a cluster is being
+// created.
 func (k *Keyring) Require() {
 	_ = k.change(func(r *ring) error { r.strict = true; return nil }) // fn cannot fail
 }
 
-// Follow goes by a map, unless it knows a newer one.
+// Follow applies the trust settings of m, unless the keyring already has a newer map.
 func (k *Keyring) Follow(m *shard.Map) error {
 	return k.change(func(r *ring) error {
 		if r.m != nil && r.m.Epoch > m.Epoch {
@@ -70,13 +71,13 @@ func (k *Keyring) Follow(m *shard.Map) error {
 	})
 }
 
-// Credentials are a certificate, as DER, and its key.
+// Credentials are a DER-encoded certificate and its private key.
 type Credentials struct {
 	Certificate []byte
 	Key         *ecdsa.PrivateKey
 }
 
-// Use shows other credentials from now on, if an authority that is trusted has signed them.
+// Use replaces this process's credentials. It fails unless a trusted CA signed the certificate.
 func (k *Keyring) Use(c Credentials) error {
 	return k.change(func(r *ring) error { return r.use(c) })
 }
@@ -94,7 +95,7 @@ func (r *ring) use(c Credentials) error {
 	return err
 }
 
-// Mode says whether connections have TLS.
+// Mode returns the current TLS mode of peer connections.
 func (k *Keyring) Mode() shard.TLSMode { return k.ring().mode() }
 
 func (r *ring) mode() shard.TLSMode {
@@ -107,11 +108,11 @@ func (r *ring) mode() shard.TLSMode {
 	return shard.TLSOff
 }
 
-// Own is the certificate of this process, nil while it has none. It may have ended.
+// Own returns this process's certificate, or nil if it has none. The certificate may have expired.
 func (k *Keyring) Own() *tls.Certificate { return k.ring().own }
 
-// RenewAt is when the process needs another certificate: after two thirds of its life, and at
-// once, which is the zero time, when it has none of the authority that signs.
+// RenewAt returns when the certificate is due for renewal, which is after two thirds of its lifetime. It returns the
+// zero time, meaning immediately, if the process has no certificate from the current signing CA.
 func (k *Keyring) RenewAt() time.Time {
 	r := k.ring()
 	if r.own == nil {
@@ -124,21 +125,22 @@ func (k *Keyring) RenewAt() time.Time {
 	return leaf.NotAfter.Add(-leaf.NotAfter.Sub(leaf.NotBefore) / 3)
 }
 
-// issuedBy goes by the name alone, which is drawn for each authority.
+// issuedBy compares only the issuer name, which is random and therefore unique for each CA. It does not check the
+// signature.
 func issuedBy(leaf, authority *x509.Certificate) bool {
 	return slices.Equal(leaf.RawIssuer, authority.RawSubject)
 }
 
-// Refusal says why a certificate does not hold.
+// Refusal is an error that explains why a certificate was rejected.
 type Refusal string
 
 // Error implements error.
 func (r Refusal) Error() string { return string(r) }
 
-// ErrNone says that this process cannot open a connection yet.
+// ErrNone is returned when TLS is required but this process has no certificate yet.
 const ErrNone = Refusal("this process has no peer certificate yet")
 
-// Signed gives the name in a certificate that a trusted authority has signed, though it may have ended.
+// Signed verifies that a trusted CA signed the certificate, and returns its [Name]. It does not check expiry.
 func (k *Keyring) Signed(leaf *x509.Certificate) (Name, error) { return k.ring().signed(leaf) }
 
 func (r *ring) signed(leaf *x509.Certificate) (Name, error) {
@@ -149,7 +151,7 @@ func (r *ring) signed(leaf *x509.Certificate) (Name, error) {
 	return name, nil
 }
 
-// Valid is Signed for a certificate that has not ended.
+// Valid is like [Keyring.Signed], but also rejects an expired certificate.
 func (k *Keyring) Valid(leaf *x509.Certificate, now time.Time) (Name, error) {
 	name, err := k.Signed(leaf)
 	if err == nil && now.After(leaf.NotAfter) {
@@ -159,8 +161,8 @@ func (k *Keyring) Valid(leaf *x509.Certificate, now time.Time) (Name, error) {
 	return name, err
 }
 
-// Member refuses the name of a front-end, and that of a node which was removed. A node that has
-// joined after the newest map known here is taken at the authority's word.
+// Member returns an error if n identifies a front-end or a removed node. A node that joined after the latest known map
+// is accepted, because the CA vouches for it.
 func (k *Keyring) Member(n Name) error {
 	switch {
 	case n.Frontend:
