@@ -14,9 +14,9 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// startAccounts signs people in, and notices who has signed out.
+// startAccounts starts the account service, which signs users in and closes the connections of revoked sessions.
 func (n *base) startAccounts(sockets *session.Registry) {
-	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // it was validated
+	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // already validated
 	n.accounts = account.New(account.Deps{
 		Store: n.router, Secret: n.own.Load, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
 		NoPasswords: !n.cfg.Auth.Passwords,
@@ -27,7 +27,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	n.background("token user checks", n.accounts.LookAtUsers)
 }
 
-// startAccountDuties does for accounts what no request waits for. Front-ends leave that to the store nodes.
+// startAccountDuties starts the background tasks for accounts. They run only on store nodes.
 func (n *Node) startAccountDuties() {
 	n.background("user deletion", func(ctx context.Context) { n.accounts.FinishDeletions(ctx, n.host.Led) })
 	n.background("SSO session checks", func(ctx context.Context) { n.company.KeepChecking(ctx, n.host.Led) })
@@ -44,10 +44,10 @@ func (n *base) claimAdmin(ctx context.Context, u chat.UserID) (bool, error) {
 	return err == nil && res.Code == chat.OK, err
 }
 
-// nameWait is how long it may take to keep a name.
+// nameWait is the timeout for reserving a user name.
 const nameWait = 10 * time.Second
 
-// keepName keeps the name of somebody who comes by tokens, so that nobody else registers it.
+// keepName reserves the name of a user who authenticates with tokens, so that no one else can register it.
 func (n *base) keepName(u chat.UserID, done func(error)) {
 	n.router.Propose(string(u), fsm.Encode(nil, user.Register{User: u}), time.Now().Add(nameWait), func(r fsm.Result, err error) {
 		if err == nil && r.Code != chat.Exists {

@@ -21,8 +21,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Startable reports what would keep chatnode start from using the configuration: what
-// [Config.Validate] finds, and secrets or keys that are missing or do not do.
+// Startable returns the errors that would prevent chatnode start from using the configuration: those of
+// [Config.Validate], and missing or invalid secrets and keys.
 func (c Config) Startable() error {
 	_, err := givenSecret(c, false)
 	errs := []error{c.Validate(), c.startableSCIM(), err}
@@ -47,7 +47,8 @@ func (c Config) Startable() error {
 	return errors.Join(errs...)
 }
 
-// givenSecret is the secret that signs tokens, "" for dev to make one.
+// givenSecret returns the configured token secret. In dev mode it returns "" if there is none, so that the node
+// generates one.
 func givenSecret(c Config, dev bool) (string, error) {
 	secret, err := c.Auth.secret()
 	switch {
@@ -64,8 +65,8 @@ func givenSecret(c Config, dev bool) (string, error) {
 	return secret, nil
 }
 
-// doubtSecret says what speaks against a secret that nodes take all the same, since
-// clusters run with it: that it is short, or that another one was meant.
+// doubtSecret returns warnings about a secret that is still accepted because existing clusters use it. The error short
+// means that it is too short, and odd that its content looks unintended.
 func doubtSecret(secret string) (short, odd error) {
 	if n := len(textfile.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
 		short = fmt.Errorf("auth.secret: a secret of %d bytes is too easy to guess: "+
@@ -77,8 +78,8 @@ func doubtSecret(secret string) (short, odd error) {
 	return short, odd
 }
 
-// mark notes the key ids of the secret that signs, and of the accepted ones. Other nodes know by them whether they verify
-// tokens as this one does. They tell nothing of a secret that a token would not tell.
+// mark computes the key IDs of the signing secret and the accepted secrets. Nodes compare key IDs to detect different
+// token settings. A key ID reveals no more about a secret than a token does.
 func (n *base) mark(secret []byte, accepted ...[]byte) {
 	var ids []string
 	for _, secret := range append([][]byte{secret}, accepted...) {
@@ -89,7 +90,7 @@ func (n *base) mark(secret []byte, accepted ...[]byte) {
 	n.secretMarks.Store(&ids)
 }
 
-// keyIDs gives them, none while there is no secret.
+// keyIDs returns the key IDs computed by [base.mark], or nil if there is no secret yet.
 func (n *base) keyIDs() []string {
 	if ids := n.secretMarks.Load(); ids != nil {
 		return *ids
@@ -97,7 +98,7 @@ func (n *base) keyIDs() []string {
 	return nil
 }
 
-// tokenMark gives the first, or "".
+// tokenMark returns the key ID of the signing secret, or "" if there is none.
 func (n *base) tokenMark() string {
 	if ids := n.keyIDs(); len(ids) > 0 {
 		return ids[0]
@@ -117,8 +118,8 @@ func devSecret(file string) (string, error) {
 	return secret, store.ReplaceFile(filepath.Dir(file), filepath.Base(file), []byte(secret))
 }
 
-// openAuth begins to verify tokens. dev makes a secret where there is none and
-// keeps it, in a directory that is locked and known to be this node's.
+// openAuth sets up token verification. In dev mode without a secret, it generates one and stores it in the data
+// directory, which must already be locked and belong to this node.
 func (n *base) openAuth(secret string) (err error) {
 	n.secretFile = n.cfg.Auth.SecretFile
 	if secret == "" {
@@ -135,7 +136,7 @@ func (n *base) openAuth(secret string) (err error) {
 	if err := n.useSecrets([]byte(secret), accepted); err != nil {
 		return permanent.Error(err)
 	}
-	// The file of the secret may be a pipe, which cannot be read again.
+	// Use the secret that was already read, because its file may be a pipe.
 	s := &source{setting: "auth.accept_secret_files", files: n.cfg.Auth.AcceptSecretFiles, used: printOf(accepted...)}
 	s.use = func(c [][]byte) error { return n.useSecrets([]byte(secret), c) }
 	if n.secretFile != "" {
@@ -158,8 +159,8 @@ func (n *base) openAuth(secret string) (err error) {
 	return nil
 }
 
-// useSecrets signs and verifies by a secret, and verifies by others, too; tokens of any other
-// one end. An empty file holds no secret, so that it can lie ready for the next change.
+// useSecrets signs tokens with secret, and verifies them with secret and accepted. Tokens signed with any other secret
+// become invalid. Empty accepted files are ignored, so that they can be set up ahead of a rotation.
 func (n *base) useSecrets(secret []byte, accepted [][]byte) error {
 	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return textfile.Word(b) == "" })
 	own, err := auth.NewHS256(secret, n.cfg.Auth.Audience, accepted...)
@@ -171,13 +172,13 @@ func (n *base) useSecrets(secret []byte, accepted [][]byte) error {
 	return err
 }
 
-// useSchemes verifies by what is known now. Only the start of the node and then the watcher of
-// its files change that.
+// useSchemes updates the verifier with the current secrets and issuers. They are changed only during startup and then
+// by the file watcher, so calls never overlap.
 func (n *base) useSchemes() {
 	n.verifier.Use(&auth.Schemes{Own: n.own.Load(), Cluster: n.cluster, Others: slices.Clone(n.issuers)})
 }
 
 func readAll(files []string) ([][]byte, error) { return (&source{files: files}).read() }
 
-// prover proves that this process knows the secret of the tokens.
+// prover returns a [peer.Prover] for the token secret.
 func (n *base) prover() peer.Prover { return n.own.Load() }

@@ -29,38 +29,38 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// base is what a [Node] and a [Frontend] have in common: the parts that serve clients, what
-// they need of the configuration, and the order in which all parts stop.
+// base holds what a [Node] and a [Frontend] share: the configuration, the components that serve clients, and the order
+// in which components stop.
 type base struct {
 	cfg     Config
 	how     Options
 	log     *slog.Logger
 	self    shard.NodeID
-	cluster string // its id
+	cluster string // the cluster ID
 	started time.Time
 	failed  chan error
-	once    sync.Once // of the first fatal error
+	once    sync.Once // reports only the first fatal error
 
-	parts []part // in the order of their start
+	parts []part // running components, in start order
 
-	dir         *store.Dir // nil for a front-end without one
+	dir         *store.Dir // nil for a front-end without a data directory
 	addrs       Addresses
 	secretFile  string
-	guesses     account.LoginThrottle    // for the groups that it leads
+	guesses     account.LoginThrottle    // counts failed sign-ins for the Raft groups that this node leads
 	secretMarks atomic.Pointer[[]string] // see [base.mark]
 	verifier    *auth.Verifier
 	accounts    *account.Service
 	company     *sso.Service
 	pushKeys    pushKeys
-	own         atomic.Pointer[auth.HS256] // tokens of the secrets
-	issuers     []*auth.Issuer             // tokens of others
+	own         atomic.Pointer[auth.HS256] // signs and verifies the cluster's own tokens
+	issuers     []*auth.Issuer             // verify tokens of external identity providers
 	certs       certificates
-	keys        *certs.Keyring // the cluster's certificates; nil beside the operator's
-	sources     []*source      // what files give that may be renewed
-	reload      chan struct{}  // [base.Reload]
+	keys        *certs.Keyring // cluster-issued certificates; nil with operator-supplied ones
+	sources     []*source      // settings that are reloaded when their files change
+	reload      chan struct{}  // signaled by [base.Reload]
 	metrics     meters
-	tracer      *trace.Tracer // nil while no traces are made
-	past        admin.History // what the console asks for
+	tracer      *trace.Tracer // nil if tracing is disabled
+	past        admin.History // monitoring history for the admin console
 	files       fdbudget.Shares
 
 	view     view
@@ -68,27 +68,28 @@ type base struct {
 	router   *router.Router
 	follows  *fanout.Follows
 	present  *presence.Tracker
-	typing   func(conv chat.ConvID, user chat.UserID) // tells the node that leads the conversation
+	typing   func(conv chat.ConvID, user chat.UserID) // forwards a typing indicator to the conversation's leader
 	hub      *fanout.Hub
 	front    *clientServer
 	sessions *session.Registry
-	routes   []api.Route // of the client port, that only this kind of process has
+	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
 
-	ready    atomic.Bool   // it has been able to serve
+	ready    atomic.Bool   // the process has been ready at least once
 	serving  chan struct{} // closed when ready is set
-	draining atomic.Bool   // an operator has its clients sent away
+	draining atomic.Bool   // an operator has started a drain
 	stopping atomic.Bool
 }
 
-// view is how the process sees the cluster.
+// view is the process's knowledge of the cluster. Nodes and front-ends implement it differently.
 type view interface {
-	// Map is the newest map, with the members where they are; nil while none is known.
+	// Map returns the latest placement map with current node addresses, or nil if none is known.
 	Map() *shard.Map
-	// Serves reports whether a client finds everything, and Reaches whether it finds anything.
+	// Serves reports whether the process can become ready. Reaches reports whether it can serve at least one
+	// conversation group.
 	Serves() bool
 	Reaches() bool
-	// TellMissing says in the log why members are not reached.
+	// TellMissing logs why cluster nodes are unreachable.
 	TellMissing(ctx context.Context)
 }
 
@@ -103,19 +104,18 @@ func newProcess(cfg Config, how Options, log *slog.Logger) base {
 	}
 }
 
-// part is something that runs and has to be stopped.
+// part is a running component that must be stopped on shutdown.
 type part struct {
 	name string
 	stop func(ctx context.Context) error
 }
 
-// run keeps a part that runs now; it is stopped before all that came
-// earlier.
+// run registers a running component. Components are stopped in reverse order of registration.
 func (n *base) run(name string, stop func(ctx context.Context) error) {
 	n.parts = append(n.parts, part{name, stop})
 }
 
-// background runs fn until the node stops, and waits for it then.
+// background runs fn in a goroutine. On shutdown, it cancels fn's context and waits for fn to return.
 func (n *base) background(name string, fn func(ctx context.Context)) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -123,12 +123,12 @@ func (n *base) background(name string, fn func(ctx context.Context)) {
 	n.onStop(name, func() { cancel(); running.Wait() })
 }
 
-// onStop is run for a part whose stop cannot fail.
+// onStop is like [base.run], for a component whose stop function cannot fail.
 func (n *base) onStop(name string, stop func()) {
 	n.run(name, func(context.Context) error { stop(); return nil })
 }
 
-// abort stops what a failed start has left running.
+// abort stops the components that a failed start left running.
 func (n *base) abort(ctx context.Context, cause error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), n.cfg.StopAfter)
 	defer cancel()
@@ -148,19 +148,19 @@ func (n *base) stopParts(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// fatal ends the process: whoever runs it is told the reason.
+// fatal reports an unrecoverable error on [base.Failed]. Only the first error is reported.
 func (n *base) fatal(err error) {
 	n.once.Do(func() { n.failed <- err })
 }
 
-// Failed gives the error that the process cannot go on after.
+// Failed returns a channel that receives the first unrecoverable error. The caller must then stop the process.
 func (n *base) Failed() <-chan error { return n.failed }
 
-// Addresses are where the process is reached.
+// Addresses returns the addresses at which the process is reachable.
 func (n *base) Addresses() Addresses { return n.addrs }
 
-// Secret signs tokens. It may be replaced.
+// Secret returns the current token signer, which changes when the secret is reloaded.
 func (n *base) Secret() *auth.HS256 { return n.own.Load() }
 
-// SecretFile holds the secret that signs tokens, "" when it came otherwise.
+// SecretFile returns the path of the token secret, or "" if the secret did not come from a file.
 func (n *base) SecretFile() string { return n.secretFile }

@@ -15,10 +15,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// bucketEvery is how soon a file moves to the bucket, and how soon a deleted one leaves it.
+// bucketEvery is the interval between checks for attachments to move to the S3 bucket or delete from it.
 const bucketEvery = 10 * time.Second
 
-// openBucket returns nil where files.s3 is not set.
+// openBucket opens the S3 bucket for large attachments. It returns nil if files.s3 is not set.
 func (n *base) openBucket() (gateway.Bucket, error) {
 	if n.cfg.Files.S3 == "" {
 		return nil, nil
@@ -32,7 +32,7 @@ func (n *base) openBucket() (gateway.Bucket, error) {
 	return store, nil
 }
 
-// fillBucket starts the duty of leaders, if there is a bucket.
+// fillBucket starts the job that moves large attachments to the S3 bucket, if one is configured.
 func (n *Node) fillBucket() {
 	if n.uploads.bucket == nil {
 		return

@@ -24,30 +24,29 @@ import (
 	"github.com/chatnode/chatnode/ws"
 )
 
-// Timing of the client port.
+// Timeouts and limits of the client port.
 const (
 	headerTimeout  = 10 * time.Second
-	requestTimeout = 90 * time.Second // longer than the longest long poll, which it ends, too
-	answerTimeout  = 3 * time.Minute  // from the request's header to the answer's last byte: a long poll, and a page over a slow line
+	requestTimeout = 90 * time.Second // also applies to long polls, so it must exceed the longest one
+	answerTimeout  = 3 * time.Minute  // for the whole response; covers a long poll plus a download on a slow link
 	idleTimeout    = 2 * time.Minute
 	headerBytesMax = 32 << 10
 	debuggersMax   = 8
 )
 
-// clientServer is what clients talk to.
+// clientServer serves HTTP and WebSocket clients on the client port.
 type clientServer struct {
 	http *http.Server
 	api  *api.Server
 	ws   *ws.Server
-	done chan struct{} // the port is closed
+	done chan struct{} // closed when the listener has stopped
 
-	limit     int // of connections
-	perSecond int // clients that a drain sends away
+	limit     int // maximum number of connections
+	perSecond int // clients redirected per second during a drain
 	drained   drained
 }
 
-// startFront starts the hub, the sessions' transport and the client port, which has the
-// operators' routes, too.
+// startFront starts the fan-out hub, the WebSocket server and the client port, which also serves the admin endpoints.
 func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout.Feeds, operators admin.Deps) error {
 	b, conf := backend{n.router}, n.clientTLS()
 	base := context.WithoutCancel(ctx)
@@ -114,8 +113,8 @@ func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout
 	return nil
 }
 
-// newHTTPServer bounds what a client may take its time for. Sockets are taken out of
-// it when they open, and have limits of their own.
+// newHTTPServer returns an HTTP server with timeouts against slow clients. WebSockets are hijacked from it and have
+// their own limits.
 func newHTTPServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler:           h,
@@ -139,8 +138,8 @@ func (f *clientServer) serve(l net.Listener, conf *tls.Config, fatal func(error)
 	}
 }
 
-// handler puts the routes of the client port together. One router serves them
-// all, so that they name requests and refuse paths and methods alike.
+// handler assembles the routes of the client port. A single router serves all of them, so that request IDs and errors
+// for unknown paths and methods are consistent.
 func (n *base) handler(
 	deps *session.Deps, socket *ws.Server, pages *origin.Guard, port *connlimit.Listener, limits rates, operators admin.Deps,
 ) (*api.Server, error) {
@@ -183,7 +182,7 @@ func (n *base) handler(
 }
 
 func (n *base) serveReady(w http.ResponseWriter, _ *http.Request) {
-	if n.router != nil && n.router.Unreachable() != nil { // a node that waits for a cluster has no router
+	if n.router != nil && n.router.Unreachable() != nil { // the router is nil while the node waits for a cluster
 		answerText(w, http.StatusServiceUnavailable, "not ready: this front-end cannot reach any cluster node")
 		return
 	}
@@ -200,7 +199,7 @@ func answerText(w http.ResponseWriter, status int, text string) {
 	_, _ = w.Write([]byte(text + "\n")) // fails only when the client is gone
 }
 
-// serveDebug serves profiles on loopback.
+// serveDebug serves pprof profiles and metrics on the debug listener, if there is one.
 func (n *base) serveDebug(l net.Listener) {
 	if l == nil {
 		return
@@ -218,7 +217,7 @@ func (n *base) serveDebug(l net.Listener) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = server.Serve(port) // ends with Close
+		_ = server.Serve(port) // returns when the server is closed
 	}()
 	n.run("debug port", func(context.Context) error {
 		err := server.Close()

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// memberDeps are what a member of a cluster needs of this node.
+// memberDeps returns this node's dependencies for package membership.
 func (n *Node) memberDeps() membership.Deps {
 	return membership.Deps{
 		Dir: n.dir, Peers: slices.Concat(n.how.JoinPeers, n.how.Peers), Dial: n.dialer(peer.ALPN), TLS: n.peerTLS() != nil, Secret: n.tokenMark, Logger: n.log,
@@ -20,7 +20,7 @@ func (n *Node) memberDeps() membership.Deps {
 	}
 }
 
-// resolveCluster finds out which cluster this node is part of.
+// resolveCluster determines which cluster this node belongs to, joining or planning one if necessary.
 func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error) {
 	c, auto := &n.cfg.Cluster, n.cfg.NodeID == AutoID
 	if auto {
@@ -31,20 +31,21 @@ func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error
 		Bootstrap: n.how.Bootstrap, JoinPeers: n.how.JoinPeers, JoinTimeout: c.JoinTimeout,
 		Groups: c.Groups, HasToken: c.JoinToken != "" || c.JoinTokenFile != "", Tokens: c.joinToken, Unfit: n.unfit,
 		NewTLS: n.cfg.TLS.PeerAuto, Exposed: n.cfg.exposedPeer(),
-		// A node that waits takes whatever cluster it finds, and insecure may be meant for the client port alone.
+		// A waiting node joins whichever cluster it finds, and the insecure setting may be intended only for the client
+		// port.
 		OnlyTLS: len(n.how.JoinPeers) == 0 && n.cfg.TLS.PeerAuto && !loopback(n.cfg.Listen.Peer),
 	})
 	n.self = m.Node
 	id, _ := n.dir.Identity()
 	n.cluster = id.Cluster
-	if m.Plan != nil && !m.Plan.Given { // output is kept in places where an operator's secret has no business
+	if m.Plan != nil && !m.Plan.Given { // never print an operator-supplied token, because output is often logged
 		n.token = m.Plan.Token
 	}
 	return m, err
 }
 
-// found makes the cluster that this node has planned. The plan goes last: when the map is on
-// disk, by which a later start knows what to run, and when nobody has to be shown the token.
+// found creates the cluster that this node has planned. The plan file is deleted last: after the placement map is on
+// disk, and only once the join token no longer has to be shown.
 func (n *Node) found(ctx context.Context, p *datadir.Plan) error {
 	err := n.agent.Found(ctx, p)
 	if err == nil && (n.token == "" || n.how.Dev) {
@@ -53,6 +54,6 @@ func (n *Node) found(ctx context.Context, p *datadir.Plan) error {
 	return err
 }
 
-// TokenShown says that the operator has the token of [Node.JoinToken]: until then
-// every start gives it again.
+// TokenShown records that the operator has received the token from [Node.JoinToken]. Until it is called, every start
+// returns the token again.
 func (n *Node) TokenShown() error { return datadir.RemovePlan(n.dir.Path()) }

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard/raftgroup"
 )
 
-// reaches reports whether a member answers this process.
+// reaches reports whether this process can reach the given node.
 func (n *base) reaches(id shard.NodeID) bool { return id == n.self || n.pool.Up(id) }
 
 func (n *base) membersReached(m *shard.Map) (reached int) {
@@ -23,7 +23,7 @@ func (n *base) membersReached(m *shard.Map) (reached int) {
 	return reached
 }
 
-// registerMap adds what nodes and front-ends know of the cluster.
+// registerMap registers the cluster metrics that both nodes and front-ends export.
 func (n *base) registerMap() {
 	gauge := func(name, help string, of func(*shard.Map) int) {
 		n.metrics.gauge(name, help, func() float64 {
@@ -43,15 +43,15 @@ func (n *base) registerMap() {
 	gauge("chatnode_level", "Feature level that the cluster has enabled.", func(m *shard.Map) int { return int(m.Level) })
 }
 
-// clusterCollector reports the other members and the groups as a node sees them. A dead node reports nothing, so the
-// survivors have to. It asks nobody: a scrape has to work best when the cluster does not.
+// clusterCollector exports this node's view of the other nodes and the Raft groups, because a dead node cannot report
+// its own failure. It uses only local state, so that scrapes still work when the cluster does not.
 type clusterCollector struct {
 	n                                       *Node
 	up, hasLeader, applied, voters, desired *prometheus.Desc
 	slots                                   *prometheus.Desc
 }
 
-// registerCluster adds the witness, and the settings that alerts compare with.
+// registerCluster registers the [clusterCollector], and metrics for the settings that alert rules use as thresholds.
 func (n *Node) registerCluster() {
 	m := n.metrics
 	ofGroup := func(name, help string) *prometheus.Desc {
@@ -105,7 +105,7 @@ func (w *clusterCollector) Collect(to chan<- prometheus.Metric) {
 		put(w.slots, group, float64(slots[g.ID]))
 		s, here := n.host.Status(g.ID)
 		if !here {
-			if !slices.ContainsFunc(g.Replicas, n.pool.Up) { // else a replica tells, which knows better
+			if !slices.ContainsFunc(g.Replicas, n.pool.Up) { // a reachable replica would report this more accurately
 				put(w.hasLeader, group, 0)
 			}
 			continue

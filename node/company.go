@@ -22,18 +22,19 @@ import (
 	"github.com/chatnode/chatnode/service/push/provider"
 )
 
-// Time between two checks of a user's sessions. With the time that nodes take to notice an end, the default stays below a minute.
+// Interval between checks of a user's SSO sessions with the identity provider. With the default, a revocation takes
+// effect on all nodes within a minute.
 const (
 	checkEveryDefault = 45 * time.Second
-	checkEveryMax     = 24 * time.Hour // and what Apple allows
+	checkEveryMax     = 24 * time.Hour // also the shortest interval that Apple allows
 )
 
 const pictureWait = 4 * time.Second
 
-// signsIn reports whether people sign in at this issuer by the button.
+// signsIn reports whether the issuer is configured for single sign-on.
 func (i Issuer) signsIn() bool { return i.ClientID != "" }
 
-// pairs reads a list of NAME=VALUE.
+// pairs parses a list of NAME=VALUE strings.
 func pairs(setting string, list []string) (map[string][]string, error) {
 	all := make(map[string][]string)
 	for _, pair := range list {
@@ -46,7 +47,7 @@ func pairs(setting string, list []string) (map[string][]string, error) {
 	return all, nil
 }
 
-// validSignIn lists what is wrong with the settings for the button.
+// validSignIn returns the errors in the issuer's single sign-on settings.
 func (i Issuer) validSignIn(plain bool) (errs faults) {
 	required, err := pairs("require", i.Require)
 	if err != nil {
@@ -65,7 +66,7 @@ func (i Issuer) validSignIn(plain bool) (errs faults) {
 	switch err := auth.CheckURL(i.Issuer, plain); {
 	case len(i.Keys) > 0:
 		errs.add("keys: cannot be combined with client_id, because single sign-on uses the keys that the identity provider publishes")
-	case err != nil && i.JWKSURL != "": // without it validKeys says so
+	case err != nil && i.JWKSURL != "": // without jwks_url, validKeys reports this error
 		errs.add("issuer: must be a URL that supports OpenID Connect discovery when client_id is set: %w", err)
 	case strings.Contains(i.Issuer, "/.well-known/"):
 		errs.add("issuer: remove /.well-known/openid-configuration from the URL")
@@ -87,9 +88,10 @@ func (i Issuer) validSignIn(plain bool) (errs faults) {
 	return errs
 }
 
-// admit is the setting require, for bearer tokens.
+// admit returns a function that applies the require setting to the claims of a bearer token, or nil if the setting is
+// empty.
 func (i Issuer) admit() func(claims []byte) error {
-	required, _ := pairs("require", i.Require) // it is valid
+	required, _ := pairs("require", i.Require) // already validated
 	if len(required) == 0 {
 		return nil
 	}
@@ -107,7 +109,8 @@ func readClientSecret(content []byte) (string, error) {
 	return secret, nil
 }
 
-// clientSecret gives the secret of the client, also after its file was replaced. It is nil where there is none.
+// clientSecret returns a function that yields the current OAuth client secret, which is reloaded when its file changes.
+// It returns nil if no secret is configured.
 func (n *base) clientSecret(at int, conf Issuer) (func() string, error) {
 	if conf.ClientSecretFile == "" {
 		return nil, nil
@@ -124,9 +127,9 @@ func (n *base) clientSecret(at int, conf Issuer) (func() string, error) {
 	return func() string { return *present.Load() }, n.addSource(s)
 }
 
-// startCompany begins to sign people in at the issuers that have a client for this service.
+// startCompany starts single sign-on for the issuers that have a client_id.
 func (n *base) startCompany() error {
-	// Checks are frequent, so their connections are kept.
+	// Session checks are frequent, so reuse connections.
 	direct := &http.Transport{
 		Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 16, IdleConnTimeout: 20 * time.Second,
 		TLSHandshakeTimeout: headerTimeout, MaxResponseHeaderBytes: headerBytesMax,
@@ -141,7 +144,7 @@ func (n *base) startCompany() error {
 		if err != nil {
 			return permanent.Error(err)
 		}
-		required, _ := pairs("require", conf.Require) // both are valid
+		required, _ := pairs("require", conf.Require) // both were already validated
 		parameters, _ := pairs("parameters", conf.Parameters)
 		every := checkEveryDefault
 		if conf.Issuer == oidc.Apple {
@@ -165,7 +168,7 @@ func (n *base) startCompany() error {
 	return nil
 }
 
-// validPasswords keeps a cluster from having no way in.
+// validPasswords rejects a configuration that leaves no way to sign in.
 func (a Auth) validPasswords() error {
 	if !a.Passwords && !slices.ContainsFunc(a.Issuers, Issuer.signsIn) {
 		return errors.New("auth.passwords: disabling passwords leaves no way to sign in: " +
@@ -174,7 +177,7 @@ func (a Auth) validPasswords() error {
 	return nil
 }
 
-// registration is closed where there are no passwords to register with.
+// registration returns the effective registration mode, which is closed if passwords are disabled.
 func (a Auth) registration() string {
 	if !a.Passwords {
 		return account.Closed

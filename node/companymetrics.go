@@ -2,7 +2,7 @@ package node
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// companyEvents counts what happens with identity providers.
+// companyEvents registers the counter of single sign-on events, and returns a function that increments it.
 func (m meters) companyEvents() func(provider, event string) {
 	all := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "chatnode_company_events_total",

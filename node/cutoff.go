@@ -14,10 +14,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Timing of a front-end that reaches no node.
+// Timing for a front-end that cannot reach any node.
 const (
-	cutOffAfter    = 10 * time.Second // as long as a request waits, so that a restart of the only node goes unnoticed
-	cutOffLooks    = 10               // in that time
+	cutOffAfter    = 10 * time.Second // equals the request timeout, so a quick restart of the only node goes unnoticed
+	cutOffLooks    = 10               // number of checks within cutOffAfter
 	cutOffLogEvery = time.Minute
 )
 
@@ -26,8 +26,8 @@ var errCutOff = &chat.Error{
 	Msg: "this front-end cannot reach any cluster node, so the request had no effect: try another address or retry later",
 }
 
-// watchNodes tells operators and clients when the front-end has lost all nodes. Its clients would else wait in
-// silence while other front-ends may serve.
+// watchNodes logs an error and disconnects all clients when the front-end cannot reach any node. The clients can then
+// try another front-end instead of waiting.
 func (f *Frontend) watchNodes(ctx context.Context) {
 	after := cmp.Or(f.how.patience, cutOffAfter)
 	reached, logged := mono.Now(), int64(0)
@@ -52,7 +52,7 @@ func (f *Frontend) watchNodes(ctx context.Context) {
 	}
 }
 
-// verifySocket lets nobody in while the process is cut off.
+// verifySocket verifies the token of a WebSocket client. It rejects all clients while no node is reachable.
 func (n *base) verifySocket(token string) (auth.Principal, error) {
 	if err := n.router.Unreachable(); err != nil {
 		return auth.Principal{}, err
@@ -60,7 +60,7 @@ func (n *base) verifySocket(token string) (auth.Principal, error) {
 	return n.verifier.Verify(token)
 }
 
-// startHerald begins to remember the front-ends, and to call those that do not know where this node is.
+// startHerald starts the announcer that records the front-ends and notifies them when this node's address changes.
 func (n *Node) startHerald() {
 	h := &frontends.AddressAnnouncer{
 		Dir: n.dir.Path(), Fronts: n.fronts, Every: cmp.Or(n.how.patience, frontends.Every), Logger: n.log,
@@ -71,7 +71,7 @@ func (n *Node) startHerald() {
 	n.background("herald", h.Run)
 }
 
-// serveMoved hears a [frontends.AddressAnnouncer].
+// serveMoved handles an address announcement from a [frontends.AddressAnnouncer].
 func (f *Frontend) serveMoved(w http.ResponseWriter, r *http.Request) {
 	var m frontends.Moved
 	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, frontends.ReportBytesMax)).Decode(&m)
@@ -80,7 +80,7 @@ func (f *Frontend) serveMoved(w http.ResponseWriter, r *http.Request) {
 		p.RequestID = w.Header().Get("X-Request-Id")
 		p.SetHeaders(w.Header().Set)
 		w.WriteHeader(p.Status)
-		_, _ = w.Write(wire.AppendProblem(nil, &p)) // fails only when the caller is gone
+		_, _ = w.Write(wire.AppendProblem(nil, &p)) // fails only when the caller has disconnected
 		return
 	}
 	f.attached.AskAlso(m.Peer)

@@ -18,10 +18,10 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A damaged table costs one replica, which the agent replaces while the node runs. The log and the
-// other files belong to all groups: damage there is repaired by a start, see [Node.discardStores].
+// A corrupt table affects one replica, which the agent replaces while the node runs. The Raft log and the other files
+// are shared by all groups, so their corruption is repaired at the next start. See [Node.discardStores].
 
-const scrubFirst = time.Minute // after a start, at the latest
+const scrubFirst = time.Minute // maximum delay before the first scrub after a start
 
 func (n *Node) scrub(ctx context.Context) {
 	every := n.cfg.Storage.ScrubEvery
@@ -30,7 +30,8 @@ func (n *Node) scrub(ctx context.Context) {
 	}
 }
 
-// watchDamage wakes the agent when the state has found damage, which it may do before there is one.
+// watchDamage wakes the agent when the state store finds corruption. It uses a channel because that can happen before
+// the agent exists.
 func (n *Node) watchDamage(ctx context.Context) {
 	for {
 		select {
@@ -49,7 +50,8 @@ func (n *Node) damageFound() {
 	}
 }
 
-// answer answers a read. One that meets damage goes to the next leader, if there can be one.
+// answer serves a read from a local replica. If the replica is corrupt and can be replaced, it returns a retryable
+// error so that the read goes to the next leader.
 func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error) {
 	if err := serves(r, n.router.Map(), g, req); err != nil {
 		return dst, err
@@ -67,10 +69,10 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 
 const restartAdvice = "restart the node to rebuild its data from the other nodes"
 
-// fatal ends the process. After damage it says whether starting again repairs it.
+// fatal reports an unrecoverable error. For corruption, it adds advice on whether a restart will repair it.
 func (n *Node) fatal(err error) {
 	if errors.Is(err, store.ErrCorrupt) {
-		m, _ := datadir.ReadMap(n.cfg.DataDir) // without a map no other copy is known
+		m, _ := datadir.ReadMap(n.cfg.DataDir) // without a map, no other replica is known
 		if membership.Replaceable(m, n.self) && !permanent.Marked(err) {
 			n.noteDamage(err)
 			err = permanent.Transient(damageError(err, restartAdvice))
@@ -81,7 +83,8 @@ func (n *Node) fatal(err error) {
 	n.base.fatal(err)
 }
 
-// noteDamage has the next start repair what a running node has found. A start repairs what it finds itself.
+// noteDamage records corruption that a running node found, so that the next start repairs it. Corruption found during
+// startup is repaired by that same start.
 func (n *Node) noteDamage(cause error) {
 	if !n.ready.Load() {
 		return
@@ -91,14 +94,14 @@ func (n *Node) noteDamage(cause error) {
 	}
 }
 
-// damageError says in one line what is damaged and what to do.
+// damageError returns a one-line error with the location of the corruption and the given advice.
 func damageError(cause error, advice string) error {
 	place := store.DamagedPlace(cause)
 	return chat.Plain("run", chat.Corrupt, fmt.Sprintf("stored data is corrupt (%s): %s", place, advice), store.Corrupt(place, nil))
 }
 
-// discardStores gives up all replicas of a node that does not run, provided that every group has
-// let it go. Otherwise the directory stays as it is.
+// discardStores deletes all replicas of a stopped node, after every Raft group has removed the node. If a group cannot
+// remove it, the data directory is left unchanged.
 func (n *Node) discardStores(ctx context.Context, damage error) error {
 	dir, err := store.OpenDamagedDir(n.cfg.DataDir)
 	if err != nil {

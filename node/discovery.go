@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// whoTakesClients gives the front-ends, and the store nodes where there is none.
+// whoTakesClients wraps listed so that it returns the available store nodes if no front-end accepts clients.
 func (n *base) whoTakesClients(listed func(context.Context) []frontends.Frontend) func(context.Context) []frontends.Frontend {
 	return func(ctx context.Context) []frontends.Frontend {
 		all := listed(ctx)
@@ -34,7 +34,7 @@ func (n *base) whoTakesClients(listed func(context.Context) []frontends.Frontend
 	}
 }
 
-// storeNodes gives the sockets of all nodes in the map, running or not.
+// storeNodes returns the WebSocket URLs of all nodes in the placement map, whether or not they are running.
 func (n *base) storeNodes() (all []frontends.Frontend) {
 	if m := n.view.Map(); m != nil {
 		for _, s := range m.Nodes {
@@ -44,12 +44,14 @@ func (n *base) storeNodes() (all []frontends.Frontend) {
 	return all
 }
 
-// socketOf is the URL of a socket. Where TLS ends in front of this process, only the port tells.
+// socketOf returns the WebSocket URL for a client address. Port 443 implies TLS, because a proxy may terminate TLS in
+// front of this process.
 func (n *base) socketOf(client string) string {
 	return Addresses{Client: client, TLS: n.addrs.TLS || strings.HasSuffix(client, ":443")}.SocketURL() + "/v1/ws"
 }
 
-// reports tells the store nodes of this front-end, and at once when it begins to drain.
+// reports sends this front-end's status to the store nodes periodically, and immediately when [Frontend.report] is
+// called.
 func (f *Frontend) reports(ctx context.Context) {
 	var cpu frontends.Processors
 	tick := time.NewTicker(frontends.Every)
@@ -71,22 +73,22 @@ func (f *Frontend) reports(ctx context.Context) {
 	}
 }
 
-// report has it done now.
+// report triggers an immediate status report.
 func (f *Frontend) report() {
 	select {
 	case f.reported <- struct{}{}:
-	default: // it is about to
+	default: // a report is already pending
 	}
 }
 
-// others is what a store node has told of all front-ends.
+// others caches the list of front-ends obtained from a store node.
 type others struct {
-	mu   sync.Mutex // guards what follows; held while a node is asked
+	mu   sync.Mutex // guards the fields below; held while a node is queried
 	list []frontends.Frontend
-	at   int64 // as mono.Now; 0 for never
+	at   int64 // time of the last query, from mono.Now; 0 if never
 }
 
-// frontends asks a store node which front-ends there are, not more often than they report.
+// frontends returns the list of front-ends. It queries a store node at most once per reporting interval.
 func (f *Frontend) frontends(ctx context.Context) []frontends.Frontend {
 	f.others.mu.Lock()
 	defer f.others.mu.Unlock()

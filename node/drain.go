@@ -9,36 +9,38 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// How clients leave.
+// Timing of a drain.
 const (
-	drainSpread = 2 * time.Second // long polls come back over this time
-	drainRest   = 2 * time.Second // of a graceful stop, for what follows the clients
+	drainSpread = 2 * time.Second // pending long polls are completed over this period
+	drainRest   = 2 * time.Second // part of a graceful shutdown reserved for stopping other components
 )
 
-// drained is a drain that an operator has asked for.
+// drained is the state of a drain that an operator requested.
 type drained struct {
 	mu     sync.Mutex // guards cancel
-	cancel func()     // nil for none
+	cancel func()     // nil if no drain is running
 }
 
-// Drain sends the clients to others, each at a moment of its own within over, and serves it until
-// then; 0 stands for as long as [Drain.PerSecond] gives them. No new ones are taken until [Resume].
+// Drain redirects the clients to other servers, spread over the given duration, and serves each client until its turn.
+// If over is 0, the duration follows from [Drain.PerSecond]. New clients are rejected until [Resume].
 func (n *base) Drain(over time.Duration) {
 	n.draining.Store(true)
 	n.front.drain(over)
 	n.log.Info("draining: redirecting clients to other servers", "connections", n.front.ws.Len(), "over_ms", n.front.time(over).Milliseconds())
 }
 
-// Drain also gives the leaderships away, and wins no other from the placement loop.
+// Drain redirects the clients, and also transfers the leadership of all Raft groups to other nodes. The placement loop
+// assigns no leadership to a draining node.
 func (n *Node) Drain(over time.Duration) {
 	n.base.Drain(over)
 	select {
 	case n.drains <- struct{}{}:
-	default: // it is about to look
+	default: // a signal is already pending
 	}
 }
 
-// giveLeadershipsAway does that while the node drains: an election may bring one back.
+// giveLeadershipsAway keeps transferring leadership while the node is draining, because an election can make it a
+// leader again.
 func (n *Node) giveLeadershipsAway(ctx context.Context) {
 	for {
 		select {
@@ -55,14 +57,14 @@ func (n *Node) giveLeadershipsAway(ctx context.Context) {
 	}
 }
 
-// Resume takes clients again.
+// Resume cancels a drain and accepts clients again.
 func (n *base) Resume() {
 	n.front.resume()
 	n.draining.Store(false)
 	n.log.Info("drain canceled: accepting clients again")
 }
 
-// time is how long the clients have when nothing else is asked for.
+// time returns the duration of a drain: over if it is set, and otherwise the time needed at the configured rate.
 func (f *clientServer) time(over time.Duration) time.Duration {
 	if over > 0 {
 		return over
@@ -93,7 +95,7 @@ func (f *clientServer) resume() {
 	f.http.SetKeepAlivesEnabled(true)
 }
 
-// end gives up what is under way; mu is held.
+// end cancels the running drain, if any. The caller must hold mu.
 func (d *drained) end() {
 	if d.cancel != nil {
 		d.cancel()
@@ -101,16 +103,15 @@ func (d *drained) end() {
 	}
 }
 
-// refuse makes clients go elsewhere from now on: no socket is opened, keep-alive connections end
-// with their next answer, and long polls are answered, since their end is what a stop would wait
-// for.
+// refuse makes clients use other servers. It rejects new WebSockets, closes keep-alive connections after their next
+// response, and completes long polls, which would otherwise delay a shutdown.
 func (f *clientServer) refuse() {
 	f.ws.Refuse(true)
 	f.http.SetKeepAlivesEnabled(false)
 	f.api.Drain(drainSpread)
 }
 
-// stop lets requests end, and sends the sockets away.
+// stop waits for running requests and redirects the WebSocket clients.
 func (f *clientServer) stop(ctx context.Context) error {
 	f.refuse()
 	f.drained.mu.Lock()

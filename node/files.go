@@ -29,7 +29,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Files says how uploaded files are kept.
+// Files configures the storage of attachments.
 type Files struct {
 	Dir       string        `json:"dir" help:"directory for attachments (default: files in the data directory)"`
 	MaxBytes  int64         `json:"max_bytes" help:"maximum size of an attachment in bytes"`
@@ -55,17 +55,17 @@ func (f Files) validate() error {
 	return errors.Join(errs...)
 }
 
-// uploads are the parts that have to do with files. A front-end has neither directory nor keeper.
+// uploads holds the components that handle attachments. On a front-end, dir and keeper are nil.
 type uploads struct {
 	dir     *files.Dir
 	keeper  *reconcile.Keeper
-	port    net.Listener // the files' share of the peer port
+	port    net.Listener // peer port connections that use the file protocol
 	client  *fileport.Client
 	service *gateway.Service
 	bucket  *offload.Store // nil without files.s3
 }
 
-// openFiles opens the directory, before any replica runs.
+// openFiles opens the attachment directory. Call it before any replica starts.
 func (n *Node) openFiles() (err error) {
 	root := cmp.Or(n.cfg.Files.Dir, filepath.Join(n.dir.Path(), "files"))
 	if n.cfg.Files.Dir != "" {
@@ -76,7 +76,7 @@ func (n *Node) openFiles() (err error) {
 	disk := cmp.Or(n.cfg.Files.Dir, n.dir.Path())
 	n.uploads.dir, err = files.Open(root, files.Options{UserBytes: n.cfg.Files.UserBytes, Room: func() (int64, error) {
 		free, err := n.free(disk)
-		return int64(free) - n.cfg.Storage.ReserveBytes*5/4, err // texts should not be refused because of files
+		return int64(free) - n.cfg.Storage.ReserveBytes*5/4, err // leave a margin, so that attachments never cause messages to be rejected
 	}})
 	if err != nil {
 		return err
@@ -97,7 +97,7 @@ func (n *Node) openFiles() (err error) {
 	return nil
 }
 
-// claimFilesDir keeps two nodes out of one directory: each would delete the files that its own rows do not name.
+// claimFilesDir prevents two nodes from sharing an attachment directory, in which each would delete the other's files.
 func claimFilesDir(root, owner string) error {
 	path := filepath.Join(root, "OWNER")
 	switch was, err := os.ReadFile(path); {
@@ -110,7 +110,7 @@ func claimFilesDir(root, owner string) error {
 	}
 }
 
-// holds reports whether the node has a replica of a group, or should have one.
+// holds reports whether the node has, or should have, a replica of the Raft group.
 func (n *Node) holds(g shard.GroupID) bool {
 	if n.agent.Placed(g, n.self) {
 		return true
@@ -119,7 +119,7 @@ func (n *Node) holds(g shard.GroupID) bool {
 	return held || err != nil
 }
 
-// catchUp returns when the local replica has applied all that its group had committed before the call.
+// catchUp waits until the local replica has applied everything that its Raft group committed before the call.
 func (n *Node) catchUp(ctx context.Context, g shard.GroupID) (err error) {
 	var index uint64
 	switch leader, known := n.host.Leader(g); {
@@ -136,10 +136,11 @@ func (n *Node) catchUp(ctx context.Context, g shard.GroupID) (err error) {
 	return n.host.WaitApplied(ctx, g, index)
 }
 
-// fatesWait is how long a group has to say what has become of files. Those who ask have other groups to look after.
+// fatesWait is the timeout for querying the status of attachments. It is short because the callers have other Raft
+// groups to process.
 const fatesWait = 2 * time.Second
 
-// fileFates asks the leader of a group what has become of files.
+// fileFates queries the leader of a Raft group for the current status of the given attachments.
 func (n *Node) fileFates(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) {
 	ctx, cancel := context.WithTimeout(ctx, fatesWait)
 	defer cancel()
@@ -155,7 +156,7 @@ func (n *Node) fileFates(ctx context.Context, g shard.GroupID, keys []rows.FileK
 	return q.Decode(parts[0].Answer)
 }
 
-// connectFiles opens the way to the files of other nodes.
+// connectFiles sets up access to the attachments on other nodes and in the S3 bucket.
 func (n *base) connectFiles(id peer.Identity) error {
 	large, err := n.openBucket()
 	if err != nil {
@@ -176,7 +177,8 @@ func (n *base) connectFiles(id peer.Identity) error {
 	return nil
 }
 
-// fileReplicas returns the directories of a group's replicas: the own one, then those of nodes that are reached, then the rest.
+// fileReplicas returns the attachment directories of a Raft group's replicas: the local one first, then reachable
+// nodes, then the rest.
 func (n *base) fileReplicas(g shard.GroupID) []quorum.Replica {
 	var own, up, down []quorum.Replica
 	if row, ok := n.view.Map().Group(g); ok {
@@ -194,8 +196,9 @@ func (n *base) fileReplicas(g shard.GroupID) []quorum.Replica {
 	return slices.Concat(own, up, down)
 }
 
-// otherDirs returns the directories of the nodes without a replica of a group. Those that slots are moving from come first, and
-// count even while they are not reached: their files are not lost. Of the rest, those that are reached follow.
+// otherDirs returns the attachment directories of nodes that have no replica of g. The source nodes of a slot move come
+// first, and are included even if unreachable, so that their files are not considered lost. Other nodes are included
+// only if reachable.
 func (n *base) otherDirs(g shard.GroupID) []quorum.Replica {
 	m := n.view.Map()
 	row, ok := m.Group(g)
@@ -218,7 +221,8 @@ func (n *base) otherDirs(g shard.GroupID) []quorum.Replica {
 	return append(from, rest...)
 }
 
-// serveFiles gives other processes the directory, and keeps it in step with the replicas.
+// serveFiles serves the attachment directory to other processes, and starts the jobs that keep it consistent with the
+// replicas.
 func (n *Node) serveFiles(peers *peer.Server) {
 	server := &fileport.Server{Dir: n.uploads.dir, Admit: peers.AdmitFiles, Logger: n.log}
 	n.background("file port", func(ctx context.Context) {
@@ -241,7 +245,7 @@ func (n *base) filesAPI() *api.Files {
 	return &api.Files{Service: n.uploads.service, Cluster: n.cluster, Secret: n.Secret}
 }
 
-// fileStatus adds to the status of a replica what there is to say of its files.
+// fileStatus adds attachment statistics to the status of a replica.
 func (n *Node) fileStatus(s *shard.GroupStatus) {
 	if s.Group == shard.Meta {
 		return

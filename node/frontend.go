@@ -22,19 +22,19 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Frontend serves clients of a cluster that it is no member of. It keeps nothing that anybody
-// would miss: what clients write and read is with the store nodes.
+// Frontend is a stateless gateway that serves clients and forwards their requests to the store nodes. It stores no user
+// data and has no replicas.
 type Frontend struct {
 	base
 	attached *membership.Attached
-	reported chan struct{} // the store nodes have to hear something new
+	reported chan struct{} // triggers an immediate status report to the store nodes
 	others   others
 }
 
-// NewFrontend starts a front-end of the cluster of [Options.Peers] and returns when it serves. A
-// start that fails leaves nothing running.
+// NewFrontend starts a front-end for the cluster at [Options.Peers], and returns once it is serving. If it fails,
+// nothing is left running.
 func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Frontend, error) {
-	if cfg.NodeID == "" || cfg.NodeID == AutoID { // several may run on one machine, beside a node
+	if cfg.NodeID == "" || cfg.NodeID == AutoID { // use a random ID, because several processes may share a host
 		cfg.NodeID = "frontend-" + datadir.RandomHex(4)
 	}
 	if err := cfg.ValidateFrontend(); err != nil {
@@ -48,7 +48,7 @@ func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger)
 	return f, nil
 }
 
-// start is the order in which the parts come to life, as in a [Node].
+// start starts the components in dependency order, like the start of a [Node].
 func (f *Frontend) start(ctx context.Context) error {
 	secret, err := f.cfg.Auth.secret()
 	if err == nil && secret == "" {
@@ -123,7 +123,7 @@ func (f *Frontend) openDir() (err error) {
 	return nil
 }
 
-// attach finds the cluster, and makes the way to its logs.
+// attach connects to the cluster and sets up request routing.
 func (f *Frontend) attach(ctx context.Context) (err error) {
 	id := peer.Identity{
 		Self: f.self, Wire: uint32(fsm.LevelMax), Frontend: true, Prover: f.prover,
@@ -137,12 +137,12 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 		return err
 	}
 	f.view, f.cluster = f.attached, f.attached.Map().Cluster
-	f.useSchemes() // tokens of accounts name the cluster
+	f.useSchemes() // account tokens contain the cluster ID, which is known only now
 
 	if err := f.connectPeers(peer.FrontendConfig(), id, f.attached, noReplicas{}, answerRead(nil, nil)); err != nil {
 		return err
 	}
-	f.startFollows(fanout.NewMoves(nil)) // nothing moves here
+	f.startFollows(fanout.NewMoves(nil)) // a front-end has no local replicas to report changes
 	f.startPresence()
 	f.attached.Connect(f.router, f.pool)
 	f.background("map", f.attached.Run)
@@ -150,7 +150,7 @@ func (f *Frontend) attach(ctx context.Context) (err error) {
 	return nil
 }
 
-// Stop ends the front-end gracefully: its clients go to others.
+// Stop shuts the front-end down gracefully, and redirects its clients to other servers.
 func (f *Frontend) Stop(ctx context.Context) error {
 	f.stopping.Store(true)
 	f.report()
@@ -160,19 +160,19 @@ func (f *Frontend) Stop(ctx context.Context) error {
 	return f.stopParts(ctx)
 }
 
-// Drain also tells the store nodes, at once.
+// Drain redirects the clients to other servers, and immediately reports the drain to the store nodes.
 func (f *Frontend) Drain(over time.Duration) {
 	f.base.Drain(over)
 	f.report()
 }
 
-// Resume takes clients again.
+// Resume cancels a drain and accepts clients again.
 func (f *Frontend) Resume() {
 	f.base.Resume()
 	f.report()
 }
 
-// noReplicas is the host of a process without replicas.
+// noReplicas implements [router.Local] for a process without replicas, by redirecting every request.
 type noReplicas struct{}
 
 var _ router.Local = noReplicas{}

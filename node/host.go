@@ -7,22 +7,22 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// What lets one configuration serve on every machine.
+// Placeholders that let all machines share one configuration.
 const (
-	AutoID          = "auto"   // as node_id: the host's name and some digits, new for each data directory
-	hostPlaceholder = "{host}" // in an address: the host's name
+	AutoID          = "auto"   // as node_id: the host name plus a random suffix for each data directory
+	hostPlaceholder = "{host}" // in an address: replaced with the host name
 )
 
-// hostName is the name of this machine without its domain.
+// hostName returns the name of this machine without its domain, or "node1" if that is not a valid node ID.
 func hostName() string {
-	full, _ := os.Hostname() // one without a name is like one with a name that will not do
+	full, _ := os.Hostname() // an error is handled like an invalid name
 	if host, _, _ := strings.Cut(full, "."); shard.ValidNodeID(shard.NodeID(host)) {
 		return host
 	}
 	return "node1"
 }
 
-// OnThisHost puts the name of this machine into the addresses that ask for it.
+// OnThisHost replaces {host} in the listen and advertise addresses with this machine's host name.
 func (c *Config) OnThisHost() {
 	for _, addr := range []*string{&c.Listen.Client, &c.Listen.Peer, &c.Advertise.Client, &c.Advertise.Peer} {
 		*addr = strings.ReplaceAll(*addr, hostPlaceholder, hostName())

@@ -13,50 +13,50 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// Issuer is an identity provider whose tokens are taken. With neither a URL nor keys its
-// discovery document says where its keys are.
+// Issuer configures an external identity provider whose tokens are accepted. If neither JWKSURL nor Keys is set, the
+// signing keys are found through OpenID Connect discovery.
 type Issuer struct {
-	Issuer    string      `json:"issuer"`     // as its tokens name it
-	Audience  []string    `json:"audience"`   // tokens must name one of them
-	UserClaim string      `json:"user_claim"` // "" for sub
-	Prefix    string      `json:"prefix"`     // of the names of its users
+	Issuer    string      `json:"issuer"`     // the iss claim of its tokens
+	Audience  []string    `json:"audience"`   // the aud claim must contain one of these
+	UserClaim string      `json:"user_claim"` // the claim with the user ID; "" means sub
+	Prefix    string      `json:"prefix"`     // prepended to the IDs of its users
 	JWKSURL   string      `json:"jwks_url"`
 	Keys      []IssuerKey `json:"keys"`
-	Require   []string    `json:"require"` // CLAIM=VALUE; of several values for a claim one is enough
+	Require   []string    `json:"require"` // required claims as CLAIM=VALUE; values of one claim are alternatives
 
-	// With a client people sign in by a button.
+	// Setting ClientID enables single sign-on with this issuer.
 	ClientID         string        `json:"client_id"`
 	ClientSecretFile string        `json:"client_secret_file"`
-	Name             string        `json:"name"`       // on the button
-	PublicURL        string        `json:"public_url"` // where people open the page; "" for the host of each request
+	Name             string        `json:"name"`       // provider name on the sign-in button
+	PublicURL        string        `json:"public_url"` // URL of the web client; "" uses each request's host
 	Scopes           []string      `json:"scopes"`
 	Parameters       []string      `json:"parameters"` // NAME=VALUE, added to the authorization request
 	GroupsClaim      string        `json:"groups_claim"`
 	AdminGroups      []string      `json:"admin_groups"`
 	CheckEvery       time.Duration `json:"check_every"`
 
-	SCIMTokenFile string `json:"scim_token_file"` // with the tokens by which it pushes people
-	SCIMID        string `json:"scim_id"`         // the attribute that has the value of the user claim; "" for the usual one
+	SCIMTokenFile string `json:"scim_token_file"` // file with the bearer tokens for SCIM provisioning
+	SCIMID        string `json:"scim_id"`         // the SCIM attribute that matches UserClaim; "" selects a default
 }
 
-// String names the issuer in lists of settings.
+// String returns the issuer URL, for lists of settings.
 func (i Issuer) String() string { return i.Issuer }
 
-// IssuerKey is a key that an issuer signs with.
+// IssuerKey is a key that verifies an issuer's tokens.
 type IssuerKey struct {
 	File      string `json:"file"`
 	Algorithm string `json:"algorithm"`
-	ID        string `json:"id"` // "" when tokens need not name it
+	ID        string `json:"id"` // the key ID (kid); "" if tokens need not specify one
 }
 
-// Bounds of the configuration of issuers.
+// Limits on the issuer configuration.
 const (
 	issuersMax    = 16
 	issuerKeysMax = 16
 )
 
-// prefixForm makes sure that no two issuers can name the same user: a prefix ends with its
-// first colon.
+// prefixForm allows a colon only at the end of a prefix, so that no prefix starts with another and two issuers cannot
+// produce the same user ID.
 var prefixForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,15}:$`)
 
 func (c Config) validIssuers() error {
@@ -129,7 +129,7 @@ func (i Issuer) validKeys(plain bool) error {
 	return nil
 }
 
-// readKeys reads the keys of an issuer from the contents of their files.
+// readKeys parses the issuer's keys from the contents of their files.
 func (i Issuer) readKeys(contents [][]byte) (auth.KeySet, error) {
 	var set auth.KeySet
 	for n, k := range i.Keys {
@@ -149,7 +149,7 @@ func (i Issuer) keyFiles() (files []string) {
 	return files
 }
 
-// openIssuers begins to take the tokens of other issuers.
+// openIssuers sets up token verification for the external identity providers.
 func (n *base) openIssuers() error {
 	n.issuers = make([]*auth.Issuer, len(n.cfg.Auth.Issuers))
 	for at, conf := range n.cfg.Auth.Issuers {

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/ratelimit"
 )
 
-// rates are the limits of users and addresses while the process runs.
+// rates holds the process's rate limiters for users and IP addresses.
 type rates struct {
 	upgrades, writes, badTokens *ratelimit.Rate
 	proxies                     ratelimit.Proxies
@@ -25,7 +25,7 @@ func (c Config) rates() (r rates, err error) {
 	return r, nil
 }
 
-// behind gives each request the address that it comes from, when it comes through proxies.
+// behind wraps next so that a request from a trusted proxy carries the client's real address.
 func (r *rates) behind(next http.Handler) http.Handler {
 	if len(r.proxies) == 0 {
 		return next

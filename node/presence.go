@@ -17,14 +17,13 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Presence says how others see who is connected.
+// Presence configures how users' online status is determined.
 type Presence struct {
 	Profile string `json:"profile" help:"how quickly unresponsive clients are shown as offline: standard (60s) or fast (30s)"`
 	Default string `json:"default" help:"initial presence status of a new connection: online or invisible"`
 }
 
-// presenceProfile is how often connections are asked whether they live, and after which silence
-// somebody is offline.
+// presenceProfile holds the interval between pings, and the time without a response after which a user is offline.
 type presenceProfile struct{ ping, limit time.Duration }
 
 func presenceProfiles() map[string]presenceProfile {
@@ -50,14 +49,14 @@ func (p Presence) state() presence.State {
 	return s
 }
 
-const presenceUsersMax = 1_000_000 // in the table of a group
+const presenceUsersMax = 1_000_000 // per Raft group
 
 func (n *base) presenceConfig() presence.Config {
 	p := n.cfg.Presence
 	return presence.Config{Limit: presenceProfiles()[p.Profile].limit, UsersMax: presenceUsersMax, Begin: p.state(), Now: mono.Now}
 }
 
-// startPresence starts the side of presence where clients are connected.
+// startPresence starts the presence tracker for the clients connected to this process.
 func (n *base) startPresence() {
 	n.typing = func(c chat.ConvID, u chat.UserID) {
 		if node, ok := n.router.LeaderOf(c); ok {
@@ -67,14 +66,14 @@ func (n *base) startPresence() {
 	n.present = presence.NewFront(n.presenceConfig(), presence.FrontDeps{
 		GroupOf: func(u chat.UserID) (shard.GroupID, error) { return n.router.GroupOf(string(u)) },
 		Leader:  n.router.GroupLeader,
-		Heard:   func(c chat.ConvID) uint64 { return n.hub.Heard(c) }, // it is there before any client
+		Heard:   func(c chat.ConvID) uint64 { return n.hub.Heard(c) }, // the hub is created before any client connects
 	})
 	n.background("presence of clients", n.present.Run)
 	n.onStop("presence of new leaders", n.router.Watch(n.present.LeadersChanged))
 	n.followSlots("presence of moved users", n.present.Regroup)
 }
 
-// openPresence starts the tables of the groups that this node leads, too.
+// openPresence starts the presence tracker, and the presence tables of the Raft groups that this node leads.
 func (n *Node) openPresence() {
 	n.homes = presence.NewHomes(n.presenceConfig(), presence.HomesDeps{
 		Leads: n.host.IsLeader, Facts: n.presenceFacts, Save: n.saveSeen, Arrived: n.arrivals.of,
@@ -92,7 +91,7 @@ func (n *Node) openPresence() {
 	n.background("presence on this node", func(ctx context.Context) { presence.Link(ctx, n.self, n.present, n.homes) })
 }
 
-// tellTyping tells who has a conversation open, which is led here, that a user writes there.
+// tellTyping delivers a typing indicator to the subscribers of a conversation that this node leads.
 func (n *Node) tellTyping(c chat.ConvID, u chat.UserID) {
 	g, err := n.router.GroupOf(string(c))
 	if err != nil || !n.bus.Listens(c) {
@@ -108,14 +107,14 @@ func (n *Node) tellTyping(c chat.ConvID, u chat.UserID) {
 	}
 }
 
-// presenceFacts reads what is stored of a user whose group is led here.
+// presenceFacts reads the stored visibility setting and last-seen time of a user whose Raft group this node leads.
 func (n *Node) presenceFacts(g shard.GroupID, u chat.UserID) (presence.Facts, error) {
 	v, err := n.host.View(g)
 	if err != nil {
 		return presence.Facts{}, err
 	}
 	defer v.Close()                                  //nolint:errcheck // a view holds nothing that could be lost
-	if !v.Holding().Shows(shard.SlotOf(string(u))) { // without his rows he would seem to hide from nobody
+	if !v.Holding().Shows(shard.SlotOf(string(u))) { // without the user's rows, their privacy setting would be ignored
 		return presence.Facts{}, fsm.ErrMoved()
 	}
 	setting, err := user.ReadSetting(v, uint32(g), u, presence.Setting)
@@ -123,14 +122,14 @@ func (n *Node) presenceFacts(g shard.GroupID, u chat.UserID) (presence.Facts, er
 		return presence.Facts{}, err
 	}
 	var name string
-	_ = json.Unmarshal(setting, &name) // what is no text was set by a version that did not know it
+	_ = json.Unmarshal(setting, &name) // ignore a non-string value, which an older version could store
 	reach, _ := presence.ParseReach(name)
 	seen, err := user.ReadSeen(v, uint32(g), u)
 	return presence.Facts{Reach: reach, Seen: seen}, err
 }
 
-// saveSeen writes when users were online last to the log of their group. What the
-// log does not take is written when they go the next time.
+// saveSeen writes last-seen times to the users' Raft group. A failed write is not retried: the time is saved when the
+// user next goes offline.
 func (n *Node) saveSeen(g shard.GroupID, seen map[chat.UserID]uint64) {
 	if n.level() < fsm.Level2 {
 		return

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// Previews says whether and where this node reads web pages for the previews of links.
+// Previews configures the fetching of web pages for link previews.
 type Previews struct {
 	Enabled   bool     `json:"enabled" help:"fetch linked web pages to generate link previews"`
 	PerMinute int      `json:"per_minute" help:"rate limit for link previews, per user and minute on this node"`

@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// Private says whether users may begin conversations that the service cannot read.
+// Private configures end-to-end encrypted conversations.
 type Private struct {
 	Allow  string `json:"allow" help:"allow end-to-end encrypted conversations (not independently reviewed): no, yes or always"`
 	Member string `json:"member" help:"user who must be a member of every new end-to-end encrypted conversation, such as an archive bot"`

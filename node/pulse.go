@@ -2,9 +2,9 @@ package node
 
 import "github.com/chatnode/chatnode/shard"
 
-// Pulse gives a function for a watchdog. It reports false when entries have waited for the disk since its last
-// call and none of them has got there, and it does not return while a lock of the logs is stuck. A node
-// without a quorum or with a full disk has a pulse: a restart would not help it.
+// Pulse returns a health check for a watchdog. The check returns false if log entries were waiting for the disk at the
+// previous call and none has been synced since. It blocks if a lock of the Raft logs is stuck. A node without a quorum
+// or with a full disk passes, because a restart would not help.
 func (n *Node) Pulse() func() bool {
 	var last unsynced
 	return func() bool {
@@ -19,7 +19,7 @@ func (n *Node) Pulse() func() bool {
 	}
 }
 
-// unsynced has the durable index of each group whose log has entries that are not on the disk yet.
+// unsynced holds the durable index of each Raft group that has log entries not yet synced to disk.
 type unsynced map[shard.GroupID]uint64
 
 func (u unsynced) stuckSince(before unsynced) bool {

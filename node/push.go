@@ -20,7 +20,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Push says how people are told of messages while they do not look.
+// Push configures push notifications and webhooks.
 type Push struct {
 	Enabled   bool     `json:"enabled" help:"send push notifications to users with unread messages"`
 	Preview   bool     `json:"preview" help:"include the message text in push notifications"`
@@ -31,12 +31,12 @@ type Push struct {
 	APNS      APNS     `json:"apns"`
 }
 
-// FCM says how Google knows who sends notices to apps.
+// FCM holds the credentials for Firebase Cloud Messaging.
 type FCM struct {
 	KeyFile string `json:"key_file" help:"Google service account key file for Firebase Cloud Messaging (FCM)"`
 }
 
-// APNS says the same for Apple.
+// APNS holds the credentials for the Apple Push Notification service.
 type APNS struct {
 	KeyFile string `json:"key_file" help:"Apple key file (.p8) for the Apple Push Notification service (APNs)"`
 	KeyID   string `json:"key_id" help:"key ID of the APNs key"`
@@ -61,7 +61,7 @@ func (p Push) validate() error {
 	return errors.Join(errs...)
 }
 
-// senders are those for whom there are keys.
+// senders returns the push providers for which credentials are configured, including Web Push.
 func (p Push) senders(web *provider.Web) (provider.Senders, error) {
 	all := provider.Senders{push.Web: web}
 	if p.FCM.KeyFile != "" {
@@ -85,7 +85,7 @@ func (p Push) senders(web *provider.Web) (provider.Senders, error) {
 	return all, nil
 }
 
-// readKeyFile reads a key however an editor has saved it.
+// readKeyFile reads a key file in any supported text encoding.
 func readKeyFile(file string) ([]byte, error) {
 	content, err := textfile.ReadFile(file)
 	if err != nil {
@@ -97,15 +97,14 @@ func readKeyFile(file string) ([]byte, error) {
 	return textfile.Plain(content)
 }
 
-// pushKeys are the keys by which push services know this cluster.
+// pushKeys caches the VAPID keys that identify this cluster to Web Push services.
 type pushKeys struct {
-	mu   sync.Mutex // guards what follows
+	mu   sync.Mutex // guards the fields below
 	of   *auth.HS256
 	keys []provider.VAPID
 }
 
-// get derives them from the secret of the tokens, and from those that are accepted besides while it
-// is replaced.
+// get derives the VAPID keys from the token secret, and from the secrets that are accepted during a rotation.
 func (k *pushKeys) get(secret *auth.HS256) []provider.VAPID {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -114,14 +113,14 @@ func (k *pushKeys) get(secret *auth.HS256) []provider.VAPID {
 	}
 	k.of, k.keys = secret, nil
 	for _, seed := range secret.Seeds("web push") {
-		if key, err := provider.NewVAPID(seed); err == nil { // no seed is refused
+		if key, err := provider.NewVAPID(seed); err == nil { // every seed is valid
 			k.keys = append(k.keys, key)
 		}
 	}
 	return k.keys
 }
 
-// pushKey is the public key that browsers subscribe with, "" when nobody is told of anything.
+// pushKey returns the public VAPID key that browsers subscribe with, or "" if push is disabled.
 func (n *base) pushKey() string {
 	if !n.cfg.Push.Enabled {
 		return ""
@@ -129,8 +128,8 @@ func (n *base) pushKey() string {
 	return n.pushKeys.get(n.own.Load())[0].Public()
 }
 
-// startPush tells the users whose groups this node leads, and finds out who is to be told of the
-// conversations that it leads.
+// startPush starts two jobs. One finds the users to notify about conversations that this node leads. The other sends
+// notifications to the users whose Raft group this node leads.
 func (n *Node) startPush() error {
 	if !n.cfg.Push.Enabled {
 		return nil
@@ -147,7 +146,8 @@ func (n *Node) startPush() error {
 		return permanent.Error(err)
 	}
 	senders[push.Hook] = hook
-	// The setting names the cluster, so that a configuration copied from production does not release a rehearsal.
+	// push.resume must contain the new cluster ID, so that a restore test with a copy of the production configuration
+	// sends nothing.
 	if datadir.IsRestored(n.cluster) && n.cfg.Push.Resume != n.cluster {
 		n.log.Warn("push notifications and webhooks are disabled because this cluster was restored; unless this is a restore test, "+
 			"set push.resume to the cluster ID on every node", "cluster", n.cluster)
@@ -166,7 +166,7 @@ func (n *Node) startPush() error {
 	n.news = jobs.NewNews(jobs.NewsDeps{
 		Level: n.level, Led: n.host.Led, View: func(g shard.GroupID) (jobs.NewsView, error) { return n.ledView(g) },
 		GroupOf: func(u chat.UserID) shard.GroupID {
-			g, _ := n.router.GroupOf(string(u)) // a node that leads knows the map
+			g, _ := n.router.GroupOf(string(u)) // a leader always has the placement map
 			return g
 		},
 		Targets: n.countTargets,
@@ -189,7 +189,7 @@ func (n *Node) startPush() error {
 	return nil
 }
 
-// ledView gives a view of a group that this node leads.
+// ledView returns a view of a Raft group, or an error if this node is not its leader.
 func (n *Node) ledView(g shard.GroupID) (jobs.NewsView, error) {
 	if !n.host.IsLeader(g) {
 		return nil, router.MovedTo("")
@@ -197,12 +197,12 @@ func (n *Node) ledView(g shard.GroupID) (jobs.NewsView, error) {
 	return n.host.View(g)
 }
 
-// proposeHere proposes a command to a group that this node leads, and waits for the answer.
+// proposeHere proposes a command to a Raft group that this node leads, and waits for the result.
 func (n *Node) proposeHere(ctx context.Context, g shard.GroupID, c fsm.Command) error {
 	return jobs.Propose(ctx, n.host.Propose, g, c)
 }
 
-// countTargets counts the push targets of all users.
+// countTargets returns the number of push subscriptions of all users.
 func (n *Node) countTargets(ctx context.Context) (sum uint64, err error) {
 	req, err := user.TargetCountQuery{}.Request()
 	if err != nil {

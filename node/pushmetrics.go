@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/service/push"
 )
 
-// notices counts what became of notices, and of requests to hooks.
+// notices registers the counter of push and webhook deliveries, and returns a function that increments it.
 func (m meters) notices() func(kind string, r push.Result) {
 	all := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "chatnode_push_notices_total", Help: "Number of push notification and webhook delivery attempts, by kind and result.",
@@ -17,7 +17,7 @@ func (m meters) notices() func(kind string, r push.Result) {
 	return func(kind string, r push.Result) { all.WithLabelValues(kind, r.String()).Inc() }
 }
 
-// notified registers what is sampled of those who are to be told.
+// notified registers the gauges for pending notifications.
 func (m meters) notified(w *push.Worker) {
 	for _, kind := range []string{push.Web, push.FCM, push.APNS, push.Hook} {
 		labels := prometheus.Labels{"kind": kind}

@@ -12,13 +12,13 @@ const (
 	servicePoll    = 10 * time.Millisecond
 )
 
-// Ready reports whether the node serves: it has known a leader of every group, is
-// not cut off from all, and does not stop.
+// Ready reports whether the process should receive clients: it has finished starting, can reach at least one
+// conversation group, and is neither draining nor stopping.
 func (n *base) Ready() bool {
 	return n.ready.Load() && !n.stopping.Load() && !n.draining.Load() && n.view.Reaches() && n.router.Unreachable() == nil
 }
 
-// Serving is closed when the node is ready for the first time.
+// Serving returns a channel that is closed when the process first becomes ready.
 func (n *base) Serving() <-chan struct{} { return n.serving }
 
 func (n *base) becomeReady() {
@@ -26,15 +26,14 @@ func (n *base) becomeReady() {
 	close(n.serving)
 }
 
-// awaitService waits until this node can serve: it has a map and knows a leader
-// of every group. A cluster without a quorum is no reason to fail: the node goes
-// on, and becomes ready when there is one.
+// awaitService waits until the process has a placement map and knows the Raft leaders. A missing quorum is not an
+// error: after serviceTimeout the start completes, and the process becomes ready later.
 func (n *base) awaitService(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, serviceTimeout)
 	defer cancel()
 	for {
 		select {
-		case err := <-n.failed: // before anybody is told that it is ready
+		case err := <-n.failed: // check first, so that a failed node is never reported as ready
 			return err
 		default:
 		}
@@ -44,7 +43,7 @@ func (n *base) awaitService(ctx context.Context) error {
 			return nil
 		case mono.Sleep(limited, servicePoll):
 		case ctx.Err() != nil:
-			return nil // who started it stops it
+			return nil // the caller stops the process
 		default:
 			n.log.Warn("node is not ready: some Raft groups have no quorum; still waiting",
 				"advice", "start the missing nodes; only if their disks are permanently lost, see chatnode recover --help")
@@ -55,7 +54,7 @@ func (n *base) awaitService(ctx context.Context) error {
 	}
 }
 
-// awaitQuorum goes on waiting while the node runs.
+// awaitQuorum keeps waiting for readiness in the background.
 func (n *base) awaitQuorum(ctx context.Context) {
 	for !n.view.Serves() {
 		if !mono.Sleep(ctx, time.Second) {

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/service/account/scim"
 )
 
-// scimID is the attribute of SCIM that has the value of the issuer's user claim.
+// scimID returns the SCIM attribute that corresponds to the issuer's user claim.
 func (i Issuer) scimID() string {
 	usual := map[string]string{"email": scim.ByEmail, "preferred_username": scim.ByUserName, "upn": scim.ByUserName}
 	return cmp.Or(i.SCIMID, usual[i.UserClaim], scim.ByExternalID)
@@ -29,7 +29,7 @@ func (i Issuer) validSCIM() error {
 	return nil
 }
 
-// scimSource reads the tokens of an issuer that pushes people.
+// scimSource returns the issuer's SCIM provider, and the reloadable source of its bearer tokens.
 func (i Issuer) scimSource(at int) (*scim.Provider, *source) {
 	p := &scim.Provider{Prefix: i.Prefix, IDFrom: i.scimID()}
 	setting := fmt.Sprintf("auth.issuers[%d].scim_token_file", at)
@@ -41,7 +41,7 @@ func (i Issuer) scimSource(at int) (*scim.Provider, *source) {
 	}}
 }
 
-// startableSCIM reports files of tokens that are missing or do not do.
+// startableSCIM returns an error for each SCIM token file that is missing or invalid.
 func (c Config) startableSCIM() (err error) {
 	for at, i := range c.Auth.Issuers {
 		if i.SCIMTokenFile != "" {
@@ -52,7 +52,7 @@ func (c Config) startableSCIM() (err error) {
 	return err
 }
 
-// scimRoute serves the issuers that push people.
+// scimRoute returns the SCIM route for the issuers that have a token file.
 func (n *base) scimRoute() (api.Route, error) {
 	var providers []*scim.Provider
 	for at, i := range n.cfg.Auth.Issuers {
@@ -69,8 +69,8 @@ func (n *base) scimRoute() (api.Route, error) {
 	return api.Route{Methods: methods, Path: scim.Path + "*", Handler: scim.New(n.accounts, providers, n.log)}, nil
 }
 
-// finishRosters completes what a failure has left of the changes that issuers have pushed. It does so for all issuers, since
-// only front-ends may have been given the tokens.
+// finishRosters starts the jobs that complete interrupted SCIM changes. They run for every issuer, because the SCIM
+// tokens may be configured only on front-ends.
 func (n *Node) finishRosters() {
 	for _, i := range n.cfg.Auth.Issuers {
 		n.background("SCIM provisioning", func(ctx context.Context) { n.accounts.Roster(i.Prefix).Run(ctx, n.host.Led) })

@@ -9,16 +9,16 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Search says how the node finds messages by their words.
+// Search configures full-text search.
 type Search struct {
 	Index bool `json:"index" help:"maintain a full-text search index; without it, searches scan the messages"`
 }
 
-// openSearch opens the index of the local replicas, which is followed once these run.
+// openSearch opens the search index of the local replicas. Indexing starts once the replicas are running.
 func (n *Node) openSearch() {
 	dir := n.dir.Join(datadir.SearchDir)
 	if !n.cfg.Search.Index {
-		if err := os.RemoveAll(dir); err != nil { // erased texts would stay in it
+		if err := os.RemoveAll(dir); err != nil { // a stale index would retain deleted messages
 			n.log.Warn("failed to delete the disabled search index, which may still contain deleted messages; delete the directory manually", "dir", dir, "err", err)
 		}
 		return
@@ -30,7 +30,7 @@ func (n *Node) openSearch() {
 	n.run("search index", func(context.Context) error { return n.search.Close() })
 }
 
-// searched gives the conversation groups with a replica here, and those without.
+// searched returns the conversation groups with a local replica, and those without one.
 func (n *Node) searched() (local, others []shard.GroupID) {
 	m := n.agent.Map()
 	if m == nil {

@@ -19,32 +19,32 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// InitPath is the route by which an operator has a waiting node make the cluster. Members do not have it.
+// InitPath is the endpoint that tells a waiting node to create the cluster. It exists only while the node is waiting.
 const InitPath = "/v1/admin/init"
 
-// Initialized is the answer of [InitPath].
+// Initialized is the response of [InitPath].
 type Initialized struct {
 	Cluster   string `json:"cluster"`
-	JoinToken string `json:"join_token,omitempty"` // unless the node was given one
+	JoinToken string `json:"join_token,omitempty"` // set only if the node generated the token
 }
 
-// Limits of a node that waits.
+// Limits for a node that is waiting for a cluster.
 const (
-	waitingSeats = 64 // connections on each port
+	waitingSeats = 64 // connections per port
 	acceptPause  = 100 * time.Millisecond
-	answerGrace  = 2 * time.Second // for requests that run when the wait ends
+	answerGrace  = 2 * time.Second // grace period for running requests when the wait ends
 )
 
-// waitingRoom serves both ports of a node until it has a cluster, and then gives them back open.
+// waitingRoom serves the client and peer ports until the node has a cluster, and then hands the open listeners back.
 type waitingRoom struct {
 	n       *Node
 	lobby   *membership.Bootstrapper
 	own     *auth.HS256
 	running sync.WaitGroup
-	stop    func() // nil unless it serves
+	stop    func() // nil until the ports are served
 }
 
-// awaitCluster is resolveCluster with the ports served while the node waits for one.
+// awaitCluster calls resolveCluster, and serves the ports if the node has to wait for a cluster.
 func (n *Node) awaitCluster(ctx context.Context, bound *ports, secret string) (membership.Membership, error) {
 	w := n.newWaitingRoom(ctx, bound, secret)
 	defer w.close()
@@ -80,24 +80,24 @@ func (w *waitingRoom) open(ctx context.Context, bound *ports) {
 	mux.HandleFunc("/", w.serve)
 	conf := w.n.clientTLS()
 	server := newHTTPServer(mux, conf, w.n.log)
-	server.SetKeepAlivesEnabled(false) // the next request may be for the node that serves
+	server.SetKeepAlivesEnabled(false) // the next request may be meant for the fully started node
 	seated := w.n.seats(clients, "client", waitingSeats, waitingSeats)
 	seated.Bound(server, waitingSeats)
 	var port net.Listener = seated
 	if conf != nil {
 		port = tls.NewListener(port, conf)
 	}
-	w.running.Go(func() { _ = server.Serve(port) }) // ends with Shutdown
+	w.running.Go(func() { _ = server.Serve(port) }) // returns on Shutdown
 
 	others := w.n.seats(peers, "peer", waitingSeats, waitingSeats)
 	w.running.Go(func() { w.answerPeers(ctx, others) })
 
 	w.stop = func() {
 		cancel()
-		_ = others.Close() // nobody is answered there any more
+		_ = others.Close() // stops accepting peer probes
 		grace, done := context.WithTimeout(context.WithoutCancel(ctx), answerGrace)
 		defer done()
-		_ = server.Shutdown(grace) // who is slower is cut off
+		_ = server.Shutdown(grace) // Close aborts any slower request
 		_ = server.Close()
 		w.running.Wait()
 		clients.giveBack()
@@ -122,7 +122,7 @@ func (w *waitingRoom) answerPeers(ctx context.Context, l net.Listener) {
 	}
 }
 
-// serve answers all requests but those for health.
+// serve handles all requests except health checks.
 func (w *waitingRoom) serve(rw http.ResponseWriter, r *http.Request) {
 	token := auth.Bearer(r.Header.Get("Authorization"))
 	made, err := w.initialize(r, token)
@@ -137,7 +137,7 @@ func (w *waitingRoom) serve(rw http.ResponseWriter, r *http.Request) {
 	}
 	rw.Header().Set("Content-Type", "application/json")
 	rw.WriteHeader(http.StatusCreated)
-	_ = json.NewEncoder(rw).Encode(made) // the same
+	_ = json.NewEncoder(rw).Encode(made) // fails only when the client is gone
 }
 
 func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, error) {
@@ -145,7 +145,7 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 	switch {
 	case r.Method != http.MethodPost || r.URL.Path != InitPath:
 		msg := "this node is waiting for a cluster"
-		if why := w.lobby.Why(); err == nil && p.Admin && why != "" { // it names addresses
+		if why := w.lobby.Why(); err == nil && p.Admin && why != "" { // only for administrators: the reason contains addresses
 			msg += ": " + why
 		}
 		return Initialized{}, chat.E("wait", chat.Unavailable, msg, nil)
@@ -165,10 +165,11 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 	return Initialized{Cluster: plan.Cluster, JoinToken: plan.Token}, nil
 }
 
-// sharedListener is a listener that outlives whoever closes it. Connections that come meanwhile wait in the kernel.
+// sharedListener is a listener whose Close leaves the socket open for its next user. Connections that arrive in between
+// wait in the kernel's backlog.
 type sharedListener struct{ *net.TCPListener }
 
-// Close ends Accept.
+// Close unblocks Accept without closing the socket.
 func (l sharedListener) Close() error { return l.SetDeadline(time.Unix(1, 0)) }
 
 // Accept implements [net.Listener].
@@ -180,4 +181,4 @@ func (l sharedListener) Accept() (net.Conn, error) {
 	return c, err
 }
 
-func (l sharedListener) giveBack() { _ = l.SetDeadline(time.Time{}) } // fails only when it is closed
+func (l sharedListener) giveBack() { _ = l.SetDeadline(time.Time{}) } // fails only if the socket is closed

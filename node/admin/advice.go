@@ -8,11 +8,12 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// LostForGood is the way out when a majority cannot be started again.
+// LostForGood is the advice for a cluster whose majority cannot be restarted.
 const LostForGood = "only if the disks of those nodes are permanently lost: run chatnode recover to build a new cluster from the remaining data " +
 	"directories (docs/operations/disaster-recovery.md)"
 
-// advice says what to do about copies that are missing, the worst first. The console's judge.js follows the same rules.
+// advice returns the operator's next steps for unavailable replicas, most urgent first. The console's judge.js
+// implements the same rules.
 func (r *ClusterReport) advice() []string {
 	out := []string{}
 	for _, g := range r.Groups {
@@ -29,7 +30,7 @@ func (r *ClusterReport) advice() []string {
 		}
 	}
 	if len(out) > 0 {
-		return append(out, LostForGood) // nothing can be joined or removed before that
+		return append(out, LostForGood) // nodes cannot be added or removed without a quorum
 	}
 	for _, n := range r.Nodes {
 		switch {
@@ -46,7 +47,7 @@ func (r *ClusterReport) advice() []string {
 	return out
 }
 
-// replaceable reports whether each group of conversations on a node has another node to go to.
+// replaceable reports whether every conversation group on the node can move its replica to another node.
 func (r *ClusterReport) replaceable(id shard.NodeID) bool {
 	for _, g := range r.Groups {
 		on := func(id shard.NodeID) bool {

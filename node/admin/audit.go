@@ -22,23 +22,24 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// auditTimeout is how long an action waits for its record. It is done all the same: an operator
-// needs drain and transfer most when group 0 is unwell.
+// auditTimeout is how long an action waits for its audit record. The action proceeds after a timeout, because operators
+// need to drain nodes and transfer leadership most when the meta group is unhealthy.
 const auditTimeout = 2 * time.Second
 
-// auditLine is the message of a record's copy in the log.
+// auditLine is the log message under which audit records are copied to the server log.
 const auditLine = "audit"
 
-// When an action is recorded.
+// recording specifies when an action is written to the audit log.
 type recording int
 
 const (
 	recordNever  recording = iota
-	recordBefore           // it is done
-	recordWithin           // the entry of its change, by [admin.propose]
+	recordBefore           // before the action is performed
+	recordWithin           // in the same Raft log entry as the change, by [admin.propose]
 )
 
-// recordingOf has every request recorded that changes something, or takes all texts of a group or a user.
+// recordingOf returns how a request is audited. It covers requests that change something or read all messages of a Raft
+// group, conversation or user.
 func recordingOf(method, action string) recording {
 	group, isBackup := strings.CutPrefix(action, "backup/")
 	switch {
@@ -47,7 +48,7 @@ func recordingOf(method, action string) recording {
 			return recordBefore
 		}
 		return recordNever
-	case action == "backup/progress": // every few seconds while a backup follows
+	case action == "backup/progress": // a continuous backup sends this every few seconds
 		return recordNever
 	case action == "remove", strings.HasPrefix(action, "join-token"), strings.HasPrefix(action, "certs/"), strings.HasPrefix(action, "groups/"):
 		return recordWithin
@@ -57,7 +58,7 @@ func recordingOf(method, action string) recording {
 
 type recordKey struct{}
 
-// audited serves the request of an operator, and records it.
+// audited serves an operator's request and records it in the audit log.
 func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID, next endpoint) error {
 	rec := meta.Record{
 		Actor: string(who), Remote: ratelimit.Host(r), Node: a.Self, Request: w.Header().Get("X-Request-Id"), Action: strings.TrimPrefix(r.URL.Path, "/v1/admin/"),
@@ -79,14 +80,15 @@ func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID,
 	return err
 }
 
-// recordOf is what is known of a request that has passed [admin.guard].
+// recordOf returns the audit record of a request that has passed [admin.guard].
 func recordOf(r *http.Request) meta.Record {
 	rec, _ := r.Context().Value(recordKey{}).(meta.Record)
 	return rec
 }
 
-// target has the fields of requests that say whom an action is about; never a password or a token. It is
-// decoded as the handlers decode theirs, so that no spelling of a name gets past it.
+// target holds the request fields that identify the object of an action. It never includes a password or token. It is
+// decoded in the same way as the handlers' requests, so that an unusual spelling of a field name cannot evade the audit
+// log.
 type target struct {
 	Node     any `json:"node,omitempty"`
 	User     any `json:"user,omitempty"`
@@ -107,18 +109,18 @@ type target struct {
 	Scopes   any `json:"scopes,omitempty"`
 }
 
-// targetOf reads the body, and leaves it to be read again.
+// targetOf extracts the target from the request, and restores the body so that the handler can read it.
 func targetOf(r *http.Request) string {
 	var seen bytes.Buffer
 	var t target
-	_ = json.NewDecoder(io.TeeReader(r.Body, &seen)).Decode(&t) // the handler refuses what is malformed
+	_ = json.NewDecoder(io.TeeReader(r.Body, &seen)).Decode(&t) // the handler rejects a malformed body
 	r.Body = struct {
 		io.Reader
 		io.Closer
 	}{io.MultiReader(&seen, r.Body), r.Body}
 	fields := map[string]any{}
-	known, _ := json.Marshal(t)        // it came from JSON
-	_ = json.Unmarshal(known, &fields) // the same
+	known, _ := json.Marshal(t)        // cannot fail: t was decoded from JSON
+	_ = json.Unmarshal(known, &fields) // cannot fail either
 	for _, name := range []string{"user", "conv"} {
 		if v := r.URL.Query().Get(name); v != "" && r.Method != http.MethodPost {
 			fields[name] = v
@@ -135,7 +137,7 @@ func targetOf(r *http.Request) string {
 
 func (a *admin) audits() bool { return a.Router.Level() >= fsm.LevelOf(fsm.TagAudit) }
 
-// record adds a record that has no change of its own, as far as group 0 takes it.
+// record writes a standalone audit record. A failure is only logged.
 func (a *admin) record(ctx context.Context, rec meta.Record) {
 	rec.ID = rand.Text()
 	a.logRecord(rec)
@@ -159,7 +161,7 @@ func (a *admin) logRecord(rec meta.Record) {
 		"action", rec.Action, "target", rec.Target, "result", string(rec.Result))
 }
 
-// propose has group 0 make a change and its record in one entry.
+// propose commits a change and its audit record in a single entry of the meta group's log.
 func (a *admin) propose(ctx context.Context, rec meta.Record, cmd fsm.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
 	defer cancel()
@@ -176,10 +178,10 @@ func (a *admin) propose(ctx context.Context, rec meta.Record, cmd fsm.Command) e
 	return err
 }
 
-// AuditPage is a part of the audit, the oldest record first.
+// AuditPage is one page of the audit log, oldest record first.
 type AuditPage struct {
 	Records []meta.Record `json:"records"`
-	More    bool          `json:"more"` // ask again, after the last one
+	More    bool          `json:"more"` // more records may follow the last one
 }
 
 func (a *admin) audit(r *http.Request) (any, error) {
@@ -195,7 +197,8 @@ func (a *admin) audit(r *http.Request) (any, error) {
 	return AuditPage{Records: append([]meta.Record{}, records...), More: len(records) == meta.RecordsPageMax}, err
 }
 
-// askMeta reads what group 0 has from level 3 on.
+// askMeta runs a query on the meta group that requires feature level 3. The argument what describes the feature in the
+// error message.
 func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T]) (answer T, err error) {
 	if !a.audits() {
 		return answer, chat.E("control", chat.Busy, what+" requires feature level 3: run chatnode upgrade to see how to enable it", nil)
@@ -205,8 +208,8 @@ func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T
 	return router.Ask(ctx, a.Router, q)
 }
 
-// recordedEvents are the newest records of the audit that no node's log tells of, as after a restart. There are
-// none while group 0 does not answer.
+// recordedEvents converts recent audit records to events, omitting those already in logged. They fill gaps in the
+// nodes' in-memory logs, for example after a restart. It returns nil while the meta group is unavailable.
 func (a *admin) recordedEvents(ctx context.Context, after int64, logged []Event) (events []Event) {
 	if _, led := a.Router.GroupLeader(shard.Meta); !led {
 		return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// TransferRequest asks for another leader of a group.
+// TransferRequest is a request to transfer the leadership of a Raft group.
 type TransferRequest struct {
 	Group shard.GroupID `json:"group"`
 	To    shard.NodeID  `json:"to"`
@@ -41,7 +41,7 @@ func (a *admin) transfer(r *http.Request) (any, error) {
 	return req, nil
 }
 
-// moveLeader asks the group's leader to hand its leadership to another node.
+// moveLeader tells the leader of g to transfer its leadership to another node.
 func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID) error {
 	leader, ok := a.Router.GroupLeader(g)
 	if !ok {
@@ -53,8 +53,7 @@ func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID
 	return a.Cluster.Change(ctx, leader, shard.Change{Group: g, Op: shard.Transfer, Node: to})
 }
 
-// leads asks a node whether it leads a group. What this node has heard last may have
-// been of one that is dead by now.
+// leads confirms with the node itself that it leads g. The locally cached leader may have died since.
 func (a *admin) leads(ctx context.Context, g shard.GroupID, id shard.NodeID) error {
 	s, err := a.Cluster.Status(ctx, id)
 	if err != nil {
@@ -68,13 +67,13 @@ func (a *admin) leads(ctx context.Context, g shard.GroupID, id shard.NodeID) err
 	return chat.E("transfer", chat.NotLeader, "the Raft group currently has no leader: check chatnode status", nil)
 }
 
-// RemoveRequest asks for the end of a node's membership.
+// RemoveRequest is a request to remove a node from the cluster.
 type RemoveRequest struct {
 	Node shard.NodeID `json:"node"`
 }
 
-// remove asks the replicas of a node, which may be dead, to leave it; the placement loop
-// then takes the node out of the cluster.
+// remove marks a node, which may be dead, as leaving. The placement loop then moves its replicas and removes it from
+// the cluster.
 func (a *admin) remove(r *http.Request) (any, error) {
 	var req RemoveRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Node == "" {

@@ -13,21 +13,20 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ConversationReport says where a conversation is and how far it goes: nothing that its members
-// have written, its title included.
+// ConversationReport describes a conversation's location and size. It contains no user content, not even the title.
 type ConversationReport struct {
 	Conv   chat.ConvID   `json:"conv"`
 	Kind   string        `json:"kind"`
 	Head   chat.Seq      `json:"head"`
 	MsgNo  chat.MsgNo    `json:"msg_no"`
-	Time   int64         `json:"time"` // of the newest entry
+	Time   int64         `json:"time"` // time of the latest entry
 	Root   string        `json:"root"`
 	Slot   shard.Slot    `json:"slot"`
 	Group  shard.GroupID `json:"group"`
 	Leader shard.NodeID  `json:"leader"`
 }
 
-// ConversationPath is the route of [ConversationReport]; the id follows.
+// ConversationPath is the prefix of the endpoint that returns a [ConversationReport]. The conversation ID follows it.
 const ConversationPath = "/v1/admin/conversations"
 
 func (a *admin) conversation(r *http.Request) (any, error) {

@@ -19,24 +19,25 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// DebugPath gives one part of what a process can say of itself, for a bug report.
+// DebugPath is the endpoint that returns one file of a debug bundle.
 const DebugPath = "/v1/admin/debug"
 
-// ProfileMax is the longest profile of the processor.
+// ProfileMax is the maximum duration of a CPU profile.
 const ProfileMax = 15 * time.Second
 
-// DebugParts names the parts as their files in a bundle. Profiles have counts and names of functions, and nothing of the
-// memory's content.
+// DebugParts returns the file names in a debug bundle. The profiles contain only counts and function names, not memory
+// contents.
 func DebugParts() []string {
 	return []string{"settings.json", "metrics.txt", "events.json", "goroutine.pprof", "heap.pprof", "cpu.pprof"}
 }
 
-// DebugAnswer has one part.
+// DebugAnswer contains one file of a debug bundle.
 type DebugAnswer struct {
 	Content []byte `json:"content"`
 }
 
-// recallDebug, before the name of a part, is a kind of [History.Recall]. Its argument is the seconds of a profile.
+// recallDebug is the prefix of the [History.Recall] kinds that return a debug part. The argument is the profile
+// duration in seconds.
 const recallDebug = "debug "
 
 func (a *admin) debug(r *http.Request) (any, error) {
@@ -94,19 +95,19 @@ func writeIndented(out *bytes.Buffer, v any) error {
 func (s *Samples) writeMetrics(out *bytes.Buffer) error {
 	families, err := s.metrics.Gather()
 	for _, f := range families {
-		_, _ = expfmt.MetricFamilyToText(out, f) // a buffer takes all
+		_, _ = expfmt.MetricFamilyToText(out, f) // writing to a buffer cannot fail
 	}
 	return err
 }
 
 var urlPattern = regexp.MustCompile(`(?i)\b([a-z][a-z0-9+]*://)(?:\S*@)?([^\s/?#"]*)[^\s"]*`)
 
-// CutURLs leaves the scheme and the host of each URL in a text. The rest may be a password, or a hook's secret address.
+// CutURLs reduces each URL in text to its scheme and host. The rest may contain a password or a secret webhook path.
 func CutURLs(text string) string { return urlPattern.ReplaceAllString(text, "$1$2") }
 
 func withoutURLs(events []Event) []Event {
 	for i := range events {
-		facts := make([][]string, len(events[i].Facts)) // the ring shares the old ones
+		facts := make([][]string, len(events[i].Facts)) // copy, because the ring buffer shares the originals
 		for j, f := range events[i].Facts {
 			facts[j] = []string{f[0], CutURLs(f[1])}
 		}

@@ -10,14 +10,14 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// DrainRequest asks a process to send its clients to others, or to take clients again.
+// DrainRequest tells a process to redirect its clients to other servers, or to accept clients again.
 type DrainRequest struct {
-	Node   shard.NodeID `json:"node"`    // which it is for; "" for whoever is asked
-	OverMS int64        `json:"over_ms"` // how long the clients have; 0 for as long as its settings say
+	Node   shard.NodeID `json:"node"`    // the process to drain; "" for the one that receives the request
+	OverMS int64        `json:"over_ms"` // duration of the drain; 0 derives it from the settings
 	Off    bool         `json:"off"`
 }
 
-// drainMax is the longest time that clients may have.
+// drainMax is the maximum duration of a drain.
 const drainMax = 24 * time.Hour
 
 func (a *admin) drain(r *http.Request) (any, error) {

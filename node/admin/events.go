@@ -8,23 +8,24 @@ import (
 	"time"
 )
 
-// EventsMax bounds what a node remembers of its log, for the console.
+// EventsMax is the number of recent log records that a node keeps in memory for the admin console.
 const EventsMax = 1000
 
-// Event is a line of a node's log, from the level info on.
+// Event is a record of a node's log at level info or higher.
 type Event struct {
 	Node  string     `json:"node"`
-	N     uint64     `json:"n"` // counts the events of a node since its start
+	N     uint64     `json:"n"` // sequence number since the node started
 	Time  int64      `json:"time"`
 	Level string     `json:"level"`
 	Text  string     `json:"text"`
-	By    string     `json:"by,omitempty"` // the operator who asked for it
-	Facts [][]string `json:"facts"`        // names and values
+	By    string     `json:"by,omitempty"` // the operator who requested the action
+	Facts [][]string `json:"facts"`        // log attributes as name-value pairs
 
-	Request string `json:"request_id,omitempty"` // of the operator, as the audit has it
+	Request string `json:"request_id,omitempty"` // ID of the operator's request, as in the audit log
 }
 
-// Events is a log handler that remembers the newest lines, also those that the log leaves out.
+// Events is a log handler that keeps recent records in memory, including info records that the configured log level
+// suppresses.
 type Events struct {
 	log    slog.Handler
 	prefix []slog.Attr
@@ -32,12 +33,12 @@ type Events struct {
 }
 
 type eventRing struct {
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	count uint64
 	ring  []Event
 }
 
-// RememberEvents puts a memory before a log.
+// RememberEvents returns an [Events] handler that forwards records to log.
 func RememberEvents(log slog.Handler) *Events { return &Events{log: log, kept: &eventRing{}} }
 
 // Enabled implements [slog.Handler].
@@ -61,12 +62,12 @@ func (e *Events) WithAttrs(attrs []slog.Attr) slog.Handler {
 	return &Events{log: e.log.WithAttrs(attrs), prefix: slices.Concat(e.prefix, attrs), kept: e.kept}
 }
 
-// WithGroup implements [slog.Handler]. Events show no groups.
+// WithGroup implements [slog.Handler]. The stored events ignore attribute groups.
 func (e *Events) WithGroup(name string) slog.Handler {
 	return &Events{log: e.log.WithGroup(name), prefix: e.prefix, kept: e.kept}
 }
 
-// These name in the log who asked for something, and by which request.
+// Log attribute keys for the operator and the request that caused an action.
 const (
 	byKey      = "by"
 	requestKey = "by_request"
@@ -104,7 +105,7 @@ func (r *eventRing) add(e Event) {
 	r.ring[(r.count-1)%EventsMax] = e
 }
 
-// Since gives what came after a time, the oldest first.
+// Since returns the events after the given time, oldest first.
 func (e *Events) Since(after time.Time) []Event {
 	k := e.kept
 	k.mu.Lock()

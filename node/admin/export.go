@@ -9,12 +9,13 @@ import (
 	"github.com/chatnode/chatnode/export"
 )
 
-// ExportPath is the route of exports. Its query names a conv or a user.
+// ExportPath is the endpoint for data exports. The query parameter conv or user selects what to export.
 const ExportPath = "/v1/admin/export"
 
 const exportBufferBytes = 32 << 10
 
-// export streams a file of package export. Once it has begun, an error can only be told by breaking the connection.
+// export streams a file in the format of package export. Once the response has started, an error can only be signaled
+// by aborting the connection.
 func (a *admin) export(w http.ResponseWriter, r *http.Request) error {
 	conv, user := chat.ConvID(r.URL.Query().Get("conv")), chat.UserID(r.URL.Query().Get("user"))
 	if (conv == "") == (user == "") {
@@ -25,7 +26,7 @@ func (a *admin) export(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	port := http.NewResponseController(w)
-	if err := port.SetReadDeadline(time.Time{}); err != nil { // its end would end the request
+	if err := port.SetReadDeadline(time.Time{}); err != nil { // an expiring read deadline would cancel the request
 		return chat.E("export", chat.Internal, "", err)
 	}
 	began := false

@@ -4,7 +4,8 @@ import (
 	"math"
 )
 
-// growth is how far counters went in each step, and where gauges stood at its end.
+// growth is a time series with the increase of each counter during a step, and the value of each gauge at the end of
+// the step.
 type growth struct {
 	steps  []step
 	bounds []float64
@@ -13,7 +14,7 @@ type growth struct {
 type step struct {
 	known     bool
 	appends   float64
-	commits   []uint64 // up to each bound
+	commits   []uint64 // cumulative count for each histogram bound
 	clients   float64
 	syncs     float64
 	syncTime  float64
@@ -23,8 +24,8 @@ type step struct {
 
 func newGrowth(steps int) growth { return growth{steps: make([]step, steps)} }
 
-// growthOf goes through the samples of a node: every so many ticks there is one, and end is the
-// last, counted in these. A step without both of its ends is a gap.
+// growthOf converts a node's samples into steps. Samples are every ticks apart, and end is the number of the last
+// sample. A step is left as a gap unless the samples at both of its ends exist.
 func growthOf(r Recent, every, end int64) growth {
 	g := newGrowth(samplesMax - 1)
 	g.bounds = r.Bounds
@@ -47,7 +48,8 @@ func growthOf(r Recent, every, end int64) growth {
 	return g
 }
 
-// add puts a node to the others. Free space is that of the fullest disk.
+// add merges another node's series into g. Values are summed, except for free space, which is the minimum over all
+// nodes.
 func (g *growth) add(o growth) {
 	if len(g.bounds) == 0 {
 		g.bounds = o.bounds
@@ -96,8 +98,8 @@ func (g *growth) series(every int64) Series {
 	}
 }
 
-// quantile reads a histogram as Prometheus does: evenly within a bucket. It is NaN for an
-// empty one, and the last bound for what is beyond.
+// quantile estimates a quantile from a histogram by linear interpolation within a bucket, as Prometheus does. It
+// returns NaN for an empty histogram, and at most the last bound.
 func quantile(q float64, bounds []float64, upTo []uint64) float64 {
 	if len(upTo) == 0 || len(bounds) != len(upTo) || upTo[len(upTo)-1] == 0 {
 		return math.NaN()

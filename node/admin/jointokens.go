@@ -12,24 +12,24 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// JoinTokenRequest replaces the shared join token. The token itself stays with who drew it.
+// JoinTokenRequest replaces the shared join token. The client generates the token and sends only its hash.
 type JoinTokenRequest struct {
-	Hash string `json:"hash"` // hexadecimal, of [meta.HashToken]
+	Hash string `json:"hash"` // hex-encoded result of [meta.HashToken]
 }
 
-// CreateTokenRequest adds a join token that lets one node in.
+// CreateTokenRequest creates a single-use join token.
 type CreateTokenRequest struct {
 	Hash       string       `json:"hash"` // as in [JoinTokenRequest]
 	TTLSeconds int32        `json:"ttl_seconds"`
-	Node       shard.NodeID `json:"node,omitempty"` // "" for any
+	Node       shard.NodeID `json:"node,omitempty"` // the node that may use the token; "" for any node
 }
 
-// RevokeTokenRequest ends such a token.
+// RevokeTokenRequest revokes a single-use join token.
 type RevokeTokenRequest struct {
 	ID string `json:"id"`
 }
 
-// JoinTokens are the one-use tokens of a cluster.
+// JoinTokens lists the single-use join tokens of a cluster.
 type JoinTokens struct {
 	Tokens []meta.Token `json:"tokens"`
 }
@@ -42,7 +42,7 @@ func tokenHash(text string) (h meta.TokenHash, err error) {
 	return meta.TokenHash(b), nil
 }
 
-// joinToken replaces the token by which nodes join. Who is a member stays one.
+// joinToken replaces the shared join token. Nodes that have already joined are not affected.
 func (a *admin) joinToken(r *http.Request) (any, error) {
 	var req JoinTokenRequest
 	err := json.NewDecoder(r.Body).Decode(&req)
@@ -57,7 +57,7 @@ func (a *admin) joinToken(r *http.Request) (any, error) {
 	return req, nil
 }
 
-// about is the record of a request that brings a token, with the id by which joins will name it.
+// about returns the request's audit record with the token's ID added. Audit records of later joins use the same ID.
 func about(r *http.Request, token meta.TokenHash) meta.Record {
 	rec := recordOf(r)
 	rec.Target = strings.TrimSpace("id=" + token.ID() + " " + rec.Target)
@@ -83,7 +83,7 @@ func (a *admin) revokeToken(r *http.Request) (any, error) {
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.ID == "" {
 		return nil, chat.E("join-token", chat.Invalid, `the body must be {"id": "ID"}`, err)
 	}
-	if len(req.ID) != len(meta.TokenHash{}.ID()) { // perhaps the token itself, which must not be recorded
+	if len(req.ID) != len(meta.TokenHash{}.ID()) { // this may be the token itself, which must not reach the audit log
 		return nil, chat.E("join-token", chat.Invalid, "invalid join token ID: chatnode join-token list shows the IDs", nil)
 	}
 	if err := a.propose(r.Context(), recordOf(r), meta.RevokeToken{ID: req.ID}); err != nil {

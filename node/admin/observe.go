@@ -11,14 +11,15 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// ObserveRequest has an administrator's name and password, or a refresh token.
+// ObserveRequest contains an administrator's name and password, or a refresh token.
 type ObserveRequest struct {
 	User     string `json:"user"`
 	Password string `json:"password"`
 	Refresh  string `json:"refresh_token"`
 }
 
-// ObserveAnswer has a pass for status and series, or none while the usual sign-in works.
+// ObserveAnswer contains a read-only pass for the status and series endpoints. The pass is empty while normal sign-in
+// works.
 type ObserveAnswer struct {
 	Pass string `json:"pass,omitempty"`
 }
@@ -38,8 +39,8 @@ func (a *admin) observe(r *http.Request) (any, error) {
 	return out, err
 }
 
-// trust implements [account.Trust]. A replica learns what is committed from a leader. One that has heard
-// none since its start may have been away for months, or have fallen back to its last flush in a crash.
+// trust implements [account.Trust]. It requires a replica that has received a commit index from a leader since it
+// started. Any other replica may be months out of date, or may have lost its unflushed state in a crash.
 func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 	m, err := a.known("observe")
 	if err != nil {
@@ -63,7 +64,8 @@ func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 	return nil
 }
 
-// observable is [admin.guard] for the routes that also take a pass. They change nothing and name no user.
+// observable is like [admin.guard], but also accepts a read-only pass. Use it only for endpoints that change nothing
+// and expose no user names.
 func (a *admin) observable(next endpoint) endpoint {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		token := auth.Bearer(r.Header.Get("Authorization"))

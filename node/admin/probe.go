@@ -10,13 +10,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// ProbeRequest asks for a [conv.Probe] of a conversation's group.
+// ProbeRequest is a request to propose a [conv.Probe] to a conversation's Raft group.
 type ProbeRequest struct {
 	Conv chat.ConvID `json:"conv"`
 }
 
-// probe serves it, in binaries that know the level ahead. It goes the way of every
-// conversation command.
+// probe proposes a [conv.Probe] through the normal write path. The endpoint exists only in test builds that support the
+// next feature level.
 func (a *admin) probe(r *http.Request) (any, error) {
 	var req ProbeRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) {

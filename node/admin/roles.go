@@ -12,8 +12,8 @@ import (
 
 type roleKey struct{}
 
-// allow opens a route to a role. Without it a route is for full administrators, as all must stay that hand out a
-// sign-in, a role or a place in the cluster: else a role could raise itself.
+// allow grants a role access to a route. Other routes require a full administrator. Never use it on a route that grants
+// a sign-in, a role or cluster membership, because the role could then escalate its own privileges.
 func allow(role auth.Roles, route api.Route) api.Route {
 	next := route.Handler
 	route.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -22,7 +22,7 @@ func allow(role auth.Roles, route api.Route) api.Route {
 	return route
 }
 
-// permitted refuses a caller who lacks the role of the request's route.
+// permitted returns an error if the caller does not have the role that the route requires.
 func permitted(r *http.Request, p auth.Principal) error {
 	need, _ := r.Context().Value(roleKey{}).(auth.Roles)
 	var why string

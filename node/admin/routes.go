@@ -22,41 +22,42 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Limits of the control routes.
+// Limits for the admin endpoints.
 const (
 	adminBodyMax = 64 << 10
-	askTimeout   = 2 * time.Second // for one node's status
-	askMax       = 16              // nodes asked at once
+	askTimeout   = 2 * time.Second // timeout for querying one node
+	askMax       = 16              // maximum number of nodes queried concurrently
 	moveTimeout  = 15 * time.Second
 )
 
-// Deps are what the routes work with.
+// Deps are the dependencies of the admin endpoints.
 type Deps struct {
 	Self     shard.NodeID
-	Replicas int               // wanted of each group
-	Map      func() *shard.Map // the newest, with the members where they are; nil while none is known
+	Replicas int               // configured number of replicas per Raft group
+	Map      func() *shard.Map // returns the latest placement map, or nil if none is known
 	Cluster  placement.Cluster
 	Router   *router.Router
-	Copies   *Copies   // nil for a front-end
-	Archives *Archives // the same
+	Copies   *Copies   // nil on a front-end
+	Archives *Archives // nil on a front-end
 	Files    *gateway.Service
-	Past     History // of this process
+	Past     History // this process's monitoring history
 	Recall   func(ctx context.Context, node shard.NodeID, kind string, arg int64) ([]byte, error)
 	Verifier *auth.Verifier
 	Accounts *account.Service
 	Logger   *slog.Logger
 
-	OwnCertificates bool  // the peer ports have the operator's
-	ReserveBytes    int64 // of each disk
+	OwnCertificates bool  // the peer ports use operator-supplied certificates
+	ReserveBytes    int64 // the setting storage.reserve_bytes
 
 	Frontends func(ctx context.Context) []frontends.Frontend
-	Drain     func(over time.Duration) // of this process; 0 for as long as its settings say
-	Resume    func()                   // ends it
+	Drain     func(over time.Duration) // drains this process; 0 derives the duration from the settings
+	Resume    func()                   // cancels the drain
 }
 
 type admin struct{ Deps }
 
-// Routes are the operators' routes. A token with the admin scope opens them all; [allow] names a role that is enough.
+// Routes returns the admin endpoints. A token with the admin scope can call all of them, and [allow] marks those for
+// which a role is enough.
 func Routes(d Deps) []api.Route {
 	a := &admin{d}
 	route := func(methods []string, path string, e endpoint) api.Route {
@@ -112,7 +113,7 @@ func Routes(d Deps) []api.Route {
 
 type endpoint func(http.ResponseWriter, *http.Request) error
 
-// serve limits the request and turns an error into its answer.
+// serve limits the size of the request body, and converts a returned error to an HTTP response.
 func (a *admin) serve(e endpoint) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		r.Body = http.MaxBytesReader(w, r.Body, adminBodyMax)
@@ -122,7 +123,7 @@ func (a *admin) serve(e endpoint) http.HandlerFunc {
 	}
 }
 
-// guard lets only administrators through: full ones, and those with the route's role.
+// guard admits only full administrators and callers with the route's role.
 func (a *admin) guard(next endpoint) endpoint {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		p, err := a.Verifier.Verify(auth.Bearer(r.Header.Get("Authorization")))
@@ -138,7 +139,7 @@ func (a *admin) guard(next endpoint) endpoint {
 
 type operatorKey struct{}
 
-// by is the log for what an operator has done: it names him.
+// by returns a logger that attributes its records to the operator who sent r.
 func (a *admin) by(r *http.Request) *slog.Logger {
 	return a.Logger.With(byKey, r.Context().Value(operatorKey{}), requestKey, recordOf(r).Request)
 }
@@ -155,7 +156,7 @@ func (a *admin) fail(w http.ResponseWriter, r *http.Request, err error) {
 	_, _ = w.Write(wire.AppendProblem(nil, &p)) // fails only when the client is gone
 }
 
-// handler returns the answer of a route.
+// handler returns the value to send as a route's JSON response.
 type handler func(*http.Request) (any, error)
 
 func asJSON(status int, h handler) endpoint {
@@ -188,7 +189,7 @@ func (a *admin) status(r *http.Request) (any, error) {
 	return report, nil
 }
 
-// askAll asks all nodes of the map at once, a bounded number at a time.
+// askAll calls ask for every node in m, at most askMax at a time, and returns all results.
 func askAll[T any](ctx context.Context, m *shard.Map, ask func(context.Context, shard.NodeID) (T, error)) []recalled[T] {
 	answers := make([]recalled[T], len(m.Nodes))
 	places := make(chan struct{}, askMax)
@@ -215,7 +216,7 @@ func (a *admin) ask(ctx context.Context, m *shard.Map) map[shard.NodeID]answer {
 	return answers
 }
 
-// known gives the map, which a node has soon after its start.
+// known returns the placement map, or an error if the node has just started and has not loaded it yet.
 func (a *admin) known(op string) (*shard.Map, error) {
 	if m := a.Map(); m != nil {
 		return m, nil

@@ -13,42 +13,42 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// SampleEvery is how often a node looks at its metrics, for the console.
+// SampleEvery is the interval at which a node samples its metrics for the admin console.
 const SampleEvery = 15 * time.Second
 
-const samplesMax = 241 // of a span: its ends are one more than its steps
+const samplesMax = 241 // samples per span: 240 steps need 241 samples
 
-// spans are 1, 6 and 24 hours: each keeps one sample of so many.
+// spans are the time ranges in hours. A span of n hours keeps every nth sample.
 var spans = []int64{1, 6, 24}
 
-// Sample is what a node's metrics said at a moment. Counters count from the start of the node.
+// Sample holds a node's metrics at one point in time. Counters are cumulative since the node started.
 type Sample struct {
-	Tick      int64    `json:"tick"` // its time in steps of [SampleEvery]
+	Tick      int64    `json:"tick"` // Unix time in units of [SampleEvery]
 	Appends   float64  `json:"appends"`
-	Commits   []uint64 `json:"commits"` // up to each bound of the histogram
+	Commits   []uint64 `json:"commits"` // cumulative count for each histogram bound
 	Clients   float64  `json:"clients"`
 	Syncs     float64  `json:"syncs"`
 	SyncTime  float64  `json:"sync_seconds"`
 	FreeBytes float64  `json:"free_bytes"`
-	Elections float64  `json:"elections"` // that it won
+	Elections float64  `json:"elections"` // elections that the node won
 }
 
-// Samples remembers the metrics of a node for a day.
+// Samples keeps one day of a node's metrics in memory.
 type Samples struct {
 	metrics prometheus.Gatherer
 	log     *slog.Logger
 
-	mu     sync.Mutex // guards what follows
-	kept   [][]Sample // by span
-	bounds []float64  // of the histogram, in seconds
+	mu     sync.Mutex // guards the fields below
+	kept   [][]Sample // indexed like spans
+	bounds []float64  // bounds of the commit latency histogram, in seconds
 }
 
-// NewSamples looks at metrics once [Samples.Run] runs.
+// NewSamples returns an empty [Samples]. Call [Samples.Run] to start sampling.
 func NewSamples(metrics prometheus.Gatherer, log *slog.Logger) *Samples {
 	return &Samples{metrics: metrics, log: log, kept: make([][]Sample, len(spans))}
 }
 
-// Run takes samples until ctx ends.
+// Run takes samples until ctx is canceled.
 func (s *Samples) Run(ctx context.Context) {
 	for {
 		s.take(time.Now())
@@ -107,13 +107,13 @@ func (s *Samples) read(families []*dto.MetricFamily) Sample {
 	return one
 }
 
-// Recent is what a node remembers of a span.
+// Recent holds a node's samples for one time range.
 type Recent struct {
 	Samples []Sample  `json:"samples"`
-	Bounds  []float64 `json:"bounds"` // of the buckets of commits, in seconds
+	Bounds  []float64 `json:"bounds"` // bounds of the commit latency histogram, in seconds
 }
 
-// Of gives the samples of a span, the oldest first.
+// Of returns the samples of the last 1, 6 or 24 hours, oldest first.
 func (s *Samples) Of(hours int64) Recent {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -8,14 +8,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// signer is a node or front-end with the key ids of its token secrets, the one that signs first.
+// signer is a node or front-end with the key IDs of its token secrets. The signing key comes first.
 type signer struct {
 	id   shard.NodeID
 	keys []string
 }
 
-// compareSecrets says which processes sign tokens by which secret, if they do not agree. That is a fault where one refuses
-// the tokens of another, and else a step in replacing the secret. Released versions tell no key id, and are left out.
+// compareSecrets reports processes that sign tokens with different secrets. The cluster is degraded if one process
+// rejects another's tokens. Otherwise a rotation is in progress, which is only a hint. Older releases report no key IDs
+// and are skipped.
 func (r *ClusterReport) compareSecrets() {
 	var all []signer
 	for _, n := range r.Nodes {
@@ -36,7 +37,7 @@ func (r *ClusterReport) compareSecrets() {
 	if len(keys) < 2 {
 		return
 	}
-	slices.SortStableFunc(keys, func(a, b string) int { return len(signers[a]) - len(signers[b]) }) // the odd one first
+	slices.SortStableFunc(keys, func(a, b string) int { return len(signers[a]) - len(signers[b]) }) // list the least common key first
 	var parts []string
 	refused := false
 	for _, key := range keys {

@@ -15,20 +15,20 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// History is what a node remembers, as it and others ask for it.
+// History is the monitoring data that a process keeps in memory and serves to itself and other nodes.
 type History struct {
 	Events   *Events
 	Samples  *Samples
-	Settings func() map[string]any // without secrets
+	Settings func() map[string]any // returns the settings, with secrets hidden
 }
 
-// The kinds of [History.Recall].
+// The kinds of data that [History.Recall] returns.
 const (
-	recallEvents = "events" // after a time in Unix milliseconds
-	recallSeries = "series" // of so many hours
+	recallEvents = "events" // the argument is a start time in Unix milliseconds
+	recallSeries = "series" // the argument is a number of hours
 )
 
-// Recall gives what this node remembers, as JSON for another one.
+// Recall returns one kind of this process's monitoring data as JSON.
 func (p History) Recall(kind string, arg int64) ([]byte, error) {
 	switch kind {
 	case recallEvents:
@@ -37,7 +37,7 @@ func (p History) Recall(kind string, arg int64) ([]byte, error) {
 		return json.Marshal(p.Samples.Of(arg))
 	}
 	if part, ok := strings.CutPrefix(kind, recallDebug); ok {
-		answer, err := p.debug(context.Background(), part, arg) // ends by itself within ProfileMax
+		answer, err := p.debug(context.Background(), part, arg) // needs no deadline: it returns within ProfileMax
 		if err != nil {
 			return nil, err
 		}
@@ -46,14 +46,14 @@ func (p History) Recall(kind string, arg int64) ([]byte, error) {
 	return nil, chat.E("recall", chat.UnknownType, "this node's version does not record the requested kind of monitoring data", nil)
 }
 
-// recalled is what a node answered, decoded.
+// recalled is one node's decoded response or error.
 type recalled[T any] struct {
 	node shard.NodeID
 	what T
 	err  error
 }
 
-// recall asks all nodes for what they remember.
+// recall calls [History.Recall] on all nodes and decodes the results.
 func recall[T any](ctx context.Context, a *admin, m *shard.Map, kind string, arg int64) []recalled[T] {
 	return askAll(ctx, m, func(ctx context.Context, node shard.NodeID) (what T, err error) {
 		var b []byte
@@ -69,7 +69,7 @@ func recall[T any](ctx context.Context, a *admin, m *shard.Map, kind string, arg
 	})
 }
 
-// number reads a parameter of the query.
+// number parses a query parameter as a non-negative integer. It returns absent if the parameter is not set.
 func number(r *http.Request, name string, absent int64) (int64, error) {
 	text := r.URL.Query().Get(name)
 	if text == "" {
@@ -82,7 +82,7 @@ func number(r *http.Request, name string, absent int64) (int64, error) {
 	return n, nil
 }
 
-// events serves the newest events of all nodes, the newest first.
+// events returns the recent log events of all nodes, latest first.
 func (a *admin) events(r *http.Request) (any, error) {
 	after, err := number(r, "after", 0)
 	if err != nil {
@@ -107,10 +107,10 @@ func (a *admin) events(r *http.Request) (any, error) {
 	return map[string]any{"events": all[:min(len(all), EventsMax)], "silent": silent}, nil
 }
 
-// points are the values of a line; NaN is a gap.
+// points are the values of a time series. NaN marks a gap.
 type points []float64
 
-// MarshalJSON implements [json.Marshaler]. A gap is null.
+// MarshalJSON implements [json.Marshaler]. It encodes gaps as null.
 func (p points) MarshalJSON() ([]byte, error) {
 	b := []byte{'['}
 	for i, v := range p {
@@ -126,11 +126,11 @@ func (p points) MarshalJSON() ([]byte, error) {
 	return append(b, ']'), nil
 }
 
-// Series are the lines of a node, or of all together.
+// Series holds the time series of one node or of the whole cluster.
 type Series struct {
 	Node      shard.NodeID `json:"node,omitempty"`
-	Silent    bool         `json:"silent,omitempty"` // it does not answer now
-	Appends   points       `json:"appends"`          // a second
+	Silent    bool         `json:"silent,omitempty"` // the node is currently unreachable
+	Appends   points       `json:"appends"`          // per second
 	CommitMS  points       `json:"commit_ms"`        // 99th percentile
 	Clients   points       `json:"clients"`
 	SyncMS    points       `json:"sync_ms"` // mean
@@ -138,7 +138,7 @@ type Series struct {
 	Elections points       `json:"elections"`
 }
 
-// SeriesReport is the recent past of the cluster, in steps that end at EndMS.
+// SeriesReport holds the cluster's recent time series. The last step ends at EndMS.
 type SeriesReport struct {
 	StepMS int64    `json:"step_ms"`
 	EndMS  int64    `json:"end_ms"`
@@ -146,7 +146,7 @@ type SeriesReport struct {
 	Nodes  []Series `json:"nodes"`
 }
 
-// series serves what the nodes remember of their metrics.
+// series returns the time series from the metric samples of all nodes.
 func (a *admin) series(r *http.Request) (any, error) {
 	hours, err := number(r, "hours", spans[0])
 	if err == nil && !slices.Contains(spans, hours) {
@@ -165,7 +165,7 @@ func (a *admin) series(r *http.Request) (any, error) {
 
 func seriesOf(answers []recalled[Recent], every int64, now time.Time) SeriesReport {
 	step := every * SampleEvery.Milliseconds()
-	end := now.UnixMilli() / step // the newest step that is over on all nodes, or nearly
+	end := now.UnixMilli() / step // the latest step that has finished, or nearly so, on all nodes
 	out := SeriesReport{StepMS: step, EndMS: end * step, Nodes: []Series{}}
 	total := newGrowth(samplesMax - 1)
 	for _, n := range answers {

@@ -8,13 +8,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// SessionAnswer is the session of a device of a user, or the key of a bot.
+// SessionAnswer describes a user's session on one device, or a bot's API key.
 type SessionAnswer struct {
 	Device    chat.DeviceID `json:"device"`
 	Name      string        `json:"device_name,omitempty"`
 	OpenedMS  int64         `json:"opened_ms"`
 	RenewedMS int64         `json:"renewed_ms"`
-	Scopes    []string      `json:"scopes,omitempty"` // of a key
+	Scopes    []string      `json:"scopes,omitempty"` // set only for API keys
 }
 
 // SessionsAnswer lists the sessions of a user.

@@ -17,15 +17,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Upgrade is the way to a newer level.
+// Upgrade describes an available upgrade of the cluster's feature level.
 type Upgrade struct {
-	To      uint32   `json:"to"`      // the newest level that a node reads; 0 when the cluster has it
-	Brings  []string `json:"brings"`  // of each level on the way, what it is good for
-	Missing []string `json:"missing"` // what has to be done before chatnode upgrade --finalize
+	To      uint32   `json:"to"`      // highest level that any node supports; 0 if already enabled
+	Brings  []string `json:"brings"`  // the features of each level up to To
+	Missing []string `json:"missing"` // steps required before chatnode upgrade --finalize
 }
 
-// upgradeOf finds out where the cluster could go. This node's own version may not know
-// the newest levels; then nothing is said of what they bring.
+// upgradeOf determines the available upgrade. It omits the descriptions of feature levels that this node's version does
+// not know.
 func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.Frontend) Upgrade {
 	u := Upgrade{Brings: []string{}, Missing: []string{}}
 	for _, a := range answers {
@@ -43,8 +43,8 @@ func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends
 	return u
 }
 
-// missing says of each member that cannot read a level what to do about it. What a
-// member announced before does not count: it may have gone back to an older version.
+// missing returns an instruction for each node or front-end that does not support feature level to. It uses the nodes'
+// current status, not the levels that they announced earlier, because a node may have been downgraded since.
 func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.Frontend, to uint32) []string {
 	out := []string{}
 	for i := range m.Nodes {
@@ -68,7 +68,7 @@ func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.F
 	return out
 }
 
-// hints are what an operator may want to do, and need not.
+// hints returns optional suggestions about versions and feature levels. They do not affect the cluster's health.
 func (r *ClusterReport) hints() []string {
 	out := []string{}
 	versions := map[string][]string{}
@@ -99,12 +99,12 @@ func (r *ClusterReport) hints() []string {
 	return out
 }
 
-// UpgradeRequest asks for a newer level of the cluster.
+// UpgradeRequest is a request to raise the cluster's feature level.
 type UpgradeRequest struct {
 	Level uint32 `json:"level"`
 }
 
-// upgrade raises the cluster to a level, for good. Asked again it answers the same.
+// upgrade permanently raises the cluster's feature level. It is idempotent.
 func (a *admin) upgrade(r *http.Request) (any, error) {
 	var req UpgradeRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Level == 0 {
@@ -131,8 +131,8 @@ func (a *admin) upgrade(r *http.Request) (any, error) {
 
 const levelPoll = 50 * time.Millisecond
 
-// raise proposes the level until the meta group has heard of every member that it reads
-// it: a node tells so some moments after its start.
+// raise proposes the new feature level. It retries until the meta group knows that every node supports it, which a node
+// announces shortly after it starts.
 func (a *admin) raise(ctx context.Context, to uint32) error {
 	for {
 		err := a.Cluster.Raise(ctx, shard.Meta, to)
@@ -142,8 +142,8 @@ func (a *admin) raise(ctx context.Context, to uint32) error {
 	}
 }
 
-// awaitLevel waits until every node that answers has noted the level, and its groups use
-// it, or ctx ends: the placement loop goes on in any case.
+// awaitLevel waits until every reachable node and its Raft groups use the feature level, or until ctx is canceled. The
+// placement loop completes the upgrade either way.
 func (a *admin) awaitLevel(ctx context.Context, level uint32) {
 	for {
 		m := a.Map()

@@ -11,32 +11,32 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// UserRequest says what shall become of an account.
+// UserRequest is the request body of the endpoints that change an account. Each endpoint uses some of the fields.
 type UserRequest struct {
 	User     chat.UserID `json:"user"`
 	Password string      `json:"password,omitempty"`
 	Admin    bool        `json:"admin,omitempty"`
-	Roles    []string    `json:"roles,omitempty"`    // of admin: these in place of all rights
-	Bot      bool        `json:"bot,omitempty"`      // of add: it signs in by a key
-	Key      string      `json:"key_name,omitempty"` // of the key
-	Scopes   []string    `json:"scopes,omitempty"`   // of the key; none means all
+	Roles    []string    `json:"roles,omitempty"`    // admin: grant these roles instead of full rights
+	Bot      bool        `json:"bot,omitempty"`      // add: create a bot, which authenticates with an API key
+	Key      string      `json:"key_name,omitempty"` // name of the API key
+	Scopes   []string    `json:"scopes,omitempty"`   // scopes of the API key; empty means all
 	Disabled bool        `json:"disabled,omitempty"`
-	Device   string      `json:"device,omitempty"` // whose session ends
-	Ticket   bool        `json:"ticket,omitempty"` // of add and reset: the user chooses a password himself
+	Device   string      `json:"device,omitempty"` // the device whose session to revoke
+	Ticket   bool        `json:"ticket,omitempty"` // add, reset: issue a ticket with which the user sets a password
 }
 
-// UserAnswer says what an account is.
+// UserAnswer describes an account.
 type UserAnswer struct {
 	User      chat.UserID `json:"user"`
-	Kind      string      `json:"kind"` // account, bot, or token for who signs in elsewhere
+	Kind      string      `json:"kind"` // account, bot, or token for a user without a password
 	Admin     bool        `json:"admin,omitempty"`
 	Roles     []string    `json:"roles,omitempty"`
 	Disabled  bool        `json:"disabled,omitempty"`
-	Deleted   bool        `json:"deleted,omitempty"` // only the name is left
-	New       bool        `json:"new,omitempty"`     // of disable: the user has never been here
+	Deleted   bool        `json:"deleted,omitempty"` // only the reserved name remains
+	New       bool        `json:"new,omitempty"`     // disable: the user was not known before
 	CreatedMS int64       `json:"created_ms,omitempty"`
-	Key       string      `json:"key,omitempty"`    // of a bot, shown once
-	Ticket    string      `json:"ticket,omitempty"` // signs in once
+	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
+	Ticket    string      `json:"ticket,omitempty"` // a single-use sign-in token
 }
 
 // UsersAnswer lists accounts.
@@ -49,12 +49,12 @@ type InvitationRequest struct {
 	TTLSeconds int64 `json:"ttl_seconds"`
 }
 
-// InvitationAnswer has it.
+// InvitationAnswer contains the new invitation.
 type InvitationAnswer struct {
 	Invitation string `json:"invitation"`
 }
 
-// How long secrets hold that are handed on.
+// Lifetimes of invitations and sign-in tickets.
 const (
 	invitationMax = 30 * 24 * time.Hour
 	ticketTTL     = 24 * time.Hour
@@ -86,7 +86,7 @@ func (a *admin) users(r *http.Request) (any, error) {
 	return answer, nil
 }
 
-// onUser reads the request of a route that changes an account.
+// onUser adapts a function that changes an account to a handler, by decoding the [UserRequest].
 func onUser(change func(*http.Request, UserRequest) (any, error)) handler {
 	return func(r *http.Request) (any, error) {
 		var req UserRequest
@@ -124,7 +124,7 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 	return UserAnswer{User: req.User, Kind: "bot", Key: key}, err
 }
 
-// signsIn checks that there is one way to sign in.
+// signsIn checks that the request has exactly one of a password and a ticket.
 func (r *UserRequest) signsIn() error {
 	if r.Ticket == (r.Password != "") {
 		return chat.E("user", chat.Invalid, "set exactly one of password and ticket; a ticket lets the user choose a password", nil)

@@ -10,11 +10,11 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// ballastFile only takes space. Whoever deletes it can start a node whose disk something else has filled.
+// ballastFile is a placeholder that reserves disk space. Deleting it lets an operator start a node whose disk is full.
 const ballastFile = "ballast"
 
-// KeepBallast gives the ballast its size, 0 for none. It makes one only if the spare bytes of the disk hold it twice, so that a
-// start does not take back the space that the operator has just freed.
+// KeepBallast creates, resizes or, if size is 0, deletes the ballast file. It creates the file only if spare is at
+// least twice its size, so that a restart does not use up the space that the operator just freed.
 func KeepBallast(dir *store.Dir, size, spare int64) error {
 	path := dir.Join(ballastFile)
 	info, err := os.Stat(path)
@@ -34,7 +34,7 @@ func KeepBallast(dir *store.Dir, size, spare int64) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), size) // a file system that compresses would keep zeros in no space
+	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), size) // random data, because a compressing file system would store zeros in no space
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(path))
 	}

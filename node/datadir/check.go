@@ -21,34 +21,34 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Report is what an offline look at a data directory found.
+// Report is the result of an offline check of a data directory.
 type Report struct {
 	Node       shard.NodeID  `json:"node"`
 	Cluster    string        `json:"cluster"`
-	Sound      bool          `json:"sound"`           // as far as it was read
-	Fault      string        `json:"fault,omitempty"` // of the directory as a whole
-	LogsUnread bool          `json:"logs_unread"`     // false; programs may look for it
+	Sound      bool          `json:"sound"`           // no corruption was found
+	Fault      string        `json:"fault,omitempty"` // a problem with the directory as a whole
+	LogsUnread bool          `json:"logs_unread"`     // always false; kept because scripts may read it
 	Groups     []GroupReport `json:"groups"`
 	Files      FileReport    `json:"files"`
 }
 
-// GroupReport is one group in it.
+// GroupReport is the result of checking one Raft group.
 type GroupReport struct {
 	Group         shard.GroupID `json:"group"`
-	First         uint64        `json:"first"` // of the log
+	First         uint64        `json:"first"` // first index in the Raft log
 	Last          uint64        `json:"last"`
 	Applied       uint64        `json:"applied"`
 	Term          uint64        `json:"term"`
 	Conversations int           `json:"conversations"`
 	Entries       int           `json:"entries"`
-	Erasures      uint64        `json:"erasures"` // deleted messages whose texts may still be in files
-	Hash          string        `json:"hash"`     // of the whole logical state at Applied
-	Fault         string        `json:"fault"`    // what is damaged, "" for nothing
+	Erasures      uint64        `json:"erasures"` // deleted messages that may not be purged from disk yet
+	Hash          string        `json:"hash"`     // hash of the whole logical state at Applied
+	Fault         string        `json:"fault"`    // description of the corruption; "" if there is none
 }
 
-// Check verifies the data directory of a stopped node by the rules of a start, and
-// changes no content. The files are opened as the node would open them, so they
-// have to be writable; what is missing counts as empty and is not made.
+// Check verifies the data directory of a stopped node with the same rules as a start, without changing its content. The
+// files must be writable, because they are opened as the node would open them. Missing stores are treated as empty and
+// are not created.
 func Check(ctx context.Context, path, storage, filesDir string) (r Report, err error) {
 	if _, err := os.Stat(path); err != nil {
 		return r, err
@@ -79,7 +79,7 @@ func Check(ctx context.Context, path, storage, filesDir string) (r Report, err e
 	return r, errors.Join(c.check(ctx, &r), c.Close())
 }
 
-// kindOf gives the kind of log in a directory, unless it is said.
+// kindOf returns the Raft log storage engine: said if it is set, and otherwise the engine found in the directory.
 func kindOf(dir *store.Dir, said string) (string, error) {
 	if said != "" {
 		if !slices.Contains(LogKinds(), said) {
@@ -91,16 +91,16 @@ func kindOf(dir *store.Dir, said string) (string, error) {
 	return cmp.Or(kept, LogKinds()[0]), err
 }
 
-// checker is an open data directory.
+// checker holds a data directory that is open for checking.
 type checker struct {
 	Stores
 	self     shard.NodeID
 	dir      *store.Dir
 	filesDir string
-	scratch  string // stands in for directories that are missing
+	scratch  string // temporary substitute for missing subdirectories
 }
 
-// place gives the path of a directory, or that of an empty one when it is missing.
+// place returns the path of a subdirectory, or a path in the scratch directory if the subdirectory is missing.
 func (c *checker) place(name string) string {
 	path := c.dir.Join(name)
 	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
@@ -132,16 +132,15 @@ func (c *checker) check(ctx context.Context, r *Report) error {
 		r.Groups = append(r.Groups, one)
 	}
 	r.Sound = r.Sound && len(r.Files.Damaged) == 0
-	// Who joins keeps the map before the identity, and who founds has a plan until
-	// the meta group is there.
+	// A joining node saves the map before its identity, and a founding node keeps its plan until the meta group exists.
+	// One of them must therefore be present.
 	if m == nil && !unfinished && len(r.Groups) == 0 {
 		r.Fault, r.Sound = "the data directory has an identity file but no placement map and no replicas: its data is missing", false
 	}
 	return nil
 }
 
-// groupsOf lists the groups that the directory knows of: by its map, if there is
-// one, by its promises, and by its log.
+// groupsOf returns the Raft groups that appear in the directory's placement map, watermarks or log.
 func groupsOf(self shard.NodeID, m *shard.Map, dir *store.Dir, logs store.Log) []shard.GroupID {
 	all := slices.Concat(dir.Promised(), logs.Groups())
 	if m != nil {

@@ -15,14 +15,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// FileReport counts the uploaded files and previews that the rows want on this node.
+// FileReport counts the attachments and previews that this node should store.
 type FileReport struct {
 	Sound   int      `json:"sound"`
-	Missing int      `json:"missing"` // which is no damage: the node may not have fetched them yet
-	Damaged []string `json:"damaged"` // their paths
+	Missing int      `json:"missing"` // not corruption: the node may not have fetched them yet
+	Damaged []string `json:"damaged"` // paths of the corrupt files
 }
 
-// lookFiles reads the files of a group. It does without [files.Open], which would tidy the directory up.
+// lookFiles verifies the attachments of a Raft group. It avoids [files.Open], which would modify the directory by
+// cleaning it up.
 func (c *checker) lookFiles(ctx context.Context, g shard.GroupID, r *FileReport) error {
 	st, err := c.State.Group(g)
 	if err != nil {
@@ -50,7 +51,7 @@ func (c *checker) lookFiles(ctx context.Context, g shard.GroupID, r *FileReport)
 	return errors.Join(err, ctx.Err())
 }
 
-// matches compares a file with its size and hash. Of a preview only the size is known.
+// matches reports whether a file has the expected size and hash. For a preview, only the size is checked.
 func matches(path string, want files.Copy) (bool, error) {
 	f, err := os.Open(path)
 	if err != nil {

@@ -8,14 +8,13 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// DamageAdvice is what to do about damage that a node cannot repair.
+// DamageAdvice tells the operator what to do about corruption that a node cannot repair.
 const DamageAdvice = "keep this directory, because it may be the only copy of the data. If the cluster has other nodes, " +
 	"start them and then restart this node, or replace this node once chatnode status shows a leader for every Raft group. Otherwise, " +
 	"salvage the intact data with chatnode recover, or restore a backup with chatnode restore"
 
-// DiscardStores removes promises, logs and state of a node that is in no group's configuration.
-// Each goes as a whole, in an order after which an interrupted repair leaves a directory that opens
-// or is repaired again.
+// DiscardStores deletes the watermarks, logs and state of a node that has left all its Raft groups. Each store is
+// removed atomically, and in an order that leaves the directory either usable or repairable after a crash.
 func DiscardStores(dir *store.Dir) error {
 	kind, err := logKind(dir)
 	if err != nil {
@@ -40,14 +39,14 @@ func DiscardStores(dir *store.Dir) error {
 
 func removeDiscarded(dir *store.Dir) error { return os.RemoveAll(dir.Join(discardedDir)) }
 
-// NoteDamage leaves word for the next start that the node has ended for damage at a place. That start may not
-// read the place itself, and the node would end again and again.
+// NoteDamage records that the node stopped because of corruption at the given location, so that the next start repairs
+// it. That start might not read the location itself, and the node would otherwise crash repeatedly.
 func NoteDamage(dir *store.Dir, place string) error {
 	return store.ReplaceFile(dir.Path(), damageFile, []byte(place))
 }
 
-// TakeDamage gives the damage that was noted as a [store.ErrCorrupt], and removes the note: if no repair is
-// possible now, the start after this one serves what it can.
+// TakeDamage returns the corruption recorded by [NoteDamage] as a [store.ErrCorrupt], and deletes the record. If a
+// repair is not possible now, the following start therefore serves whatever data is intact.
 func TakeDamage(dir *store.Dir) error {
 	place, err := os.ReadFile(dir.Join(damageFile))
 	if errors.Is(err, fs.ErrNotExist) {

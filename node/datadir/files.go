@@ -18,15 +18,15 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// RandomHex gives 2n random hexadecimal digits.
+// RandomHex returns n random bytes as 2n hexadecimal digits.
 func RandomHex(n int) string {
 	b := make([]byte, n)
-	_, _ = rand.Read(b) // ends the process when the system gives nothing
+	_, _ = rand.Read(b) // never returns an error
 	return hex.EncodeToString(b)
 }
 
-// Incarnation tells this directory from any other one that a node of the same id ever had,
-// and so a retried join from a wiped disk.
+// Incarnation returns the random ID of this data directory, and creates it if necessary. It distinguishes a retried
+// join from a join with the same node ID after the disk was wiped.
 func Incarnation(dir string) (id [16]byte, err error) {
 	file := filepath.Join(dir, incarnationFile)
 	b, err := os.ReadFile(file)
@@ -43,17 +43,17 @@ func Incarnation(dir string) (id [16]byte, err error) {
 	return id, nil
 }
 
-// mapSumField begins the file of the map: the tag and the length of a field 2047 with the checksum of the rest.
-// Released versions do not write it, and skip it as they do all fields that they do not know.
+// mapSumField is the prefix of the map file: the tag and length of field 2047, which holds the checksum of the rest.
+// Older releases do not write this field, and skip it as unknown.
 const mapSumField = "\xfa\x7f\x04"
 
-// WriteMap keeps the newest map, so that a node finds the others again after a restart
-// even when it holds no replica of the meta group.
+// WriteMap saves the placement map, so that a node can find the others after a restart even without a replica of the
+// meta group.
 func WriteMap(dir string, m *shard.Map) error {
 	return store.ReplaceFile(dir, mapFile, appendSummed([]byte(mapSumField), m.Append(nil)))
 }
 
-// ReadMap gives the map that was kept, nil when there is none or it is damaged.
+// ReadMap returns the saved placement map, or nil if it is missing or corrupt.
 func ReadMap(dir string) (*shard.Map, error) {
 	b, err := os.ReadFile(filepath.Join(dir, mapFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -69,35 +69,35 @@ func ReadMap(dir string) (*shard.Map, error) {
 	}
 	m, err := shard.Decode(b)
 	if err != nil {
-		// It is a copy: the cluster has the truth.
+		// The file is only a cache of the map in the meta group.
 		return nil, nil //nolint:nilerr // a damaged copy is as good as none
 	}
 	return m, nil
 }
 
-// Plan is a cluster that this node is to make. It is kept until that is done: a crash in
-// between goes on with the same cluster and the same token.
+// Plan describes a cluster that this node is about to create. It is stored until the cluster exists, so that a restart
+// after a crash continues with the same cluster ID and join token.
 type Plan struct {
 	Cluster string `json:"cluster"`
 	Groups  int    `json:"groups"`
 	Token   string `json:"token"`
-	Given   bool   `json:"given,omitempty"` // by the operator, who has it
+	Given   bool   `json:"given,omitempty"` // the operator already has the token
 
-	// Of a cluster that begins with the state of a backup.
+	// These fields are set for a cluster restored from a backup.
 	Restored string      `json:"restored,omitempty"` // name of the backup
-	Level    fsm.Level   `json:"level,omitempty"`    // that its groups are at
-	Admin    chat.UserID `json:"admin,omitempty"`    // one of its administrators, who counts as the first
+	Level    fsm.Level   `json:"level,omitempty"`    // feature level of the restored Raft groups
+	Admin    chat.UserID `json:"admin,omitempty"`    // an administrator from the backup, recorded as the first one
 }
 
-// JoinTokenMin is the least length of a join token; it must be random.
+// JoinTokenMin is the minimum length of a join token in bytes. The token must be random.
 const JoinTokenMin = 16
 
-// NewPlan draws the id and the join token of a cluster.
+// NewPlan returns a plan with a random cluster ID and join token.
 func NewPlan(groups int) Plan {
 	return Plan{Cluster: "c-" + RandomHex(8), Groups: groups, Token: RandomHex(JoinTokenMin)}
 }
 
-// ReadPlan gives the plan of a cluster that is not made yet; ok is false when there is none.
+// ReadPlan returns the stored plan of an unfinished bootstrap. If there is none, ok is false.
 func ReadPlan(dir string) (p Plan, ok bool, err error) {
 	b, err := os.ReadFile(filepath.Join(dir, planFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -112,7 +112,7 @@ func ReadPlan(dir string) (p Plan, ok bool, err error) {
 	return p, true, nil
 }
 
-// Write keeps the plan.
+// Write atomically saves the plan in the data directory.
 func (p Plan) Write(dir string) error {
 	b, err := json.Marshal(p)
 	if err != nil {
@@ -121,7 +121,7 @@ func (p Plan) Write(dir string) error {
 	return store.ReplaceFile(dir, planFile, b)
 }
 
-// RemovePlan ends a plan so that it does not come back with a power cut.
+// RemovePlan deletes the plan and syncs the directory, so that the plan cannot reappear after a power failure.
 func RemovePlan(dir string) error {
 	if err := os.Remove(filepath.Join(dir, planFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -129,14 +129,15 @@ func RemovePlan(dir string) error {
 	return store.SyncDir(dir)
 }
 
-// restoredSuffix marks the id of a restored cluster, because the id is what all nodes get that join it.
+// restoredSuffix marks the ID of a restored cluster. The flag is part of the ID because every joining node receives the
+// ID.
 const restoredSuffix = "-r"
 
-// IsRestored reports whether a cluster began with a backup.
+// IsRestored reports whether a cluster was created by a restore or recovery.
 func IsRestored(cluster string) bool { return strings.HasSuffix(cluster, restoredSuffix) }
 
-// PlanRestored makes the next start of a data directory begin a cluster with what was put
-// into it. The cluster has a new id, so that nothing of the old one mixes with it.
+// PlanRestored prepares a data directory so that the next start creates a cluster from the restored data. The cluster
+// gets a new ID, so that nodes of the old cluster cannot mix with it.
 func PlanRestored(dir *store.Dir, node shard.NodeID, backup string, groups int, level fsm.Level, admin chat.UserID) (cluster string, err error) {
 	p := NewPlan(groups)
 	p.Cluster += restoredSuffix
@@ -144,7 +145,7 @@ func PlanRestored(dir *store.Dir, node shard.NodeID, backup string, groups int, 
 	if err := dir.Claim(p.Cluster, node); err != nil {
 		return "", err
 	}
-	if err := dir.Raise(level); err != nil { // older versions do not open it
+	if err := dir.Raise(level); err != nil { // prevents older versions from opening the directory
 		return "", err
 	}
 	return p.Cluster, p.Write(dir.Path())

@@ -14,9 +14,10 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// No other node can say whose directory this is, so the two files that do are kept twice.
+// The identity and incarnation files cannot be recovered from other nodes, so the directory keeps a second copy of
+// both.
 
-// identityCopy is the content of identityCopyFile, behind its checksum.
+// identityCopy is the content of identityCopyFile, which is preceded by a checksum.
 type identityCopy struct {
 	Cluster     string       `json:"cluster"`
 	Node        shard.NodeID `json:"node"`
@@ -24,7 +25,7 @@ type identityCopy struct {
 	Incarnation []byte       `json:"incarnation"`
 }
 
-// Open is [store.OpenDir], after a damaged identity or incarnation has been restored from its copy.
+// Open restores a corrupt identity or incarnation file from its copy, and then calls [store.OpenDir].
 func Open(path string, log *slog.Logger) (*store.Dir, error) {
 	if c, ok := readIdentityCopy(path); ok {
 		if err := c.restore(path, log); err != nil {
@@ -40,7 +41,7 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 		return store.ReplaceFile(path, name, content)
 	}
 	dir, err := store.OpenDamagedDir(path)
-	if errors.Is(err, store.ErrCorrupt) { // the identity is all that it reads
+	if errors.Is(err, store.ErrCorrupt) { // OpenDamagedDir reads only the identity file
 		if err = replace(identityFile, c.Identity); err == nil {
 			dir, err = store.OpenDamagedDir(path)
 		}
@@ -50,17 +51,18 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 	}
 	defer dir.Close() //nolint:errcheck // only a lock
 	if id, _ := dir.Identity(); id.Cluster != c.Cluster || id.Node != c.Node {
-		return nil // the copy was left behind when the directory was emptied
+		return nil // a stale copy from before the directory was emptied
 	}
-	// An incarnation never changes. It has no checksum of its own, so a damaged one may look valid.
+	// The incarnation never changes, so compare it with the copy. Its file has no checksum, so a corrupt one can look
+	// valid.
 	if b, err := os.ReadFile(dir.Join(incarnationFile)); err != nil || !bytes.Equal(b, c.Incarnation) {
 		return replace(incarnationFile, c.Incarnation)
 	}
 	return nil
 }
 
-// CopyIdentity writes the copy of a directory that has its identity, unless it is up to date. The level
-// in the copy may fall behind until the next start, which raises it again from the map.
+// CopyIdentity updates the copy of the directory's identity and incarnation. The feature level in the copy can be
+// outdated until the next start, which raises it again from the placement map.
 func CopyIdentity(dir *store.Dir) error {
 	if _, err := Incarnation(dir.Path()); err != nil {
 		return err
@@ -79,7 +81,7 @@ func CopyIdentity(dir *store.Dir) error {
 	return store.ReplaceFile(dir.Path(), identityCopyFile, b)
 }
 
-// readIdentityCopy reports false for a copy that is missing or damaged: [CopyIdentity] writes it anew.
+// readIdentityCopy returns false if the copy is missing or corrupt. [CopyIdentity] then rewrites it.
 func readIdentityCopy(path string) (c identityCopy, ok bool) {
 	b, err := os.ReadFile(filepath.Join(path, identityCopyFile))
 	if err != nil {
@@ -96,7 +98,7 @@ func appendSummed(dst, content []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, checksum(content)), content...)
 }
 
-// cutSum gives the content of what appendSummed wrote, and whether it is sound.
+// cutSum returns the content written by appendSummed, and whether its checksum matches.
 func cutSum(b []byte) (content []byte, ok bool) {
 	if len(b) < crc32.Size {
 		return nil, false

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// The names of what a node keeps below its data directory.
+// Names of the files and subdirectories in a node's data directory.
 const (
 	SearchDir        = "search"
 	stateDir         = "state"
@@ -26,10 +26,10 @@ const (
 	damageFile       = "damaged"
 )
 
-// LogKinds are the values of storage.log.
+// LogKinds returns the valid values of storage.log.
 func LogKinds() []string { return []string{"segment", "pebble", "bolt"} }
 
-// logDir is the directory in which a kind of log is kept.
+// logDir returns the subdirectory that a Raft log storage engine uses.
 func logDir(kind string) string {
 	switch kind {
 	case "pebble":
@@ -40,8 +40,8 @@ func logDir(kind string) string {
 	return segmentDir
 }
 
-// CheckLogKind refuses a kind of log that the directory was not begun with. Its
-// replicas would find empty logs, as on a wiped disk.
+// CheckLogKind returns an error if the directory was created with a different Raft log storage engine. The replicas
+// would otherwise find empty logs, as if the disk had been wiped.
 func CheckLogKind(dir *store.Dir, kind string) error {
 	kept, err := logKind(dir)
 	if err != nil || kept == "" || kept == kind {
@@ -51,15 +51,15 @@ func CheckLogKind(dir *store.Dir, kind string) error {
 		"this data directory was created with the Raft log storage engine %q: start the node with storage.log: %s", kept, kept), nil)
 }
 
-// KeptID is the id that the directory at path keeps, and that counts where nobody has chosen
-// one; "" when it has none.
+// KeptID returns the node ID stored in the directory at path, or "" if there is none. That ID applies when none is
+// configured.
 func KeptID(path string) string {
 	id, _ := store.IdentityAt(path)
 	return string(id.Node)
 }
 
-// CheckNoLogs refuses to begin on a directory that has lost its identity: logs are made
-// after it, and another cluster would take them for its own.
+// CheckNoLogs returns an error if a directory without an identity contains Raft logs. Logs are created after the
+// identity, so the identity was lost, and a new cluster would mistake the logs for its own.
 func CheckNoLogs(dir *store.Dir) error {
 	kept, err := logKind(dir)
 	if err != nil || kept == "" {
@@ -70,8 +70,8 @@ func CheckNoLogs(dir *store.Dir) error {
 			"or replace the node (new node ID, empty directory)", dir.Path()), nil)
 }
 
-// logKind is the kind of log that the directory was begun with, "" for none. Beside the logs
-// of bolt there may be a segment log that holds nothing.
+// logKind returns the Raft log storage engine that the directory was created with, or "" if it has no log. It checks
+// bolt first, because an empty segment log can exist next to bolt logs.
 func logKind(dir *store.Dir) (string, error) {
 	for _, kind := range []string{"bolt", "pebble", "segment"} {
 		_, err := os.Stat(dir.Join(logDir(kind)))
@@ -82,12 +82,11 @@ func logKind(dir *store.Dir) (string, error) {
 	return "", nil
 }
 
-// BytesMin is the free space without which no start is tried: Pebble repeats
-// a flush that finds no room for ever while it opens. It is far below what
-// operations need, which the reserve keeps.
+// BytesMin is the free disk space required to attempt a start. With less, Pebble could retry a flush forever while it
+// opens. Normal operation needs much more, which storage.reserve_bytes ensures.
 const BytesMin = 16 << 20
 
-// CheckRoom refuses to start on a full disk, before anything is opened.
+// CheckRoom returns an error if the disk is too full to start. Call it before opening any store.
 func CheckRoom(dir *store.Dir, freeBytes func(dir string) (uint64, error)) error {
 	free, err := freeBytes(dir.Path())
 	if err != nil {

@@ -13,17 +13,18 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Stopped is the data directory of a node that does not run, opened to take what it still has. As with [Check], its
-// content is not changed and its files have to be writable.
+// Stopped is the data directory of a stopped node, opened to salvage its data. As with [Check], the content is not
+// changed but the files must be writable.
 type Stopped struct {
 	Stores
 	Dir    *store.Dir
-	Damage error // of its promises or its whole log, which then count as empty
+	Damage error // corruption of the watermarks or the whole log, which are then treated as empty
 
-	scratch string // stands in for what is missing or damaged
+	scratch string // temporary substitute for missing or corrupt stores
 }
 
-// OpenStopped opens one of so many directories that are open at once. It fails with [store.ErrLocked] while its node runs.
+// OpenStopped opens the data directory of a stopped node. The argument among is the number of directories that share
+// the open file limit. It returns [store.ErrLocked] if the node is running.
 func OpenStopped(path string, among int) (_ *Stopped, err error) {
 	if _, err := os.Stat(filepath.Join(path, identityFile)); err != nil {
 		return nil, chat.Plain("open", chat.Invalid, path+" is not the data directory of a node that has joined a cluster: "+err.Error(), err)
@@ -51,12 +52,12 @@ func (s *Stopped) openStores(shares fdbudget.Shares) error {
 		return err
 	}
 	c := checker{dir: s.Dir, scratch: s.scratch}
-	o := Options{Kind: kind, Files: shares, OnDamage: func() {}} // a damaged table is found by reading, and fails only its group
+	o := Options{Kind: kind, Files: shares, OnDamage: func() {}} // a corrupt table is found when read, and fails only its group
 	if s.Stores, err = openAt(c.place, o); !errors.Is(err, store.ErrCorrupt) {
 		return err
 	}
 	s.Damage = cmp.Or(s.Damage, err)
-	s.Stores, err = openAt(func(name string) string { // the state may be sound
+	s.Stores, err = openAt(func(name string) string { // retry without the log; the state may be intact
 		if name == stateDir {
 			return c.place(name)
 		}
@@ -65,7 +66,7 @@ func (s *Stopped) openStores(shares fdbudget.Shares) error {
 	return err
 }
 
-// Map is the newest map that the directory has, nil for none.
+// Map returns the latest placement map in the directory, or nil if there is none.
 func (s *Stopped) Map() (*shard.Map, error) {
 	if m, err := ReadMap(s.Dir.Path()); m != nil || err != nil {
 		return m, err
@@ -82,7 +83,7 @@ func (s *Stopped) Map() (*shard.Map, error) {
 	return m, errors.Join(err, v.Close())
 }
 
-// Close gives the directory back.
+// Close closes the stores and unlocks the directory.
 func (s *Stopped) Close() error {
 	return errors.Join(s.Stores.Close(), os.RemoveAll(s.scratch), s.Dir.Close())
 }

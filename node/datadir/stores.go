@@ -16,29 +16,26 @@ import (
 	"github.com/chatnode/chatnode/shard/store/seglog"
 )
 
-// Options say how the stores of a directory are opened.
+// Options configure how the stores of a data directory are opened.
 type Options struct {
 	store.LogOptions
-	Kind       string // of the log, of [LogKinds]
-	CacheBytes int64  // of the state's blocks in memory; 0 for the store's own default
+	Kind       string // Raft log storage engine; one of [LogKinds]
+	CacheBytes int64  // size of the state's block cache; 0 selects the default
 	Files      fdbudget.Shares
 	OnDamage   func() // see [store.StateOptions]
 }
 
-// Stores are what a node keeps of its groups.
+// Stores are the Raft log and the state store, which all of a node's Raft groups share.
 type Stores struct {
 	Logs  store.Log
 	State *store.State
 }
 
-// OpenStores opens the stores of a data directory, and makes what is missing. The logs come
-// first: a directory that has them and no identity is not taken for an empty one.
-//
-// Their directories are made for this user alone: Pebble's own would be open to all, and so
-// would what people wrote, where the operator's data directory is. What is there stays as it
-// is.
+// OpenStores opens the stores of a data directory, and creates any that are missing. It creates the log first, so that
+// a directory that has lost its identity is not mistaken for an empty one. New subdirectories get mode 0700, because
+// Pebble's default would make messages readable by all users if the data directory is. Existing ones keep their mode.
 func OpenStores(dir *store.Dir, o Options) (Stores, error) {
-	if err := removeDiscarded(dir); err != nil { // of a repair that was interrupted
+	if err := removeDiscarded(dir); err != nil { // left over from an interrupted repair
 		return Stores{}, err
 	}
 	for _, name := range []string{logDir(o.Kind), stateDir} {
@@ -55,8 +52,8 @@ func OpenStores(dir *store.Dir, o Options) (Stores, error) {
 	return openAt(dir.Join, o)
 }
 
-// removeOptions removes the record of its options that Pebble writes at each start. It has no checksum
-// and nothing depends on it, but Pebble refuses to open when it cannot parse it.
+// removeOptions deletes the OPTIONS files that Pebble writes at each start. They have no checksum and nothing depends
+// on them, but Pebble fails to open if it cannot parse one.
 func removeOptions(dir string) error {
 	files, err := os.ReadDir(dir)
 	for _, f := range files {
@@ -67,7 +64,7 @@ func removeOptions(dir string) error {
 	return err
 }
 
-// openAt opens stores that are there; path gives where a directory is.
+// openAt opens the stores. The function path maps a subdirectory name to its location.
 func openAt(path func(name string) string, o Options) (s Stores, err error) {
 	at := path(logDir(o.Kind))
 	switch o.Kind {
@@ -91,5 +88,5 @@ func openAt(path func(name string) string, o Options) (s Stores, err error) {
 	return s, nil
 }
 
-// Close makes the stores durable.
+// Close flushes and closes the stores.
 func (s *Stores) Close() error { return errors.Join(s.State.Close(), s.Logs.Close()) }

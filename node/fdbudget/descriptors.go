@@ -7,29 +7,30 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Shares are the open files of each use.
+// Shares divides the open file limit among its uses.
 type Shares struct {
 	Limit    int
-	Tables   int // of the state that stay open
-	Segments int // of the log that do
-	Unproven int // connections to the peer port that have not shown which node they are of
+	Tables   int // table files that the state store keeps open
+	Segments int // segment files that the Raft log keeps open
+	Unproven int // peer port connections that have not authenticated yet
 
-	kept int // for all but clients
+	kept int // reserved for everything except clients
 }
 
-// Low is the limit below which a node warns: nobody would notice before clients are refused.
+// Low is the open file limit below which a node logs a warning. Otherwise the limit would go unnoticed until clients
+// are rejected.
 const Low = 4096
 
 const (
 	keptLeast    = 80
 	keptMost     = 4096
-	perNode      = 8 // that another node takes, in both directions
+	perNode      = 8 // descriptors for the connections to and from one other node
 	nodesUsual   = 3
 	unprovenMost = 64
 	clientsLeast = 8
 )
 
-// Share shares out as many as limit.
+// Share divides the given open file limit.
 func Share(limit int) Shares {
 	kept := min(max(limit/4, keptLeast), keptMost)
 	return Shares{
@@ -38,13 +39,13 @@ func Share(limit int) Shares {
 	}
 }
 
-// Clients gives how many connections the client port may have in a cluster, and how many of
-// these may have a request. The rest is for telling others so, and for supervisors.
+// Clients returns the maximum number of connections to the client port, and how many of them may have a request in
+// progress. The remainder is reserved for busy responses and health checks.
 func (s Shares) Clients(m *shard.Map, bolt bool) (connections, requests int) {
 	kept := s.kept + perNode*nodesUsual
 	if m != nil {
 		kept += perNode * max(0, len(m.Nodes)-nodesUsual)
-		if bolt { // each group has a file of its own
+		if bolt { // bolt uses one file per Raft group
 			kept += len(m.Groups)
 		}
 	}

@@ -2,5 +2,5 @@
 
 package fdbudget
 
-// Limit is what the system does not limit.
+// Limit returns a large constant, because this platform has no open file limit.
 func Limit() int { return 1 << 20 }

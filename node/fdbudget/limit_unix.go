@@ -7,11 +7,11 @@ import (
 	"syscall"
 )
 
-// Limit reads the limit. Go has raised it as far as the system lets it.
+// Limit returns the process's open file limit, which the Go runtime has already raised to the hard limit.
 func Limit() int {
 	var limit syscall.Rlimit
 	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) != nil {
-		return 1024 // what is usual
+		return 1024 // a common default
 	}
 	return int(min(limit.Cur, math.MaxInt32))
 }

@@ -16,34 +16,34 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// idleMax is how many unused connections are kept to one node.
+// idleMax is the maximum number of idle connections kept per node.
 const idleMax = 32
 
-// connectsMax is how many connections to one node are opened at once. The peer port closes those that take long to prove who they
-// are, and with hundreds of handshakes at once all would.
+// connectsMax limits concurrent connection attempts to one node. The peer port closes connections that authenticate too
+// slowly, and with hundreds of concurrent handshakes all of them would.
 const connectsMax = 4
 
-// downWait is how long a node that seems to be down gets for the question that begins every request. Without it a machine
-// that has fallen silent would slow down all uploads until it is replaced.
+// downWait is the timeout for the initial query to a node that appears to be down. Without it, an unresponsive machine
+// would slow down every upload until it is replaced.
 const downWait = 100 * time.Millisecond
 
-// Client reaches the directories of other nodes.
+// Client accesses the attachment directories of other nodes.
 type Client struct {
 	Dial     func(ctx context.Context, node shard.NodeID) (net.Conn, error)
 	Greeting func(to shard.NodeID) []byte
-	Up       func(node shard.NodeID) bool // whether it answers on its other connections
+	Up       func(node shard.NodeID) bool // reports whether the node responds on its other connections
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	open   conns
 	idle   map[shard.NodeID][]net.Conn
-	turns  map[shard.NodeID]chan struct{} // one for each connection that is being opened
+	turns  map[shard.NodeID]chan struct{} // per-node semaphore for connection attempts
 	closed bool
 }
 
-// Replica returns the directory of a node. Two results for one node are equal.
+// Replica returns a handle for a node's attachment directory. Handles for the same node compare equal.
 func (c *Client) Replica(node shard.NodeID) quorum.Replica { return remote{c, node} }
 
-// Close ends all connections, also those in use.
+// Close closes all connections, including those in use.
 func (c *Client) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -62,7 +62,7 @@ type remote struct {
 	node shard.NodeID
 }
 
-// take returns an unused connection, or nil.
+// take returns an idle connection, or nil if there is none.
 func (r remote) take() net.Conn {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -74,7 +74,7 @@ func (r remote) take() net.Conn {
 	return list[len(list)-1]
 }
 
-// release keeps a connection for the next call if it is sound, and closes it otherwise.
+// release returns a connection to the idle pool if it is still usable, and closes it otherwise.
 func (r remote) release(c net.Conn, sound bool) {
 	r.mu.Lock()
 	if sound = sound && !r.closed && len(r.idle[r.node]) < idleMax; sound {
@@ -84,7 +84,7 @@ func (r remote) release(c net.Conn, sound bool) {
 	}
 	r.mu.Unlock()
 	if !sound {
-		c.Close() // nothing of it is waited for
+		c.Close() // no response is pending
 	}
 }
 
@@ -100,7 +100,7 @@ func (r remote) turn() chan struct{} {
 	return r.turns[r.node]
 }
 
-// acquire returns an unused connection, or a fresh one.
+// acquire returns an idle connection or opens a new one.
 func (r remote) acquire(ctx context.Context) (c net.Conn, fresh bool, err error) {
 	if c = r.take(); c != nil {
 		return c, false, nil
@@ -111,7 +111,7 @@ func (r remote) acquire(ctx context.Context) (c net.Conn, fresh bool, err error)
 		defer func() { <-turn }()
 	case <-ctx.Done():
 		return nil, false, context.Cause(ctx)
-	case <-time.After(openWait): // each attempt at a silent node takes seconds
+	case <-time.After(openWait): // each attempt to an unresponsive node takes seconds
 		return nil, false, os.ErrDeadlineExceeded
 	}
 	if c = r.take(); c != nil {
@@ -147,7 +147,8 @@ func (r remote) connect(ctx context.Context) (net.Conn, error) {
 	return c, nil
 }
 
-// exchange sends a request and reads its answer. After a refusal the connection is still sound.
+// exchange sends a request and reads the response. A rejection by the server is returned as refusal, and leaves the
+// connection usable.
 func exchange(ctx context.Context, c net.Conn, kind byte, request []byte, wait time.Duration) (body []byte, refusal, err error) {
 	stop := context.AfterFunc(ctx, func() { c.Close() })
 	var h header
@@ -169,7 +170,7 @@ func exchange(ctx context.Context, c net.Conn, kind byte, request []byte, wait t
 	return nil, nil, errMalformed
 }
 
-// call makes the first exchange of an operation. Without an error the connection is the caller's to release.
+// call performs the first exchange of an operation. On success, the caller must release the connection.
 func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wait time.Duration) (net.Conn, []byte, error) {
 	for {
 		c, fresh, err := r.acquire(ctx)
@@ -184,7 +185,7 @@ func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wai
 		if err == nil {
 			return nil, nil, refusal
 		}
-		// The other side closes unused connections, and may have been restarted.
+		// Retry if a pooled connection failed: the server closes idle connections, and may have restarted.
 		if fresh || ctx.Err() != nil || errors.Is(err, os.ErrDeadlineExceeded) {
 			return nil, nil, r.away(err)
 		}
@@ -202,8 +203,8 @@ func (r remote) state(body []byte) (s files.State, err error) {
 	return s, nil
 }
 
-// ask makes a call that the end of ctx does not end. The third replica's answer is often not waited for: ending the call
-// would cost its connection, and a slow replica would keep an upload that was given up.
+// ask performs a call that continues even if ctx is canceled. Callers often stop waiting once a majority has responded.
+// Canceling the remaining call would close its connection, and would leave an aborted upload on a slow replica.
 func (r remote) ask(ctx context.Context, kind byte, q question) ([]byte, error) {
 	wait := answerWait
 	if !r.Up(r.node) {
@@ -273,7 +274,7 @@ func (w *writer) Close() {
 	w.remote.release(w.conn, !w.broken && writeFrame(w.conn, kindEnd, nil) == nil)
 }
 
-// Open implements [quorum.Replica]. The end of ctx ends the reading, too.
+// Open implements [quorum.Replica]. Canceling ctx also aborts reads from the result.
 func (r remote) Open(ctx context.Context, c files.Copy, offset, length int64) (io.ReadCloser, error) {
 	conn, _, err := r.call(ctx, kindOpen, (&span{c, offset, length}).walk, openWait)
 	if err != nil {

@@ -20,15 +20,15 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// The kinds of frames, with their bodies and those of their answers.
+// Frame kinds. Each comment gives the type of the request body and, after the arrow, of the response body.
 const (
-	kindGreeting byte = 1 // as package peer makes it
+	kindGreeting byte = 1 // created by package peer
 	kindStat     byte = 2 // question → files.State
 	kindDiscard  byte = 3 // question
 	kindBegin    byte = 4 // beginning
-	kindPiece    byte = 5 // bytes; a failure is the answer to the next sync
+	kindPiece    byte = 5 // raw bytes; an error is reported by the next sync
 	kindSync     byte = 6 // files.Mark → files.State
-	kindEnd      byte = 7 // of what begin has started
+	kindEnd      byte = 7 // empty; finishes the write that kindBegin started
 	kindOpen     byte = 8 // span
 	kindOK       byte = 9
 	kindFail     byte = 10 // failure
@@ -36,11 +36,11 @@ const (
 
 const (
 	headerBytes     = 9
-	requestBytesMax = 2048 // of every frame but a piece
+	requestBytesMax = 2048 // applies to every frame except kindPiece
 
-	answerWait = 30 * time.Second // for each step of the other side
-	openWait   = 10 * time.Second // after which a reader tries another node
-	idleWait   = 3 * time.Minute  // for the next frame; longer than a client's upload may stand still
+	answerWait = 30 * time.Second // timeout for each step of the remote side
+	openWait   = 10 * time.Second // timeout after which a reader tries another node
+	idleWait   = 3 * time.Minute  // timeout for the next frame; longer than a client's upload may stall
 )
 
 type question struct {
@@ -86,7 +86,7 @@ func (f *failure) walk(c *flat.Codec) {
 
 var errMalformed = errors.New("malformed file transfer frame")
 
-// header is what comes before the body of a frame.
+// header is the fixed-size prefix of a frame.
 type header struct {
 	kind   byte
 	length int
@@ -119,7 +119,7 @@ func readHeader(r io.Reader) (header, error) {
 	return header{kind: b[8], length: int(length), sum: binary.LittleEndian.Uint32(b[4:])}, nil
 }
 
-// readBody reads the body into buf, or into new memory if buf is nil.
+// readBody reads the body into buf, or into a new buffer if buf is nil, and verifies its checksum.
 func (h header) readBody(r io.Reader, buf []byte) ([]byte, error) {
 	if buf == nil {
 		buf = make([]byte, h.length)
@@ -139,6 +139,6 @@ type conns map[net.Conn]struct{}
 
 func (all conns) close() {
 	for c := range all {
-		c.Close() // whoever uses it gets an error
+		c.Close() // the connection's user gets an error
 	}
 }

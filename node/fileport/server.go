@@ -15,10 +15,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// connsMax bounds the connections that a server serves. Each holds memory only while a piece is coming.
+// connsMax limits the connections that a server accepts. A connection uses a buffer only while it transfers data.
 const connsMax = 4096
 
-// Server gives other processes the directory of this node.
+// Server gives other processes access to this node's attachment directory.
 type Server struct {
 	Dir    quorum.Replica
 	Admit  func(c net.Conn, greeting []byte) error
@@ -29,7 +29,7 @@ type Server struct {
 	open   conns
 }
 
-// Serve serves the connections of l until it is closed, then ends them and waits.
+// Serve accepts connections until l is closed. It then closes all connections and waits for their handlers.
 func (s *Server) Serve(ctx context.Context, l net.Listener) {
 	var running sync.WaitGroup
 	s.open = conns{}
@@ -39,13 +39,13 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) {
 			break
 		}
 		if !s.track(c, true) {
-			c.Close() // the caller takes this node for away
+			c.Close() // the client treats this node as unavailable
 			continue
 		}
 		running.Go(func() {
 			defer s.track(c, false)
 			defer c.Close()
-			_ = s.serve(ctx, c) // the caller learns of it, and reports it
+			_ = s.serve(ctx, c) // the client sees the failure and reports it
 		})
 	}
 	s.mu.Lock()
@@ -65,13 +65,13 @@ func (s *Server) track(c net.Conn, add bool) bool {
 	return add
 }
 
-// served is one connection.
+// served is the state of one server connection.
 type served struct {
 	*Server
 	conn     net.Conn
 	admitted bool
 	writer   files.Writer
-	failed   error // of a piece since the last sync
+	failed   error // first write error since the write began
 }
 
 func (s *Server) serve(ctx context.Context, conn net.Conn) error {
@@ -120,7 +120,7 @@ func (c *served) piece(h header) error {
 	return err
 }
 
-// request serves one request. An error ends the connection.
+// request serves one request. If it returns an error, the connection is closed.
 func (c *served) request(ctx context.Context, kind byte, body []byte) (err error) {
 	var (
 		q     question
@@ -167,7 +167,8 @@ func (c *served) answer(body []byte, refusal error) error {
 	return writeFrame(c.conn, kindFail, flat.Encode(nil, f.walk))
 }
 
-// sendBytes is how much has to go out within [idleWait]. The reader passes it on at the pace of a client.
+// sendBytes is the minimum amount of data to send within each [idleWait]. It is small because the receiver forwards the
+// data at a client's speed.
 const sendBytes = 256 << 10
 
 func (c *served) send(ctx context.Context, s span) error {
@@ -178,7 +179,7 @@ func (c *served) send(ctx context.Context, s span) error {
 	defer r.Close()
 	err = c.answer(nil, nil)
 	var buf []byte
-	if _, sendfile := c.conn.(io.ReaderFrom); !sendfile { // TLS, for which io.Copy would write 32 KiB at a time
+	if _, sendfile := c.conn.(io.ReaderFrom); !sendfile { // a TLS connection, to which io.Copy would write only 32 KiB at a time
 		piece := c.pieces.Get()
 		defer c.pieces.Put(piece)
 		buf = piece[:]

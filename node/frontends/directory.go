@@ -19,38 +19,38 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// How often a front-end reports, and how long a report counts.
+// The reporting interval of a front-end, and how long a report stays valid.
 const (
 	Every = 5 * time.Second
 	life  = 15 * time.Second
 )
 
-// ReportBytesMax bounds an encoded report.
+// ReportBytesMax is the maximum size of an encoded report.
 const ReportBytesMax = 4 << 10
 
-// Frontend is what a front-end reports of itself.
+// Frontend is the status that a front-end reports to the store nodes.
 type Frontend struct {
 	ID          shard.NodeID `json:"id"`
 	Client      string       `json:"client"` // HOST:PORT
-	URL         string       `json:"url"`    // of its socket
+	URL         string       `json:"url"`    // WebSocket URL
 	Zone        string       `json:"zone"`
 	Version     string       `json:"version"`
-	Level       uint32       `json:"level"` // the newest that it reads
+	Level       uint32       `json:"level"` // highest supported feature level
 	Connections int          `json:"connections"`
-	Limit       int          `json:"limit"` // of connections
-	Load        float64      `json:"load"`  // 0 to 1: of the connections or of the processors, what is larger
+	Limit       int          `json:"limit"` // maximum number of connections
+	Load        float64      `json:"load"`  // the greater of connection and CPU utilization, from 0 to 1
 	Draining    bool         `json:"draining"`
-	Trust       uint64       `json:"trust,omitempty"`   // the version of the map's trust that it has followed
-	KeyIDs      []string     `json:"key_ids,omitempty"` // as [shard.NodeStatus] has them; not for clients
+	Trust       uint64       `json:"trust,omitempty"`   // latest version of the trust settings that it has applied
+	KeyIDs      []string     `json:"key_ids,omitempty"` // as in [shard.NodeStatus]; not shown to clients
 }
 
-// Encode gives the report.
+// Encode returns the report as JSON.
 func (f *Frontend) Encode() []byte {
-	b, _ := json.Marshal(f) // it has nothing that JSON lacks
+	b, _ := json.Marshal(f) // cannot fail for this type
 	return b
 }
 
-// Decode reads a report, which somebody else wrote.
+// Decode parses and validates a report received from another process.
 func Decode(b []byte) (f Frontend, ok bool) {
 	if len(b) > ReportBytesMax || json.Unmarshal(b, &f) != nil {
 		return f, false
@@ -60,23 +60,23 @@ func Decode(b []byte) (f Frontend, ok bool) {
 	return f, ok
 }
 
-// Directory is what a store node has heard.
+// Directory tracks the front-ends that have reported to a store node.
 type Directory struct {
-	mu      sync.Mutex // guards the rest
+	mu      sync.Mutex // guards the fields below
 	told    map[any]told
-	reports uint64 // so far
+	reports uint64 // number of reports received
 }
 
 type told struct {
 	Frontend
-	at int64  // as mono.Now
-	no uint64 // orders reports that came within one tick of the clock
+	at int64  // from mono.Now
+	no uint64 // orders reports that arrived within one clock tick
 }
 
-// New makes an empty directory.
+// New returns an empty [Directory].
 func New() *Directory { return &Directory{told: make(map[any]told)} }
 
-// Report takes what came on a stream; nil says that the stream has ended.
+// Report records a report received on a stream. A nil or invalid report removes that stream's front-end.
 func (d *Directory) Report(stream any, report []byte) {
 	var f Frontend
 	ok := len(report) > 0
@@ -93,20 +93,20 @@ func (d *Directory) Report(stream any, report []byte) {
 	}
 }
 
-// Listing is [Directory.List] for another process, which reads it by [ReadListing].
+// Listing returns [Directory.List] as JSON, for another process to parse with [ReadListing].
 func (d *Directory) Listing() []byte {
-	b, _ := json.Marshal(d.List()) // it has nothing that JSON lacks
+	b, _ := json.Marshal(d.List()) // cannot fail for this type
 	return b
 }
 
-// ReadListing reads it.
+// ReadListing parses the result of [Directory.Listing].
 func ReadListing(b []byte) (all []Frontend, err error) { return all, json.Unmarshal(b, &all) }
 
-// List gives the front-ends by their names.
+// List returns the front-ends that have reported recently, sorted by ID.
 func (d *Directory) List() []Frontend {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	newest := make(map[[2]string]told) // one that has come back may have two streams for a moment
+	newest := make(map[[2]string]told) // a reconnected front-end can briefly have two streams
 	for _, t := range d.told {
 		key := [2]string{string(t.ID), t.Client}
 		if mono.Since(t.at) < life && t.no > newest[key].no {
@@ -121,7 +121,7 @@ func (d *Directory) List() []Frontend {
 	return all
 }
 
-// Followed reports whether all front-ends that are listed have followed a version of the map's trust.
+// Followed reports whether all listed front-ends have applied the given version of the trust settings.
 func (d *Directory) Followed(trust uint64) bool {
 	return !slices.ContainsFunc(d.List(), func(f Frontend) bool { return f.Trust < trust })
 }

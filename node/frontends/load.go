@@ -7,13 +7,14 @@ import (
 	"github.com/chatnode/chatnode/internal/cputime"
 )
 
-// Processors measures how busy this process keeps the machine's processors.
+// Processors measures the CPU utilization of this process.
 type Processors struct {
 	used time.Duration
 	at   time.Time
 }
 
-// Share is the part that was used since the last call, 0 to 1; 0 where the system does not tell.
+// Share returns the CPU utilization since the previous call, from 0 to 1. It returns 0 if the platform does not report
+// CPU time.
 func (p *Processors) Share() float64 {
 	used, now := cputime.Used(), time.Now()
 	passed := now.Sub(p.at) * time.Duration(runtime.GOMAXPROCS(0))

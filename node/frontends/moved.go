@@ -21,49 +21,49 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// MovedPath is where a front-end is told that a node has another address.
+// MovedPath is the front-end endpoint to which a node announces its new address.
 const MovedPath = "/v1/frontends/moved"
 
-// Moved is what it is told there. It is no secret, and all that a replay does is to make the front-end ask at
-// an address where a node once was.
+// Moved is the request body for [MovedPath]. It contains no secret, and replaying it only makes the front-end try an
+// address that a node once had.
 type Moved struct {
 	Peer  string `json:"peer"`
-	Proof []byte `json:"proof"` // of [MovedText], by the token secret
+	Proof []byte `json:"proof"` // signs [MovedText] with the token secret
 }
 
-// MovedText is what a node proves.
+// MovedText returns the data that [Moved.Proof] authenticates.
 func MovedText(cluster, peer string) []byte {
 	return []byte("chatnode moved 1\x00" + cluster + "\x00" + peer)
 }
 
-// KeptFile lies in a node's data directory, and has the front-ends that it knew.
+// KeptFile is the file in a node's data directory that lists the known front-ends.
 const KeptFile = "frontends"
 
-// Limits of a [AddressAnnouncer].
+// Limits of an [AddressAnnouncer].
 const (
 	keptMax     = 1024
-	forgetAfter = 10 * time.Minute // that a front-end is missing while others report
-	callFor     = 15 * time.Minute // after the start
+	forgetAfter = 10 * time.Minute // forget a front-end that is absent this long while others report
+	callFor     = 15 * time.Minute // how long after the start to keep announcing
 	callTimeout = 2 * time.Second
-	callsMax    = 16 // at once
+	callsMax    = 16 // concurrent announcements
 )
 
-// AddressAnnouncer remembers the front-ends of a node over a restart, and tells them when it has come back at another address.
-// When all nodes move at once, nobody else is left whom a front-end could ask.
+// AddressAnnouncer saves a node's list of front-ends, and notifies them when the node restarts at a different address.
+// Without it, a front-end could not find the cluster after all nodes changed their addresses at once.
 type AddressAnnouncer struct {
 	Dir    string
 	Fronts *Directory
-	Moved  func() Moved // the node's present address
+	Moved  func() Moved // returns the node's current address
 	Every  time.Duration
 	Logger *slog.Logger
 }
 
 type kept struct {
-	Peer    string   `json:"peer"`    // at which they know this node
-	Sockets []string `json:"sockets"` // their URLs, sorted
+	Peer    string   `json:"peer"`    // the node address that the front-ends know
+	Sockets []string `json:"sockets"` // sorted WebSocket URLs of the front-ends
 }
 
-// Run works until ctx ends.
+// Run tracks and notifies the front-ends until ctx is canceled.
 func (h *AddressAnnouncer) Run(ctx context.Context) {
 	was, peer, began := h.read(), h.Moved().Peer, mono.Now()
 	seen := make(map[string]int64)
@@ -88,7 +88,7 @@ func (h *AddressAnnouncer) Run(ctx context.Context) {
 		now := kept{peer, slices.Sorted(maps.Keys(seen))}
 		if len(missing) > 0 && mono.Since(began) < callFor {
 			h.tellAll(ctx, missing)
-			now.Peer = was.Peer // another start has to call them, too
+			now.Peer = was.Peer // keep the old address, so that a restart announces again
 		}
 		if len(now.Sockets) > 0 && (now.Peer != was.Peer || !slices.Equal(now.Sockets, was.Sockets)) {
 			h.write(now)
@@ -110,15 +110,15 @@ func (h *AddressAnnouncer) read() (k kept) {
 }
 
 func (h *AddressAnnouncer) write(k kept) {
-	b, _ := json.Marshal(k) // it has nothing that JSON lacks
+	b, _ := json.Marshal(k) // cannot fail for this type
 	if err := store.ReplaceFile(h.Dir, KeptFile, b); err != nil {
 		h.Logger.Warn("cannot save the list of front-ends; they may not be notified if this node restarts at a new address", "err", err)
 	}
 }
 
 func (h *AddressAnnouncer) tellAll(ctx context.Context, sockets []string) {
-	body, _ := json.Marshal(h.Moved()) // it has nothing that JSON lacks
-	// Who listens need not be verified: it learns nothing secret, and its answer is not read.
+	body, _ := json.Marshal(h.Moved()) // cannot fail for this type
+	// The receiver need not be verified: the request contains no secret, and the response is ignored.
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
 	places := make(chan struct{}, callsMax)
 	var wg sync.WaitGroup

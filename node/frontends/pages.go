@@ -9,17 +9,18 @@ import (
 	"github.com/chatnode/chatnode/internal/origin"
 )
 
-// pageWait is how long a page waits for a newer list of front-ends.
+// pageWait is how long a request for the web client waits for an updated list of front-ends.
 const pageWait = 100 * time.Millisecond
 
-// Pages decides where a page that the cluster has served may go when its node is gone (ADR 0033).
+// Pages determines which origins the web client may fail over to when the node that served it is down (ADR 0033).
 type Pages struct {
 	Own       *origin.Cluster
-	Nodes     func() []Frontend                    // all store nodes, running or not; it does not wait
-	Frontends func(ctx context.Context) []Frontend // it may wait for another process
+	Nodes     func() []Frontend                    // returns all store nodes, running or not; does not block
+	Frontends func(ctx context.Context) []Frontend // returns the front-ends; may block on a remote call
 }
 
-// Run notes the addresses until ctx ends: by the time a front-end's pages come here, it is no longer listed.
+// Run records the cluster's origins until ctx is canceled. It must do so in advance, because a failed front-end is no
+// longer listed when its web clients fail over to this process.
 func (p *Pages) Run(ctx context.Context) {
 	p.Own.Remember(originsOf(p.Nodes()))
 	tick := time.NewTicker(Every)
@@ -34,15 +35,15 @@ func (p *Pages) Run(ctx context.Context) {
 	}
 }
 
-// Refresh notes the present addresses and returns the front-ends.
+// Refresh records the current origins and returns the front-ends.
 func (p *Pages) Refresh(ctx context.Context) []Frontend {
 	fronts := p.Frontends(ctx)
 	p.Own.Remember(originsOf(append(p.Nodes(), fronts...)))
 	return fronts
 }
 
-// Peers returns the origins that the page asked for by r may connect to. Store nodes behind front-ends
-// stay unnamed, as at [Path], and a page that came through a proxy gets none.
+// Peers returns the origins that the web client requested by r may connect to. As with [Path], store nodes are omitted
+// if there are front-ends. It returns nil if the request came through a proxy.
 func (p *Pages) Peers(r *http.Request) (peers []string) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageWait)
 	defer cancel()
@@ -59,7 +60,8 @@ func (p *Pages) Peers(r *http.Request) (peers []string) {
 	return peers
 }
 
-// Handler is [Handler], except that it names nobody to a page that is not at one of the cluster's own addresses.
+// Handler is like the function [Handler], but returns an empty list to a web client that was not loaded from one of the
+// cluster's own origins.
 func (p *Pages) Handler(list func(ctx context.Context) []Frontend) http.Handler {
 	some, none := Handler(list), Handler(func(context.Context) []Frontend { return nil })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

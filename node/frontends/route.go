@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Path is where clients ask whom to connect to.
+// Path is the endpoint at which clients discover the servers to connect to.
 const Path = "/v1/frontends"
 
 const (
@@ -17,13 +17,13 @@ const (
 	answerTTL  = 30 * time.Second
 )
 
-// Answer is what [Path] gives.
+// Answer is the response of [Path].
 type Answer struct {
 	Frontends []Choice `json:"frontends"`
-	TTLMS     int64    `json:"ttl_ms"` // how long it may be used
+	TTLMS     int64    `json:"ttl_ms"` // how long the response may be cached
 }
 
-// Choice is a front-end that takes clients.
+// Choice is a front-end that accepts clients.
 type Choice struct {
 	ID   string  `json:"id"`
 	URL  string  `json:"url"`
@@ -31,22 +31,22 @@ type Choice struct {
 	Load float64 `json:"load"`
 }
 
-// Handler answers clients with a few of those that list gives.
+// Handler responds with a few of the front-ends that list returns, selected by [Choose].
 func Handler(list func(ctx context.Context) []Frontend) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer := Answer{Frontends: []Choice{}, TTLMS: answerTTL.Milliseconds()}
 		for _, f := range Choose(list(r.Context()), r.URL.Query().Get("zone")) {
 			answer.Frontends = append(answer.Frontends, Choice{string(f.ID), f.URL, f.Zone, f.Load})
 		}
-		b, _ := json.Marshal(answer) // it has nothing that JSON lacks
+		b, _ := json.Marshal(answer) // cannot fail for this type
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
 		_, _ = w.Write(append(b, '\n')) // fails only when the client is gone
 	})
 }
 
-// Choose gives a few that take clients, those of the zone first. Each is the less loaded of two
-// drawn at random: if all clients went to the least loaded one, it would not be that for long.
+// Choose returns a few front-ends that accept clients, with those in the given zone first. Each is the less loaded of
+// two random candidates, because sending all clients to the least loaded front-end would overload it.
 func Choose(all []Frontend, zone string) []Frontend {
 	var near, far []Frontend
 	for _, f := range all {

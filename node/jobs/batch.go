@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// batch gathers who is to be told of the conversations of one group, by the groups of these users.
+// batch collects the users to notify about one Raft group's conversations, keyed by each user's own Raft group.
 type batch struct {
 	deps    *NewsDeps
 	reached map[chat.UserID]bool
@@ -17,7 +17,7 @@ type batch struct {
 	told    bool
 }
 
-// wants reports whether a user may have a push target.
+// wants reports whether a user has a push subscription, or is not yet known to have none.
 func (b *batch) wants(u chat.UserID) bool {
 	has, known := b.reached[u]
 	return has || !known
@@ -30,7 +30,8 @@ func (b *batch) add(id chat.ConvID, a reads.Absent) {
 	}
 }
 
-// tell has all noted, and gives the conversations of which some users were not told.
+// tell records the pending notifications in the users' Raft groups. It returns the conversations for which that failed
+// for some user.
 func (b *batch) tell(ctx context.Context) (failed map[chat.ConvID]bool, err error) {
 	failed = make(map[chat.ConvID]bool)
 	for _, news := range b.news {
@@ -48,7 +49,7 @@ func (b *batch) tell(ctx context.Context) (failed map[chat.ConvID]bool, err erro
 	return failed, err
 }
 
-// ask finds out who of the users has a target, where that is not known.
+// ask queries which of the users have a push subscription, unless that is already known.
 func (b *batch) ask(ctx context.Context, news []user.News) error {
 	var users []chat.UserID
 	asked := make(map[chat.UserID]bool)

@@ -19,38 +19,39 @@ import (
 
 // Limits of [Bucket].
 const (
-	bucketListMax  = 1000 // rows read in one view
-	scanShare      = 200  // a scan of all rows is followed by a pause so many times as long
+	bucketListMax  = 1000 // rows read from one view
+	scanShare      = 200  // after a full scan, pause for this multiple of its duration
 	auditEvery     = 24 * time.Hour
 	complainEvery  = time.Minute
-	deleteFailsMax = 3 // in one round: one object that may not be deleted must not hold up the others
+	deleteFailsMax = 3 // failures tolerated per round, so that one undeletable object does not block the rest
 )
 
-// ObjectStore is where large files go.
+// ObjectStore is the external storage for large attachments.
 type ObjectStore interface {
 	Takes(size int64) bool
-	// Claim fails unless this cluster may write and delete there.
+	// Claim returns an error unless this cluster is allowed to write and delete objects in the store.
 	Claim(ctx context.Context, cluster string) error
 	Put(ctx context.Context, f rows.File, data io.Reader) error
 	Delete(ctx context.Context, key rows.FileKey) error
 	List(ctx context.Context, visit func(rows.FileKey) error) error
 }
 
-// Bucket copies the large files of the groups that this node leads to the object store, and deletes the objects of
-// files that are gone. A file stays on the nodes until its row says that the object is there.
+// Bucket copies large attachments to the object store, and deletes the objects of deleted attachments, for the Raft
+// groups that this node leads. An attachment stays on the nodes until its row records that the object exists.
 type Bucket struct {
-	Every   time.Duration // between two looks at the rows
+	Every   time.Duration // interval between scans
 	Store   ObjectStore
-	Open    func(ctx context.Context, f rows.File) (io.ReadCloser, error) // a copy on the nodes
+	Open    func(ctx context.Context, f rows.File) (io.ReadCloser, error) // opens the attachment on the nodes
 	Map     func() *shard.Map
 	Led     func() []shard.GroupID
 	View    func(g shard.GroupID) (View, error)
 	Propose func(g shard.GroupID, cmd []byte, done func(fsm.Result, error))
-	Fates   func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) // asks its leader, wherever that is
+	Fates   func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error) // queries the group's leader on any node
 	Logger  *slog.Logger
 }
 
-// Run works until ctx ends. Deletions have a goroutine of their own, so that they do not wait behind a large file.
+// Run moves and deletes objects until ctx is canceled. Deletions run in their own goroutine, so that a large upload
+// does not delay them.
 func (b *Bucket) Run(ctx context.Context) {
 	written := &strays{keys: map[rows.FileKey]struct{}{}}
 	var deleter sync.WaitGroup
@@ -66,7 +67,7 @@ func (b *Bucket) Run(ctx context.Context) {
 	})
 }
 
-// repeat does rounds, each of which may ask for a longer pause than usual.
+// repeat calls round periodically and logs its failures. A round can request a longer pause by returning it.
 func (b *Bucket) repeat(ctx context.Context, complaint string, round func([]shard.GroupID) (time.Duration, error)) {
 	var complained time.Time
 	for wait := time.Duration(0); mono.Sleep(ctx, max(wait, b.Every)); {
@@ -128,14 +129,14 @@ func (b *Bucket) deleteObjects(ctx context.Context, g shard.GroupID, orphans []r
 	return failed
 }
 
-// mover is the part of [Bucket] that writes objects.
+// mover is the part of [Bucket] that uploads objects.
 type mover struct {
 	*Bucket
 	strays    *strays
-	cursors   map[shard.GroupID]rows.FileKey // a scan goes on behind a file that has failed, so that it holds up no other
-	audited   map[shard.GroupID]int64        // as mono.Now
+	cursors   map[shard.GroupID]rows.FileKey // scans resume after a failed file, so that it does not block others
+	audited   map[shard.GroupID]int64        // time of each group's last audit, from mono.Now
 	auditedBy *shard.Map
-	scanning  time.Duration // in this round
+	scanning  time.Duration // time spent scanning in this round
 }
 
 func (m *mover) round(ctx context.Context, groups []shard.GroupID) (pause time.Duration, failed error) {
@@ -163,7 +164,7 @@ func (m *mover) moveGroup(ctx context.Context, g shard.GroupID) error {
 	}
 }
 
-// next reads on to the next file that is due. more is false at the end of the group's files.
+// next scans for the next attachment to upload. It returns false for more at the end of the Raft group's attachments.
 func (m *mover) next(g shard.GroupID) (due rows.File, found, more bool, err error) {
 	begun := mono.Now()
 	err = m.read(g, func(v View) error {
@@ -177,7 +178,8 @@ func (m *mover) next(g shard.GroupID) (due rows.File, found, more bool, err erro
 		if err != nil || !found {
 			return err
 		}
-		// An id can be used again after an erasure. The deletion of the old object would hit the new one.
+		// A file ID can be reused after a deletion. Wait for the pending deletion of the old object, which would
+		// otherwise delete the new one.
 		_, doomed, err := v.Get(due.Key.Orphan(uint32(g)))
 		found = !doomed
 		return err
@@ -186,7 +188,7 @@ func (m *mover) next(g shard.GroupID) (due rows.File, found, more bool, err erro
 	if !more {
 		delete(m.cursors, g)
 	}
-	if more && !found { // a few rows cost nothing, however long a busy machine has taken for them
+	if more && !found { // count only full batches: a short scan is cheap even if a busy machine made it slow
 		m.scanning += mono.Since(begun)
 	}
 	return due, found, more, err
@@ -205,15 +207,15 @@ func (m *mover) move(ctx context.Context, g shard.GroupID, f rows.File) error {
 		err = Propose(ctx, m.Propose, g, conv.MoveFile{Key: f.Key, Sum: f.Sum, To: rows.InBucket})
 	}
 	if err != nil {
-		delete(m.audited, g) // the object may be there, and its file erased before the next attempt
-		m.strays.add(f.Key)  // and the next attempt may be another node's
+		delete(m.audited, g) // the object may exist, and its file may be deleted before the next attempt
+		m.strays.add(f.Key)  // the next attempt may also be made by another node
 	}
 	return err
 }
 
-// audit finds objects that no row names: a leader can die between writing one and saying so, and the file can be
-// erased before the next leader copies it again. It runs when the node begins to lead a group, after slots
-// have moved, and daily.
+// audit finds objects that no row references. They appear if a leader dies between uploading an object and recording
+// it, and the attachment is deleted before the next leader retries. The audit runs when the node becomes a leader,
+// after slots have moved, and daily.
 func (m *mover) audit(ctx context.Context, groups []shard.GroupID) error {
 	now := m.Map()
 	due := len(groups) > 0 && len(now.Moves) == 0 && !now.SameSlots(m.auditedBy)
@@ -259,6 +261,7 @@ func (m *mover) auditObject(ctx context.Context, g shard.GroupID, key rows.FileK
 	if err != nil || named {
 		return err
 	}
-	// The view may be behind, so the log decides: it lists the object for deletion unless a row says that it is in use.
+	// The view may be stale, so decide through the Raft log. The command schedules the object for deletion unless a row
+	// references it.
 	return Propose(ctx, m.Propose, g, conv.MoveFile{Key: key, To: rows.InBucket})
 }

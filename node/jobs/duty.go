@@ -17,43 +17,43 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Pauses of [Backfill]. One command takes up to some 10 ms of applying.
+// Pauses of [Backfill]. Applying one command takes up to about 10 ms.
 const (
-	pause     = 100 * time.Millisecond // between two commands of a group
-	pollPause = time.Second            // while groups wait for their level, or refuse
+	pause     = 100 * time.Millisecond // between two commands for the same group
+	pollPause = time.Second            // while a group awaits its feature level or rejects commands
 )
 
-// Deps is what the duties need of the node.
+// Deps are the dependencies that the jobs need from the node.
 type Deps struct {
-	Level    func() fsm.Level                                                // of the cluster
-	Led      func() []shard.GroupID                                          // the groups that this node leads
-	View     func(g shard.GroupID) (View, error)                             // of the local state
-	Propose  func(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) // to the local leader
-	KeepName func(u chat.UserID, done func(error))                           // nobody else can register it then
+	Level    func() fsm.Level                                                // returns the cluster's feature level
+	Led      func() []shard.GroupID                                          // returns the Raft groups that this node leads
+	View     func(g shard.GroupID) (View, error)                             // opens a view of the local replica
+	Propose  func(g shard.GroupID, cmd []byte, done func(fsm.Result, error)) // proposes to a group that this node leads
+	KeepName func(u chat.UserID, done func(error))                           // reserves a user name against registration
 	Logger   *slog.Logger
 }
 
-// View is a view of a group.
+// View is a read-only snapshot of a Raft group's state.
 type View interface {
 	fsm.Reader
 	Close() error
 }
 
-// Backfill gives the conversations of before level 2 their rows for feeds, and keeps the names
-// of their members: who could register one would read what its user has read.
+// Backfill creates the feed rows for conversations that predate feature level 2. It also reserves the names of their
+// members, because anyone who registered such a name could read that user's conversations.
 type Backfill struct {
 	deps Deps
 	wake chan struct{}
 	done map[shard.GroupID]bool
-	kept map[chat.UserID]struct{} // names, so that each is proposed about once
+	kept map[chat.UserID]struct{} // names already reserved, to avoid repeated proposals
 }
 
-// NewBackfill makes the duty; [Backfill.Run] does it.
+// NewBackfill returns a [Backfill]. Call [Backfill.Run] to start it.
 func NewBackfill(deps Deps) *Backfill {
 	return &Backfill{deps: deps, wake: make(chan struct{}, 1), done: map[shard.GroupID]bool{}, kept: map[chat.UserID]struct{}{}}
 }
 
-// Wake makes it look again: the node leads other groups, or the cluster has changed.
+// Wake triggers another check, for example after a change of leadership or feature level.
 func (b *Backfill) Wake() {
 	select {
 	case b.wake <- struct{}{}:
@@ -61,7 +61,7 @@ func (b *Backfill) Wake() {
 	}
 }
 
-// Run works until ctx ends. It sleeps while there is nothing to do.
+// Run performs the backfill until ctx is canceled. It sleeps while there is nothing to do.
 func (b *Backfill) Run(ctx context.Context) {
 	for {
 		var after <-chan time.Time
@@ -77,7 +77,8 @@ func (b *Backfill) Run(ctx context.Context) {
 	}
 }
 
-// round takes each group one step on and says when to go on, 0 for when woken.
+// round advances each Raft group by one step. It returns the delay before the next round, or 0 to wait for
+// [Backfill.Wake].
 func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 	if b.deps.Level() < fsm.Level2 {
 		return 0
@@ -94,7 +95,7 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 			err = b.step(ctx, g)
 		}
 		switch {
-		case err != nil: // not raised yet, or led by another now
+		case err != nil: // the group's level is not raised yet, or its leader changed
 			b.deps.Logger.Debug("postponed building the conversation lists of a Raft group", "group", g, "err", err)
 			wait = max(wait, pollPause)
 		case has:
@@ -106,7 +107,7 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 	return wait
 }
 
-// look reads whether a group has all rows, else the users whom the next step is about.
+// look reports whether a Raft group has all its feed rows. If not, it returns the users that the next step affects.
 func (b *Backfill) look(g shard.GroupID) (has bool, users map[chat.UserID]struct{}, err error) {
 	v, err := b.deps.View(g)
 	if err != nil {
@@ -124,7 +125,8 @@ func (b *Backfill) step(ctx context.Context, g shard.GroupID) error {
 	return Propose(ctx, b.deps.Propose, g, conv.Backfill{})
 }
 
-// proposeUnlessMoved is [Propose] for what the leader of a slot's next group will find to do as well.
+// proposeUnlessMoved is like [Propose], but ignores the error that the slot has moved. Use it for work that the leader
+// of the slot's new group will also find.
 func proposeUnlessMoved(ctx context.Context, to func(shard.GroupID, []byte, func(fsm.Result, error)), g shard.GroupID, c fsm.Command) error {
 	if err := Propose(ctx, to, g, c); chat.CodeOf(err) != chat.Moved {
 		return err
@@ -132,7 +134,7 @@ func proposeUnlessMoved(ctx context.Context, to func(shard.GroupID, []byte, func
 	return nil
 }
 
-// Propose proposes a command to a group and waits for the answer.
+// Propose proposes a command to a Raft group and waits for the result.
 func Propose(ctx context.Context, to func(shard.GroupID, []byte, func(fsm.Result, error)), g shard.GroupID, c fsm.Command) error {
 	answer := make(chan error, 1)
 	to(g, fsm.Encode(nil, c), func(res fsm.Result, err error) {

@@ -11,16 +11,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Expire gives up the files that are older than the cluster keeps them, in the groups that this node leads. Their messages stay.
+// Expire deletes attachments that are older than files.keep, in the Raft groups that this node leads. Their messages
+// are kept.
 type Expire struct {
 	Keep time.Duration
 	Deps Deps
 }
 
-// expireRowsMax is how many files are looked at in one view.
+// expireRowsMax is the number of attachment rows scanned in one view.
 const expireRowsMax = 10_000
 
-// Run works until ctx ends.
+// Run deletes expired attachments until ctx is canceled.
 func (e *Expire) Run(ctx context.Context) {
 	for mono.Sleep(ctx, min(e.Keep/4, 10*time.Minute)) {
 		for _, g := range e.Deps.Led() {

@@ -11,10 +11,10 @@ import (
 
 const (
 	namesAtOnce = 64
-	namesKnown  = 100_000 // remembered at most
+	namesKnown  = 100_000 // maximum number of reserved names to cache
 )
 
-// keepNames keeps the names of all users that somebody could register.
+// keepNames reserves each of the user names that could otherwise be registered.
 func (b *Backfill) keepNames(ctx context.Context, users map[chat.UserID]struct{}) error {
 	answers := make(chan error, namesAtOnce)
 	var failed error

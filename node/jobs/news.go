@@ -19,79 +19,79 @@ import (
 )
 
 const (
-	newsPause   = time.Second      // between two passes, which take what has moved meanwhile together
-	newsShare   = 10               // the reciprocal of the part of one processor that they may take: appends come first
-	newsRetry   = 5 * time.Second  // after users were not reached
-	newsAge     = 24 * time.Hour   // older messages are no news
-	countEvery  = 5 * time.Second  // whether anybody has a push target
-	cursorEvery = 10 * time.Second // when somebody was to be told; else it may be repeated
+	newsPause   = time.Second      // between passes, so that changes are batched
+	newsShare   = 10               // passes use at most 1/newsShare of a CPU core, to favor writes
+	newsRetry   = 5 * time.Second  // delay after a pass fails
+	newsAge     = 24 * time.Hour   // older messages cause no notification
+	countEvery  = 5 * time.Second  // interval for checking whether any push subscription exists
+	cursorEvery = 10 * time.Second // interval for saving the cursor after notifications; limits repeats
 	cursorIdle  = 10 * time.Minute
 
-	movedMax   = 100_000 // conversations of a group that wait; beyond, all are looked at
-	headsMax   = 5000    // of one look for those that have moved
-	readAtOnce = 1000    // conversations in one view
-	reachedMax = 1 << 20 // users of whom is remembered whether they have a target
+	movedMax   = 100_000 // pending conversations per group, beyond which all are rescanned
+	headsMax   = 5000    // conversation heads per step of a rescan
+	readAtOnce = 1000    // conversations read from one view
+	reachedMax = 1 << 20 // users whose subscription status is cached
 )
 
-// ReachedFor is how long it is remembered that a user has no push target. Who sets one is looked
-// after by his home until then.
+// ReachedFor is how long [News] caches that a user has no push subscription. If the user subscribes in the meantime,
+// the leader of the user's Raft group covers the gap.
 const ReachedFor = 10 * time.Second
 
-// NewsDeps is what [News] needs of the node.
+// NewsDeps are the dependencies of [News].
 type NewsDeps struct {
 	Level      func() fsm.Level
 	Led        func() []shard.GroupID
 	View       func(g shard.GroupID) (NewsView, error)
 	GroupOf    func(u chat.UserID) shard.GroupID
-	Targets    func(ctx context.Context) (uint64, error)                           // push targets of all users
-	Reached    func(ctx context.Context, users []chat.UserID) ([]bool, error)      // who has one; all are of one group
-	Tell       func(ctx context.Context, d user.Due) error                         // proposes it to the users' group
-	SaveCursor func(ctx context.Context, g shard.GroupID, c user.PushCursor) error // proposes it to a group that is led here
+	Targets    func(ctx context.Context) (uint64, error)                           // counts the push subscriptions of all users
+	Reached    func(ctx context.Context, users []chat.UserID) ([]bool, error)      // reports which users, all in one group, have a subscription
+	Tell       func(ctx context.Context, d user.Due) error                         // proposes d to its users' group
+	SaveCursor func(ctx context.Context, g shard.GroupID, c user.PushCursor) error // proposes c to a group that this node leads
 	Logger     *slog.Logger
 }
 
-// NewsView is a view of a group that knows the index of what it shows.
+// NewsView is a [View] that also reports its applied log index.
 type NewsView interface {
 	View
 	Index() uint64
 }
 
-// News finds who has not read the newest messages of the conversations that this node leads, and
-// has it noted in the groups of these users, for them to be told.
+// News finds the users who have unread messages in the conversations that this node leads. It records them in each
+// user's Raft group, whose leader then sends the push notifications.
 type News struct {
 	deps   NewsDeps
 	wake   chan struct{}
-	wanted atomic.Bool // somebody has a push target
+	wanted atomic.Bool // at least one push subscription exists
 
 	mu    sync.Mutex // guards moved
 	moved map[shard.GroupID]*moved
 
-	// Of the goroutine that runs.
-	reached  map[chat.UserID]bool // who has a target
-	since    time.Time            // the oldest of these
-	took     time.Duration        // of the last pass: reading, and not waiting for others
-	counted  bool                 // wanted is of late
+	// These fields are used only by the goroutine of Run.
+	reached  map[chat.UserID]bool // caches which users have a subscription
+	since    time.Time            // when reached was last cleared
+	took     time.Duration        // time that the last pass spent reading, excluding waits
+	counted  bool                 // wanted is up to date
 	progress map[shard.GroupID]*progress
 }
 
-// moved are the conversations of a group with new entries, and at which index of its log.
+// moved holds a Raft group's conversations that have new entries, with the log index of each change.
 type moved struct {
 	convs map[chat.ConvID]uint64
-	all   bool   // look for what has moved since the cursor
-	from  uint64 // but only in a view that has this entry
+	all   bool   // rescan for all changes since the cursor
+	from  uint64 // the rescan needs a view that includes this log index
 }
 
-// progress is how far the news of a group were told.
+// progress tracks how far a Raft group's messages have been processed.
 type progress struct {
-	looking bool   // for what has moved since the cursor
-	place   []byte // where to go on with that
-	cursor  uint64 // as it was saved
+	looking bool   // a rescan for changes since the cursor is in progress
+	place   []byte // the key at which the rescan continues
+	cursor  uint64 // the last saved cursor
 	saved   time.Time
-	told    bool // somebody was to be told since then
+	told    bool // a notification was queued since the last save
 	numbers map[chat.ConvID]chat.MsgNo
 }
 
-// NewNews makes the duty; [News.Run] does it.
+// NewNews returns a [News]. Call [News.Run] to start it.
 func NewNews(deps NewsDeps) *News {
 	return &News{
 		deps: deps, wake: make(chan struct{}, 1), moved: make(map[shard.GroupID]*moved),
@@ -99,7 +99,7 @@ func NewNews(deps NewsDeps) *News {
 	}
 }
 
-// Moved tells of a conversation with new entries. It does not block. A nil News does nothing.
+// Moved records that a conversation has new entries. It does not block, and does nothing on a nil News.
 func (n *News) Moved(g shard.GroupID, index uint64, id chat.ConvID) {
 	if n == nil || !n.wanted.Load() {
 		return
@@ -115,7 +115,7 @@ func (n *News) Moved(g shard.GroupID, index uint64, id chat.ConvID) {
 	n.nudge()
 }
 
-// Leads says that this node leads a group from now on.
+// Leads records that this node has become the leader of a Raft group.
 func (n *News) Leads(g shard.GroupID) {
 	if n == nil {
 		return
@@ -126,8 +126,8 @@ func (n *News) Leads(g shard.GroupID) {
 	n.nudge()
 }
 
-// Gained says that a group gets slots by an entry of its log, which no view may show yet. Their conversations count as
-// having moved there: the old group may not have told of their last messages. It does not block.
+// Gained records that a Raft group receives slots at the given log index, which may not be visible in a view yet. The
+// group is then rescanned, because the old group may not have processed the slots' latest messages. It does not block.
 func (n *News) Gained(g shard.GroupID, index uint64) {
 	if n == nil {
 		return
@@ -155,7 +155,7 @@ func (n *News) nudge() {
 	}
 }
 
-// Run works until ctx ends.
+// Run processes new messages until ctx is canceled.
 func (n *News) Run(ctx context.Context) {
 	count := time.NewTicker(countEvery)
 	defer count.Stop()
@@ -177,7 +177,7 @@ func (n *News) Run(ctx context.Context) {
 	}
 }
 
-// somebody reports whether there are push targets at all.
+// somebody reports whether any user has a push subscription.
 func (n *News) somebody(ctx context.Context) bool {
 	if n.deps.Level() < fsm.Level2 {
 		return false
@@ -188,11 +188,11 @@ func (n *News) somebody(ctx context.Context) bool {
 	targets, err := n.deps.Targets(ctx)
 	if err != nil {
 		n.nudge()
-		return false // it is asked again before anything is lost
+		return false // pending changes are kept for the retry
 	}
 	n.counted = true
 	n.wanted.Store(targets > 0)
-	if targets == 0 { // who sets the first one is looked after by his home
+	if targets == 0 { // the first subscriber is covered by the leader of that user's group
 		n.mu.Lock()
 		clear(n.moved)
 		n.mu.Unlock()
@@ -201,7 +201,7 @@ func (n *News) somebody(ctx context.Context) bool {
 	return targets > 0
 }
 
-// pass tells what has moved in all groups, and reports whether all could be told.
+// pass processes the changes in all Raft groups that this node leads, and reports whether all succeeded.
 func (n *News) pass(ctx context.Context) bool {
 	if time.Since(n.since) > ReachedFor || len(n.reached) > reachedMax {
 		clear(n.reached)
@@ -227,8 +227,8 @@ func (n *News) pass(ctx context.Context) bool {
 	return ok
 }
 
-// group tells what has moved in one group, and has what fails tried again. It holds no view while it waits for other
-// groups: old state stays on disk for as long as a view is open.
+// group processes the changes in one Raft group, and requeues the conversations that fail. It holds no view while it
+// waits for other groups, because an open view keeps old state on disk.
 func (n *News) group(ctx context.Context, g shard.GroupID) (err error) {
 	began := time.Now()
 	p, convs, index, err := n.take(g)
@@ -250,7 +250,7 @@ func (n *News) group(ctx context.Context, g shard.GroupID) (err error) {
 	return err
 }
 
-// some tells of some conversations, and gives those of which some users were not told.
+// some processes a batch of conversations, and returns those for which a notification could not be recorded.
 func (n *News) some(ctx context.Context, g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64) (map[chat.ConvID]bool, error) {
 	b := batch{deps: &n.deps, reached: n.reached, news: make(map[shard.GroupID][]user.News)}
 	began := time.Now()
@@ -268,7 +268,7 @@ func (n *News) some(ctx context.Context, g shard.GroupID, p *progress, ids []cha
 	return failed, err
 }
 
-// read gathers who has not read the newest messages.
+// read adds the users with unread messages in the given conversations to b.
 func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64, b *batch) error {
 	v, err := n.deps.View(g)
 	if err != nil {
@@ -283,13 +283,13 @@ func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[c
 		}
 		a, err := reads.ReadAbsent(v, uint32(g), id, nowMS, b.wants)
 		if chat.CodeOf(err) == chat.NotFound {
-			continue // its slot has gone to another group, which tells of it
+			continue // the slot moved to another group, which handles the conversation
 		}
 		if err != nil {
 			return err
 		}
 		if p.numbers[id] == a.MsgNo {
-			continue // the newest entry is no message
+			continue // the latest entry is not a message
 		}
 		p.numbers[id] = a.MsgNo
 		b.add(id, a)
@@ -297,10 +297,10 @@ func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[c
 	return nil
 }
 
-// take gives what has moved in a group, with some of what may have moved before this node led it. All that was
-// appended up to the index is in it, or was told.
+// take returns a Raft group's changed conversations, including the next batch of a rescan for changes from before this
+// node became the leader. Once the rescan is complete, every change up to index has been returned or already processed.
 func (n *News) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint64, index uint64, err error) {
-	v, err := n.deps.View(g) // before the list
+	v, err := n.deps.View(g) // must be opened before the changes are taken
 	if err != nil {
 		return nil, nil, 0, err
 	}
@@ -345,7 +345,7 @@ func (n *News) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint64,
 	return p, convs, v.Index(), nil
 }
 
-// save notes in the group's log, now and then, that all was told up to an index.
+// save periodically records in the Raft log that all changes up to index have been processed.
 func (n *News) save(ctx context.Context, g shard.GroupID, p *progress, index uint64) error {
 	every := cursorIdle
 	if p.told {

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Replicas are those of this node, whether they lead or not.
+// Replicas gives access to all of this node's replicas, both leaders and followers.
 type Replicas interface {
 	Groups() []shard.GroupID
 	Erasures(g shard.GroupID) store.Erasures
@@ -19,28 +19,28 @@ type Replicas interface {
 	Purge(ctx context.Context, g shard.GroupID, index uint64) error
 }
 
-// Purge gets erased texts out of the files of this node, within a time. Each node does it for
-// itself. All that waits is done together, twice in that time, since it costs about the same
-// for one text as for many.
+// Purge removes the content of deleted messages from this node's files before the deadline Within. Each node purges its
+// own files. It processes all pending deletions together, twice per deadline, because purging many messages costs about
+// as much as purging one.
 type Purge struct {
 	Within   time.Duration
-	Level    func() fsm.Level // of the cluster: texts are erased from the second on
+	Level    func() fsm.Level // the cluster's feature level; purging requires level 2
 	Replicas Replicas
 	Logs     interface{ Purge() error }
 	Logger   *slog.Logger
 }
 
-// How often it looks, as a part of the time that there is, and at most.
+// The number of checks per deadline, and the maximum interval between checks.
 const (
 	purgeLooks   = 32
 	purgeLookMax = 5 * time.Minute
 )
 
-// Run works until ctx ends.
+// Run purges deleted messages until ctx is canceled.
 func (p *Purge) Run(ctx context.Context) {
 	look := time.NewTicker(min(p.Within/purgeLooks, purgeLookMax))
 	defer look.Stop()
-	var purged time.Time // the logs
+	var purged time.Time // when the Raft logs were last purged
 	for {
 		select {
 		case <-ctx.Done():
@@ -52,7 +52,7 @@ func (p *Purge) Run(ctx context.Context) {
 		}
 		var done bool
 		var err error
-		if purged.IsZero() { // nobody knows how long ago it was, and a node may be started often
+		if purged.IsZero() { // the time of the last purge is unknown, and the node may restart often
 			err = p.Logs.Purge()
 			done = err == nil
 		} else {
@@ -67,8 +67,8 @@ func (p *Purge) Run(ctx context.Context) {
 	}
 }
 
-// round purges what is due. The logs are due also when nothing was erased here: they may have
-// entries of replicas that have left the node, or began anew.
+// round purges whatever is due. The Raft logs are purged even without local deletions, because they may contain entries
+// of replicas that were removed or rebuilt.
 func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) {
 	if !logsDue && !p.waiting(p.Within/2) {
 		return false, nil
@@ -103,14 +103,14 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 	return true, errors.Join(errs...)
 }
 
-// waiting reports whether something has waited for so long.
+// waiting reports whether a deletion has been pending for at least age.
 func (p *Purge) waiting(age time.Duration) bool {
 	_, oldest := Waiting(p.Replicas)
 	return !oldest.IsZero() && time.Since(oldest) >= age
 }
 
-// Waiting gives how many erasures the files of a node do not know of yet, and when the first of
-// them was.
+// Waiting returns the number of deleted messages that have not been purged from the node's files, and the time of the
+// oldest deletion.
 func Waiting(r Replicas) (n uint64, oldest time.Time) {
 	for _, g := range r.Groups() {
 		e := r.Erasures(g)

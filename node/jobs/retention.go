@@ -14,10 +14,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Retention takes texts away that their conversations do not keep any longer, and those of
-// conversations that were deleted, in the groups that this node leads.
+// Retention deletes messages that are past their conversation's retention period, and the messages of deleted
+// conversations, in the Raft groups that this node leads.
 type Retention struct {
-	Every   time.Duration // how late it may be
+	Every   time.Duration // interval between checks
 	Level   func() fsm.Level
 	Led     func() []shard.GroupID
 	View    func(g shard.GroupID) (View, error)
@@ -25,10 +25,10 @@ type Retention struct {
 	Logger  *slog.Logger
 }
 
-// trimListMax is how many conversations are looked at in one view.
+// trimListMax is the number of conversations read from one view.
 const trimListMax = 1000
 
-// Run works until ctx ends.
+// Run enforces retention until ctx is canceled.
 func (t *Retention) Run(ctx context.Context) {
 	look := time.NewTicker(t.Every)
 	defer look.Stop()
@@ -44,8 +44,8 @@ func (t *Retention) Run(ctx context.Context) {
 	}
 }
 
-// round trims the groups for as long as there is something to trim, up to the time of the next look.
-// Each conversation gets one command at a time, so that none waits for another with a long history.
+// round trims the Raft groups until nothing is left to trim or the next check is due. Each conversation gets one
+// command at a time, so that a long history does not delay other conversations.
 func (t *Retention) round(ctx context.Context) {
 	groups := t.Led()
 	for begun := mono.Now(); len(groups) > 0 && mono.Since(begun) < t.Every; {
@@ -59,14 +59,13 @@ func (t *Retention) round(ctx context.Context) {
 			}
 			return !more
 		})
-		if !mono.Sleep(ctx, pause) { // other commands come first
+		if !mono.Sleep(ctx, pause) { // yield to other commands
 			return
 		}
 	}
 }
 
-// group gives the conversations of a group the commands that they need now. more is false when they
-// need none, or one has failed.
+// group proposes the trim commands that are due in a Raft group. It returns false if none was due or one failed.
 func (t *Retention) group(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	for after, last := chat.ConvID(""), false; !last; {
 		var due []conv.Trim
@@ -83,7 +82,8 @@ func (t *Retention) group(ctx context.Context, g shard.GroupID) (more bool, err 
 	return more, nil
 }
 
-// due reads what the next conversations need, and goes on with those that were deleted at the end.
+// due returns the trim commands for the next batch of conversations. The last batch also includes the deleted
+// conversations.
 func (t *Retention) due(g shard.GroupID, after chat.ConvID) (due []conv.Trim, next chat.ConvID, last bool, err error) {
 	v, err := t.View(g)
 	if err != nil {

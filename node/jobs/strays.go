@@ -10,14 +10,14 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// strays are the objects that this node may have written without a log knowing it, as when their slot moved during the write. The
-// audit of the slot's new leader does not see one that arrives after it.
+// strays tracks objects that this node may have uploaded without recording them in a Raft log, for example because the
+// slot moved during the upload. The new leader's audit misses an object that arrives after the audit has run.
 type strays struct {
-	mu   sync.Mutex // guards keys; taken alone
+	mu   sync.Mutex // guards keys; never held with another lock
 	keys map[rows.FileKey]struct{}
 }
 
-// add notes an object whose write has ended. Those beyond what one read takes are left to the audit.
+// add records an object whose upload has stopped. Objects beyond the limit of one query are left to the audit.
 func (s *strays) add(key rows.FileKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -26,7 +26,7 @@ func (s *strays) add(key rows.FileKey) {
 	}
 }
 
-// take removes all objects, and returns them by their present groups.
+// take removes all tracked objects, and returns them keyed by their current Raft group.
 func (s *strays) take(m *shard.Map) map[shard.GroupID][]rows.FileKey {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,8 +39,9 @@ func (s *strays) take(m *shard.Map) map[shard.GroupID][]rows.FileKey {
 	return byGroup
 }
 
-// deleteStrays follows each stray until its row names the object, or its file is gone. It proposes nothing to the file's group: a
-// command that came between a write or deletion of that group's leader and its own command could leave a row without an object.
+// deleteStrays tracks each stray object until a row references it, or deletes it once its attachment is gone. It
+// proposes nothing to the attachment's Raft group, because a command that interleaved with that leader's own upload or
+// deletion could leave a row without an object.
 func (b *Bucket) deleteStrays(ctx context.Context, s *strays) (failed error) {
 	for g, keys := range s.take(b.Map()) {
 		fates, err := b.Fates(ctx, g, keys)

@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/internal/connlimit"
 )
 
-// connections lets the handlers of a server know the connection of their stream. TLS, where
-// it is wanted, is below.
+// connections is a gRPC credentials implementation that exposes the underlying connection to handlers. TLS, if used, is
+// applied below gRPC.
 type connections struct {
 	credentials.TransportCredentials
 }
@@ -31,8 +31,8 @@ type connection struct{ net.Conn }
 // AuthType implements [credentials.AuthInfo].
 func (connection) AuthType() string { return "none" }
 
-// hold keeps the place of the connection on the peer port. Until a member of the cluster has
-// opened a stream on it, it gives way to newer ones: anybody may have made it.
+// hold protects a connection from eviction at the peer port's connection limit. Until a cluster node has opened a
+// stream on it, a connection is untrusted and can be evicted by newer ones.
 func hold(ctx context.Context) error {
 	p, ok := peer.FromContext(ctx)
 	if !ok {

@@ -19,15 +19,14 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// probeTimeout bounds each attempt to find out what listens at an address.
+// probeTimeout limits each probe that identifies what is listening at an address.
 const probeTimeout = time.Second
 
-// Diagnose finds out why the node at addr could not be spoken to, and gives an error that
-// says what to do about it. dial is what was used, and secure whether it has the operator's certificates. The
-// error has the code unavailable when nobody listens, timeout when somebody does and says
-// nothing, and invalid when it takes another address or other certificates.
+// Diagnose determines why the node at addr could not be contacted, and returns an error with advice for the operator.
+// The argument dial is the dialer that failed, and secure reports whether it uses operator-supplied certificates.
 //
-// It sends nothing secret, and believes nothing that it reads.
+// The error code is unavailable if nothing is listening, timeout if the listener does not respond, and invalid if the
+// address or the certificates must be changed. Diagnose sends no secrets and does not trust what it reads.
 func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.Error {
 	wrong := func(format string, args ...any) *chat.Error {
 		return chat.E("connect", chat.Invalid, fmt.Sprintf(format, args...), nil)
@@ -40,7 +39,7 @@ func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.
 	if err != nil {
 		return chat.E("connect", chat.Unavailable, unreached(addr, err), nil)
 	}
-	c.Close() // it has shown that somebody listens
+	c.Close() // the dial only checks that something is listening
 	protocol, hasTLS := tlsAt(ctx, addr)
 	if protocol == ALPNEnrol {
 		return amongEnrolled(ctx, dial, secure, addr)
@@ -64,8 +63,8 @@ func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.
 		"or another program may be using the port", addr), nil)
 }
 
-// amongEnrolled is [Diagnose] for a node whose cluster makes its own certificates. Those renew themselves,
-// so that what is wrong with them may pass.
+// amongEnrolled is [Diagnose] for a node whose cluster issues its own certificates. These are renewed automatically, so
+// a certificate problem is reported as temporary.
 func amongEnrolled(ctx context.Context, dial Dialer, secure bool, addr string) *chat.Error {
 	if secure {
 		return chat.E("connect", chat.Invalid, fmt.Sprintf("the cluster at %s issues its own peer certificates: remove --tls-peer-cert, "+
@@ -81,9 +80,9 @@ func amongEnrolled(ctx context.Context, dial Dialer, secure bool, addr string) *
 	return chat.E("connect", chat.Unavailable, fmt.Sprintf("cannot connect to the node at %s: %s", addr, why), nil)
 }
 
-// unreached says what to look at when nobody could be connected to.
+// unreached returns advice for a failed TCP connection attempt.
 func unreached(addr string, err error) string {
-	host, _, _ := net.SplitHostPort(addr) // it was dialed
+	host, _, _ := net.SplitHostPort(addr) // already validated
 	if e, ok := errors.AsType[*net.DNSError](err); ok && !e.IsTimeout {
 		return fmt.Sprintf("cannot resolve the host name %s", host)
 	}
@@ -96,15 +95,15 @@ func unreached(addr string, err error) string {
 	return fmt.Sprintf("cannot connect to %s: %v", addr, err)
 }
 
-// opens gives the error that a new connection ends with.
+// opens opens a connection and returns the error of the dial or the first read.
 func opens(ctx context.Context, dial Dialer, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	c, err := dial(ctx, addr)
 	if err == nil {
-		defer c.Close()                                     // nothing was said
-		_ = c.SetReadDeadline(time.Now().Add(probeTimeout)) // reading tells
-		_, err = c.Read(make([]byte, 1))                    // a certificate is refused after the handshake
+		defer c.Close()                                     // no data was sent
+		_ = c.SetReadDeadline(time.Now().Add(probeTimeout)) // if this fails, so does the read
+		_, err = c.Read(make([]byte, 1))                    // in TLS 1.3, a rejection arrives after the handshake
 	}
 	return err
 }
@@ -120,7 +119,7 @@ func refusedThere(err error) bool {
 	return ok && e.Op == "remote error" && slices.ContainsFunc(certificateAlerts, func(a tls.AlertError) bool { return e.Err.Error() == a.Error() })
 }
 
-// refusedTLS says why one end refuses the other's certificate, "" when it does not.
+// refusedTLS returns the reason why either side rejects the other's certificate, or "" if neither does.
 func refusedTLS(ctx context.Context, dial Dialer, addr string) string {
 	err := opens(ctx, dial, addr)
 	if e, ok := errors.AsType[x509.HostnameError](err); ok {
@@ -136,31 +135,30 @@ func refusedTLS(ctx context.Context, dial Dialer, addr string) string {
 	return ""
 }
 
-// tlsAt asks which protocol a port speaks by TLS.
+// tlsAt returns the ALPN protocol that the port negotiates. If the port does not accept TLS, ok is false.
 func tlsAt(ctx context.Context, addr string) (protocol string, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	d := tls.Dialer{Config: &tls.Config{
-		InsecureSkipVerify: true, // nothing is said to whoever it is
+		InsecureSkipVerify: true, // no data is sent on this connection
 		MinVersion:         tls.VersionTLS12, NextProtos: []string{ALPNEnrol, ALPN, "http/1.1"},
 	}}
 	c, err := d.DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return "", false
 	}
-	defer c.Close() // nothing was said
+	defer c.Close() // no data was sent
 	return c.(*tls.Conn).ConnectionState().NegotiatedProtocol, true
 }
 
-// speaksHTTP reports whether a port answers HTTP/1.1 without TLS. A port that wants TLS
-// does so, too, to say that.
+// speaksHTTP reports whether the port responds to plaintext HTTP/1.1. An HTTPS port does too, with an error response.
 func speaksHTTP(ctx context.Context, addr string) bool {
 	c, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return false
 	}
-	defer c.Close()                                 // it has told what it is
-	_ = c.SetDeadline(time.Now().Add(probeTimeout)) // reading tells
+	defer c.Close()                                 // the probe is finished
+	_ = c.SetDeadline(time.Now().Add(probeTimeout)) // if this fails, so does the read
 	if _, err := io.WriteString(c, "GET /healthz HTTP/1.1\r\nHost: "+addr+"\r\nConnection: close\r\n\r\n"); err != nil {
 		return false
 	}
@@ -168,7 +166,7 @@ func speaksHTTP(ctx context.Context, addr string) bool {
 	return strings.HasPrefix(line, "HTTP/1.")
 }
 
-// speaksPlainly reports whether a node of some cluster answers without TLS.
+// speaksPlainly reports whether a node of any cluster responds in plaintext.
 func speaksPlainly(ctx context.Context, addr string) bool {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()

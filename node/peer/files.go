@@ -13,13 +13,13 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// The protocol of files is told from the others by its name in the TLS handshake, or without TLS by its first byte.
+// The file protocol is identified by its ALPN name with TLS, and by its first byte without TLS.
 const (
 	ALPNFiles      = "chatnode-files/1"
 	firstByteFiles = 'F'
 )
 
-// DialFiles opens a connection for files with a dialer for [ALPNFiles].
+// DialFiles opens a file protocol connection. The dialer must be one for [ALPNFiles].
 func DialFiles(ctx context.Context, dial Dialer, addr string) (net.Conn, error) {
 	c, err := dial(ctx, addr)
 	if _, named := c.(withTLS); err != nil || named {
@@ -31,14 +31,15 @@ func DialFiles(ctx context.Context, dial Dialer, addr string) (net.Conn, error) 
 	return c, nil
 }
 
-// Greeting says to a node who opens a connection for files: the same as the headers of a gRPC stream, as JSON.
+// Greeting returns the first message of a file protocol connection: the same headers as for a gRPC stream, encoded as
+// JSON.
 func (id *Identity) Greeting(to shard.NodeID) []byte {
 	md, _ := metadata.FromOutgoingContext(id.outgoing(context.Background(), id.Cluster(), to))
-	b, _ := json.Marshal(md) // lists of strings
+	b, _ := json.Marshal(md) // cannot fail for lists of strings
 	return b
 }
 
-// AdmitFiles checks a [Identity.Greeting] by the rules of gRPC streams.
+// AdmitFiles authenticates an [Identity.Greeting] with the same rules as a gRPC stream.
 func (s *Server) AdmitFiles(c net.Conn, greeting []byte) error {
 	var md metadata.MD
 	own := s.deps.Identity.Cluster()

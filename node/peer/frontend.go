@@ -21,38 +21,39 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// A front-end is no member, so no map vouches for it: with each stream and call it proves that
-// it has the secret by which the cluster verifies tokens.
+// A front-end is not listed in the placement map. It therefore authenticates every stream and call by proving that it
+// has the cluster's token secret.
 const (
 	headerRole   = "chatnode-role"
-	headerProof  = "chatnode-proof" // minutes of the Unix time "." HMAC in hexadecimal
+	headerProof  = "chatnode-proof" // Unix time in minutes, ".", hex-encoded HMAC
 	roleFrontend = "frontend"
 
-	proofMinutes = 5 // that the clocks of both ends may differ
+	proofMinutes = 5 // maximum clock skew between the two sides
 
-	// UnitFrontend is the organizational unit of certificates that open the peer port to
-	// front-ends only.
+	// UnitFrontend is the organizational unit (OU) that restricts a certificate to front-end access on the peer port.
 	UnitFrontend = certs.UnitFrontend
 )
 
-// Prover proves that a process knows the secret of the tokens. [auth.HS256] is one.
+// Prover creates and verifies proofs that a process knows a shared secret. [auth.HS256] implements it for the token
+// secret.
 type Prover interface {
 	Prove(text []byte) []byte
 	Proves(text, proof []byte) bool
 }
 
-// remote is who has opened a stream, or calls.
+// remote describes the process that opened a stream or made a call.
 type remote struct {
 	frontend bool
 	wire     uint32
-	outcast  error // why its certificate is not that of the member that it claims to be
+	outcast  error // set if its certificate does not belong to the node that it claims to be
 }
 
 func proofText(cluster, to, from, minute string) []byte {
 	return []byte(strings.Join([]string{"chatnode frontend 1", cluster, to, from, minute}, "\x00"))
 }
 
-// outgoing names the cluster, both ends and the wire version to the other side.
+// outgoing adds the cluster ID, both node IDs and the wire version to the request metadata, plus a proof for a
+// front-end.
 func (id *Identity) outgoing(ctx context.Context, cluster string, to shard.NodeID) context.Context {
 	ctx = metadata.AppendToOutgoingContext(ctx, headerCluster, cluster, headerTo, string(to), headerFrom, string(id.Self), headerWire, wireText(id.Wire))
 	if !id.Frontend {
@@ -66,7 +67,7 @@ func (id *Identity) proofAt(cluster string, to shard.NodeID, now time.Time) stri
 	return minute + "." + hex.EncodeToString(id.Prover().Prove(proofText(cluster, string(to), string(id.Self), minute)))
 }
 
-// one gives a header that is there once, else "".
+// one returns the value of a header that occurs exactly once, and "" otherwise.
 func one(md metadata.MD, key string) string {
 	if v := md.Get(key); len(v) == 1 {
 		return v[0]
@@ -74,7 +75,7 @@ func one(md metadata.MD, key string) string {
 	return ""
 }
 
-// callerOf finds out who is at the other end.
+// callerOf identifies and authenticates the caller.
 func (s *Server) callerOf(ctx context.Context, md metadata.MD) (c remote, err error) {
 	c.wire, c.frontend = agreed(s.deps.Identity.Wire, md), one(md, headerRole) == roleFrontend
 	if p, ok := peer.FromContext(ctx); ok && !c.frontend {
@@ -95,11 +96,12 @@ func (s *Server) proven(md metadata.MD) error {
 	minute, mac, _ := strings.Cut(one(md, headerProof), ".")
 	proof, err := hex.DecodeString(mac)
 	text := proofText(one(md, headerCluster), one(md, headerTo), one(md, headerFrom), minute)
-	at, _ := strconv.ParseInt(minute, 10, 64) // 0 is far from now
+	at, _ := strconv.ParseInt(minute, 10, 64) // on error, 0 fails the clock check
 	return CheckFrontend(err == nil && s.deps.Identity.Prover != nil && s.deps.Identity.Prover().Proves(text, proof), at)
 }
 
-// CheckFrontend refuses a front-end that has not proven the secret of the tokens, or whose clock, in minutes, is too far from the one here.
+// CheckFrontend returns an error if a front-end has not proved the token secret, or if its clock, given in Unix
+// minutes, differs too much from the local one.
 func CheckFrontend(proven bool, minute int64) error {
 	refuse := func(format string, args ...any) error {
 		return chat.E("attach", chat.Forbidden, fmt.Sprintf(format, args...), nil)
@@ -114,18 +116,19 @@ func CheckFrontend(proven bool, minute int64) error {
 	return nil
 }
 
-// ofFrontend reports whether the certificate at the other end is one for front-ends only.
+// ofFrontend reports whether the remote side of c has a front-end certificate.
 func ofFrontend(c net.Conn) bool {
 	other := certificateOf(c)
 	return other != nil && FrontendCertificate(other)
 }
 
-// FrontendCertificate reports whether a certificate is one for front-ends only.
+// FrontendCertificate reports whether a certificate is restricted to front-ends.
 func FrontendCertificate(c *x509.Certificate) bool {
 	return slices.Contains(c.Subject.OrganizationalUnit, UnitFrontend)
 }
 
-// attachMax is how many conversations it may have open, when a member may have most.
+// attachMax returns how many conversations the caller may subscribe to. The argument most is the limit for a store
+// node.
 func (c remote) attachMax(most int) int {
 	if c.frontend {
 		return max(most, attachMaxFrontend)
@@ -133,8 +136,8 @@ func (c remote) attachMax(most int) int {
 	return most
 }
 
-// mayPropose refuses what a front-end has no business with: of the meta group it may have the
-// first administrator entered, and a record added to the audit, and nothing else.
+// mayPropose restricts a front-end's proposals to the meta group. It may only claim the first administrator and add
+// audit records.
 func (c remote) mayPropose(g shard.GroupID, cmd []byte) error {
 	if !c.frontend || g != shard.Meta {
 		return nil
@@ -145,7 +148,8 @@ func (c remote) mayPropose(g shard.GroupID, cmd []byte) error {
 	return errFrontend()
 }
 
-// mayCall does it for unary calls. A node that was removed may find that out.
+// mayCall authorizes a unary call. A removed node may still fetch the map and the status, so that it can learn of its
+// removal.
 func (c remote) mayCall(op string) error {
 	if c.outcast != nil && op != opMap && op != opStatus {
 		return c.outcast
@@ -160,8 +164,8 @@ func errFrontend() error {
 	return chat.E("forward", chat.Forbidden, "a front-end is not allowed to perform this operation: send the request to a store node", nil)
 }
 
-// AttachAt asks the node at addr to let this front-end use its cluster, and gives the map. A
-// node of a version without front-ends takes the call for one of another cluster.
+// AttachAt attaches this front-end to the cluster of the node at addr, and returns the placement map. A node whose
+// version predates front-ends responds with wrong_cluster.
 func AttachAt(ctx context.Context, dial Dialer, addr string, id *Identity, own shard.Node) (*shard.Map, error) {
 	out, err := invokeAt(id.outgoing(ctx, "", ""), dial, addr, &controlCall{Op: opAttach, Node: own.Append(nil)})
 	if chat.CodeOf(err) == chat.WrongClust {

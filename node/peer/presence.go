@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// silentFront is how long a front that takes part in presence may say nothing: it asks whether this
-// node is there about every second.
+// silentFront is how long a process that reports presence may be silent before its stream is closed. It normally pings
+// about once per second.
 const silentFront = 10 * time.Second
 
 // appendPresence appends group uvarint ‖ state u8 ‖ reach u8 ‖ left ms uvarint ‖ quiet ms uvarint ‖
@@ -61,7 +61,7 @@ func isPresence(kind byte) bool {
 	return kind > kindPresence && kind <= kindPresence+byte(presence.Moved)
 }
 
-// homes is the way from this process's front to the homes of another node.
+// homes carries presence updates from this process to the presence owners on another node.
 type homes struct {
 	feed   *feedLink
 	out    *outbox
@@ -76,14 +76,14 @@ func (h *homes) Put(it presence.Item) {
 	}
 }
 
-// Put implements [presence.Stream]: it is the way from the homes of this node to a front.
+// Put implements [presence.Stream]. It sends an item from this node's presence owners to a remote tracker.
 func (f *feedStream) Put(it presence.Item) {
 	f.mu.Lock()
 	f.closed = !f.insistLocked(kindPresence+byte(it.Kind), it.Session, nil, appendPresence(nil, &it))
 	f.unlock()
 }
 
-// present hands an item of a front to the homes of this node.
+// present delivers a presence item from a remote tracker to this node's presence owners.
 func (s *Server) present(f *feedStream, in item) error {
 	it, err := readPresence(in)
 	if err != nil {
@@ -95,7 +95,7 @@ func (s *Server) present(f *feedStream, in item) error {
 	if f.front == nil {
 		f.front = s.deps.Homes.Connect(f)
 		f.silent = time.AfterFunc(silentFront, func() {
-			f.close() // it notices that nothing comes any more, and begins anew
+			f.close() // the remote side notices the silence and reconnects
 			f.front.Close()
 		})
 	}
@@ -103,7 +103,7 @@ func (s *Server) present(f *feedStream, in item) error {
 	return nil
 }
 
-// Typing tells the node that leads a conversation that a user of this one writes there.
+// Typing sends a typing indicator to the node that leads the conversation.
 func (p *Pool) Typing(node shard.NodeID, c chat.ConvID, user chat.UserID) {
 	l := p.link(node)
 	if l == nil {
@@ -112,11 +112,11 @@ func (p *Pool) Typing(node shard.NodeID, c chat.ConvID, user chat.UserID) {
 	l.feed.mu.Lock()
 	defer l.feed.mu.Unlock()
 	if out := l.feed.out; out != nil {
-		out.put(kindTyping, 0, appendStr8(nil, string(c)), []byte(user)) // or it gets lost
+		out.put(kindTyping, 0, appendStr8(nil, string(c)), []byte(user)) // dropped if the queue is full
 	}
 }
 
-// Typing implements [fanout.TypingReceiver]. It is the first thing that a slow node does not hear.
+// Typing implements [fanout.TypingReceiver]. Typing indicators are the first items dropped for a slow node.
 func (f *feedStream) Typing(c chat.ConvID, user chat.UserID) {
 	f.mu.Lock()
 	if f.bytes < f.bytesMax/2 {
@@ -125,7 +125,7 @@ func (f *feedStream) Typing(c chat.ConvID, user chat.UserID) {
 	f.unlock()
 }
 
-// readTyping decodes who is typing where, and tells fn unless that is nil.
+// readTyping decodes a typing indicator and passes it to fn, unless fn is nil.
 func readTyping(body []byte, fn func(chat.ConvID, chat.UserID)) error {
 	c, user, err := cutStr8(body)
 	if err != nil || !chat.ValidConvID(c) || !chat.ValidUserID(string(user)) {
@@ -137,7 +137,7 @@ func readTyping(body []byte, fn func(chat.ConvID, chat.UserID)) error {
 	return nil
 }
 
-// absent says that a front has gone.
+// absent disconnects the remote presence tracker when its stream closes.
 func (f *feedStream) absent() {
 	if f.front != nil {
 		f.silent.Stop()

@@ -4,11 +4,11 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 )
 
-// traceBytesMax bounds the body of a trace item; a traceparent has 55 bytes.
+// traceBytesMax limits the body of a trace item. A traceparent has 55 bytes.
 const traceBytesMax = 256
 
-// traceItem is the newest trace item of a stream. It is for the call with the same id, which follows it unless the
-// sender has dropped that.
+// traceItem is the latest trace context received on a stream. It applies to the call with the same ID, which follows it
+// unless the sender dropped that call.
 type traceItem struct {
 	id     uint64
 	parent *trace.Parent
@@ -24,7 +24,7 @@ func (c *serverStream) keepTrace(it item) error {
 	return nil
 }
 
-// beginSpan gives the span of a call, nil unless the sender traces it.
+// beginSpan starts the span for a call. It returns nil unless the sender is tracing the call.
 func (c *serverStream) beginSpan(name string, id uint64) *trace.Span {
 	t := c.traced
 	if t.parent == nil || t.id != id {

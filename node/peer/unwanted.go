@@ -8,19 +8,19 @@ import (
 
 var errOverdue = chat.E("forward", chat.Busy, "the command timed out in the queue for another node and was not sent: it is safe to retry", nil)
 
-// dropUnwanted removes the calls that nobody waits for any more from a frame that is about to be sent. The
-// node that is too slow to take them would otherwise work them off before those that can still succeed.
+// dropUnwanted removes abandoned and expired calls from a frame before it is sent. An overloaded node would otherwise
+// process them ahead of calls that can still succeed.
 func (s *session) dropUnwanted(frame []byte) []byte {
 	now := mono.Now()
 	var overdue []slot
-	kept := 1 // the acknowledgement
+	kept := 1 // keep the leading acknowledgement byte
 	s.mu.Lock()
 	for at := kept; at < len(frame); {
-		it, rest, _ := nextItem(frame[at:]) // written by appendItem
+		it, rest, _ := nextItem(frame[at:]) // cannot fail: written by appendItem
 		end := len(frame) - len(rest)
 		c := s.slotLocked(it.id)
 		switch {
-		case it.kind != kindPing && c == nil: // abandoned, or failed when the other side fell silent
+		case it.kind != kindPing && c == nil: // abandoned, or already failed because the peer stopped responding
 		case it.kind == kindPropose && c.caller.Deadline() <= now:
 			claimed, _ := s.claimLocked(it.id)
 			overdue = append(overdue, claimed)

@@ -12,35 +12,35 @@ import (
 	"time"
 )
 
-// Nodes that wait for a cluster have no certificates yet. They ask each other one question over plain TCP,
-// which changes nothing and tells no secret. Both sides prove that they have the secret of the tokens:
+// Nodes that are waiting for a cluster have no certificates yet. They probe each other over plain TCP with one request,
+// which changes nothing and reveals no secret. Both sides prove that they have the token secret:
 //
-//	question: magic, nonce, proof(magic, nonce)
-//	answer:   magic, id, founding, proof(magic, nonce, id, founding)
+//	request:  magic, nonce, proof(magic, nonce)
+//	response: magic, id, founding, proof(magic, nonce, id, founding)
 //
-// A member of a cluster does not know the magic, and closes the connection.
+// A node that belongs to a cluster does not recognize the magic, and closes the connection.
 const (
 	waitMagic     = "Waiting1"
 	nonceBytes    = 16
 	questionBytes = len(waitMagic) + nonceBytes + sha256.Size
 	stateBytes    = len(Waiter{}.ID) + 1
 	answerBytes   = len(waitMagic) + stateBytes + sha256.Size
-	waitTimeout   = 3 * time.Second // of one question
+	waitTimeout   = 3 * time.Second // timeout for one request
 )
 
-// Waiter is what a node without a cluster says of itself.
+// Waiter is the state that a node without a cluster reports to its peers.
 type Waiter struct {
-	ID       [16]byte // drawn by the process
-	Founding bool     // it is about to make a cluster
+	ID       [16]byte // random ID of the process
+	Founding bool     // the node is about to create a cluster
 }
 
-// Why [AskWaiter] has no [Waiter] to give, though somebody listens.
+// Errors that [AskWaiter] returns after it has connected to the address.
 var (
 	ErrNoWaiter    = errors.New("the peer did not respond as a node that is waiting for a cluster")
 	ErrOtherSecret = errors.New("the peer has a different auth.secret or auth.audience")
 )
 
-// AskWaiter asks whether the node at addr waits for a cluster.
+// AskWaiter checks whether the node at addr is waiting for a cluster.
 func AskWaiter(ctx context.Context, addr string, p Prover) (Waiter, error) {
 	limited, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -52,7 +52,7 @@ func AskWaiter(ctx context.Context, addr string, p Prover) (Waiter, error) {
 	defer context.AfterFunc(limited, func() { c.Close() })()
 
 	question := append([]byte(waitMagic), make([]byte, nonceBytes)...)
-	_, _ = rand.Read(question[len(waitMagic):]) // ends the process when the system gives nothing
+	_, _ = rand.Read(question[len(waitMagic):]) // never returns an error
 	answer := make([]byte, answerBytes)
 	if _, err = c.Write(slices.Concat(question, p.Prove(question))); err == nil {
 		_, err = io.ReadFull(c, answer)
@@ -68,14 +68,15 @@ func AskWaiter(ctx context.Context, addr string, p Prover) (Waiter, error) {
 	return Waiter{ID: [16]byte(state), Founding: state[stateBytes-1] != 0}, nil
 }
 
-// AnswerWaiter answers [AskWaiter] on c, and closes it. state is called after the question has come.
+// AnswerWaiter responds to [AskWaiter] on c and closes the connection. It calls state only after the request has
+// arrived.
 func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { c.Close() })()
 
-	// The magic first: members wait for an answer to what they send, which may be shorter than a question.
+	// Check the magic first. A cluster node may send fewer bytes than a full request and then wait for a response.
 	in := make([]byte, questionBytes)
 	if _, err := io.ReadFull(c, in[:len(waitMagic)]); err != nil || string(in[:len(waitMagic)]) != waitMagic {
 		return
@@ -84,7 +85,7 @@ func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter
 		return
 	}
 	question, proof := in[:len(waitMagic)+nonceBytes], in[len(waitMagic)+nonceBytes:]
-	said := make([]byte, stateBytes+sha256.Size) // a stranger gets zeros
+	said := make([]byte, stateBytes+sha256.Size) // an unauthenticated peer receives zeros
 	if p.Proves(question, proof) {
 		w := state()
 		copy(said, w.ID[:])
@@ -93,5 +94,5 @@ func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter
 		}
 		copy(said[stateBytes:], p.Prove(slices.Concat(question, said[:stateBytes])))
 	}
-	_, _ = c.Write(append([]byte(waitMagic), said...)) // who asked asks again
+	_, _ = c.Write(append([]byte(waitMagic), said...)) // the peer retries on failure
 }

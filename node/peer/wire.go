@@ -12,17 +12,16 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// headerWire names the newest wire version that a process speaks: in the metadata of a
-// stream that it opens, and in the header of the answer. Who names none speaks the first.
-// Both ends use the smaller one. A version has the number of the newest level that the
-// process knows, but binds the connection only: what a log may hold, its group's level says.
+// headerWire carries the highest wire version that a process supports, in both request metadata and response headers. A
+// missing header means version 1, and both sides use the lower version. The version number equals the highest feature
+// level that the process supports, but it applies only to the connection. A Raft group's own feature level determines
+// what its log may contain.
 const headerWire = "chatnode-wire"
 
-// wireFirst is spoken until the other side has named another one.
+// wireFirst is the wire version used until the remote side announces a higher one.
 const wireFirst = 1
 
-// since has the wire version with which each kind of item came. A kind that is missing
-// here is never sent.
+// since maps each item kind to the wire version that introduced it. A kind that is not listed is never sent.
 var since = [...]uint8{
 	kindPropose: 1, kindRead: 1, kindPing: 1, kindResult: 1, kindFail: 1, kindData: 1, kindPong: 1,
 	kindAttach: 1, kindDetach: 1, kindAttached: 1, kindEntry: 1, kindGap: 1, kindLost: 1,
@@ -31,18 +30,18 @@ var since = [...]uint8{
 	kindTyping: 2, kindTrace: 3,
 }
 
-// spoken reports whether an item of a kind may be sent in a wire version.
+// spoken reports whether an item kind may be sent in the given wire version.
 func spoken(kind byte, wire uint32) bool {
 	return int(kind) < len(since) && since[kind] != 0 && uint32(since[kind]) <= wire
 }
 
 func wireText(own uint32) string { return strconv.FormatUint(uint64(max(own, wireFirst)), 10) }
 
-// agreed is the wire version of a connection to who sent md.
+// agreed returns the wire version to use with the sender of md.
 func agreed(own uint32, md metadata.MD) uint32 {
 	var theirs uint64
 	if v := md.Get(headerWire); len(v) == 1 {
-		theirs, _ = strconv.ParseUint(v[0], 10, 32) // 0 for what is no number
+		theirs, _ = strconv.ParseUint(v[0], 10, 32) // 0 if the header is not a number
 	}
 	return max(min(own, uint32(theirs)), wireFirst)
 }
