@@ -18,7 +18,7 @@ export class Cluster extends Changing {
   answered = 0; // when the status came last
   /** @type {any} */
   failed = null; // why it does not come now
-  since = new Map(); // when each of its reasons was heard first
+  since = new Map(); // when each replica that is waiting for a vote was first seen, by "GROUP NODE"
   #closed = false;
   #hours = new Set([1, 24]);
 
@@ -58,7 +58,8 @@ export class Cluster extends Changing {
     this.status = await this.call("GET", "status");
     this.answered = Date.now();
     this.failed = null;
-    this.since = new Map(this.status.reasons.map((reason) => [reason, this.since.get(reason) ?? this.answered]));
+    const waiting = this.status.groups.flatMap(({ group, catching_up: nodes = [] }) => nodes.map((node) => `${group} ${node}`));
+    this.since = new Map(waiting.map((replica) => [replica, this.since.get(replica) ?? this.answered]));
   }
 
   async #readSeries(hours) {

@@ -152,9 +152,9 @@ export function todo({ status, series, events, since }, now) {
         open: node,
       });
   }
-  for (const [reason, first] of since) {
-    const [, group, node] = reason.match(/^the replica of group (\d+) on node (\S+) has no vote yet$/) ?? [];
-    if (node && now - first > catchesUpWithin)
+  for (const [replica, first] of since) {
+    const [group, node] = replica.split(" ");
+    if (now - first > catchesUpWithin)
       out.push({
         title: `The copy of group ${group} on ${node} does not catch up`,
         text: "The events of that node say why.",

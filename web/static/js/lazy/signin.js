@@ -31,13 +31,19 @@ function userNameFor(name) {
   return isName(first) ? first : "";
 }
 
-/** Which field an error of the service is about; undefined for the form as a whole. */
-function fieldOf({ code, message }, fresh) {
+/** Checks the user name and password of a new account by the server's rules. Returns the error to show, if any. */
+function checkNew({ user, password }) {
+  if (!isName(user)) return { field: "user", text: "Use 2 to 30 of a-z, 0-9 and . - _ and start with a letter or digit." };
+  if ([...password].length < 8) return { field: "password", text: "The password is too short. Use at least 8 characters." };
+  if (new Blob([password]).size > 1024) return { field: "password", text: "The password is too long." };
+  return undefined;
+}
+
+/** Returns the field that a server error refers to, or undefined for the whole form. */
+function fieldOf({ code }, fresh) {
   if (!fresh) return code === "unauthenticated" ? "password" : undefined;
   if (code === "exists") return "user";
-  if (code !== "invalid" && code !== "too_large") return undefined;
-  if (/password/.test(message)) return "password";
-  return /a-z/.test(message) ? "user" : "name"; // the rule for user names is the only one that names letters
+  return code === "invalid" ? "name" : undefined; // checkNew has accepted the other fields
 }
 
 /** onSession gets the session, and the link if that still has to be dealt with. */
@@ -90,9 +96,11 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
 
   const submit = async (event) => {
     event.preventDefault();
-    setBusy(true);
-    setError(null);
     const account = { user: user.trim(), password, device_name: deviceName(), ...(fresh && invitation && { invitation: invitation.trim() }) };
+    const mistake = fresh ? checkNew(account) : null;
+    setError(mistake);
+    if (mistake) return;
+    setBusy(true);
     try {
       const session = await (fresh ? register(nodes, storage, account, name.trim(), offer) : Session.signIn(nodes, account, storage));
       await checkName(session, account.user);

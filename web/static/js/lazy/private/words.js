@@ -11,9 +11,6 @@ export const obstacles = {
   unstored: "Private conversations need a browser that may store something for this site.",
 };
 
-/** What people are never to read. */
-const jargon = /\b(keys?|fingerprints?|sessions?|verif\w+)\b/i;
-
 const byCode = {
   locked: "This device does not read private conversations yet. Let it in under Settings, Devices.",
   denied: "Somebody has started anew as one of them, and another device says that it was not them.",
@@ -48,8 +45,14 @@ export function explain(error, model, own = {}) {
   return Object.assign(new Error(known ?? "That did not work. Try again.", { cause: error }), { code });
 }
 
-/** For the parts of the page that show the message of any error. @param {any} error @param {import("../../model.js").Model} model */
+const ofRequests = { too_large: "That is too long.", not_found: "That is no longer there." };
+
+/**
+ * Replaces the message of an SDK error, which is written for programmers, with the text for its code.
+ * @param {any} error
+ * @param {import("../../model.js").Model} model
+ */
 export function reworded(error, model) {
-  if (jargon.test(error.message)) error.message = explain(error, model).message;
+  if (typeof error.code === "string") error.message = explain(error, model, ofRequests).message;
   return error;
 }
