@@ -107,7 +107,7 @@ func (c *call) idempotencyKey() (id chat.ClientID, err error) {
 		return id, nil
 	}
 	if id, err = keyOf(header); err != nil {
-		err = chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID, the same for every retry", err)
+		err = chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID; reuse the same UUID when you retry", err)
 	}
 	return id, err
 }
@@ -165,7 +165,7 @@ func (s *Server) logout(c *call) error {
 	case err != nil:
 		return err
 	case who.Epoch == 0:
-		return invalid("this token has no session: it ends by itself")
+		return invalid("this token does not belong to a session, so it cannot be signed out; it stays valid until it expires")
 	}
 	return c.done(s.deps.Accounts.End(ctx, who.User, who.Device, who.Epoch))
 }

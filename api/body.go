@@ -24,19 +24,19 @@ func (s *Server) read(c *call) (b []byte, err error) {
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		return nil, chat.E("http", chat.TooLarge, fmt.Sprintf("the body is over %d bytes", tooLarge.Limit), nil)
+		return nil, chat.E("http", chat.TooLarge, fmt.Sprintf("the request body exceeds the limit of %d bytes", tooLarge.Limit), nil)
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return nil, chat.E("http", chat.Timeout, "the body did not arrive in time", err)
+		return nil, chat.E("http", chat.Timeout, "timed out while reading the request body; try again", err)
 	case errors.Is(err, io.ErrUnexpectedEOF), err != nil && c.ctx().Err() != nil:
-		return nil, chat.E("http", chat.Canceled, "the body did not arrive", err)
+		return nil, chat.E("http", chat.Canceled, "the connection closed before the whole request body was received", err)
 	case err != nil:
-		return nil, chat.E("http", chat.Invalid, "the body is malformed", err)
+		return nil, chat.E("http", chat.Invalid, "the request body could not be read; check its length and transfer encoding", err)
 	}
 	if err := c.acquireSlot(); err != nil {
 		return nil, err
 	}
 	if b, err = textfile.Decode(b); err != nil { // a file that was saved with a mark, or in UTF-16
-		return nil, chat.E("http", chat.InvalidUTF8, "the body is not UTF-8", err)
+		return nil, chat.E("http", chat.InvalidUTF8, "the request body is not valid UTF-8", err)
 	}
 	return b, nil
 }
@@ -64,7 +64,7 @@ func (s *Server) fields(c *call, into any) error {
 		return chat.E("http", chat.Invalid, faultOf(err), err)
 	}
 	if d.More() {
-		return invalid("the body has more than one JSON object")
+		return invalid("the request body must contain only one JSON object")
 	}
 	return nil
 }
@@ -72,10 +72,10 @@ func (s *Server) fields(c *call, into any) error {
 // faultOf says what is wrong with a body.
 func faultOf(err error) string {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
-		return fmt.Sprintf("%.64s must be a %s", wrong.Field, wrong.Type)
+		return fmt.Sprintf("the field %.64s must have the type %s", wrong.Field, wrong.Type)
 	}
 	if _, field, ok := strings.Cut(err.Error(), "unknown field "); ok {
-		return fmt.Sprintf("there is no field %.64s here", field)
+		return fmt.Sprintf("the request body has the unknown field %.64s", field)
 	}
-	return `the body is no JSON object, as {"user":"ann"}`
+	return `the request body must be a JSON object, such as {"user":"ann"}`
 }

@@ -49,7 +49,7 @@ func (c *call) ctx() context.Context { return c.Request().Context() }
 
 // gone is the error of a call whose client has left.
 func (c *call) gone() error {
-	return chat.E("http", chat.Canceled, "the caller went away", context.Cause(c.ctx()))
+	return chat.E("http", chat.Canceled, "the client canceled the request", context.Cause(c.ctx()))
 }
 
 // addRequestID gives every answer an id that the log repeats.
@@ -146,18 +146,18 @@ func (c *call) readPath() error {
 		case "conv":
 			c.conv = chat.ConvID(value)
 			err = cmp.Or(
-				require(chat.ValidConvID(value), "the conversation in the path must be an id: "+wire.IDRule),
+				require(chat.ValidConvID(value), "the conversation ID in the path must be "+wire.IDRule),
 				session.CheckLevel(c.s.deps.Backend.Level(), &wire.Header{Conv: c.conv}),
 			)
 		case "seq":
 			seq, bad := strconv.ParseUint(value, 10, 53)
-			c.seq, err = chat.Seq(seq), require(bad == nil && seq > 0, "the message in the path must be its seq")
+			c.seq, err = chat.Seq(seq), require(bad == nil && seq > 0, "the message in the path must be a sequence number (seq) of 1 or more")
 		case "user":
-			c.name, err = value, require(chat.ValidUserID(value), "the user in the path must be a user id: "+chat.UserIDRule)
+			c.name, err = value, require(chat.ValidUserID(value), "the user ID in the path must be "+chat.UserIDRule)
 		case "address":
 			c.name = value
 		default:
-			c.name, err = value, require(chat.ValidID(value), "the "+param+" in the path must be an id: "+wire.IDRule)
+			c.name, err = value, require(chat.ValidID(value), "the "+param+" in the path must be "+wire.IDRule)
 		}
 		if err != nil {
 			return err
@@ -176,14 +176,14 @@ func segmentOf(c echo.Context, name string) (string, error) {
 	}
 	segment, err := url.PathUnescape(segment)
 	if err != nil {
-		return "", chat.E("http", chat.Invalid, "the path is malformed", err)
+		return "", chat.E("http", chat.Invalid, "the URL path has invalid percent-encoding", err)
 	}
 	return segment, nil
 }
 
 func deviceOf(who auth.Principal, header string) (chat.DeviceID, error) {
 	if header != "" && !chat.ValidID(header) {
-		return "", invalid(headerDevice + " must be an id: " + wire.IDRule)
+		return "", invalid(headerDevice + " must be " + wire.IDRule)
 	}
 	device, err := who.On(chat.DeviceID(header))
 	return cmp.Or(device, deviceDefault), err
@@ -199,7 +199,7 @@ func require(ok bool, rule string) error {
 }
 
 func busy(limit int, what string) error {
-	return session.RetryAfter(chat.Busy, fmt.Sprintf("this node takes at most %d %s at once", limit, what), 100*time.Millisecond)
+	return session.RetryAfter(chat.Busy, fmt.Sprintf("this node has reached its limit of %d concurrent %s; try again shortly", limit, what), 100*time.Millisecond)
 }
 
 // keyOf reads an Idempotency-Key, which the draft of the IETF for that header puts in

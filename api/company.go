@@ -27,7 +27,7 @@ func (s *Server) companyRoutes() {
 // atProvider runs what may wait for a provider, so that a slow one takes no slot from other requests.
 func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {
 	c.secret = true
-	err = c.waiting("requests that wait", func() (err error) {
+	err = c.waiting("long-running requests", func() (err error) {
 		answer, err = ask()
 		return err
 	})
@@ -57,7 +57,7 @@ func (c *call) form() (url.Values, error) {
 		return nil, err
 	}
 	form, err := url.ParseQuery(string(b))
-	return form, require(err == nil, "the body must be a form (application/x-www-form-urlencoded)")
+	return form, require(err == nil, "the request body must be form-encoded (application/x-www-form-urlencoded)")
 }
 
 func (s *Server) beginSignIn(c *call) error {
@@ -92,5 +92,5 @@ func (s *Server) logoutByProvider(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.done(c.waiting("requests that wait", func() error { return s.deps.Company.Logout(c.ctx(), c.name, form.Get("logout_token")) }))
+	return c.done(c.waiting("long-running requests", func() error { return s.deps.Company.Logout(c.ctx(), c.name, form.Get("logout_token")) }))
 }

@@ -33,7 +33,7 @@ func (c Config) Validate() error {
 	var errs []error
 	positive := func(name string, ok bool) {
 		if !ok {
-			errs = append(errs, fmt.Errorf("%s must be above 0", name))
+			errs = append(errs, fmt.Errorf("%s must be greater than 0", name))
 		}
 	}
 	positive("body_bytes_max", c.BodyBytesMax > 0)
@@ -41,7 +41,8 @@ func (c Config) Validate() error {
 	positive("read_wait", c.ReadWait > 0)
 	positive("wait_max", c.WaitMax > 0)
 	if c.RequestWait <= c.WaitMax+c.ReadWait {
-		errs = append(errs, fmt.Errorf("request_wait: %v does not hold a poll of %v and its read of %v", c.RequestWait, c.WaitMax, c.ReadWait))
+		errs = append(errs,
+			fmt.Errorf("request_wait (%v) must be longer than the maximum long poll (%v) plus the read timeout (%v)", c.RequestWait, c.WaitMax, c.ReadWait))
 	}
 	positive("requests_max", c.RequestsMax > 0)
 	positive("waiters_max", c.WaitersMax > 0)

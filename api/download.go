@@ -69,7 +69,7 @@ func (f *fileAPI) checkName(c *call) error {
 		return nil
 	}
 	code, _ := (&chat.Attachment{Name: c.query.Get("name"), Reference: "-"}).Check()
-	return require(code == chat.OK, "name must be that of a file: at most 255 bytes, without directories and control characters")
+	return require(code == chat.OK, "name must be a file name of at most 255 bytes, without directories or control characters")
 }
 
 func (f *fileAPI) preview(c *call) error {
@@ -124,7 +124,7 @@ func (f *fileAPI) download(c *call) error {
 	}
 	if part.status == http.StatusRequestedRangeNotSatisfiable {
 		h.Set("Content-Range", fmt.Sprintf("bytes */%d", found.Size))
-		return refuseWith(c, part.status, fmt.Sprintf("the file has %d bytes", found.Size))
+		return refuseWith(c, part.status, fmt.Sprintf("the requested range is outside the file, which has %d bytes", found.Size))
 	}
 	return f.sending(c, func() error {
 		length := part.length

@@ -51,5 +51,5 @@ func (s *Server) draining() <-chan struct{} {
 func (s *Server) drained() error {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()
-	return session.RetryAfter(chat.ShuttingDn, "this node sends its clients to others", max(time.Millisecond, rand.N(s.drain.spread)))
+	return session.RetryAfter(chat.ShuttingDn, "this node is draining; connect to another node", max(time.Millisecond, rand.N(s.drain.spread)))
 }

@@ -40,7 +40,7 @@ func (s *Server) events(c *call) error {
 	if last := c.Request().Header.Get("Last-Event-ID"); last != "" { // a browser that comes back repeats the URL
 		seq, err := strconv.ParseUint(last, 10, 64)
 		if err != nil || seq >= wire.RefMax {
-			q.fault("Last-Event-ID", "the id of an event")
+			q.fault("Last-Event-ID", "the ID of an event from this stream")
 		}
 		subscribe.From = chat.Seq(seq) + 1
 	}

@@ -92,14 +92,15 @@ func (s *Server) changeRow(c *call) error {
 	}
 	var fields map[string]json.RawMessage
 	if err := json.Unmarshal(b, &fields); err != nil || len(fields) == 0 {
-		return invalid("the body must be a JSON object with the settings to change")
+		return invalid("the request body must be a JSON object with the settings to change")
 	}
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if !wire.IsOwnSetting(name) {
-			return invalid(fmt.Sprintf("there is no setting %.64q; there are notify, muted_until, pinned, archived, marked_unread, hidden and blocked", name))
+			return invalid(fmt.Sprintf(
+				"unknown setting %.64q; the settings are notify, muted_until, pinned, archived, marked_unread, hidden and blocked", name))
 		}
 		if string(fields[name]) == "null" {
-			return invalid(name + " must have a value")
+			return invalid(name + " must not be null")
 		}
 	}
 	req, err := wire.ReadBody(wire.Set, string(b))

@@ -73,7 +73,7 @@ func (s *Server) fileRoutes() {
 // ref is the file that the path names.
 func (c *call) ref() (gateway.Ref, error) {
 	id, err := chat.ParseClientID(c.name)
-	return gateway.Ref{User: c.who.User, Conv: c.conv, ID: id}, require(err == nil && !id.IsZero(), "the file in the path must be a UUID")
+	return gateway.Ref{User: c.who.User, Conv: c.conv, ID: id}, require(err == nil && !id.IsZero(), "the file ID in the path must be a UUID")
 }
 
 const filesPath = "/v1/files/"
@@ -113,7 +113,7 @@ func (f *fileAPI) cookie(c *call, value string, maxAge int) error {
 
 func (f *fileAPI) setCookie(c *call) error {
 	if len(f.cookieName())+len(bearer(c)) > cookieBytesMax {
-		return chat.E("http", chat.TooLarge, "the token does not fit into a cookie of 4096 bytes: ask for links to files", nil)
+		return chat.E("http", chat.TooLarge, "the token is too large for a cookie (4096 bytes); use signed download links instead", nil)
 	}
 	return f.cookie(c, bearer(c), 0)
 }
@@ -166,7 +166,7 @@ func (f *fileAPI) openLink(c *call) error {
 	var l link
 	body, ok := f.files.Secret().Unseal(linkKind, f.files.Cluster+filePath(ref), c.query.Get("link"))
 	if !ok || json.Unmarshal(body, &l) != nil || f.deps.Now().UnixMilli() >= l.ExpiresMS {
-		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this link has ended, or is not one to this file: ask for a new one", nil))
+		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this download link has expired or is not valid for this file; request a new link", nil))
 	}
 	c.who = auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key}
 	if live := f.deps.Verifier.Live; live != nil {
@@ -199,7 +199,7 @@ const largestMax = 50
 
 func (f *fileAPI) usage(c *call) error {
 	if !c.who.Has(auth.RoleRead) {
-		return chat.E("http", chat.Forbidden, "this needs the token of an administrator", nil)
+		return chat.E("http", chat.Forbidden, "this request requires an administrator's token", nil)
 	}
 	u, partial, err := f.files.Usage(c.ctx(), "")
 	users, convs := []usage{}, []usage{}
@@ -235,7 +235,7 @@ func (s *Server) interrupted() func() error {
 	return func() error {
 		select {
 		case <-begun:
-			return session.RetryAfter(chat.ShuttingDn, "this node sends its clients to others; the transfer can go on there", time.Millisecond)
+			return session.RetryAfter(chat.ShuttingDn, "this node is draining; resume the transfer on another node", time.Millisecond)
 		default:
 			return nil
 		}
@@ -246,5 +246,6 @@ func (s *Server) interrupted() func() error {
 func sourceOf(header string, user chat.UserID) (gateway.Ref, error) {
 	conv, file, _ := strings.Cut(header, "/")
 	id, err := chat.ParseClientID(file)
-	return gateway.Ref{User: user, Conv: chat.ConvID(conv), ID: id}, require(err == nil && chat.ValidConvID(conv), headerCopy+" must be CONVERSATION/FILE")
+	return gateway.Ref{User: user, Conv: chat.ConvID(conv), ID: id},
+		require(err == nil && chat.ValidConvID(conv), headerCopy+" must have the form CONVERSATION/FILE")
 }

@@ -36,7 +36,8 @@ func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		rc, until := http.NewResponseController(c.Response().Writer), time.Now().Add(refusalWait)
 		_ = errors.Join(rc.SetReadDeadline(until), rc.SetWriteDeadline(until)) // as in limit
-		return session.RetryAfter(chat.Busy, fmt.Sprintf("this node has no place for another connection: it takes %d", s.deps.Places), time.Second)
+		return session.RetryAfter(chat.Busy,
+			fmt.Sprintf("this node has reached its limit of %d connections; try again or use another node", s.deps.Places), time.Second)
 	}
 }
 
@@ -49,7 +50,7 @@ func (s *Server) limitGuesses(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		from := ratelimit.Network(ratelimit.Host(r))
 		if wait := s.deps.BadTokens.Wait(from); wait > 0 {
-			return session.RetryAfter(chat.RateLimited, "too many tokens that do not hold came from this address; the limit is "+s.deps.BadTokens.String(), wait)
+			return session.RetryAfter(chat.RateLimited, "too many invalid tokens from this IP address; the rate limit is "+s.deps.BadTokens.String(), wait)
 		}
 		err := next(c)
 		if chat.CodeOf(err) == chat.Unauthenticated {
@@ -89,7 +90,7 @@ func (c *call) transfer(fn func()) error {
 	case c.s.transfers <- struct{}{}:
 		defer func() { <-c.s.transfers }()
 	default:
-		return busy(cap(c.s.transfers), "transfers of bodies and pages")
+		return busy(cap(c.s.transfers), "transfers of large requests and responses")
 	}
 	fn()
 	return nil

@@ -56,7 +56,7 @@ func (s *Server) profiles(c *call) error {
 	var users []chat.UserID
 	for u := range strings.SplitSeq(c.query.Get("ids"), ",") {
 		if users = append(users, chat.UserID(u)); !chat.ValidUserID(u) || len(users) > profilesMax {
-			c.query.fault("ids", fmt.Sprintf("1 to %d user ids with commas between", profilesMax))
+			c.query.fault("ids", fmt.Sprintf("a comma-separated list of 1 to %d user IDs", profilesMax))
 		}
 	}
 	stored, err := timed(c, func(ctx context.Context) (map[chat.UserID][]byte, error) { return s.deps.Accounts.Profiles(ctx, users) })
@@ -96,7 +96,7 @@ func (s *Server) inCommon(c *call) error {
 func (q *query) nameText() string {
 	text := q.Get("q")
 	if !utf8.ValidString(text) || utf8.RuneCountInString(text) > usersearch.TextRunesMax {
-		q.fault("q", fmt.Sprintf("a text of at most %d characters", usersearch.TextRunesMax))
+		q.fault("q", fmt.Sprintf("valid UTF-8 of at most %d characters", usersearch.TextRunesMax))
 	}
 	return text
 }
@@ -107,7 +107,7 @@ func (s *Server) findPeople(c *call) error {
 		Asker: c.who.User, Text: q.nameText(), Conv: chat.ConvID(q.Get("conv")), Limit: cmp.Or(int(q.number("limit", 1, usersearch.FoundMax)), foundDefault),
 	}
 	if search.Conv != "" && !chat.ValidConvID(search.Conv) {
-		q.fault("conv", "the id of a conversation")
+		q.fault("conv", "a valid conversation ID")
 	}
 	partial := false
 	found, err := timed(c, func(ctx context.Context) (found []usersearch.Person, err error) {

@@ -45,7 +45,7 @@ func (s *Server) setProfile(c *call, p profile) error {
 	case err != nil:
 		return err
 	case utf8.RuneCountInString(p.About) > profileTextMax:
-		return invalid(fmt.Sprintf("about has more than %d characters", profileTextMax))
+		return invalid(fmt.Sprintf("the about text must be at most %d characters long", profileTextMax))
 	}
 	if p.Avatar, err = s.checkAvatar(c, p.Avatar); err != nil {
 		return err
@@ -87,10 +87,10 @@ func (s *Server) setSetting(c *call) error {
 	}
 	var value bytes.Buffer
 	if err := json.Compact(&value, b); err != nil || value.Len() == 0 {
-		return chat.E("setting", chat.Invalid, "the body is no JSON value: quote a text", err)
+		return chat.E("setting", chat.Invalid, "the request body must be a JSON value; put a string in double quotes", err)
 	}
 	if value.Len() > user.SettingBytesMax {
-		return chat.E("setting", chat.TooLarge, fmt.Sprintf("a setting has at most %d bytes", user.SettingBytesMax), nil)
+		return chat.E("setting", chat.TooLarge, fmt.Sprintf("the value of a setting must be at most %d bytes long", user.SettingBytesMax), nil)
 	}
 	if err := checkSetting(c.name, value.Bytes()); err != nil {
 		return err

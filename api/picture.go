@@ -46,7 +46,7 @@ func (s *Server) pictureRoutes() {
 func (s *Server) withPictures(serve handler) handler {
 	return func(c *call) error {
 		if s.deps.Backend.Level() < fsm.LevelOf(fsm.TagSetPicture) {
-			return invalid("pictures need level 3, which this cluster does not use yet (an operator turns it on: chatnode upgrade --finalize)")
+			return invalid("avatars require feature level 3; an operator can enable it with chatnode upgrade --finalize")
 		}
 		return serve(c)
 	}
@@ -68,7 +68,7 @@ func (c *call) picture(read func(context.Context) ([]byte, error)) error {
 		return err
 	}
 	if len(picture) == 0 {
-		return chat.E("picture", chat.NotFound, "there is no picture", nil)
+		return chat.E("picture", chat.NotFound, "no avatar has been uploaded", nil)
 	}
 	version, caching := chat.PictureVersion(picture), "private, no-cache"
 	if c.query.Get("v") == version {
@@ -95,11 +95,12 @@ func (c *call) readPicture() (picture []byte, err error) {
 	found := sniff.At(bytes.NewReader(picture))
 	switch {
 	case tooLarge, max(found.Width, found.Height) > chat.PictureSideMax:
-		return nil, chat.E("picture", chat.TooLarge, fmt.Sprintf("a picture has at most 128 KiB and %d pixels on a side: make it smaller", chat.PictureSideMax), nil)
+		return nil, chat.E("picture", chat.TooLarge,
+			fmt.Sprintf("the image must be at most 128 KiB and at most %d pixels wide and high; choose a smaller image", chat.PictureSideMax), nil)
 	case err != nil:
-		return nil, chat.E("picture", chat.Canceled, "the body did not arrive", err)
+		return nil, chat.E("picture", chat.Canceled, "the connection closed before the whole request body was received", err)
 	case !strings.HasPrefix(found.Type, "image/") || min(found.Width, found.Height) == 0:
-		return nil, invalid("the body must be the bytes of a JPEG, PNG, GIF or WebP picture")
+		return nil, invalid("the uploaded file must be a JPEG, PNG, GIF or WebP image")
 	}
 	return picture, c.acquireSlot()
 }
@@ -110,7 +111,8 @@ type avatarAnswer struct {
 
 func (s *Server) setConvPicture(c *call) error {
 	id, err := c.idempotencyKey()
-	if err := cmp.Or(err, require(!id.IsZero(), "the header "+headerIdempotency+" must be a UUID (version 7), the same for every retry")); err != nil {
+	const rule = "the header " + headerIdempotency + " must be a UUID (version 7); reuse the same UUID when you retry"
+	if err := cmp.Or(err, require(!id.IsZero(), rule)); err != nil {
 		return err
 	}
 	picture, err := c.readPicture()
@@ -180,5 +182,5 @@ func (s *Server) checkAvatar(c *call, avatar string) (string, error) {
 		p, err := s.ownProfile(c)
 		return p.Avatar, err
 	}
-	return avatar, require(avatar == "" || isWebAddress(avatar), fmt.Sprintf("avatar is no address with https of at most %d characters", profileTextMax))
+	return avatar, require(avatar == "" || isWebAddress(avatar), fmt.Sprintf("avatar must be an https URL of at most %d characters", profileTextMax))
 }

@@ -20,11 +20,11 @@ func (s *Server) presence(c *call) error {
 	var users []chat.UserID
 	for u := range strings.SplitSeq(q.Get("users"), ",") {
 		if !chat.ValidUserID(u) {
-			q.fault("users", "user ids with commas between")
+			q.fault("users", "a comma-separated list of user IDs")
 		}
 		users = append(users, chat.UserID(u))
 	}
-	q.err = cmp.Or(q.err, require(len(users) <= wire.PresenceUsersMax, fmt.Sprint("users are more than ", wire.PresenceUsersMax)))
+	q.err = cmp.Or(q.err, require(len(users) <= wire.PresenceUsersMax, fmt.Sprint("too many users in one request; the limit is ", wire.PresenceUsersMax)))
 	found, err := timed(c, func(ctx context.Context) ([]wire.Presence, error) {
 		seen, err := s.deps.Sharing.Visible(ctx, c.who.User, conv, users)
 		if err != nil {
@@ -47,5 +47,5 @@ func checkSetting(name string, value []byte) error {
 			return nil
 		}
 	}
-	return invalid(`the setting presence is "everyone", "contacts" or "nobody"`)
+	return invalid(`the presence setting must be "everyone", "contacts" or "nobody"`)
 }

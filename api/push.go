@@ -30,7 +30,7 @@ func (s *Server) pushTarget(c *call) error {
 func (s *Server) setPushTarget(c *call, t push.Target) error {
 	key := s.deps.PushKey()
 	if key == "" {
-		return chat.E("push", chat.Forbidden, "this service tells nobody of messages: the setting push.enabled says so", nil)
+		return chat.E("push", chat.Forbidden, "push notifications and webhooks are disabled on this server; an operator can enable them with push.enabled", nil)
 	}
 	if t.Notices { // an older node would post every entry
 		if err := session.NeedLevel3(s.deps.Backend.Level(), "push"); err != nil {

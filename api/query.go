@@ -27,14 +27,14 @@ func readQuery(known []string) handler {
 	return func(c *call) (err error) {
 		q := &c.query
 		if q.Values, err = url.ParseQuery(c.Request().URL.RawQuery); err != nil {
-			return chat.E("http", chat.Invalid, "the query of the URL is malformed; parameters are joined by &", err)
+			return chat.E("http", chat.Invalid, "the query string is malformed; separate parameters with & and percent-encode their values", err)
 		}
 		for _, name := range slices.Sorted(maps.Keys(q.Values)) {
 			if !slices.Contains(known, name) {
-				return invalid(fmt.Sprintf("there is no parameter %.64q here; there is: %s", name, cmp.Or(strings.Join(known, ", "), "none")))
+				return invalid(fmt.Sprintf("unknown query parameter %.64q; this route accepts: %s", name, cmp.Or(strings.Join(known, ", "), "none")))
 			}
 			if len(q.Values[name]) > 1 {
-				q.fault(name, "given once")
+				q.fault(name, "specified only once")
 			}
 		}
 		return q.err
@@ -54,7 +54,7 @@ func (q *query) number(name string, least, most uint64) uint64 {
 	}
 	n, err := strconv.ParseUint(q.Get(name), 10, 64)
 	if err != nil || n < least || n > most {
-		q.fault(name, fmt.Sprintf("a whole number from %d to %d", least, most))
+		q.fault(name, fmt.Sprintf("an integer from %d to %d", least, most))
 		return 0
 	}
 	return n
@@ -91,7 +91,7 @@ func (q *query) wait(most time.Duration, with string) time.Duration {
 		return 0
 	}
 	if !q.Has(with) {
-		q.fault("wait", "given with "+with)
+		q.fault("wait", "used together with "+with)
 	}
 	return d
 }
@@ -99,7 +99,7 @@ func (q *query) wait(most time.Duration, with string) time.Duration {
 // conv reads the conversation that a request is narrowed to, "" for none.
 func (q *query) conv() chat.ConvID {
 	if q.Has("conv") && !chat.ValidConvID(q.Get("conv")) {
-		q.fault("conv", "the id of a conversation")
+		q.fault("conv", "a valid conversation ID")
 	}
 	return chat.ConvID(q.Get("conv"))
 }
@@ -119,11 +119,11 @@ func (q *query) page(id chat.ConvID) *wire.HistoryRequest {
 		Before: place("before"), After: place("after"), Around: place("around"),
 	}
 	if given > 1 {
-		q.fault("before, after and around", "given one at a time")
+		q.fault("used one at a time", "given one at a time")
 	}
 	req.Level, req.MinSeq = q.freshness()
 	if q.Has("time") {
-		q.err = cmp.Or(q.err, require(given == 0, "time is given without before, after and around"))
+		q.err = cmp.Or(q.err, require(given == 0, "time cannot be combined with before, after or around"))
 		req.TimeMS = new(int64(q.number("time", 0, wire.RefMax)))
 	}
 	return req

@@ -44,7 +44,7 @@ func (s *Server) proof(c *call) error {
 	req.Level, req.MinSeq = q.freshness()
 	req.Size, req.Seq, req.FromSize = q.seq("size", 1), q.seq("seq", 1), q.seq("from_size", 1)
 	if q.Has("seq") == q.Has("from_size") {
-		q.fault("seq or from_size", "given, and not both")
+		q.fault("seq or from_size", "specified, but not both")
 	}
 	return c.reply(c.fetch(req))
 }

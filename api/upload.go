@@ -53,7 +53,7 @@ func tus(next echo.HandlerFunc) echo.HandlerFunc {
 		h.Set(echo.HeaderCacheControl, "no-store")
 		if v := c.Request().Header.Get(headerTus); v != "" && v != tusVersion && c.Request().Method != http.MethodOptions {
 			h.Set("Tus-Version", tusVersion)
-			return refuseWith(c, http.StatusPreconditionFailed, "this node speaks tus "+tusVersion)
+			return refuseWith(c, http.StatusPreconditionFailed, "unsupported version of the tus upload protocol; set Tus-Resumable to "+tusVersion)
 		}
 		return next(c)
 	}
@@ -87,9 +87,9 @@ func (u *upload) Read(b []byte) (n int, err error) {
 		u.err = err
 		_ = u.control.SetReadDeadline(time.Time{}) // net/http reads on, and would end the request at the deadline
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		u.err = chat.E("http", chat.Timeout, "the body stood still for a minute; ask for the offset and go on", err)
+		u.err = chat.E("http", chat.Timeout, "no upload data was received for one minute; get the current offset with HEAD and resume the upload", err)
 	default:
-		u.err = chat.E("http", chat.Canceled, "the body did not arrive; ask for the offset and go on", err)
+		u.err = chat.E("http", chat.Canceled, "the upload was interrupted; get the current offset with HEAD and resume the upload", err)
 	}
 	return n, u.err
 }
@@ -124,7 +124,7 @@ func digestOf(header string) (*chat.Hash, error) {
 		if value, ok := strings.CutPrefix(strings.TrimSpace(member), "sha-256="); ok {
 			b, err := base64.StdEncoding.DecodeString(strings.Trim(value, ":"))
 			if err != nil || len(b) != len(chat.Hash{}) {
-				return nil, invalid(headerDigest + " must be sha-256=:BASE64: with the hash of the whole file")
+				return nil, invalid(headerDigest + " must have the form sha-256=:BASE64: and contain the hash of the whole file")
 			}
 			return (*chat.Hash)(b), nil
 		}
@@ -142,14 +142,14 @@ func (f *fileAPI) create(c *call) (err error) {
 	ref := gateway.Ref{User: c.who.User, Conv: c.conv, ID: chat.ClientID(uuid.New())}
 	if key := r.Header.Get(headerIdempotency); key != "" {
 		if ref.ID, err = keyOf(key); err != nil || ref.ID.IsZero() {
-			return invalid("the header " + headerIdempotency + " must be a UUID: it becomes the id of the file")
+			return invalid("the header " + headerIdempotency + " must be a UUID, which becomes the ID of the file")
 		}
 	}
 	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
 			from, err := sourceOf(header, ref.User)
 			mayRead := session.Authorize(&c.who, auth.Read, nil) // a key that only sends could otherwise read by its copies
-			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" has no body")); err != nil {
+			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" must not have a body")); err != nil {
 				return gateway.Progress{}, err
 			}
 			return f.files.Copy(c.ctx(), from, ref)
@@ -172,11 +172,11 @@ func (f *fileAPI) create(c *call) (err error) {
 func lengthOf(r *http.Request) (int64, error) {
 	switch {
 	case strings.HasPrefix(r.Header.Get(echo.HeaderContentType), "multipart/form-data"):
-		return 0, invalid("the body is the file itself, not a form: with curl use --data-binary @FILE")
+		return 0, invalid("multipart forms are not supported; send the file as the request body (curl --data-binary @FILE)")
 	case r.Header.Get(headerLength) != "" || r.Header.Get(headerTus) != "":
 		return sizeIn(r, headerLength)
 	}
-	return r.ContentLength, require(r.ContentLength >= 0, "an upload needs its length in advance: give Content-Length or "+headerLength)
+	return r.ContentLength, require(r.ContentLength >= 0, "the size of the upload is missing; set Content-Length or "+headerLength)
 }
 
 func (f *fileAPI) patch(c *call) error {
@@ -204,7 +204,7 @@ func (f *fileAPI) overridden(c *call) error {
 	case http.MethodDelete:
 		return f.discard(c)
 	}
-	return invalid("an upload goes on by PATCH, or by POST with X-HTTP-Method-Override: PATCH")
+	return invalid("to resume an upload, use PATCH, or POST with X-HTTP-Method-Override: PATCH")
 }
 
 func (f *fileAPI) status(c *call) error {
@@ -231,7 +231,7 @@ func (f *fileAPI) setPreview(c *call) error {
 	var picture []byte
 	full := c.transfer(func() { picture, err = io.ReadAll(io.LimitReader(c.Request().Body, chat.PreviewBytesMax+1)) })
 	if err != nil {
-		return chat.E("http", chat.Canceled, "the body did not arrive", err)
+		return chat.E("http", chat.Canceled, "the connection closed before the whole request body was received", err)
 	}
 	if err = cmp.Or(full, c.acquireSlot()); err == nil {
 		err = f.files.SetPreview(c.ctx(), ref, picture)

@@ -20,7 +20,7 @@ func (s *Server) write(t wire.Type) handler {
 		key := c.Request().Header.Get(headerIdempotency)
 		id, err := keyOf(key)
 		if err != nil {
-			return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID (version 7), the same for every retry", err)
+			return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID (version 7); reuse the same UUID when you retry", err)
 		}
 		req, err := s.frame(c, t)
 		if err != nil {
@@ -28,7 +28,7 @@ func (s *Server) write(t wire.Type) handler {
 		}
 		h := req.Head()
 		if !h.ID.IsZero() && h.ID != id {
-			return invalid("id in the body is not that of the header " + headerIdempotency + ": give the header alone")
+			return invalid("id in the request body differs from the header " + headerIdempotency + "; remove id from the body")
 		}
 		h.ID, h.Capitals, h.Conv = id, chat.CapitalsOf(strings.Trim(key, `"`)), cmp.Or(c.conv, h.Conv)
 		if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), c.complete(req), req.Check()); err != nil {
@@ -77,7 +77,7 @@ func (c *call) complete(req wire.Request) error {
 		if req.To != "" { // the path has to agree, so that a retry meets the same log
 			req.Conv = ""
 			return cmp.Or(session.CheckPeer(c.s.deps.Backend, c.who.User, req.To), require(c.conv == chat.DirectID(c.who.User, req.To),
-				"with to, the path must name the direct conversation with that user: d~ and both ids in order"))
+				"if to is set, the path must contain the ID of the direct conversation with that user: d~ followed by both user IDs in sorted order"))
 		}
 	}
 	return nil
@@ -127,6 +127,7 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 		return o.rep, o.err
 	case <-c.ctx().Done():
 		left()
-		return nil, chat.E("http", chat.Canceled, "the caller went away; the entry may have been appended", context.Cause(c.ctx()))
+		return nil, chat.E("http", chat.Canceled,
+			"the client canceled the request; the entry may still have been appended, so retry with the same ID", context.Cause(c.ctx()))
 	}
 }

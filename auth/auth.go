@@ -123,7 +123,8 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	}
 	if p.stray {
 		if held, ok := v.stray.Now(now); ok {
-			v.log.Warn("a token names an audience and this node asks for none: auth.audience keeps tokens of other services out", "user", p.User, "not_logged", held)
+			v.log.Warn("accepted a token with an aud claim although auth.audience is not set; set it to reject tokens meant for other services",
+				"user", p.User, "not_logged", held)
 		}
 		p.stray = false
 	}
@@ -149,21 +150,21 @@ func (p Principal) On(asked chat.DeviceID) (chat.DeviceID, error) {
 	case asked == "":
 		return p.Device, nil
 	case p.Device != "" && p.Device != asked && p.Epoch == 0:
-		return "", chat.E("authenticate", chat.Forbidden, "the token is for another device", nil)
+		return "", chat.E("authenticate", chat.Forbidden, "the token was issued for a different device", nil)
 	}
 	return asked, nil
 }
 
 var (
-	errNone  = errors.New("no token")
-	errLong  = fmt.Errorf("the token has more than %d bytes", TokenBytesMax)
-	errEnded = errors.New("the token has ended")
+	errNone  = errors.New("the request has no token")
+	errLong  = fmt.Errorf("the token is longer than %d bytes", TokenBytesMax)
+	errEnded = errors.New("the token has expired")
 )
 
 // refuse refuses a token and says why, where only operators read it.
 func (v *Verifier) refuse(now time.Time, cause error) error {
 	if held, ok := v.refused.Now(now); ok {
-		v.log.Warn("token refused", "reason", cause.Error(), "not_logged", held)
+		v.log.Warn("token rejected", "reason", cause.Error(), "not_logged", held)
 	}
 	if told, ok := errors.AsType[*chat.Error](cause); ok {
 		return told
@@ -172,7 +173,7 @@ func (v *Verifier) refuse(now time.Time, cause error) error {
 }
 
 func refuse(cause error) error {
-	return chat.E("authenticate", chat.Unauthenticated, "no token, or one that does not hold", cause)
+	return chat.E("authenticate", chat.Unauthenticated, "missing or invalid bearer token", cause)
 }
 
 // Bearer gives the token of an Authorization header, "" when there is none.

@@ -146,7 +146,7 @@ func TestBadTokensAreRefusedAlike(t *testing.T) {
 			if !errors.As(err, &e) {
 				t.Fatalf("Verify = %+v, %v, want a refusal", p, err)
 			}
-			if e.Code != chat.Unauthenticated || e.Msg != "no token, or one that does not hold" || p != (auth.Principal{}) {
+			if e.Code != chat.Unauthenticated || e.Msg != "missing or invalid bearer token" || p != (auth.Principal{}) {
 				t.Errorf("Verify = %+v, %v, want the one refusal", p, e)
 			}
 		})

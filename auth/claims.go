@@ -26,12 +26,12 @@ type claims struct {
 }
 
 var (
-	errUser   = errors.New("sub is no user id (" + chat.UserIDRule + ")")
-	errIssuer = errors.New("iss is no text")
-	errDevice = errors.New("dev is no device id (1 to 64 of A-Z a-z 0-9 - _ . : @ ~ +)")
-	errCrit   = errors.New("crit names an extension that is not known")
-	errDate   = errors.New("exp, nbf or iat is no number of seconds")
-	errAud    = errors.New("aud is neither text nor a list of texts")
+	errUser   = errors.New("the sub claim is not a valid user ID (" + chat.UserIDRule + ")")
+	errIssuer = errors.New("the iss claim is not a string")
+	errDevice = errors.New("the dev claim is not a valid device ID (1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +)")
+	errCrit   = errors.New("the crit header lists an unsupported extension")
+	errDate   = errors.New("the exp, nbf or iat claim is not a number of seconds")
+	errAud    = errors.New("the aud claim is neither a string nor an array of strings")
 )
 
 // parse gives the claims of a token that one of the keys has signed, and that holds now by
@@ -149,6 +149,6 @@ func (c *claims) user(claim, prefix string) (chat.UserID, error) {
 	if user := prefix + name; chat.ValidUserID(user) {
 		return chat.UserID(user), nil
 	}
-	msg := fmt.Sprintf("the token holds, but its %s cannot be a user id here (%s): %.160q", claim, chat.UserIDRule, prefix+name)
+	msg := fmt.Sprintf("the token is correctly signed, but its %s claim is not a valid user ID (%s): %.160q", claim, chat.UserIDRule, prefix+name)
 	return "", chat.E("authenticate", chat.Unauthenticated, msg, errUser)
 }

@@ -69,7 +69,7 @@ func (f *Failures) Begin(now time.Time, name, address string) (done func(Outcome
 // Slowed refuses an attempt that has to wait.
 func Slowed(wait time.Duration) error {
 	e := chat.E("sign in", chat.RateLimited, fmt.Sprintf(
-		"signing in is slowed after %d wrong passwords for a name, or %d from an address: try again in %v",
+		"too many failed sign-in attempts (the limit is %d per user name or %d per IP address); try again in %v",
 		ofNameAtAddress.free, ofAddress.free, (wait+time.Second-1).Truncate(time.Second)), nil)
 	e.RetryAfter = wait
 	return e

@@ -28,7 +28,7 @@ func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error
 	for _, secret := range append([][]byte{secret}, accepted...) {
 		all := keys(secret)
 		if len(all) == 0 {
-			return nil, fmt.Errorf("auth secret: %d bytes, want at least %d", len(textfile.Word(secret)), SecretBytesMin)
+			return nil, fmt.Errorf("the token secret has %d bytes, but must have at least %d", len(textfile.Word(secret)), SecretBytesMin)
 		}
 		for _, key := range all {
 			s.keys.Keys = append(s.keys.Keys, []byte(key))
@@ -85,13 +85,13 @@ func (s *HS256) Verify(token string, now time.Time) (Principal, error) {
 // what Verify would refuse.
 func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, error) {
 	if !chat.ValidUserID(string(p.User)) {
-		return "", chat.E("mint", chat.Invalid, "a user id is "+chat.UserIDRule, errUser)
+		return "", chat.E("mint", chat.Invalid, "the user id must be "+chat.UserIDRule, errUser)
 	}
 	if p.Device != "" && !chat.ValidID(string(p.Device)) {
-		return "", chat.E("mint", chat.Invalid, "a device id is 1 to 64 of A-Z a-z 0-9 - _ . : @ ~ +", errDevice)
+		return "", chat.E("mint", chat.Invalid, "the device ID must be 1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +", errDevice)
 	}
 	if ttl <= 0 {
-		return "", chat.E("mint", chat.Invalid, "a token must hold for some time", nil)
+		return "", chat.E("mint", chat.Invalid, "the lifetime of a token must be greater than 0", nil)
 	}
 	c := minted{
 		RegisteredClaims: jwt.RegisteredClaims{

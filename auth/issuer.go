@@ -30,10 +30,10 @@ type Keys interface {
 }
 
 var (
-	errKey        = errors.New("no key of the issuer has this id and algorithm")
-	errKind       = errors.New("typ says that it is no token to log in with")
-	errNoAudience = errors.New("its issuer has no audience in the configuration, so people sign in there by the button only")
-	errUnverified = errors.New("email_verified is not true")
+	errKey        = errors.New("the issuer has no key that matches the token's key ID and algorithm")
+	errKind       = errors.New("the typ header shows that the token is not an access token or ID token")
+	errNoAudience = errors.New("the token's issuer has no audience in auth.issuers, so it can be used for single sign-on but not for bearer tokens")
+	errUnverified = errors.New("the email_verified claim is not true")
 )
 
 // Verify implements [Scheme].
@@ -97,7 +97,7 @@ type Schemes struct {
 	Others  []*Issuer
 }
 
-var errForged = errors.New("the key is none of this cluster")
+var errForged = errors.New("the API key was not issued by this cluster")
 
 // Verify implements [Scheme].
 func (s *Schemes) Verify(token string, now time.Time) (Principal, error) {
@@ -118,7 +118,7 @@ func (s *Schemes) Verify(token string, now time.Time) (Principal, error) {
 			return i.Verify(token, now)
 		}
 	}
-	return Principal{}, fmt.Errorf("neither the secret nor an issuer of the configuration has signed it, iss %.200q: %w", name, err)
+	return Principal{}, fmt.Errorf("the token is not signed with the token secret or by a configured issuer (iss %.200q): %w", name, err)
 }
 
 // issuerOf gives who a token says has signed it, "" when it does not say.

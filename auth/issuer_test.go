@@ -63,7 +63,7 @@ func TestUnfitKeysAreRefused(t *testing.T) {
 		file      []byte
 		want      string
 	}{
-		"of another algorithm": {"RS256", ec.pem(t), "none for RS256"},
+		"of another algorithm": {"RS256", ec.pem(t), "cannot be used with the algorithm RS256"},
 		"no PEM":               {"ES256", []byte("key"), "PEM"},
 		"private":              {"EdDSA", []byte("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n"), "-pubout"},
 		"a short secret":       {"HS256", []byte("short"), "at least 16"},
@@ -126,7 +126,7 @@ func TestForgedTokensAreRefusedAlike(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			who, err := v.Verify(token)
 			var e *chat.Error
-			if !errors.As(err, &e) || e.Code != chat.Unauthenticated || e.Msg != "no token, or one that does not hold" || who != (auth.Principal{}) {
+			if !errors.As(err, &e) || e.Code != chat.Unauthenticated || e.Msg != "missing or invalid bearer token" || who != (auth.Principal{}) {
 				t.Errorf("Verify = %+v, %v, want the one refusal", who, err)
 			}
 		})

@@ -57,7 +57,7 @@ func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 			set = append(set, IssuerKey{id, algorithm, []byte(key)})
 		}
 		if len(set) == 0 {
-			return nil, fmt.Errorf("the secret has %d bytes, want at least %d", len(textfile.Word(content)), SecretBytesMin)
+			return nil, fmt.Errorf("the secret has %d bytes, but must have at least %d", len(textfile.Word(content)), SecretBytesMin)
 		}
 		return set, nil
 	}
@@ -66,7 +66,7 @@ func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 		return nil, err
 	}
 	if is, err := algorithmOf(value); err != nil || is != algorithm {
-		return nil, errors.Join(fmt.Errorf("the key is none for %s", algorithm), err)
+		return nil, errors.Join(fmt.Errorf("the key cannot be used with the algorithm %s", algorithm), err)
 	}
 	return KeySet{{id, algorithm, value}}, nil
 }
@@ -79,7 +79,7 @@ func publicKey(content []byte) (any, error) {
 	block, _ := pem.Decode(textfile.Lines(content))
 	switch {
 	case block == nil:
-		return nil, errors.New("want a public key in PEM (-----BEGIN PUBLIC KEY-----)")
+		return nil, errors.New("expected a public key in PEM format (-----BEGIN PUBLIC KEY-----)")
 	case block.Type == "CERTIFICATE":
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -87,7 +87,7 @@ func publicKey(content []byte) (any, error) {
 		}
 		return c.PublicKey, nil
 	case bytes.HasSuffix([]byte(block.Type), []byte("PRIVATE KEY")):
-		return nil, errors.New("this is the private key, which stays with the issuer: want the public one (openssl pkey -in FILE -pubout)")
+		return nil, errors.New("expected a public key, but found a private key; extract the public key with openssl pkey -in FILE -pubout")
 	case block.Type == "RSA PUBLIC KEY":
 		return x509.ParsePKCS1PublicKey(block.Bytes)
 	}
@@ -105,11 +105,11 @@ func algorithmOf(key any) (string, error) {
 		}
 	case *rsa.PublicKey:
 		if k.N.BitLen() < rsaBitsMin {
-			return "", fmt.Errorf("an RSA key of %d bits can be broken, want at least %d", k.N.BitLen(), rsaBitsMin)
+			return "", fmt.Errorf("the RSA key has %d bits, which is insecure; use a key of at least %d bits", k.N.BitLen(), rsaBitsMin)
 		}
 		return "RS256", nil
 	}
-	return "", errors.New("want an Ed25519, P-256 or RSA key")
+	return "", errors.New("unsupported key type; use an Ed25519, P-256 or RSA key")
 }
 
 // parseKeySet reads a JSON Web Key Set. Issuers publish keys for other ends, too: these are
@@ -119,10 +119,10 @@ func parseKeySet(b []byte) (KeySet, error) {
 		Keys []json.RawMessage `json:"keys"`
 	}
 	if err := json.Unmarshal(b, &document); err != nil {
-		return nil, fmt.Errorf("the key set is no JSON: %w", err)
+		return nil, fmt.Errorf("the key set (JWKS) is not valid JSON: %w", err)
 	}
 	if len(document.Keys) > keysMax {
-		return nil, fmt.Errorf("the key set has %d keys, want at most %d", len(document.Keys), keysMax)
+		return nil, fmt.Errorf("the key set (JWKS) has %d keys, but the limit is %d", len(document.Keys), keysMax)
 	}
 	var set KeySet
 	for _, raw := range document.Keys {
@@ -135,7 +135,7 @@ func parseKeySet(b []byte) (KeySet, error) {
 		}
 	}
 	if len(set) == 0 {
-		return nil, errors.New("the key set has no key for EdDSA, ES256 or RS256")
+		return nil, errors.New("the key set (JWKS) has no key for EdDSA, ES256 or RS256")
 	}
 	return set, nil
 }

@@ -47,7 +47,7 @@ func (p *Passwords) turn(ctx context.Context) (done func(), err error) {
 	select {
 	case p.waiting <- struct{}{}:
 	default:
-		e := chat.E("password", chat.Busy, fmt.Sprintf("at most %d sign-ins can wait at once: try again in a second", cap(p.waiting)), nil)
+		e := chat.E("password", chat.Busy, fmt.Sprintf("too many sign-ins are in progress (the limit is %d); try again in a second", cap(p.waiting)), nil)
 		e.RetryAfter = time.Second
 		return nil, e
 	}
@@ -56,7 +56,7 @@ func (p *Passwords) turn(ctx context.Context) (done func(), err error) {
 		return func() { <-p.running; <-p.waiting }, nil
 	case <-ctx.Done():
 		<-p.waiting
-		return nil, chat.E("password", chat.Canceled, "the caller went away", ctx.Err())
+		return nil, chat.E("password", chat.Canceled, "the client canceled the request", ctx.Err())
 	}
 }
 
@@ -64,11 +64,11 @@ func (p *Passwords) turn(ctx context.Context) (done func(), err error) {
 func (p *Passwords) Hash(ctx context.Context, password string) (string, error) {
 	switch {
 	case !utf8.ValidString(password) || strings.ContainsRune(password, 0):
-		return "", chat.E("password", chat.Invalid, "the password is no text", nil)
+		return "", chat.E("password", chat.Invalid, "the password contains invalid characters", nil)
 	case utf8.RuneCountInString(password) < PasswordCharsMin:
-		return "", chat.E("password", chat.Invalid, "the password is too short: take at least 8 characters", nil)
+		return "", chat.E("password", chat.Invalid, "the password is too short; use at least 8 characters", nil)
 	case len(password) > PasswordBytesMax:
-		return "", chat.E("password", chat.TooLarge, "the password is too long: take at most 1024 bytes", nil)
+		return "", chat.E("password", chat.TooLarge, "the password is too long; use at most 1024 bytes", nil)
 	}
 	done, err := p.turn(ctx)
 	if err != nil {

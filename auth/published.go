@@ -77,12 +77,12 @@ const headerBytesMax = 32 << 10
 func CheckURL(s string, plain bool) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Host == "" || u.User != nil {
-		return fmt.Errorf("%q is no URL as https://example.org/keys", s)
+		return fmt.Errorf("%q is not a valid URL; expected a URL such as https://example.org/keys", s)
 	}
 	ip := net.ParseIP(u.Hostname())
 	here := u.Hostname() == "localhost" || ip != nil && ip.IsLoopback()
 	if u.Scheme != "https" && (u.Scheme != "http" || !plain && !here) {
-		return fmt.Errorf("%q is no URL with https: whoever is on the way could send keys of his own", s)
+		return fmt.Errorf("%q must use https, because an attacker could replace keys that are fetched over plain HTTP", s)
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ func (p *Published) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 		found, _ = p.keys.Find(algorithm, id)
 	}
 	if len(found) == 0 && (ask && crowded || p.failure != nil || p.keys == nil) {
-		return nil, chat.E("authenticate", chat.Unavailable, "the keys of the token's issuer cannot be had now: try again later", p.failure)
+		return nil, chat.E("authenticate", chat.Unavailable, "the signing keys of the token's issuer are unavailable; try again later", p.failure)
 	}
 	return found, nil
 }
@@ -169,9 +169,9 @@ func (p *Published) refresh(ctx context.Context) time.Duration {
 	p.mu.Unlock()
 	switch {
 	case err != nil && was == nil && !errors.Is(err, context.Canceled):
-		p.log.Warn("the keys of an issuer of tokens cannot be had; those that are here stay in use", "issuer", p.issuer, "keys", have, "err", err)
+		p.log.Warn("failed to fetch the signing keys of a token issuer; cached keys remain in use", "issuer", p.issuer, "keys", have, "err", err)
 	case changed:
-		p.log.Info("keys of an issuer of tokens are in use", "issuer", p.issuer, "keys", have)
+		p.log.Info("loaded the signing keys of a token issuer", "issuer", p.issuer, "keys", have)
 	}
 	if err != nil {
 		return askEvery
@@ -211,7 +211,8 @@ func (p *Published) discover(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("%s: %w", where, err)
 	}
 	if !Discovers(p.issuer, document.Issuer) {
-		return "", fmt.Errorf("%s is of the issuer %.200q: write it so in the configuration, if it is the one", where, document.Issuer)
+		return "", fmt.Errorf("the discovery document %s specifies the issuer %.200q; if that is the intended issuer, use exactly that value in auth.issuers",
+			where, document.Issuer)
 	}
 	return document.Keys, nil
 }
@@ -231,11 +232,11 @@ func (p *Published) get(ctx context.Context, where string) ([]byte, error) {
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s answers %s", where, resp.Status)
+		return nil, fmt.Errorf("%s responded with %s", where, resp.Status)
 	}
 	b, err := io.ReadAll(io.LimitReader(resp.Body, documentBytesMax+1))
 	if err == nil && len(b) > documentBytesMax {
-		err = fmt.Errorf("%s gives more than %d bytes", where, documentBytesMax)
+		err = fmt.Errorf("the response from %s is larger than %d bytes", where, documentBytesMax)
 	}
 	return b, err
 }

@@ -30,7 +30,7 @@ func ParseRoles(names []string) (r Roles, err error) {
 	for _, name := range names {
 		at := slices.Index(roleNames, strings.TrimPrefix(name, rolePrefix))
 		if at < 0 {
-			return 0, fmt.Errorf("%q is none of the roles %s", name, strings.Join(roleNames, ", "))
+			return 0, fmt.Errorf("unknown role %q; the roles are %s", name, strings.Join(roleNames, ", "))
 		}
 		r |= 1 << at
 	}

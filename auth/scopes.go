@@ -26,7 +26,7 @@ func ParseScopes(names []string) (s Scopes, err error) {
 	for _, name := range names {
 		at := slices.Index(scopeNames, name)
 		if at < 0 {
-			return 0, fmt.Errorf("%q is none of the scopes %s", name, strings.Join(scopeNames, ", "))
+			return 0, fmt.Errorf("unknown scope %q; the scopes are %s", name, strings.Join(scopeNames, ", "))
 		}
 		s |= 1 << at
 	}

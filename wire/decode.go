@@ -75,7 +75,7 @@ func (d *Decoder) Next() bool {
 	}
 	d.count++
 	if d.count > FrameObjectsMax {
-		d.p.fail(chat.TooLarge, fmt.Sprintf("a frame holds at most %d objects", FrameObjectsMax))
+		d.p.fail(chat.TooLarge, fmt.Sprintf("a frame must contain at most %d objects", FrameObjectsMax))
 	}
 	return true
 }
@@ -98,9 +98,9 @@ func (d *Decoder) begin(o *members) {
 	switch {
 	case d.Broken():
 	case d.empty:
-		d.refuse("an array", "holds 1 to 512 objects")
+		d.refuse("an array", "must contain 1 to 512 objects")
 	case d.p.peek() != '{':
-		d.skipAndRefuse("a frame", "is a JSON object")
+		d.skipAndRefuse("a frame", "must be a JSON object")
 		d.p.refused = nil
 	default:
 		d.p.open()
@@ -156,7 +156,7 @@ type members struct {
 
 func (d *Decoder) object(name string) members {
 	if d.p.peek() != '{' {
-		d.skipAndRefuse(name, "must hold objects")
+		d.skipAndRefuse(name, "must contain JSON objects")
 		return members{}
 	}
 	d.p.open()
@@ -181,7 +181,7 @@ func (o *members) next(d *Decoder) (ok bool) {
 // once reports whether the value is to be read. It skips and refuses a field that is repeated.
 func (o *members) once(d *Decoder, f field) bool {
 	if o.seen.has(f) {
-		d.skipAndRefuse(o.key, "is given twice")
+		d.skipAndRefuse(o.key, "appears more than once in the JSON object")
 		return false
 	}
 	o.seen.add(f)
@@ -221,7 +221,7 @@ func (d *Decoder) item(l *items, limit int) bool {
 			return true
 		}
 		if d.wrong == nil {
-			d.wrong = tooLarge("%s holds at most %d elements at a time", l.name, limit)
+			d.wrong = tooLarge("%s must contain at most %d items", l.name, limit)
 		}
 		d.p.skip()
 	}

@@ -3,7 +3,7 @@ package wire
 // Check implements [Request].
 func (v *DraftRequest) Check() error {
 	if len(v.Text) > DraftBytesMax {
-		return tooLarge("a draft has at most %d bytes", DraftBytesMax)
+		return tooLarge("a draft must be at most %d bytes long", DraftBytesMax)
 	}
 	return v.Header.Check()
 }

@@ -16,14 +16,14 @@ func (v *SendRequest) CheckCopy() error {
 	}
 	own := v.Text != "" || v.ContentType != "" || len(v.Mentions) > 0 || len(v.Attachments) > 0 || v.Preview != "" || v.Everyone != ""
 	return cmp.Or(
-		require(chat.ValidConvID(v.Forward.Conv) && v.Forward.Seq != 0, "forward needs conv and seq of a message"),
-		require(!own, "a forward has no text, content_type, mentions, everyone, attachments or preview: send your own words as another message"),
+		require(chat.ValidConvID(v.Forward.Conv) && v.Forward.Seq != 0, "forward requires the conv and seq of the message to forward"),
+		require(!own, "forward cannot be combined with text, content_type, mentions, everyone, attachments or preview; send those in a separate message"),
 	)
 }
 
 // Check implements [Request].
 func (v *PreviewRequest) Check() error {
-	return require(chat.ValidPreviewURL(v.URL), "url must begin with https:// or http:// and a host, without a user or password, and have at most 2048 bytes")
+	return require(chat.ValidPreviewURL(v.URL), "url must be an http or https URL of at most 2048 bytes, with a host and without a user name or password")
 }
 
 // Check implements [Request].
@@ -33,9 +33,9 @@ func (v *DropPreviewRequest) Check() error { return v.checkAct(v.Target) }
 func (v *ReactionsRequest) Check() error {
 	return cmp.Or(
 		v.Header.Check(),
-		require(v.Target != 0, "target must be the seq of a message"),
-		require(len(v.Text) <= chat.ReactionBytesMax, "text must be a reaction, of at most 64 bytes"),
-		require(v.Place == "" || chat.ValidUserID(v.Place), "before must be what the last page gave"),
+		require(v.Target != 0, "target must be the sequence number of a message"),
+		require(len(v.Text) <= chat.ReactionBytesMax, "text must be a reaction of at most 64 bytes"),
+		require(v.Place == "" || chat.ValidUserID(v.Place), "before must be the pagination cursor returned with the previous page"),
 		atMost("limit", v.Limit, chat.ReactorsMax),
 		v.checkPlace(v.Place),
 	)

@@ -12,20 +12,20 @@ func (v *KeyRequest) Check() error {
 	badUser := slices.ContainsFunc(v.Changes, func(c chat.Change) bool { return !chat.ValidUserID(string(c.User)) })
 	return cmp.Or(
 		v.checkChange(),
-		require(chat.HasKeys(v.Conv), "only a private conversation and the log of a user's keys have keys"),
-		require(!badUser, "changes need a user id: "+chat.UserIDRule),
+		require(chat.HasKeys(v.Conv), "conv must be a private conversation or a user's key log"),
+		require(!badUser, "each item of changes requires a user ID of "+chat.UserIDRule),
 		checkStatement(v.Text, v.Boxes),
 	)
 }
 
 func checkStatement(text string, boxes []chat.Box) error {
 	if len(text) > chat.StatementBytesMax || slices.ContainsFunc(boxes, func(b chat.Box) bool { return len(b.Box) > chat.BoxBytesMax }) {
-		return tooLarge("a statement has at most %d bytes, a box %d", chat.StatementBytesMax, chat.BoxBytesMax)
+		return tooLarge("a key statement must be at most %d bytes long, and a wrapped key (box) at most %d bytes", chat.StatementBytesMax, chat.BoxBytesMax)
 	}
 	badBox := slices.ContainsFunc(boxes, func(b chat.Box) bool { return !chat.ValidUserID(b.For) || !chat.IsBase64URL(b.Box) })
 	return cmp.Or(
-		require(text != "" && chat.IsBase64URL(text), "text must be a statement in base64url: the SDKs make those of private conversations"),
-		require(!badBox, "boxes need for, the id of a user or device, and their box in base64url"),
+		require(text != "" && chat.IsBase64URL(text), "text must be a key statement in base64url; use an SDK to create it"),
+		require(!badBox, "each item of boxes requires a user or device ID in for, and a base64url wrapped key in box"),
 	)
 }
 
@@ -36,7 +36,7 @@ func (v *CreateRequest) checkPrivate() error {
 	}
 	return cmp.Or(
 		require(v.Kind == chat.Direct || v.Kind == chat.Group && chat.IsPrivateGroup(v.Conv),
-			"a private conversation is direct, or a group whose id is d~~ and a name without ~"),
+			"a private conversation must be a direct conversation, or a group whose ID is d~~ followed by a name without ~"),
 		checkStatement(v.Text, v.Boxes),
 	)
 }
@@ -44,5 +44,5 @@ func (v *CreateRequest) checkPrivate() error {
 // Check implements [Request].
 func (v *KeysRequest) Check() error {
 	badConv := slices.ContainsFunc(v.Of, func(o KeysOf) bool { return !chat.ValidConvID(o.Conv) || !chat.HasKeys(o.Conv) })
-	return require(len(v.Of) > 0 && !badConv, "of must name 1 to 200 private conversations or logs of users' keys")
+	return require(len(v.Of) > 0 && !badConv, "the of field must list 1 to 200 private conversations or user key logs")
 }

@@ -92,7 +92,7 @@ func (d *Decoder) Reply(rep *Reply) error {
 		err = d.reply(d.typ, rep)
 	}
 	if err == nil && rep.Type < Welcome && !rep.Type.Answers() {
-		return chat.E("decode", chat.UnknownType, "no node frame has this type", nil)
+		return chat.E("decode", chat.UnknownType, "the server sent a frame of an unknown type", nil)
 	}
 	return err
 }

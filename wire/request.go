@@ -52,9 +52,9 @@ func (d *Decoder) Request(send *SendRequest) (Request, error) {
 	case d.typ == Unknown || d.typ >= Welcome:
 		h := req.Head()
 		if !h.given.has(fType) {
-			return h, cmp.Or(err, invalid("type is missing"))
+			return h, cmp.Or(err, invalid("the type field is required"))
 		}
-		return h, cmp.Or[error](err, chat.E("decode", chat.UnknownType, "no client frame has this type", nil))
+		return h, cmp.Or[error](err, chat.E("decode", chat.UnknownType, "unknown request type; GET /v1/asyncapi.json lists the frame types", nil))
 	case d.typ != req.Type():
 		d.p = start
 		req, err = d.request(d.typ, send)
@@ -69,7 +69,7 @@ func (d *Decoder) Request(send *SendRequest) (Request, error) {
 func ReadBody(t Type, body string) (Request, error) {
 	d := NewDecoder(body)
 	if d.p.peek() != '{' {
-		return nil, invalid("the body must be one JSON object")
+		return nil, invalid("the request body must be a single JSON object")
 	}
 	d.Next()
 	return d.request(t, new(SendRequest))

@@ -35,7 +35,9 @@ func (p *scanner) refuse(code chat.Code, msg string) {
 	}
 }
 
-func (p *scanner) malformed() bool { return p.fail(chat.Invalid, "not JSON, or cut short") }
+func (p *scanner) malformed() bool {
+	return p.fail(chat.Invalid, "the JSON is malformed or incomplete")
+}
 
 // peek gives the next byte that is not space, 0 at the end.
 func (p *scanner) peek() byte {
@@ -151,7 +153,7 @@ func (p *scanner) str() (string, bool) {
 			v := p.s[start:p.i]
 			p.i++
 			if !ascii && !utf8.ValidString(v) {
-				p.refuse(chat.InvalidUTF8, "a string is not UTF-8")
+				p.refuse(chat.InvalidUTF8, "a JSON string is not valid UTF-8")
 			}
 			return v, true
 		case b == '\\':
@@ -180,7 +182,7 @@ func (p *scanner) escaped(start int) (string, bool) {
 			p.i++
 			v := b.String()
 			if !utf8.ValidString(v) {
-				p.refuse(chat.InvalidUTF8, "a string is not UTF-8")
+				p.refuse(chat.InvalidUTF8, "a JSON string is not valid UTF-8")
 			}
 			return v, true
 		case c == '\\':
@@ -233,7 +235,7 @@ func (p *scanner) unicode(b *strings.Builder) bool {
 			}
 		}
 		if low < 0xDC00 || low >= 0xE000 {
-			p.refuse(chat.InvalidUTF8, "half of a surrogate pair")
+			p.refuse(chat.InvalidUTF8, "a JSON string contains an unpaired UTF-16 surrogate")
 			p.i = next // what follows stands for itself
 			return true
 		}
@@ -276,7 +278,7 @@ func (p *scanner) skip() bool {
 // read.
 const skipMax = 1024
 
-var tooDeep = fmt.Sprintf("arrays and objects nest at most %d deep", DepthMax)
+var tooDeep = fmt.Sprintf("JSON arrays and objects must be nested at most %d levels deep", DepthMax)
 
 // skipNested reads an array or object without recursion.
 func (p *scanner) skipNested() bool {

@@ -113,7 +113,7 @@ func (d *Decoder) word(name string, names []string, otherwise string) uint8 {
 }
 
 func (d *Decoder) role(name string) chat.Role {
-	return chat.Role(d.word(name, roleNames, "is no role"))
+	return chat.Role(d.word(name, roleNames, "must be none, reader, writer, admin or owner"))
 }
 
 func (d *Decoder) kind(name string) chat.Kind {
@@ -125,7 +125,7 @@ func (d *Decoder) policy(name string) chat.HistoryPolicy {
 }
 
 func (d *Decoder) notify(name string) chat.Notify {
-	return chat.Notify(d.word(name, notifyNames, "must be all, mentions, none or default"))
+	return chat.Notify(d.word(name, notifyNames, "must be thread or be omitted"))
 }
 
 func (d *Decoder) onlyThread(name string) bool {
@@ -164,7 +164,7 @@ func (d *Decoder) checkRole(r chat.Role, seen fieldSet) {
 func (d *Decoder) membersMax(name string) uint32 {
 	n := d.uint(name)
 	if n > chat.ChannelMembersMax {
-		d.refuse(name, fmt.Sprint("is at most ", chat.ChannelMembersMax))
+		d.refuse(name, fmt.Sprint("must be at most ", chat.ChannelMembersMax))
 	}
 	return uint32(n)
 }
@@ -172,7 +172,7 @@ func (d *Decoder) membersMax(name string) uint32 {
 func (d *Decoder) mention(name string) chat.UserID {
 	user := d.string(name)
 	if !chat.ValidUserID(user) {
-		d.refuse(name, "must hold user ids: "+chat.UserIDRule)
+		d.refuse(name, "must contain user IDs of "+chat.UserIDRule)
 	}
 	return chat.UserID(user)
 }

@@ -64,7 +64,8 @@ func (s *Server) roomLocked() bool {
 		return false
 	}
 	s.greetedLocked(old)
-	go old.s.End(chat.Timeout, "no hello came, and others wait", 0, time.Now()) // it takes locks that are held by who comes here
+	// End runs in its own goroutine because it takes locks that the caller may hold.
+	go old.s.End(chat.Timeout, "the client did not send a hello frame, and other connections are waiting", 0, time.Now())
 	return true
 }
 
@@ -74,14 +75,14 @@ func (s *Server) tooSoon(r *http.Request) error {
 	guessed, connected := s.deps.BadTokens.Wait(from), s.deps.Upgrades.Take(from)
 	what, rate := "connections", s.deps.Upgrades
 	if guessed > connected {
-		what, rate = "tokens that do not hold", s.deps.BadTokens
+		what, rate = "invalid tokens", s.deps.BadTokens
 	} else if connected == 0 {
 		return nil
 	}
-	return session.RetryAfter(chat.RateLimited, fmt.Sprintf("too many %s came from this address; the limit is %v", what, rate), max(guessed, connected))
+	return session.RetryAfter(chat.RateLimited, fmt.Sprintf("too many %s from this IP address; the rate limit is %v", what, rate), max(guessed, connected))
 }
 
 func (s *Server) errRoom() error {
-	const format = "this node sends its clients to others, or has no room: it takes %d connections, %d of them before their hello"
+	const format = "this node is draining or has reached its limit of %d connections (%d before the hello frame); try another node"
 	return session.RetryAfter(chat.Busy, fmt.Sprintf(format, s.cfg.ConnectionsMax, s.cfg.GreetingsMax), retryLeast+rand.N(retrySpan))
 }

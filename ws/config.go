@@ -37,19 +37,19 @@ func (c Config) Validate() error {
 	var errs []error
 	fault := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if c.FrameBytesMax < 1 {
-		fault("frame_bytes_max: %d is below 1", c.FrameBytesMax)
+		fault("frame_bytes_max must be at least 1, but is %d", c.FrameBytesMax)
 	}
 	if c.ConnectionsMax < 1 || c.GreetingsMax < 1 {
-		fault("connections_max: %d or greetings_max: %d is below 1", c.ConnectionsMax, c.GreetingsMax)
+		fault("connections_max (%d) and greetings_max (%d) must be at least 1", c.ConnectionsMax, c.GreetingsMax)
 	}
 	if c.Shards < 1 || c.Shards > 64 {
-		fault("shards: %d is not within 1 to 64", c.Shards)
+		fault("shards must be from 1 to 64, but is %d", c.Shards)
 	}
 	if c.PingEvery <= 0 || c.PingEvery >= c.PongWait {
-		fault("ping_every: %v is not within (0, pong_wait = %v)", c.PingEvery, c.PongWait)
+		fault("ping_every (%v) must be greater than 0 and less than pong_wait (%v)", c.PingEvery, c.PongWait)
 	}
 	if c.WriteWait <= 0 || c.CloseWait <= 0 || c.TickEvery <= 0 {
-		fault("write_wait, close_wait and tick_every must be above 0")
+		fault("write_wait, close_wait and tick_every must be greater than 0")
 	}
 	return errors.Join(errs...)
 }

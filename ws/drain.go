@@ -32,7 +32,7 @@ func (s *Server) SendAway(ctx context.Context, over time.Duration) {
 		if ahead := due - mono.Since(begin); ahead > drainStep && !mono.Sleep(ctx, ahead) {
 			return
 		}
-		l.s.End(chat.ShuttingDn, "this node sends its clients to others", max(time.Millisecond, rand.N(drainRetry)), time.Now())
+		l.s.End(chat.ShuttingDn, "this node is draining; connect to another node", max(time.Millisecond, rand.N(drainRetry)), time.Now())
 	}
 }
 

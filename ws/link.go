@@ -160,7 +160,7 @@ func (l *link) pinged(text []byte) {
 func (l *link) received(frame []byte) {
 	if !utf8.Valid(frame) {
 		l.mu.Lock()
-		l.closeWith(websocket.CloseInvalidFramePayloadData, "not UTF-8")
+		l.closeWith(websocket.CloseInvalidFramePayloadData, "invalid UTF-8")
 		l.mu.Unlock()
 		return
 	}
@@ -183,7 +183,7 @@ func (l *link) received(frame []byte) {
 }
 
 func (l *link) receivedBinary() {
-	l.s.RefuseFrame(chat.E("receive", chat.Invalid, "frames are text", nil), time.Now())
+	l.s.RefuseFrame(chat.E("receive", chat.Invalid, "binary frames are not supported; send JSON in text frames", nil), time.Now())
 }
 
 // failed hears of errors. Only a full buffer needs an answer (K1): the rest is

@@ -144,7 +144,7 @@ func (s *Server) register(l *link) {
 	late := s.draining
 	s.mu.Unlock()
 	if late {
-		l.s.End(chat.ShuttingDn, "the node stops", 0, time.Now())
+		l.s.End(chat.ShuttingDn, "this node is shutting down; connect to another node", 0, time.Now())
 	}
 }
 
@@ -167,7 +167,7 @@ func (s *Server) serve(l *link, answer http.Header, r *http.Request) {
 		from = ratelimit.Network(ratelimit.Host(r))
 	}
 	if err := l.shard.melody.HandleRequest(&hijacked{c: l.conn, header: answer}, r); err != nil {
-		s.deps.Logger.Debug("upgrade failed", "err", err)
+		s.deps.Logger.Debug("WebSocket upgrade failed", "err", err)
 	}
 	l.disconnected()
 	if end := l.s.Ended(); end != nil && end.Code == chat.Unauthenticated && !l.welcomed {

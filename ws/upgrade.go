@@ -73,19 +73,19 @@ func (s *Server) check(r *http.Request) (int, error) {
 	}
 	switch {
 	case r.Method != http.MethodGet:
-		return fail(http.StatusMethodNotAllowed, chat.Invalid, "a WebSocket begins with GET")
+		return fail(http.StatusMethodNotAllowed, chat.Invalid, "a WebSocket handshake must use the GET method")
 	case !websocket.IsWebSocketUpgrade(r):
-		return fail(http.StatusUpgradeRequired, chat.Invalid, "this path speaks WebSocket")
+		return fail(http.StatusUpgradeRequired, chat.Invalid, "this path accepts only WebSocket connections")
 	case r.Header.Get("Sec-Websocket-Version") != version:
-		return fail(http.StatusBadRequest, chat.UnsupportedVer, "the WebSocket version is "+version)
+		return fail(http.StatusBadRequest, chat.UnsupportedVer, "unsupported WebSocket version; set Sec-WebSocket-Version to "+version)
 	case !goodKey(r.Header.Get("Sec-Websocket-Key")):
 		return fail(http.StatusBadRequest, chat.Invalid, "Sec-WebSocket-Key must be 16 bytes in base64")
 	case !s.deps.Origins.Allows(r): // a page of another site might use its visitor's token
-		return fail(http.StatusForbidden, chat.Forbidden, "pages of this origin may not connect; the setting origins of the node names those that may")
+		return fail(http.StatusForbidden, chat.Forbidden, "this origin is not allowed to connect; an operator can add it to the origins setting")
 	}
 	offered := websocket.Subprotocols(r)
 	if len(offered) > 0 && !slices.Contains(offered, wire.Subprotocol) {
-		return fail(http.StatusBadRequest, chat.UnsupportedVer, "the subprotocol is "+wire.Subprotocol)
+		return fail(http.StatusBadRequest, chat.UnsupportedVer, "unsupported WebSocket subprotocol; use "+wire.Subprotocol)
 	}
 	return 0, nil
 }

@@ -101,7 +101,7 @@ func (c *conn) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 	if string(p) == tooBigWithoutReason {
-		reason := fmt.Sprintf("too_large: a frame has at most %d bytes", c.cfg.FrameBytesMax)
+		reason := fmt.Sprintf("too_large: a frame must be at most %d bytes long", c.cfg.FrameBytesMax)
 		_, err := c.Write(appendFrame(nil, websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseMessageTooBig, reason)))
 		return len(p), err
 	}

@@ -88,7 +88,8 @@ type Required map[string][]string
 func (r Required) Admit(c Claims) error {
 	for _, name := range slices.Sorted(maps.Keys(r)) {
 		if !c.HasAny(name, r[name]...) {
-			return fmt.Errorf("the setting require wants %s to be %s, and it is %.200q", name, strings.Join(r[name], " or "), strings.Join(c.Values(name), " "))
+			return fmt.Errorf("the issuer's require setting needs the claim %s to be %s, but it is %.200q",
+				name, strings.Join(r[name], " or "), strings.Join(c.Values(name), " "))
 		}
 	}
 	return nil

@@ -17,7 +17,7 @@ type Outage struct {
 	cause      error
 }
 
-func (o *Outage) Error() string { return "the provider does not answer: " + o.cause.Error() }
+func (o *Outage) Error() string { return "the identity provider is unavailable: " + o.cause.Error() }
 
 func (o *Outage) Unwrap() error { return o.cause }
 
@@ -29,13 +29,13 @@ type Refusal struct {
 
 // hints say what usually mends an error that is the configuration's fault.
 var hints = map[string]string{
-	"invalid_client":      "check client_id and client_secret_file; secrets expire",
-	"unauthorized_client": "check client_id and client_secret_file, and which grants the provider allows this client",
-	"invalid_scope":       "allow the scopes for this client at the provider, or set scopes",
+	"invalid_client":      "check client_id and client_secret_file, and whether the client secret has expired",
+	"unauthorized_client": "check client_id, client_secret_file and the grant types that the identity provider allows for this client",
+	"invalid_scope":       "allow the requested scopes for this client at the identity provider, or change the scopes setting",
 }
 
 func (r *Refusal) Error() string {
-	text := fmt.Sprintf("the provider answers %.64s", r.Code)
+	text := fmt.Sprintf("the identity provider returned the error %.64s", r.Code)
 	if r.Description != "" {
 		text += fmt.Sprintf(" (%.400s)", r.Description)
 	}
@@ -54,7 +54,7 @@ func (r *Refusal) Ends() bool {
 
 // failureOf reads an answer other than 200.
 func failureOf(from *url.URL, resp *http.Response, body []byte) error {
-	plain := fmt.Errorf("%s answers %s", from, resp.Status)
+	plain := fmt.Errorf("%s responded with %s", from, resp.Status)
 	var r Refusal
 	switch status := resp.StatusCode; {
 	case status == http.StatusTooManyRequests, status > http.StatusInternalServerError:

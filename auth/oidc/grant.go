@@ -58,7 +58,7 @@ func (p *Provider) grant(ctx context.Context, form url.Values) (t Tokens, err er
 		return t, err
 	}
 	if err = p.post(ctx, d, d.Token, form, &t); err == nil && t.Access == "" {
-		err = fmt.Errorf("%s answers without an access token", d.Token)
+		err = fmt.Errorf("the response from %s has no access token", d.Token)
 	}
 	return t, err
 }
@@ -72,19 +72,20 @@ func (p *Provider) Exchange(ctx context.Context, a Attempt, answer url.Values) (
 	// RFC 9207: the code of one provider must not be sent to another.
 	switch iss := answer.Get("iss"); {
 	case iss != "" && !p.isNamed(iss, tenantOf(iss)):
-		return Tokens{}, fmt.Errorf("issuer mix-up: the answer is from %.200q, and the sign-in began at %s", iss, p.cfg.Issuer)
+		return Tokens{}, fmt.Errorf("issuer mismatch: the authorization response is from %.200q, but the sign-in started at %s", iss, p.cfg.Issuer)
 	case answer.Has("error"):
 		return Tokens{}, &Refusal{Code: answer.Get("error"), Description: answer.Get("error_description")}
 	case iss == "" && d.NamesItself:
-		return Tokens{}, fmt.Errorf("issuer mix-up: the answer names no issuer, and %s promises to name itself", p.cfg.Issuer)
+		return Tokens{}, fmt.Errorf("issuer mismatch: the authorization response has no iss parameter, although %s advertises support for it", p.cfg.Issuer)
 	case answer.Get("code") == "":
-		return Tokens{}, errors.New("the answer has no code: allow the authorization code flow for this client")
+		return Tokens{}, errors.New("the authorization response has no code; enable the authorization code flow for this client")
 	}
 	t, err := p.grant(ctx, url.Values{
 		"grant_type": {"authorization_code"}, "code": {answer.Get("code")}, "redirect_uri": {a.Redirect}, "code_verifier": {a.Verifier},
 	})
 	if r, ok := errors.AsType[*Refusal](err); ok && r.Code == "invalid_grant" {
-		err = fmt.Errorf("%w: the code was used or has ended, belongs to another browser's sign-in (PKCE), or to another redirect URL than %s", err, a.Redirect)
+		err = fmt.Errorf("%w: the authorization code has expired, was already used, failed the PKCE check, or was issued for a redirect URL other than %s",
+			err, a.Redirect)
 	}
 	return t, err
 }
@@ -97,7 +98,7 @@ func (p *Provider) Refresh(ctx context.Context, token string) (Tokens, error) {
 }
 
 // ErrNoDeviceFlow says that a provider has no endpoint for [Provider.BeginDevice].
-var ErrNoDeviceFlow = errors.New("the provider does not offer the device flow")
+var ErrNoDeviceFlow = errors.New("the identity provider does not support the device authorization flow")
 
 // Device is a sign-in that the user confirms on another device (RFC 8628).
 type Device struct {
@@ -129,7 +130,7 @@ func (p *Provider) BeginDevice(ctx context.Context) (Device, error) {
 		return Device{}, err
 	}
 	if answer.Code == "" || answer.UserCode == "" || answer.URI+answer.URL == "" {
-		return Device{}, fmt.Errorf("%s answers without a code or an address", d.Device)
+		return Device{}, fmt.Errorf("the response from %s has no device code, user code or verification URL", d.Device)
 	}
 	seconds := func(n json.Number, otherwise int64) time.Duration {
 		s, _ := n.Int64() // 0 if absent

@@ -118,11 +118,12 @@ func (p *Provider) fetchDocument(ctx context.Context) (*document, error) {
 		return nil, err
 	}
 	if !auth.Discovers(p.cfg.Issuer, d.Issuer) {
-		return nil, fmt.Errorf("%s is of the issuer %.200q: write it so in the configuration, if it is the one", where, d.Issuer)
+		return nil, fmt.Errorf("the discovery document %s specifies the issuer %.200q; if that is the intended issuer, use exactly that value in auth.issuers",
+			where, d.Issuer)
 	}
 	for _, endpoint := range []string{d.Authorization, d.Token, cmp.Or(d.UserInfo, d.Token), cmp.Or(d.Device, d.Token)} {
 		if err := auth.CheckURL(endpoint, p.cfg.Plain); err != nil {
-			return nil, fmt.Errorf("%s names an endpoint that cannot be used: %w", where, err)
+			return nil, fmt.Errorf("the discovery document %s lists an invalid endpoint: %w", where, err)
 		}
 	}
 	return &d, nil
@@ -153,7 +154,7 @@ func (p *Provider) send(r *http.Request, into any) error {
 	case resp.StatusCode != http.StatusOK:
 		return failureOf(r.URL, resp, b)
 	case json.Unmarshal(b, into) != nil:
-		return fmt.Errorf("%s does not answer with the JSON of OpenID Connect (%.80s, %d bytes)", r.URL, resp.Header.Get("Content-Type"), len(b))
+		return fmt.Errorf("the response from %s is not a valid OpenID Connect JSON document (%.80s, %d bytes)", r.URL, resp.Header.Get("Content-Type"), len(b))
 	}
 	return nil
 }

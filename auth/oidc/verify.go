@@ -16,7 +16,7 @@ import (
 
 const logoutEvent = "http://schemas.openid.net/event/backchannel-logout"
 
-var errNoKey = errors.New("none of the keys that the provider publishes has its id and algorithm (EdDSA, ES256 or RS256)")
+var errNoKey = errors.New("the identity provider publishes no key that matches the token's key ID and algorithm (EdDSA, ES256 or RS256)")
 
 // isNamed reports whether iss is this provider. Google has two spellings, and Microsoft one for each tenant.
 func (p *Provider) isNamed(iss, tenant string) bool {
@@ -48,15 +48,16 @@ func (p *Provider) verify(token string, now time.Time, options ...jwt.ParserOpti
 	c := Claims(parsed)
 	switch audience := c.Values("aud"); {
 	case errors.Is(err, jwt.ErrTokenExpired), errors.Is(err, jwt.ErrTokenNotValidYet):
-		return nil, fmt.Errorf("it was made at %s and does not hold now: check the clocks", time.Unix(c.IssuedS(), 0).UTC().Format(time.RFC3339))
+		return nil, fmt.Errorf("the token was issued at %s and has expired or is not valid yet; check the system clocks",
+			time.Unix(c.IssuedS(), 0).UTC().Format(time.RFC3339))
 	case err != nil:
 		return nil, err
 	case !p.isNamed(c.Text("iss"), c.Text("tid")):
-		return nil, fmt.Errorf("issuer mix-up: it is from %.200q, not from %s", c.Text("iss"), p.cfg.Issuer)
+		return nil, fmt.Errorf("issuer mismatch: the token was issued by %.200q instead of %s", c.Text("iss"), p.cfg.Issuer)
 	case !slices.Contains(audience, p.cfg.ClientID), len(audience) > 1 && c.Text("azp") != "" && c.Text("azp") != p.cfg.ClientID:
-		return nil, fmt.Errorf("it is for %.200q, not for the client_id %s", strings.Join(audience, " "), p.cfg.ClientID)
+		return nil, fmt.Errorf("the token's audience is %.200q instead of the client_id %s", strings.Join(audience, " "), p.cfg.ClientID)
 	case c.IssuedS() <= 0:
-		return nil, errors.New("it does not say when it was made (iat)")
+		return nil, errors.New("the token has no iat (issued at) claim")
 	}
 	return c, nil
 }
@@ -64,7 +65,7 @@ func (p *Provider) verify(token string, now time.Time, options ...jwt.ParserOpti
 // VerifyID gives the claims of an ID token that came from the token endpoint. nonce is "" where the flow has none.
 func (p *Provider) VerifyID(token, nonce string, now time.Time) (Claims, error) {
 	if token == "" {
-		return nil, errors.New("the provider gives no ID token: allow the scope openid for this client")
+		return nil, errors.New("the identity provider returned no ID token; allow the openid scope for this client")
 	}
 	c, err := p.verify(token, now, jwt.WithExpirationRequired())
 	// Strangers cannot make this token name an unknown key, so the provider may be asked for its keys at once.
@@ -75,13 +76,13 @@ func (p *Provider) VerifyID(token, nonce string, now time.Time) (Claims, error) 
 	switch {
 	case err != nil:
 	case c.Text("sub") == "":
-		err = errors.New("it names nobody (sub)")
+		err = errors.New("the token has no sub claim")
 	case nonce != "" && c.Text("nonce") != nonce:
-		err = errors.New("its nonce is not the one that this browser has sent, so it belongs to another sign-in")
+		err = errors.New("the token's nonce does not match this browser's sign-in attempt")
 	default:
 		return c, nil
 	}
-	return nil, fmt.Errorf("the ID token is refused: %w", err)
+	return nil, fmt.Errorf("invalid ID token: %w", err)
 }
 
 // VerifyLogout gives the claims of a logout token (OpenID Connect Back-Channel Logout, 2.6). It may lack exp, as those of
@@ -92,13 +93,13 @@ func (p *Provider) VerifyLogout(token string, now time.Time) (Claims, error) {
 	switch _, isLogout := events[logoutEvent]; {
 	case err != nil:
 	case !isLogout, c["nonce"] != nil:
-		err = errors.New("it is a token of another kind")
+		err = errors.New("the token lacks the back-channel logout event or contains a nonce")
 	case c.Text("sub") == "" && c.Text("sid") == "":
-		err = errors.New("it names neither a user (sub) nor a sign-in (sid)")
+		err = errors.New("the token has neither a sub nor a sid claim")
 	default:
 		return c, nil
 	}
-	return nil, fmt.Errorf("the logout token is refused: %w", err)
+	return nil, fmt.Errorf("invalid logout token: %w", err)
 }
 
 // WithUserInfo adds to the claims of an ID token those that the provider gives only when it is asked.
@@ -112,7 +113,7 @@ func (p *Provider) WithUserInfo(ctx context.Context, id Claims, accessToken stri
 		return id, err
 	}
 	if all.Text("sub") != id.Text("sub") {
-		return id, fmt.Errorf("%s describes another user than the ID token", d.UserInfo)
+		return id, fmt.Errorf("the UserInfo endpoint %s returned a different user than the ID token", d.UserInfo)
 	}
 	if email := id.Text("email"); email != "" && email != all.Text("email") { // it speaks of another address
 		delete(all, "email_verified")

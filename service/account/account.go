@@ -125,7 +125,7 @@ func (s *Service) readAll(ctx context.Context, op string, reads []router.GroupRe
 		return err
 	}
 	if slices.ContainsFunc(reads, func(r router.GroupRead) bool { return !r.Answered }) {
-		return chat.E(op, chat.Unavailable, "a part of the cluster does not answer: try again later", nil)
+		return chat.E(op, chat.Unavailable, "part of the cluster is unavailable; try again later", nil)
 	}
 	return nil
 }
@@ -145,7 +145,7 @@ func (s *Service) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.
 		}
 		return a.r, a.r.Err(op)
 	case <-ctx.Done():
-		return fsm.Result{}, chat.E(op, chat.Canceled, "the caller went away; the change may have been made", ctx.Err())
+		return fsm.Result{}, chat.E(op, chat.Canceled, "the client canceled the request; the change may still have been applied", ctx.Err())
 	}
 }
 
@@ -176,7 +176,7 @@ func (s *Service) begin(ctx context.Context, d Device, c user.OpenSession) (user
 		d.ID = chat.DeviceID("d-" + randomHex(8))
 	}
 	if !chat.ValidID(d.ID) {
-		return user.Session{}, chat.E("sign in", chat.Invalid, "device is 1 to 64 of A-Z a-z 0-9 - _ . : @ ~ +", nil)
+		return user.Session{}, chat.E("sign in", chat.Invalid, "device must be 1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +", nil)
 	}
 	name, err := s.label("device", d.Name, chat.TooLarge)
 	if err != nil {
@@ -255,7 +255,7 @@ func (s *Service) matching(ctx context.Context, u chat.UserID, password string, 
 		return nil, err
 	}
 	if !ok {
-		return nil, chat.E("sign in", chat.Unauthenticated, "the name or the password is wrong", nil)
+		return nil, chat.E("sign in", chat.Unauthenticated, "the user name or password is wrong", nil)
 	}
 	return &known.Account, nil
 }
@@ -264,7 +264,7 @@ func (s *Service) matching(ctx context.Context, u chat.UserID, password string, 
 func (s *Service) Refresh(ctx context.Context, token string) (Grant, error) {
 	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, token)
 	if !ok || t.Generation == 0 {
-		return Grant{}, chat.E("refresh", chat.Unauthenticated, "the refresh token does not hold: sign in again", nil)
+		return Grant{}, chat.E("refresh", chat.Unauthenticated, "the refresh token is invalid; sign in again", nil)
 	}
 	r, err := s.do(ctx, "refresh", string(t.User), user.RenewSession{User: t.User, Device: t.Device, Epoch: t.Epoch, Generation: t.Generation})
 	if err != nil {
@@ -300,7 +300,7 @@ func (s *Service) ended(u chat.UserID, err error) {
 func (s *Service) EndByToken(ctx context.Context, token string) error {
 	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, token)
 	if !ok {
-		return chat.E("sign out", chat.Unauthenticated, "the refresh token does not hold", nil)
+		return chat.E("sign out", chat.Unauthenticated, "the refresh token is invalid", nil)
 	}
 	return s.End(ctx, t.User, t.Device, t.Epoch)
 }
@@ -344,7 +344,7 @@ func (s *Service) ChangePassword(ctx context.Context, who auth.Principal, was, p
 func (s *Service) confirm(ctx context.Context, who auth.Principal, password, address string) (*user.Account, error) {
 	a, err := s.attempt(ctx, who.User, password, address, wire.Linearizable)
 	if chat.CodeOf(err) == chat.Unauthenticated {
-		err = chat.E("password", chat.Forbidden, "the present password is wrong", nil)
+		err = chat.E("password", chat.Forbidden, "the current password is wrong", nil)
 	}
 	return a, err
 }

@@ -82,7 +82,7 @@ func (s *Service) set(ctx context.Context, u chat.UserID, password string, mask,
 func (s *Service) Known(ctx context.Context, u chat.UserID) (user.Known, error) {
 	k, err := s.account(ctx, u)
 	if err == nil && !k.Exists {
-		err = chat.E("find", chat.NotFound, "there is no such account", nil)
+		err = chat.E("find", chat.NotFound, "the account does not exist", nil)
 	}
 	return k, err
 }
@@ -94,7 +94,7 @@ func (s *Service) EndOne(ctx context.Context, u chat.UserID, device chat.DeviceI
 		return err
 	}
 	if !slices.ContainsFunc(k.Sessions, func(one user.Session) bool { return one.Device == device }) {
-		return chat.E("end", chat.NotFound, "the user has no session of this device", nil)
+		return chat.E("end", chat.NotFound, "the user has no session on this device", nil)
 	}
 	return s.End(ctx, u, device, 0)
 }
@@ -102,7 +102,7 @@ func (s *Service) EndOne(ctx context.Context, u chat.UserID, device chat.DeviceI
 // AddKey makes a key of a bot, and the bot when there is none.
 func (s *Service) AddKey(ctx context.Context, u chat.UserID, name string, scopes auth.Scopes) (key string, err error) {
 	if !user.ValidName(u) {
-		return "", chat.E("add a bot", chat.Invalid, "a name is 2 to 30 of a-z 0-9 . _ - and begins with a letter or a digit", nil)
+		return "", chat.E("add a bot", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil)
 	}
 	if name, err = s.label("key", name, chat.Invalid); err != nil {
 		return "", err

@@ -38,7 +38,7 @@ func (s *Service) Delete(ctx context.Context, u chat.UserID) error {
 		return err
 	}
 	if err := s.leave(ctx, u); err != nil {
-		s.deps.Log.Info("a deleted user has yet to leave his conversations", "user", u, "err", err)
+		s.deps.Log.Info("failed to remove a deleted user from their conversations; will retry", "user", u, "err", err)
 	}
 	return nil // FinishDeletions goes on with it
 }
@@ -59,7 +59,7 @@ func (s *Service) FinishDeletions(ctx context.Context, led func() []shard.GroupI
 			continue
 		}
 		if err := s.Finish(ctx, led()); err != nil && ctx.Err() == nil {
-			s.deps.Log.Debug("deleted users have yet to leave their conversations", "err", err)
+			s.deps.Log.Debug("failed to remove deleted users from their conversations; will retry", "err", err)
 		}
 	}
 }
@@ -167,7 +167,7 @@ func (s *Service) leaveOne(ctx context.Context, u chat.UserID, id chat.ConvID) e
 			return err
 		}
 	}
-	return chat.E(opDelete, chat.Conflict, "the members of a conversation change all the time", nil)
+	return chat.E(opDelete, chat.Conflict, "could not remove the user from a conversation because its members keep changing; try again", nil)
 }
 
 // handOver makes another member an owner: of those with the highest role, who has had it longest. Disabled users come last,

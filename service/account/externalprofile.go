@@ -84,7 +84,7 @@ func (s *Service) followProfile(ctx context.Context, u chat.UserID, c ExternalPr
 	profile := map[string]any{}
 	if len(stored) > 0 {
 		if err := json.Unmarshal(stored, &profile); err != nil {
-			return chat.E("provision", chat.Corrupt, "the stored profile cannot be read", err)
+			return chat.E("provision", chat.Corrupt, "the stored profile is corrupt", err)
 		}
 	}
 	ownName, _ := profile["name"].(string)
@@ -131,7 +131,7 @@ func (s *Service) followAddress(ctx context.Context, u chat.UserID, address stri
 	case chat.OK:
 		id.Address = address
 	case chat.Exists, chat.Invalid, chat.TooLarge:
-		s.deps.Log.Warn("the e-mail address that an identity provider gives is not used", "user", u, "reason", err)
+		s.deps.Log.Warn("ignored the email address supplied by an identity provider", "user", u, "reason", err)
 	default:
 		return err
 	}
@@ -144,14 +144,14 @@ func (s *Service) reserve(ctx context.Context, u chat.UserID) error {
 	if owner, err := s.named(ctx, string(u), wire.Linearizable); err != nil {
 		return err
 	} else if !strings.EqualFold(string(owner), string(u)) {
-		return chat.E("disable", chat.NotFound, "there is no such account, but this is an address of "+string(owner)+": disable that user", nil)
+		return chat.E("disable", chat.NotFound, "no account has this ID, but it is an email address of the user "+string(owner)+"; disable that user instead", nil)
 	}
 	// The same goes for a name with capitals, which make no difference when signing in.
 	if lower := chat.UserID(strings.ToLower(string(u))); lower != u {
 		if known, err := s.account(ctx, lower); err != nil {
 			return err
 		} else if known.Exists {
-			return chat.E("disable", chat.NotFound, "there is no such account, but there is "+string(lower)+": write it without capitals", nil)
+			return chat.E("disable", chat.NotFound, "no account has this ID, but the account "+string(lower)+" exists; use the lowercase ID", nil)
 		}
 	}
 	_, err := s.do(ctx, "disable", string(u), user.Register{User: u})

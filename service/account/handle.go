@@ -19,7 +19,7 @@ func (s *Service) Handles(ctx context.Context, u chat.UserID) ([]string, error) 
 func (s *Service) AddHandle(ctx context.Context, u chat.UserID, address string) error {
 	handle := strings.ToLower(address)
 	if a, err := mail.ParseAddress(handle); err != nil || a.Address != handle || len(handle) > user.HandleBytesMax {
-		return chat.E("address", chat.Invalid, "this is no e-mail address of at most 100 characters, as ann@example.org", err)
+		return chat.E("address", chat.Invalid, "enter a valid email address of at most 100 characters, such as ann@example.org", err)
 	}
 	if _, err := s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle}); err != nil {
 		return err
@@ -27,7 +27,7 @@ func (s *Service) AddHandle(ctx context.Context, u chat.UserID, address string) 
 	_, err := s.do(ctx, "address", handle, user.ClaimHandle{Handle: handle, User: u})
 	if chat.CodeOf(err) == chat.Exists {
 		_, _ = s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle, Remove: true}) // it does no harm
-		return chat.E("address", chat.Exists, "another user signs in by this address", nil)
+		return chat.E("address", chat.Exists, "this email address belongs to another user", nil)
 	}
 	return err
 }

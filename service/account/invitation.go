@@ -51,7 +51,7 @@ type Link struct {
 func ParseLink(text string) (Link, error) {
 	id, code, _ := strings.Cut(strings.TrimSpace(text), "/")
 	if !chat.ValidConvID(id) || code == "" {
-		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation to a conversation is CONVERSATION/CODE, as at the end of its link", nil)
+		return Link{}, chat.E(opInvitation, chat.Invalid, "an invitation must have the form CONVERSATION/CODE, as at the end of the invitation link", nil)
 	}
 	return Link{chat.ConvID(id), code}, nil
 }
@@ -71,7 +71,7 @@ func (s *Service) Offer(ctx context.Context, link Link, address string) (Offer, 
 		return Offer{}, err
 	}
 	if wait := max(s.invitations.wrong.Wait(address), s.invitations.all.Take(address)); wait > 0 {
-		msg := "too many invitations were opened from this address: try again in a minute"
+		msg := "too many invitations were opened from this IP address; try again in a minute"
 		return Offer{}, &chat.Error{Op: opInvitation, Code: chat.RateLimited, Msg: msg, RetryAfter: wait}
 	}
 	i, err := router.Ask(ctx, s.deps.Store, reads.InvitationQuery{Conv: link.Conv, Hash: link.hash()})
@@ -110,9 +110,9 @@ func (s *Service) admitByLink(ctx context.Context, link Link, address string) (a
 	case err != nil:
 		return nil, err
 	case o.Ended:
-		return refuse(chat.NotFound, "the invitation has ended: ask for another one")
+		return refuse(chat.NotFound, "the invitation is no longer valid; ask for a new one")
 	case !o.Registers:
-		return refuse(chat.Forbidden, "this invitation is for people who have an account: ask an administrator for one")
+		return refuse(chat.Forbidden, "this invitation is only for existing users; ask an administrator for an account")
 	case o.Full:
 		return refuse(chat.MemberLimit, fmt.Sprintf("the %s is full: it has %d members", o.Kind, o.Members))
 	default:
@@ -134,14 +134,14 @@ func (s *Service) takeSeat(ctx context.Context, link Link, left uint32, u chat.U
 			return handle, err
 		}
 	}
-	return "", &chat.Error{Op: "register", Code: chat.Busy, Msg: "many people use this invitation right now: try again", RetryAfter: time.Second}
+	return "", &chat.Error{Op: "register", Code: chat.Busy, Msg: "too many people are using this invitation right now; try again", RetryAfter: time.Second}
 }
 
 // join makes a new user a member, and returns the conversation, or "" if that has failed. The account stays in any case.
 func (s *Service) join(ctx context.Context, link Link, u chat.UserID, device chat.DeviceID) chat.ConvID {
 	_, err := s.do(ctx, "join", string(link.Conv), conv.Accept{Conv: link.Conv, User: u, Device: device, ClientID: randomID(), Hash: link.hash()})
 	if err != nil && chat.CodeOf(err) != chat.AlreadyMember {
-		s.deps.Log.Info("a new user has not joined the conversation of their invitation", "user", u, "err", err)
+		s.deps.Log.Info("registered a new user, but failed to add them to the conversation they were invited to", "user", u, "err", err)
 		return ""
 	}
 	return link.Conv
@@ -152,5 +152,5 @@ func (s *Service) needLevel3(op string) error {
 	if s.deps.Store.Level() >= fsm.Level3 {
 		return nil
 	}
-	return chat.E(op, chat.Invalid, "this needs level 3, which this cluster does not use yet (an operator turns it on: chatnode upgrade --finalize)", nil)
+	return chat.E(op, chat.Invalid, "this request requires feature level 3; an operator can enable it with chatnode upgrade --finalize", nil)
 }

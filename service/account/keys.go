@@ -64,7 +64,7 @@ func (s *Service) KeyKept(key string) (bool, error) {
 	defer cancel()
 	u, err := ask(ctx, s, user.HandleQuery{Handle: s.keyHandle(key)})
 	if err != nil {
-		return false, chat.E("authenticate", chat.Unavailable, "nobody can tell now whether this key still holds: try again", err)
+		return false, chat.E("authenticate", chat.Unavailable, "the API key cannot be verified right now; try again", err)
 	}
 	return u != "", nil
 }
@@ -82,7 +82,7 @@ func (s *Service) KeepKeys(ctx context.Context) {
 			continue
 		}
 		if err := s.KeepReleasedKeys(ctx, secrets...); err != nil {
-			s.deps.Log.Debug("the keys of bots have yet to be recorded", "err", err)
+			s.deps.Log.Debug("failed to record existing API keys in the cluster; will retry", "err", err)
 			continue
 		}
 		secrets, done = secrets[len(secrets)-1:], level
@@ -123,7 +123,7 @@ func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets
 	}
 	err := s.noteHandle(ctx, op, done, t.User)
 	if err == nil {
-		s.deps.Log.Info("the key of a bot no longer depends on the token secret", "user", t.User, "key", t.Device)
+		s.deps.Log.Info("recorded an API key in the cluster; it now stays valid when the token secret is rotated", "user", t.User, "key", t.Device)
 	}
 	return err
 }

@@ -35,7 +35,7 @@ func (s *Service) DueChecks(ctx context.Context, g shard.GroupID) iter.Seq[user.
 				page, err = q.Decode(parts[0].Answer)
 			}
 			if err != nil {
-				s.deps.Log.Debug("the checks that are due were not read", "group", g, "err", err)
+				s.deps.Log.Debug("failed to list the SSO sessions that are due for revalidation", "group", g, "err", err)
 			}
 			for _, q.After = range page {
 				if !yield(q.After) {
@@ -84,7 +84,7 @@ func (s *Service) EndLinked(ctx context.Context, name []byte, issuedS int64) (us
 	return users, err
 }
 
-var errNoPasswords = chat.E("sign in", chat.Forbidden, "passwords are not used: sign in with your company's account (chatnode login --company)", nil)
+var errNoPasswords = chat.E("sign in", chat.Forbidden, "password sign-in is disabled; use single sign-on (chatnode login --sso)", nil)
 
 // TakesPasswords is false where people sign in at identity providers only.
 func (s *Service) TakesPasswords() bool { return !s.deps.NoPasswords }

@@ -100,7 +100,7 @@ func (s *Service) Live(p auth.Principal) error {
 		all, err := s.live(ctx, []user.SessionID{id})
 		if err != nil {
 			if p.Key {
-				return chat.E("authenticate", chat.Unavailable, "nobody can tell now whether this key still holds: try again", err)
+				return chat.E("authenticate", chat.Unavailable, "the API key cannot be verified right now; try again", err)
 			}
 			s.recent.put(id, seen{at: now, live: true}) // so that the next request need not wait as long
 			return nil                                  // it ends soon
@@ -108,7 +108,7 @@ func (s *Service) Live(p auth.Principal) error {
 		live = all[0]
 	}
 	if !live && !sabotage.DeafSession() {
-		return chat.E("authenticate", chat.Unauthenticated, "this session has ended: sign in again", nil)
+		return chat.E("authenticate", chat.Unauthenticated, "this session is no longer valid; sign in again", nil)
 	}
 	return nil
 }
@@ -214,7 +214,7 @@ func (s *Service) admitted(p auth.Principal) error {
 		}
 	}
 	if !last.live {
-		return chat.E("authenticate", chat.Unauthenticated, "this user was disabled or deleted", nil)
+		return chat.E("authenticate", chat.Unauthenticated, "this account has been disabled or deleted", nil)
 	}
 	return nil
 }
@@ -254,7 +254,7 @@ func (s *Service) lookAtQueued(ctx context.Context) {
 			return
 		case u := <-s.unseen:
 			if err := s.look(ctx, u); err != nil {
-				s.deps.Log.Debug("a user was not looked at yet", "user", u, "err", err)
+				s.deps.Log.Debug("failed to check the account of a user who authenticated with a token", "user", u, "err", err)
 				mono.Sleep(ctx, unseenAgain)
 				s.lookLater(u)
 			}

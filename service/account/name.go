@@ -16,7 +16,7 @@ import (
 // cleanName returns a name as it is stored: names that differ only in how they are encoded become equal.
 func cleanName(name string) string { return norm.NFC.String(chat.CleanName(name)) }
 
-var errBlankName = chat.E("name", chat.Invalid, "the name has no visible character: type one, or leave it empty", nil)
+var errBlankName = chat.E("name", chat.Invalid, "the name has no visible characters; enter a name or leave it empty", nil)
 
 // DisplayName cleans the name by which others see a user, and refuses one that is blank, too long or disguised.
 func DisplayName(given string) (string, error) {
@@ -25,11 +25,11 @@ func DisplayName(given string) (string, error) {
 	case name == "" && given != "":
 		return "", errBlankName
 	case utf8.RuneCountInString(name) > chat.NameRunesMax:
-		return "", chat.E("name", chat.Invalid, fmt.Sprintf("name has more than %d characters", chat.NameRunesMax), nil)
+		return "", chat.E("name", chat.Invalid, fmt.Sprintf("the name must be at most %d characters long", chat.NameRunesMax), nil)
 	}
 	for word := range strings.FieldsFuncSeq(name, func(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Mark) }) {
 		if disguised(word) {
-			return "", chat.E("name", chat.Invalid, fmt.Sprintf("%q mixes letters of two alphabets that look alike: type it in one", word), nil)
+			return "", chat.E("name", chat.Invalid, fmt.Sprintf("%q mixes look-alike letters from two alphabets; use only one alphabet in each word", word), nil)
 		}
 	}
 	return name, nil
@@ -80,9 +80,9 @@ func (s *Service) label(of, given string, tooLong chat.Code) (string, error) {
 	name := cleanName(given)
 	switch bytesMax := user.NameBytesMax(s.deps.Store.Level()); {
 	case utf8.RuneCountInString(name) > chat.NameRunesMax:
-		return "", chat.E("name", tooLong, fmt.Sprintf("the name of the %s has more than %d characters", of, chat.NameRunesMax), nil)
+		return "", chat.E("name", tooLong, fmt.Sprintf("the %s name must be at most %d characters long", of, chat.NameRunesMax), nil)
 	case len(name) > bytesMax:
-		return "", chat.E("name", tooLong, fmt.Sprintf("the name of the %s has more than %d bytes, the limit until the cluster is upgraded", of, bytesMax), nil)
+		return "", chat.E("name", tooLong, fmt.Sprintf("the %s name must be at most %d bytes long until the cluster is upgraded", of, bytesMax), nil)
 	}
 	return name, nil
 }

@@ -91,7 +91,7 @@ func (s *Service) CheckPass(ctx context.Context, token string) error {
 		return passEnded()
 	}
 	if k.Flags&(user.Admin|user.Roles) == 0 {
-		return chat.E("observe", chat.Forbidden, "this user is no administrator", nil)
+		return chat.E("observe", chat.Forbidden, "this user is not an administrator", nil)
 	}
 	return nil
 }
@@ -106,7 +106,7 @@ func (s *Service) issue(ctx context.Context, p pass) (string, error) {
 	if err := s.CheckPass(ctx, token); err != nil {
 		return "", err
 	}
-	s.deps.Log.InfoContext(ctx, "an administrator observes the cluster without a quorum", "user", p.User)
+	s.deps.Log.InfoContext(ctx, "granted an administrator read-only access to the cluster status while there is no quorum", "user", p.User)
 	return token, nil
 }
 
@@ -127,5 +127,5 @@ func (s *Service) hashMAC(a *user.Account) string {
 }
 
 func passEnded() error {
-	return chat.E("observe", chat.Unauthenticated, "this sign-in has ended: sign in again", nil)
+	return chat.E("observe", chat.Unauthenticated, "this session is no longer valid; sign in again", nil)
 }

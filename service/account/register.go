@@ -58,7 +58,7 @@ func (s *Service) Register(ctx context.Context, r Registration, d Device) (Grant
 	// The account exists now, so what follows must not keep its user from getting the session.
 	if r.Profile != nil {
 		if err := s.SetProfile(ctx, u, r.Profile); err != nil {
-			s.deps.Log.Info("the name of a new user was not stored", "user", u, "err", err)
+			s.deps.Log.Info("registered a new user, but failed to store their display name", "user", u, "err", err)
 		}
 	}
 	if r.Join != (Link{}) {
@@ -83,7 +83,7 @@ type admission func(ctx context.Context, u chat.UserID) (handle string, err erro
 func (s *Service) allows(ctx context.Context, r Registration, address string) (admission, error) {
 	switch {
 	case s.deps.Registration == Closed:
-		return nil, chat.E("register", chat.Forbidden, "nobody can register here by himself: ask an administrator for an account", nil)
+		return nil, chat.E("register", chat.Forbidden, "registration is closed on this server; ask an administrator for an account", nil)
 	case r.Join != (Link{}):
 		return s.admitByLink(ctx, r.Join, address)
 	case s.deps.Registration == Open:
@@ -92,11 +92,11 @@ func (s *Service) allows(ctx context.Context, r Registration, address string) (a
 	i, ok := s.deps.Secret().UnsealInvitation(s.deps.Cluster, pasted(r.Invitation))
 	switch {
 	case r.Invitation == "":
-		return nil, chat.E("register", chat.Forbidden, "to register here takes an invitation: ask an administrator for one", nil)
+		return nil, chat.E("register", chat.Forbidden, "you need an invitation to register; ask an administrator for one", nil)
 	case !ok:
-		return nil, chat.E("register", chat.Forbidden, "the invitation does not hold: copy all of it, or ask for another one", nil)
+		return nil, chat.E("register", chat.Forbidden, "the invitation is not valid; check that you copied all of it, or ask for a new one", nil)
 	case i.EndsMS < s.deps.Now().UnixMilli():
-		return nil, chat.E("register", chat.Forbidden, "the invitation has ended: ask for another one", nil)
+		return nil, chat.E("register", chat.Forbidden, "the invitation has expired; ask for a new one", nil)
 	}
 	handle := fmt.Sprintf("invite:%016x", i.Number)
 	return func(ctx context.Context, u chat.UserID) (string, error) { return handle, s.claim(ctx, handle, u) }, nil
@@ -107,7 +107,7 @@ func (s *Service) allows(ctx context.Context, r Registration, address string) (a
 // administrator.
 func (s *Service) add(ctx context.Context, u chat.UserID, r Registration, flags user.Flags, operator bool, admit admission) (*user.Account, error) {
 	if !user.ValidName(u) {
-		return nil, chat.E("register", chat.Invalid, "a name is 2 to 30 of a-z 0-9 . _ - and begins with a letter or a digit", nil)
+		return nil, chat.E("register", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil)
 	}
 	known, err := s.account(ctx, u)
 	if err != nil {
@@ -214,11 +214,11 @@ func (s *Service) claim(ctx context.Context, invitation string, u chat.UserID) e
 		case err != nil:
 			return err
 		case known.Exists:
-			return chat.E("register", chat.Forbidden, "the invitation was used already: sign in if that was you, else ask for another one", nil)
+			return chat.E("register", chat.Forbidden, "the invitation has already been used; sign in if you used it, or ask for a new one", nil)
 		case waited == other:
 			_, err = s.do(ctx, "register", invitation, user.FreeHandle{Handle: invitation, User: other})
 		case !mono.Sleep(ctx, proposeWait):
-			err = chat.E("register", chat.Canceled, "the caller went away", ctx.Err())
+			err = chat.E("register", chat.Canceled, "the client canceled the request", ctx.Err())
 		}
 		if err != nil {
 			return err
@@ -252,7 +252,7 @@ func (s *Service) used(ctx context.Context, u chat.UserID) (bool, error) {
 }
 
 func taken() error {
-	return chat.E("register", chat.Exists, "this name is taken: choose another", nil)
+	return chat.E("register", chat.Exists, "this user name is taken; choose another one", nil)
 }
 
 // Invitation makes one that lets one user register within a time.

@@ -36,7 +36,7 @@ func (s *Service) MakeAdmin(ctx context.Context, u chat.UserID, admin bool) erro
 // SetRoles gives an account these roles in place of all rights that it has. Its sessions end if it loses any.
 func (s *Service) SetRoles(ctx context.Context, u chat.UserID, roles auth.Roles) error {
 	if s.deps.Store.Level() < fsm.Level3 {
-		return chat.E("give a role", chat.Conflict, "roles of accounts need level 3: chatnode upgrade says how the cluster gets there", nil)
+		return chat.E("give a role", chat.Conflict, "operator roles for accounts require feature level 3; run chatnode upgrade to see how to enable it", nil)
 	}
 	var flags user.Flags
 	for role, flag := range roleFlags {

@@ -59,7 +59,7 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 	}
 	for _, o := range done.Orders(&c) {
 		if err := r.carryOut(ctx, o); err != nil {
-			return 0, chat.E(opRoster, chat.Unavailable, "the change is recorded, and the account follows as soon as its part of the cluster answers", err)
+			return 0, chat.E(opRoster, chat.Unavailable, "the change was recorded, and will be applied to the account when its Raft group is available again", err)
 		}
 	}
 	return done.Stamp, nil
@@ -81,7 +81,7 @@ func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 	switch chat.CodeOf(err) {
 	case chat.OK, chat.Conflict: // which says that a later order has come first
 	case chat.NotFound, chat.Forbidden, chat.Exists, chat.Invalid, chat.TooLarge:
-		r.s.deps.Log.Warn("an account cannot follow its identity provider", "user", o.User, "reason", err)
+		r.s.deps.Log.Warn("failed to apply a SCIM change to an account", "user", o.User, "reason", err)
 	default:
 		return err
 	}
@@ -111,7 +111,7 @@ func (r *Roster) Run(ctx context.Context, led func() []shard.GroupID) {
 			continue
 		}
 		if err := r.Finish(ctx); err != nil && ctx.Err() == nil {
-			r.s.deps.Log.Warn("accounts have yet to follow their identity provider", "err", err)
+			r.s.deps.Log.Warn("failed to apply pending SCIM changes to accounts; will retry", "err", err)
 		}
 	}
 }

@@ -34,7 +34,8 @@ func (s *Service) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) 
 func (s *Service) UseTicket(ctx context.Context, use Use, d Device) (Grant, error) {
 	t, ok := s.deps.Secret().UnsealTicket(s.deps.Cluster, pasted(use.Ticket))
 	if !ok {
-		return Grant{}, chat.E("ticket", chat.Unauthenticated, "this link does not hold here: copy all of it, or ask for another one", nil)
+		return Grant{},
+			chat.E("ticket", chat.Unauthenticated, "this sign-in link is not valid on this server; check that you copied all of it, or ask for a new one", nil)
 	}
 	c := user.OpenSession{User: t.User, Ticket: t.Number, Request: use.Request}
 	if c.Request.IsZero() {

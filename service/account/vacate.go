@@ -43,7 +43,8 @@ func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 			done[h.Conv] = rows.IsDirect(h.Conv)
 		}
 	}
-	return &chat.Error{Op: "register", Code: chat.Busy, Msg: "others keep adding this name to conversations: try again", RetryAfter: time.Second}
+	return &chat.Error{Op: "register", Code: chat.Busy,
+		Msg: "this user name cannot be registered while other users are adding it to conversations; try again", RetryAfter: time.Second}
 }
 
 // held lists the conversations of which whoever has a name could read something, without some.

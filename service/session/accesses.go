@@ -81,7 +81,7 @@ func (a *Accesses) ask(ctx context.Context, id chat.ConvID, user chat.UserID) ac
 		return got
 	case <-ctx.Done():
 		one.gone.Store(true)
-		return access{err: chat.E("subscribe", chat.Timeout, "no answer in time", ctx.Err())}
+		return access{err: chat.E("subscribe", chat.Timeout, "the request timed out; try again", ctx.Err())}
 	}
 }
 

@@ -63,7 +63,7 @@ type Tail interface {
 // moved; it must not block and not call the tail.
 type Tails func(id chat.ConvID, live bool, moved func()) Tail
 
-var errNoMap = chat.E("route", chat.Unavailable, "this node does not know the cluster yet", nil)
+var errNoMap = chat.E("route", chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
 
 // RetryAfter refuses a request that the client may repeat after wait.
 func RetryAfter(code chat.Code, msg string, wait time.Duration) error {

@@ -79,5 +79,5 @@ func blameBlock(r fsm.Result, blocker chat.UserID) fsm.Result {
 	if blocker == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r
 	}
-	return fsm.Refuse(chat.Forbidden, "you cannot add "+string(blocker)+": leave them out, or ask another admin")
+	return fsm.Refuse(chat.Forbidden, "you cannot add "+string(blocker)+"; continue without this user, or ask another admin to add them")
 }

@@ -17,7 +17,7 @@ import (
 func (s *Session) change(req wire.Request, now time.Time) {
 	ref := req.Head().Ref
 	if !s.reserve(&s.writes.inflight, s.cfg.SendsMax) {
-		s.refuse(ref, busy(s.cfg.SendsMax, "writes of one connection"))
+		s.refuse(ref, busy(s.cfg.SendsMax, "writes per connection"))
 		return
 	}
 	span := s.beginSpan(req.Type())

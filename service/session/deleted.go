@@ -36,7 +36,7 @@ func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
 	if u == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r
 	}
-	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" was deleted")
+	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted")
 }
 
 // firstDeleted returns one of the users who was deleted, or "". The error says that not all could be looked up.
@@ -86,7 +86,7 @@ func deletedMember(b Backend, req wire.Request, caller chat.UserID) (chat.UserID
 	}
 	deleted, err := firstDeleted(b, users...)
 	if err != nil && owner {
-		return "", RetryAfter(chat.Busy, "the account of the new owner cannot be read now: try again", accountWait)
+		return "", RetryAfter(chat.Busy, "the account of the new owner cannot be checked right now; try again", accountWait)
 	}
 	return deleted, nil
 }

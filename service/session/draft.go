@@ -20,7 +20,7 @@ func checkDraftsLevel(b Backend) error {
 	if b.Level() >= fsm.LevelOf(fsm.TagSaveDraft) {
 		return nil
 	}
-	return chat.E("draft", chat.Invalid, "drafts need level 3, which this cluster does not use yet (an operator turns it on: chatnode upgrade --finalize)", nil)
+	return chat.E("draft", chat.Invalid, "drafts require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil)
 }
 
 // saveDraft proposes a draft to the group of its user, and tells the user's other devices.

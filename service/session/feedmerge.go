@@ -64,7 +64,7 @@ func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, 
 		}
 		f, err := q.Decode(p.Answer)
 		if err != nil {
-			return chat.E("feed", chat.Internal, "the answer of a group cannot be read", err)
+			return chat.E("feed", chat.Internal, "cannot decode the response from a Raft group", err)
 		}
 		if f.Index >= known[p.Group] { // or it is from a leader that has been replaced and does not know it yet
 			a[p.Group] = f

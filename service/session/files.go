@@ -21,7 +21,7 @@ type Files interface {
 // filesWait is how long a message waits for the replicas of its files.
 const filesWait = 10 * time.Second
 
-var errNoFiles = chat.E("send", chat.Invalid, "this node keeps no files", nil)
+var errNoFiles = chat.E("send", chat.Invalid, "file uploads are not enabled on this node", nil)
 
 func hasUploads(list []chat.Attachment) bool {
 	return slices.ContainsFunc(list, func(a chat.Attachment) bool { return a.File != "" })

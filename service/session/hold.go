@@ -51,11 +51,11 @@ func (s *Session) hold(p *pending, prepare func(context.Context) error) {
 func (s *Session) mayHold(line *pipeline) error {
 	switch all := &s.writes.holds; {
 	case s.state >= ending: // Close may be waiting for the goroutines already
-		return chat.E("send", chat.Canceled, "the connection ends", nil)
+		return chat.E("send", chat.Canceled, "the connection is closing", nil)
 	case len(line.held) == 0 && all.pipelines >= s.cfg.RequestsMax:
-		return busy(s.cfg.RequestsMax, "conversations with forwards or files")
+		return busy(s.cfg.RequestsMax, "conversations with forwarded messages or attachments")
 	case all.bytes+all.frameBytes > heldBytesMax:
-		return busy(heldBytesMax>>20, "MiB of messages behind forwards and files")
+		return busy(heldBytesMax>>20, "MiB of messages queued behind forwarded messages and attachments")
 	}
 	return nil
 }

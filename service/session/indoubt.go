@@ -95,7 +95,8 @@ func (u *inDoubt) proposeAfter(b Backend, a *conv.Append, capitals chat.Capitals
 }
 
 func errPredecessorInDoubt() error {
-	e := chat.E("send", chat.Unavailable, "an earlier message of this device is not decided yet, so this one was not appended: send both again", nil)
+	e := chat.E("send", chat.Unavailable,
+		"this message was not appended because the outcome of an earlier message from this device is unknown; send both again", nil)
 	e.NoEffect = true
 	return e
 }

@@ -26,13 +26,13 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	}
 	op := req.Type().String()
 	if isOfLevel3(req) {
-		return chat.E(op, chat.Invalid, "this needs "+level3, nil)
+		return chat.E(op, chat.Invalid, "this request requires "+level3, nil)
 	}
 	if level >= fsm.Level2 {
 		return nil
 	}
 	if isOfLevel2(req) {
-		return chat.E(op, chat.Invalid, "this needs "+level2, nil)
+		return chat.E(op, chat.Invalid, "this request requires "+level2, nil)
 	}
 	if conv := string(req.Head().Conv); conv != "" && !level.ValidConvID(conv) {
 		return chat.E(op, chat.Invalid, "conversation "+needsLevel2(conv), nil)
@@ -50,7 +50,7 @@ func CheckPeer(b Backend, user, to chat.UserID) error {
 	if to != user || b.Level() >= fsm.Level3 {
 		return nil
 	}
-	return chat.E("send", chat.Invalid, "to is yourself: saved messages need "+level3, nil)
+	return chat.E("send", chat.Invalid, "messages to yourself (saved messages) require "+level3, nil)
 }
 
 func isOfLevel3(req wire.Request) bool {
@@ -96,12 +96,12 @@ func rolesGiven(req wire.Request) []chat.Change {
 }
 
 const (
-	notYet = ", which this cluster does not use yet (an operator turns it on: chatnode upgrade --finalize)"
-	level2 = "level 2" + notYet
-	level3 = "level 3" + notYet
+	notYet = "; an operator can enable it with chatnode upgrade --finalize"
+	level2 = "feature level 2" + notYet
+	level3 = "feature level 3" + notYet
 )
 
-func needsLevel2(id string) string { return fmt.Sprintf("%.160q: such ids need %s", id, level2) }
+func needsLevel2(id string) string { return fmt.Sprintf("ID %.160q requires %s", id, level2) }
 
 // withCapitals makes an encoded command keep the capitals of its client id, if it has any and the level can store them.
 func withCapitals(b Backend, id chat.ConvID, capitals chat.Capitals, cmd []byte) []byte {

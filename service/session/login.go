@@ -66,7 +66,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 		return false
 	}
 	if replaced := s.deps.Registry.register(deviceKey{who.User, device}, s); replaced != nil {
-		replaced.End(chat.Replaced, "a newer connection of this device took over", 0, now)
+		replaced.End(chat.Replaced, "this connection was replaced by a newer connection from the same device", 0, now)
 	}
 	return true
 }
@@ -75,12 +75,12 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 // not break when that ends.
 func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 	if req.Token == "" {
-		s.refuse(req.Ref, chat.E("hello", chat.Invalid, "a further hello brings a fresh token", nil))
+		s.refuse(req.Ref, chat.E("hello", chat.Invalid, "a repeated hello frame must contain a new token", nil))
 		return
 	}
 	who, err := s.deps.Verify(req.Token)
 	if err == nil && (who.User != s.who.User || who.Epoch != s.who.Epoch || who.Key != s.who.Key || who.Scopes != s.who.Scopes) {
-		err = chat.E("hello", chat.Forbidden, "the fresh token is for somebody else: open another connection", nil)
+		err = chat.E("hello", chat.Forbidden, "the new token is for a different user, session or set of scopes; open a new connection to use it", nil)
 	}
 	if err != nil {
 		s.refuse(req.Ref, err)

@@ -87,7 +87,7 @@ func (w *Marks) write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	done = afterAll(len(parts), done)
 	for g, part := range parts {
 		if !w.add(g, user, part, done) {
-			done(busy(markItemsMax, "marks for one group"))
+			done(busy(markItemsMax, "read position updates per Raft group"))
 		}
 	}
 }

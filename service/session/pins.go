@@ -63,7 +63,7 @@ func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) err
 				return err
 			}
 			if !l.has(pin) {
-				return chat.E(req.Type().String(), chat.Invalid, "the statement names a state that the keys of "+string(pin.User)+" never had", nil)
+				return chat.E(req.Type().String(), chat.Invalid, "the statement references a state that is not in the key log of the user "+string(pin.User), nil)
 			}
 		}
 	}
@@ -78,7 +78,8 @@ func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.Use
 	log := sealed.NewUserLog(user)
 	for {
 		if page.Code == chat.Unavailable || ctx.Err() != nil {
-			return logStates{}, &chat.Error{Op: "key", Code: chat.Unavailable, Msg: "the keys of " + string(user) + " cannot be read now", NoEffect: true}
+			return logStates{}, &chat.Error{Op: "key", Code: chat.Unavailable,
+				Msg: "the key log of the user " + string(user) + " is unavailable; try again", NoEffect: true}
 		}
 		for i := range page.Entries {
 			_ = log.Add(&page.Entries[i], nil) // what does not count has no state

@@ -24,7 +24,7 @@ const latePreviewWait = 10 * time.Second // for a quorum
 func (r *Registry) Preview(ctx context.Context, user chat.UserID, link string) (*wire.Reply, error) {
 	const op = "preview"
 	if r.Previews == nil {
-		return nil, chat.E(op, chat.Forbidden, "this node makes no previews: an operator turns them on by the setting previews.enabled", nil)
+		return nil, chat.E(op, chat.Forbidden, "link previews are disabled on this server; an operator can enable them with previews.enabled", nil)
 	}
 	got := make(chan chat.LinkPreview, 1)
 	if err := r.Previews.Fetch(user, link, func(p chat.LinkPreview) { got <- p }); err != nil {
@@ -34,7 +34,7 @@ func (r *Registry) Preview(ctx context.Context, user chat.UserID, link string) (
 	case p := <-got:
 		return &wire.Reply{Type: wire.Previewed, Preview: p}, nil
 	case <-ctx.Done():
-		return nil, chat.E(op, chat.Timeout, "no answer in time", ctx.Err())
+		return nil, chat.E(op, chat.Timeout, "the request timed out; try again", ctx.Err())
 	}
 }
 

@@ -44,7 +44,7 @@ func forbidden(req wire.Request, why string) error {
 func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now time.Time) error {
 	id := req.Head().Conv
 	if send, ok := req.(*wire.SendRequest); ok && chat.IsPrivate(send.Forward.Conv) {
-		return forbidden(req, "the service cannot read a private message: send its text instead of forwarding it")
+		return forbidden(req, "the server cannot forward an end-to-end encrypted message; send its text as a new message")
 	}
 	switch key, isKey := req.(*wire.KeyRequest); {
 	case isKey && len(key.Changes) > 0 && !who.Allows(auth.Manage):
@@ -59,12 +59,12 @@ func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now ti
 	case isKey:
 		return checkLogin(b, who, key, now)
 	case p.Only && b.Level() >= fsm.Level3 && opensTalk(req, who.User):
-		return forbidden(req, "this service has private conversations only, and channels")
+		return forbidden(req, "this server allows only private (end-to-end encrypted) conversations and channels")
 	}
 	return nil
 }
 
-const notAllowed = "this service has no private conversations: an operator turns them on by the setting private.allow"
+const notAllowed = "private (end-to-end encrypted) conversations are disabled on this server; an operator can enable them with private.allow"
 
 func checkSealed(req wire.Request) error {
 	sealed := true
@@ -80,12 +80,12 @@ func checkSealed(req wire.Request) error {
 		_, text := chat.CutReaction(req.Text)
 		sealed = req.Text == "" || text != ""
 	case *wire.DraftRequest:
-		return forbidden(req, "the drafts of a private conversation stay on the device")
+		return forbidden(req, "drafts of end-to-end encrypted conversations cannot be stored on the server")
 	case *wire.MembersRequest:
 		sealed = !slices.ContainsFunc(req.Changes, func(c chat.Change) bool { return c.Role != chat.NoRole })
 	}
 	if !sealed {
-		return forbidden(req, "this conversation is private: use a current SDK, page or terminal, on a device that was let in")
+		return forbidden(req, "this conversation is end-to-end encrypted; use an up-to-date client on an approved device")
 	}
 	return nil
 }
@@ -98,7 +98,7 @@ func (p *Privacy) checkPrivate(req wire.Request, caller chat.UserID) error {
 		return forbidden(req, notAllowed)
 	case p.Member == "" || p.Member == caller:
 	case creates && at < 0, at >= 0 && given[at].Role == chat.NoRole:
-		return forbidden(req, "on this service "+string(p.Member)+" is a member of every private conversation, which therefore is a group")
+		return forbidden(req, "on this server, every private conversation must be a group that includes the user "+string(p.Member))
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.T
 	if err != nil || fresh {
 		return err
 	}
-	return chat.E("key", chat.StaleLogin, "sign in again to do this", nil)
+	return chat.E("key", chat.StaleLogin, "this action requires a recent sign-in; sign in again", nil)
 }
 
 // features are those of a welcome at level 3.

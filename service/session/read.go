@@ -15,7 +15,7 @@ import (
 func (s *Session) read(req wire.Request, level wire.Level) {
 	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) {
 		if err := ctx.Err(); err != nil { // its time has passed before its turn came
-			return nil, chat.E(req.Type().String(), chat.Timeout, "no answer in time", err)
+			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
 		return Fetch(ctx, s.deps.Backend, s.who.User, req)
 	})
@@ -25,7 +25,7 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 type fetcher func(context.Context) (*wire.Reply, error)
 
 func (s *Session) tooManyRequests() error {
-	return busy(s.cfg.RequestsMax, "requests of one connection")
+	return busy(s.cfg.RequestsMax, "requests per connection")
 }
 
 // enqueueRequest queues a read that the client requested, or refuses it. Stale reads wait for nobody, and

@@ -106,9 +106,9 @@ func (r *Registry) SignOut(id user.SessionID, now time.Time) {
 		}
 	}
 	r.mu.Unlock()
-	msg := "this session has ended: sign in again"
+	msg := "this session is no longer valid; sign in again"
 	if id.Epoch == 0 {
-		msg = "this user was disabled or deleted"
+		msg = "this account has been disabled or deleted"
 	}
 	for _, s := range ended {
 		s.presence.member.Set(wire.StateOffline)

@@ -42,7 +42,7 @@ func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (se
 func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.Found, error) {
 	var out wire.Found
 	if chat.IsPrivate(q.Conv) && !q.Mentions {
-		return out, chat.E("search", chat.Forbidden, "the service cannot read a private conversation: the SDKs search it on the device", nil)
+		return out, chat.E("search", chat.Forbidden, "the server cannot search an end-to-end encrypted conversation; search it on the device with an SDK", nil)
 	}
 	next, err := search.ParsePlace(place)
 	if err != nil {
@@ -96,7 +96,7 @@ func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q searc
 		}
 		f, err := q.Decode(r.Answer)
 		if err != nil {
-			return nil, next, false, chat.E("search", chat.Internal, "the answer of a group cannot be read", err)
+			return nil, next, false, chat.E("search", chat.Internal, "cannot decode the response from a Raft group", err)
 		}
 		hits = append(hits, f.Hits...)
 		if f.Next != (search.Place{}) && (next == (search.Place{}) || f.Next.Compare(next) < 0) {

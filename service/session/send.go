@@ -142,10 +142,10 @@ func (s *Session) startSend(p *pending, conv chat.ConvID, id, after chat.ClientI
 	defer s.mu.Unlock()
 	line := s.pipeline(conv)
 	if line.unacked >= s.cfg.UnackedMax {
-		return after, false, busy(s.cfg.UnackedMax, "sends to one conversation")
+		return after, false, busy(s.cfg.UnackedMax, "messages per conversation")
 	}
 	if s.writes.inflight >= s.cfg.SendsMax {
-		return after, false, busy(s.cfg.SendsMax, "writes of one connection")
+		return after, false, busy(s.cfg.SendsMax, "writes per connection")
 	}
 	after = line.chain(id, after)
 	line.unacked++
@@ -224,7 +224,7 @@ func (s *Session) dropIdle(line *pipeline) {
 
 // busy refuses one more of something than may wait at once.
 func busy(limit int, what string) error {
-	return RetryAfter(chat.Busy, fmt.Sprintf("at most %d %s may wait for an answer", limit, what), 20*time.Millisecond)
+	return RetryAfter(chat.Busy, fmt.Sprintf("too many pending requests: the limit is %d %s; try again shortly", limit, what), 20*time.Millisecond)
 }
 
 func (p *pending) free() {

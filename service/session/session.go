@@ -168,11 +168,11 @@ func (s *Session) Tick(now time.Time) {
 	}
 	switch {
 	case s.state == fresh && now.Sub(s.in.began) > s.cfg.HelloWait:
-		code, msg = chat.Timeout, "no hello came within "+s.cfg.HelloWait.String()
+		code, msg = chat.Timeout, "the client did not send a hello frame within "+s.cfg.HelloWait.String()
 	case s.state == live && !s.who.Holds(now):
-		code, msg = chat.Unauthenticated, "the token has ended"
+		code, msg = chat.Unauthenticated, "the token has expired; reconnect with a new token"
 	case s.state == live && now.Sub(s.out.seenAt) > s.cfg.StallMax:
-		code, msg = chat.SlowReader, "nothing was read for "+s.cfg.StallMax.String()
+		code, msg = chat.SlowReader, "the client has not read from the connection for "+s.cfg.StallMax.String()
 	}
 	s.mu.Unlock()
 	if code != chat.OK {
@@ -228,7 +228,8 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 		}
 		switch {
 		case err == nil && !allowed:
-			s.failSend(req, RetryAfter(chat.RateLimited, fmt.Sprintf("a connection sends at most %d requests a second", s.cfg.ObjectsPerSecMax), time.Second))
+			s.failSend(req,
+				RetryAfter(chat.RateLimited, fmt.Sprintf("rate limit exceeded: a connection may send at most %d requests per second", s.cfg.ObjectsPerSecMax), time.Second))
 		case err == nil:
 			s.handle(req, st, now)
 		case d.Broken():
@@ -261,11 +262,11 @@ func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, afte
 // Authorize refuses a request that the caller's key has no scope for, or that is one write too many.
 func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
 	if !who.Allows(scope) {
-		return chat.E("receive", chat.Forbidden, "this key lacks the scope "+scope.Names()[0], nil)
+		return chat.E("receive", chat.Forbidden, "this API key does not have the required scope "+scope.Names()[0], nil)
 	}
 	if scope != auth.Read {
 		if wait := writes.Take(string(who.User)); wait > 0 {
-			return RetryAfter(chat.RateLimited, "this user writes faster than the setting limits.writes allows: "+writes.String(), wait)
+			return RetryAfter(chat.RateLimited, "too many writes by this user; the rate limit (limits.writes) is "+writes.String(), wait)
 		}
 	}
 	return nil
@@ -274,7 +275,7 @@ func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) e
 // handle serves one request.
 func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	if st == fresh && req.Type() != wire.Hello {
-		s.End(chat.Unauthenticated, "the first frame is hello", 0, now)
+		s.End(chat.Unauthenticated, "the first frame must be a hello frame", 0, now)
 		return
 	}
 	if scope := ScopeOf(req.Type()); scope != 0 {
@@ -356,7 +357,7 @@ func (s *Session) RefuseFrame(err error, now time.Time) {
 	out := s.in.badFrames >= s.cfg.BadFramesMax
 	s.unlockAndWake()
 	if out {
-		s.End(chat.Invalid, fmt.Sprintf("%d frames were not JSON", s.cfg.BadFramesMax), 0, now)
+		s.End(chat.Invalid, fmt.Sprintf("closing the connection after %d frames that were not valid JSON", s.cfg.BadFramesMax), 0, now)
 	}
 }
 

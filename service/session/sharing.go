@@ -93,7 +93,7 @@ func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvI
 			seen.Open = append(seen.Open, ask[i].Users...)
 			continue
 		case in != "" && a.Members == 0:
-			return Seen{}, chat.E("watch", chat.NotFound, "no such conversation for this user", nil)
+			return Seen{}, chat.E("watch", chat.NotFound, "the conversation does not exist, or you are not a member of it", nil)
 		case a.Members == 0: // so no block either: that would have made the conversation
 			strangers = append(strangers, ask[i].Users...)
 		}
@@ -156,7 +156,7 @@ func (s *Sharing) ask(ctx context.Context, m *shard.Map, questions []reads.Share
 		select {
 		case <-p.in.done:
 		case <-ctx.Done():
-			return nil, chat.E("watch", chat.Timeout, "no answer in time", ctx.Err())
+			return nil, chat.E("watch", chat.Timeout, "the request timed out; try again", ctx.Err())
 		}
 		if p.in.err != nil {
 			return nil, p.in.err
@@ -214,7 +214,7 @@ func (s *Sharing) request(a *sharingAnswer) {
 		}
 		of, err := a.queries[r.Group].Decode(r.Answer)
 		if err != nil {
-			a.err = chat.E("watch", chat.Internal, "the answer of a group cannot be read", err)
+			a.err = chat.E("watch", chat.Internal, "cannot decode the response from a Raft group", err)
 			return
 		}
 		a.of[r.Group] = of

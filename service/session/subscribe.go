@@ -62,7 +62,8 @@ func (s *Session) subscribe(req *wire.SubscribeRequest) {
 	s.mu.Lock()
 	old := s.subs.all[req.Conv]
 	if old == nil && len(s.subs.all) >= s.cfg.SubscriptionsMax {
-		s.refuseLocked(ref, chat.E("subscribe", chat.TooLarge, fmt.Sprintf("a connection has at most %d subscriptions", s.cfg.SubscriptionsMax), nil))
+		s.refuseLocked(ref, chat.E("subscribe", chat.TooLarge,
+			fmt.Sprintf("this connection has reached its limit of %d subscriptions; unsubscribe from a conversation first", s.cfg.SubscriptionsMax), nil))
 		s.unlockAndWake()
 		return
 	}
@@ -166,9 +167,9 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 	switch {
 	case err != nil:
 	case !member:
-		err = chat.E("subscribe", chat.NotFound, "no such conversation, or not a member of it", nil)
+		err = chat.E("subscribe", chat.NotFound, "the conversation does not exist, or you are not a member of it", nil)
 	case from > page.Head+1:
-		err = chat.E("subscribe", chat.Behind, "from is beyond the newest entry", nil)
+		err = chat.E("subscribe", chat.Behind, "from is greater than the next sequence number of the conversation", nil)
 	}
 	if err != nil {
 		s.closeSubscription(b)
@@ -216,7 +217,7 @@ func (s *Session) isClosed(b *subscription) bool {
 // only.
 func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, error), left time.Duration) (page reads.Page, timedOut bool, err error) {
 	if left <= 0 {
-		return page, false, chat.E("subscribe", chat.Timeout, "no answer in time", nil)
+		return page, false, chat.E("subscribe", chat.Timeout, "the request timed out; try again", nil)
 	}
 	try := min(s.cfg.TryWait<<min(b.tries, 16), left)
 	ctx, cancel := context.WithTimeout(s.reads.ctx, try)

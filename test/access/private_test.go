@@ -40,7 +40,7 @@ const groupWithBob = `"kind":"group","members":[{"user":"bob","role":"writer"}],
 func TestPrivateConversations(t *testing.T) {
 	t.Parallel()
 	c := start(t, allowing("yes", ""))
-	const conv, unsealed = "d~~plans", "is private"
+	const conv, unsealed = "d~~plans", "is end-to-end encrypted"
 	c.must(t, "ann", conv, creating(groupWithBob+statement("ann bob")))
 	c.must(t, "ann", conv, sending(sealedUnder(2)+`,"mentions":["bob"]`))
 
@@ -50,8 +50,8 @@ func TestPrivateConversations(t *testing.T) {
 	c.refused(t, "bob", conv, sending(`"text":"hello"`), unsealed)
 	c.refused(t, "bob", conv, sending(sealedUnder(2)+`,"preview":"https://example.org/plan"`), unsealed)
 	c.refused(t, "ann", conv, changing(`{"user":"cas","role":"writer"}`), unsealed)
-	c.refused(t, "bob", conv, &verb{"PUT", "/v1/drafts/{conv}", "draft", `{"text":"hello"}`, ""}, "stay on the device")
-	c.refused(t, "bob", "d~bob~bob", sending(`"to":"bob","forward":{"conv":"d~~plans","seq":3}`), "cannot read")
+	c.refused(t, "bob", conv, &verb{"PUT", "/v1/drafts/{conv}", "draft", `{"text":"hello"}`, ""}, "cannot be stored on the server")
+	c.refused(t, "bob", "d~bob~bob", sending(`"to":"bob","forward":{"conv":"d~~plans","seq":3}`), "cannot forward")
 
 	keys := &verb{"POST", "/v1/keys", "", `{"of":[{"conv":"d~~plans"},{"conv":"d~nobody"}]}`, ""}
 	c.has(t, "bob", "", keys, `"boxes":[{"seq":2,"for":"bob","box":"Ym94"}]},{"conv":"d~nobody","code":"not_found"`, true)
@@ -70,7 +70,7 @@ func TestPrivateConversations(t *testing.T) {
 	c.asOperator(t, "POST", "/v1/admin/users/delete", `{"user":"ann"}`, "")
 	c.has(t, "bob", conv, new(verbs["info"]), `"role":"owner","member_count":2`, true)
 	c.refused(t, "bob", conv, sending(sealedUnder(5)), "stale_key")
-	c.refused(t, "bob", conv, keying(7, statement("ann bob cas")+`,"changes":[{"user":"ann","role":"writer"}]`), "was deleted")
+	c.refused(t, "bob", conv, keying(7, statement("ann bob cas")+`,"changes":[{"user":"ann","role":"writer"}]`), "has been deleted")
 }
 
 func TestBlockHoldsInBothDirectConversations(t *testing.T) {
@@ -83,8 +83,8 @@ func TestBlockHoldsInBothDirectConversations(t *testing.T) {
 	c.must(t, "ann", private, privateDirect("ann", "bob"))
 	for _, in := range []string{open, private} {
 		c.must(t, "bob", in, new(verbs["block"]))
-		c.refused(t, "ann", private, sending(sealedUnder(2)), "does not take messages")
-		c.refused(t, "ann", open, sending(`"text":"hello"`), "does not take messages")
+		c.refused(t, "ann", private, sending(sealedUnder(2)), "does not accept messages")
+		c.refused(t, "ann", open, sending(`"text":"hello"`), "does not accept messages")
 		c.must(t, "bob", in, new(verbs["unblock"]))
 		c.must(t, "ann", private, sending(sealedUnder(2)))
 	}
@@ -97,7 +97,7 @@ func TestOperatorDecidesAboutPrivacy(t *testing.T) {
 	c.refused(t, "ann", "d~ann", keying(0, statement("phone")), "private.allow")
 
 	c = start(t, allowing("always", "bob"))
-	const only, member = "private conversations only", "bob is a member of every"
+	const only, member = "allows only private", "must be a group that includes the user bob"
 	c.refused(t, "ann", "room", creating(`"kind":"group"`), only)
 	c.refused(t, "ann", "d~ann~cas", sending(`"to":"cas","text":"hello"`), only)
 	c.must(t, "ann", "d~ann~ann", sending(`"to":"ann","text":"milk"`))

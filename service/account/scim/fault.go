@@ -46,7 +46,7 @@ func faultOf(err error) *fault {
 	case chat.Exists:
 		return &fault{http.StatusConflict, uniqueness, msg}
 	case chat.NotFound:
-		return &fault{status: http.StatusNotFound, detail: "there is no user with this id"}
+		return &fault{status: http.StatusNotFound, detail: "no user has this ID"}
 	case chat.Invalid, chat.TooLarge:
 		return &fault{http.StatusBadRequest, invalidValue, msg}
 	case chat.Busy, chat.Conflict:

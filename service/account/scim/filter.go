@@ -31,7 +31,7 @@ var escape = regexp.MustCompile(`\\(?:u[0-9a-fA-F]{4}|.)`)
 // parseFilter reads the filter of a query for users.
 func parseFilter(root *attribute, text string) (condition, error) {
 	if len(text) > filterBytesMax {
-		return condition{}, invalid(invalidFilter, "the filter has more than %d bytes", filterBytesMax)
+		return condition{}, invalid(invalidFilter, "the filter is longer than %d bytes", filterBytesMax)
 	}
 	text = escape.ReplaceAllStringFunc(text, func(e string) string { return e[:2] + strings.ToUpper(e[2:]) })
 	e, err := filter.ParseFilter([]byte(text))
@@ -39,7 +39,7 @@ func parseFilter(root *attribute, text string) (condition, error) {
 		e, err = filter.ParseFilter([]byte(entraFilter.ReplaceAllString(text, " and $1]")))
 	}
 	if err != nil {
-		return condition{}, invalid(invalidFilter, `the filter %.200q is not understood: want one such as userName eq "ann@example.org"`, text)
+		return condition{}, invalid(invalidFilter, `cannot parse the filter %.200q; expected a filter such as userName eq "ann@example.org"`, text)
 	}
 	return compile(root, e)
 }
@@ -57,14 +57,14 @@ func compile(of *attribute, e filter.Expression) (condition, error) {
 	case *filter.ValuePath:
 		way := of.resolve(e.AttributePath)
 		if way == nil {
-			return condition{}, invalid(invalidFilter, "there is no attribute %.100s", e.AttributePath)
+			return condition{}, invalid(invalidFilter, "unknown attribute %.100s", e.AttributePath)
 		}
 		inner, err := compile(way[len(way)-1], e.ValueFilter)
 		return condition{term: inner.term, holds: func(o object) bool {
 			return slices.ContainsFunc(valuesAt(o, way), func(v any) bool { one, ok := v.(object); return ok && inner.holds(one) })
 		}}, err
 	}
-	return condition{}, invalid(invalidFilter, "the filter is not understood")
+	return condition{}, invalid(invalidFilter, "the filter uses an unsupported expression")
 }
 
 func compileLogic(of *attribute, e *filter.LogicalExpression) (condition, error) {
@@ -84,7 +84,7 @@ func compileLogic(of *attribute, e *filter.LogicalExpression) (condition, error)
 func compileComparison(of *attribute, e *filter.AttributeExpression) (c condition, err error) {
 	way := of.resolve(e.AttributePath)
 	if way == nil {
-		return c, invalid(invalidFilter, "there is no attribute %.100s", e.AttributePath)
+		return c, invalid(invalidFilter, "unknown attribute %.100s", e.AttributePath)
 	}
 	if e.Operator == filter.PR || e.CompareValue == nil {
 		present := e.Operator != filter.EQ // eq null
@@ -96,7 +96,7 @@ func compileComparison(of *attribute, e *filter.AttributeExpression) (c conditio
 	a, want := way[len(way)-1], e.CompareValue
 	if text, ok := want.(string); ok { // the parser leaves escapes as they are
 		if err := json.Unmarshal([]byte(`"`+text+`"`), &want); err != nil {
-			return c, invalid(invalidFilter, "%.100s is no text of JSON", text)
+			return c, invalid(invalidFilter, "%.100s is not a valid JSON string", text)
 		}
 	}
 	op := e.Operator
@@ -133,7 +133,7 @@ func comparison(a *attribute, op filter.CompareOperator, want any) (func(any) bo
 			return textComparison(a, op, text), nil
 		}
 	}
-	return nil, invalid(invalidFilter, "%s is of the type %s, and cannot be compared by %s with %.100v", a.name, a.kind, op, want)
+	return nil, invalid(invalidFilter, "the attribute %s has the type %s and does not support the comparison %s %.100v", a.name, a.kind, op, want)
 }
 
 func textComparison(a *attribute, op filter.CompareOperator, want string) func(any) bool {

@@ -17,7 +17,7 @@ func (c *call) list() (object, error) {
 	// A filter that were lost here would match everybody, and the provider would take the first for the one it seeks.
 	query, err := url.ParseQuery(strings.ReplaceAll(c.r.URL.RawQuery, ";", "%3B"))
 	if err != nil {
-		return nil, invalid(invalidFilter, "the query of the URL is not encoded well")
+		return nil, invalid(invalidFilter, "the query string has invalid percent-encoding")
 	}
 	asked := object{}
 	for name := range query {
@@ -119,7 +119,7 @@ func number(asked object, name string, usual int) (int, error) {
 	}
 	n, err := strconv.ParseInt(fmt.Sprint(v), 10, 32)
 	if err != nil && !errors.Is(err, strconv.ErrRange) { // then n is the nearest that fits
-		return 0, invalid(invalidValue, "%s must be a whole number", name)
+		return 0, invalid(invalidValue, "%s must be an integer", name)
 	}
 	return int(n), nil
 }

@@ -31,11 +31,11 @@ func patch(root *attribute, resource, request object) error {
 		case op != opAdd && op != opReplace && op != opRemove:
 			err = invalid(invalidSyntax, "op must be add, replace or remove")
 		case !isText && field(o, "path") != nil:
-			err = invalid(invalidPath, "path must be text")
+			err = invalid(invalidPath, "path must be a string")
 		case path != "":
 			err = patchPath(root, resource, op, path, value)
 		case op == opRemove:
-			err = invalid(noTarget, "remove needs a path")
+			err = invalid(noTarget, "a remove operation requires a path")
 		default:
 			err = patchEach(root, resource, op, value)
 		}
@@ -50,7 +50,7 @@ func patch(root *attribute, resource, request object) error {
 func patchEach(root *attribute, resource object, op string, value any) error {
 	values, ok := value.(object)
 	if !ok || len(values) > operationsMax {
-		return invalid(invalidValue, "without a path the value must be an object of at most %d attributes", operationsMax)
+		return invalid(invalidValue, "an operation without a path requires a value that is an object with at most %d attributes", operationsMax)
 	}
 	for _, path := range slices.Sorted(maps.Keys(values)) {
 		if err := patchPath(root, resource, op, path, values[path]); err != nil {
@@ -62,14 +62,14 @@ func patchEach(root *attribute, resource object, op string, value any) error {
 
 func patchPath(root *attribute, resource object, op, text string, value any) error {
 	if len(text) > filterBytesMax {
-		return invalid(invalidPath, "a path has more than %d bytes", filterBytesMax)
+		return invalid(invalidPath, "the path is longer than %d bytes", filterBytesMax)
 	}
 	path, err := filter.ParsePath([]byte(text))
 	switch {
 	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urnUser): // administrators name extensions freely
 		return nil
 	case err != nil:
-		return invalid(invalidPath, "the path %.200q is not understood", text)
+		return invalid(invalidPath, "cannot parse the path %.200q", text)
 	}
 	way := root.resolve(path.AttributePath)
 	if way == nil || way[0].readOnly {
@@ -79,7 +79,7 @@ func patchPath(root *attribute, resource object, op, text string, value any) err
 		return change(resource, way, op, value)
 	}
 	if len(way) > 1 || !way[0].multi {
-		return invalid(invalidPath, "%.100s is no list", path.AttributePath)
+		return invalid(invalidPath, "%.100s is not a multi-valued attribute, so it cannot be filtered", path.AttributePath)
 	}
 	chosen, err := compile(way[0], path.ValueExpression)
 	if err != nil {
@@ -131,7 +131,7 @@ func change(in object, way []*attribute, op string, value any) error {
 		}
 		in[a.name] = had
 		if len(had) > valuesMax {
-			return invalid(invalidValue, "%s has more than %d values", a.name, valuesMax)
+			return invalid(invalidValue, "the attribute %s must have at most %d values", a.name, valuesMax)
 		}
 	}
 	return nil
@@ -162,7 +162,7 @@ func changeSome(in object, way []*attribute, chosen condition, op string, value 
 	targets := slices.DeleteFunc(slices.Clone(list), func(v any) bool { return !is(v) })
 	if len(targets) == 0 && op != opRemove {
 		if chosen.equal == nil {
-			return invalid(noTarget, "the filter chooses no element of %s", a.name)
+			return invalid(noTarget, "the filter matches no value of the attribute %s", a.name)
 		}
 		made := object{}
 		if err := merge(made, a, opAdd, chosen.equal); err != nil {

@@ -30,7 +30,7 @@ func (c *call) create() (object, error) {
 	if err := c.roster.Set(c.r.Context(), &l); err != nil {
 		return nil, err
 	}
-	c.log.Info("an identity provider has added a person", "user", l.User, "active", l.Active)
+	c.log.Info("provisioned a user through SCIM", "user", l.User, "active", l.Active)
 	c.status = http.StatusCreated
 	c.header.Set("Location", c.location("/Users/"+l.ID.String()))
 	return c.shown(&l)
@@ -48,7 +48,7 @@ func (p *person) find() (user.Record, error) {
 		return user.Record{}, err
 	}
 	if len(page.Records) == 0 {
-		return user.Record{}, refuse(http.StatusNotFound, "there is no user with this id")
+		return user.Record{}, refuse(http.StatusNotFound, "no user has this ID")
 	}
 	return page.Records[0], nil
 }
@@ -104,9 +104,9 @@ func (p *person) change(edit func(resource, request object) (object, error)) (ob
 func (p *person) tell(was, is user.Standing) {
 	switch {
 	case was.User != is.User:
-		p.log.Warn("an identity provider has changed what a person's id is made of: the former account is disabled", "user", is.User, "former", was.User)
+		p.log.Warn("a SCIM update changed the attribute that determines a user's ID; the previous account was disabled", "user", is.User, "former", was.User)
 	case was.Active != is.Active:
-		p.log.Info("an identity provider has switched a person", "user", is.User, "active", is.Active)
+		p.log.Info("a SCIM update activated or deactivated a user", "user", is.User, "active", is.Active)
 	}
 }
 
@@ -116,7 +116,7 @@ func (p *person) remove() (object, error) {
 		err = p.roster.Remove(p.r.Context(), l.ID)
 	}
 	if err == nil {
-		p.log.Info("an identity provider has removed a person: the account is disabled", "user", l.User)
+		p.log.Info("deprovisioned a user through SCIM; the account was disabled", "user", l.User)
 		p.status = http.StatusNoContent
 	}
 	return nil, err
@@ -165,9 +165,10 @@ func (c *call) identify(l *user.Record, value string) error {
 	switch {
 	case l.User != "" && (value == "" || value == l.ID.String() || !l.Active):
 	case value == "":
-		return invalid(invalidValue, "%s is missing, and user ids are made of it here: map it to what the sign-in names people by", c.provider.IDFrom)
+		return invalid(invalidValue,
+			"%s is required because it determines the user ID; map it to the value that identifies the user in single sign-on", c.provider.IDFrom)
 	case !chat.ValidUserID(id):
-		return invalid(invalidValue, "%s gives the user id %.200q, which is not %s", c.provider.IDFrom, id, chat.UserIDRule)
+		return invalid(invalidValue, "%s yields the invalid user ID %.200q; a user ID must be %s", c.provider.IDFrom, id, chat.UserIDRule)
 	default:
 		l.User = chat.UserID(id)
 	}
@@ -185,7 +186,7 @@ func nameOf(resource object) string {
 
 func resourceOf(l *user.Record) (resource object, err error) {
 	if err := json.Unmarshal(l.Resource, &resource); err != nil {
-		return nil, chat.E("scim", chat.Corrupt, "a stored resource cannot be read", err)
+		return nil, chat.E("scim", chat.Corrupt, "the stored SCIM resource is corrupt", err)
 	}
 	return resource, nil
 }

@@ -97,7 +97,7 @@ func (a *attribute) clean(v any) (any, error) {
 		list = []any{v}
 	}
 	if len(list) > valuesMax {
-		return nil, invalid(invalidValue, "%s has more than %d values", a.name, valuesMax)
+		return nil, invalid(invalidValue, "the attribute %s must have at most %d values", a.name, valuesMax)
 	}
 	var out []any
 	for _, one := range list {
@@ -134,7 +134,7 @@ func (a *attribute) cleanOne(v any) (any, error) {
 	case json.Number:
 		return v.String(), nil
 	}
-	return nil, invalid(invalidValue, "%s must be text", a.name)
+	return nil, invalid(invalidValue, "%s must be a string", a.name)
 }
 
 func (a *attribute) cleanObject(v any) (any, error) {

@@ -60,7 +60,8 @@ func (p *Provider) UseTokens(file []byte) error {
 	var sums [][sha256.Size]byte
 	for token := range strings.FieldsSeq(textfile.Word(file)) {
 		if len(token) < TokenBytesMin || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-			return fmt.Errorf("a token is at least %d characters of ASCII without spaces (head -c 32 /dev/urandom | base64 > FILE)", TokenBytesMin)
+			return fmt.Errorf("a SCIM token must be at least %d ASCII characters without spaces; generate one with head -c 32 /dev/urandom | base64 > FILE",
+				TokenBytesMin)
 		}
 		sums = append(sums, sha256.Sum256([]byte(token)))
 	}
@@ -121,7 +122,7 @@ func (c *call) fail(err error) object {
 		return f.body()
 	}
 	if held, ok := c.refusals.Now(time.Now()); ok {
-		c.log.Warn("a SCIM request was refused", "method", c.r.Method, "status", f.status, "reason", err.Error(), "not_logged", held)
+		c.log.Warn("SCIM request rejected", "method", c.r.Method, "status", f.status, "reason", err.Error(), "not_logged", held)
 	}
 	return f.body()
 }
@@ -131,13 +132,13 @@ func (c *call) serve() (object, error) {
 		return nil, err
 	}
 	if c.accounts.AllowsProviders() != nil {
-		return nil, refuse(http.StatusServiceUnavailable, "SCIM needs level 3, which this cluster does not use yet (chatnode upgrade --finalize)")
+		return nil, refuse(http.StatusServiceUnavailable, "SCIM requires feature level 3; an operator can enable it with chatnode upgrade --finalize")
 	}
 	select {
 	case c.places <- struct{}{}:
 		defer func() { <-c.places }()
 	default:
-		return nil, refuse(http.StatusTooManyRequests, "this node takes at most %d SCIM requests at once", requestsMax)
+		return nil, refuse(http.StatusTooManyRequests, "this node has reached its limit of %d concurrent SCIM requests; try again shortly", requestsMax)
 	}
 	// A base URL may have been given with a slash at its end.
 	kind, id, _ := strings.Cut(strings.Trim(strings.TrimPrefix(c.r.URL.Path, Path), "/"), "/")
@@ -155,7 +156,7 @@ func (c *call) serve() (object, error) {
 	case kind == "groups" && id == "" && c.r.Method == http.MethodGet: // providers ask when they test the connection
 		return listOf(nil, 0, 1), nil
 	case kind == "groups", kind == "bulk", kind == "me":
-		return nil, refuse(http.StatusNotImplemented, "this service takes users only, one by one: turn the provisioning of groups off")
+		return nil, refuse(http.StatusNotImplemented, "the Groups, Bulk and Me endpoints are not supported; turn off group provisioning and bulk requests")
 	default:
 		methods = map[string]func() (object, error){http.MethodGet: func() (object, error) { return c.describe(kind, id) }}
 	}
@@ -165,13 +166,13 @@ func (c *call) serve() (object, error) {
 	for method := range methods {
 		c.header.Add("Allow", method)
 	}
-	return nil, refuse(http.StatusMethodNotAllowed, "this path does not take %s", c.r.Method)
+	return nil, refuse(http.StatusMethodNotAllowed, "the method %s is not allowed for this path", c.r.Method)
 }
 
 // authenticate finds the provider. It compares hashes, so its time tells nothing about a token.
 func (c *call) authenticate() error {
 	if len(c.providers) == 0 {
-		return refuse(http.StatusNotFound, "SCIM is not set up here: an operator gives an issuer a scim_token_file")
+		return refuse(http.StatusNotFound, "SCIM is not configured; an operator must set scim_token_file for an issuer in auth.issuers")
 	}
 	sum := sha256.Sum256([]byte(auth.Bearer(c.r.Header.Get("Authorization"))))
 	for _, p := range c.providers {
@@ -179,12 +180,12 @@ func (c *call) authenticate() error {
 			continue
 		}
 		if c.provider != nil {
-			return refuse(http.StatusUnauthorized, "two issuers have this token: give each its own")
+			return refuse(http.StatusUnauthorized, "two issuers use the same SCIM token; configure a different token for each")
 		}
 		c.provider, c.roster = p, c.accounts.Roster(p.Prefix)
 	}
 	if c.provider == nil {
-		return refuse(http.StatusUnauthorized, "want Authorization: Bearer and a token from the issuer's scim_token_file")
+		return refuse(http.StatusUnauthorized, "missing or invalid bearer token; use a token from the issuer's scim_token_file")
 	}
 	return nil
 }
@@ -193,13 +194,13 @@ func (c *call) authenticate() error {
 func (c *call) body() (o object, err error) {
 	b, err := io.ReadAll(c.r.Body)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return nil, refuse(http.StatusRequestEntityTooLarge, "a request has at most %d bytes", bodyBytesMax)
+		return nil, refuse(http.StatusRequestEntityTooLarge, "the request body exceeds the limit of %d bytes", bodyBytesMax)
 	}
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	if err != nil || !json.Valid(b) || d.Decode(&o) != nil || o == nil {
-		return nil, invalid(invalidSyntax, "the body is no object of JSON")
+		return nil, invalid(invalidSyntax, "the request body must be a JSON object")
 	}
 	return o, nil
 }

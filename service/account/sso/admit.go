@@ -24,7 +24,7 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 	}
 	claims, incomplete := p.client.WithUserInfo(ctx, id, tokens.Access)
 	if incomplete != nil {
-		s.lacks(p, "only the ID token is used: "+incomplete.Error())
+		s.lacks(p, "the UserInfo request failed, so only the claims of the ID token are used: "+incomplete.Error())
 	}
 	u, err := p.userOf(claims)
 	if err != nil {
@@ -34,27 +34,29 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 		return "", because{Denied, fmt.Errorf("%s: %w", u, err)}
 	}
 	if known, err := s.deps.Accounts.Known(ctx, u); err == nil && known.Flags&(user.Disabled|user.Deleted) != 0 {
-		return "", because{Disabled, fmt.Errorf("%s is disabled or deleted here", u)}
+		return "", because{Disabled, fmt.Errorf("the account %s has been disabled or deleted", u)}
 	}
-	who := account.ExternalProfile{Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access)}
+	who := account.ExternalProfile{
+		Name: cmp.Or(claims.Name(), name), Address: claims.Address(), Picture: s.picture(ctx, p, u, claims.Text("picture"), tokens.Access),
+	}
 	if admin := claims.HasAny(p.GroupsClaim, p.AdminGroups...); admin || incomplete == nil {
 		who.Admin = &admin
 	}
 	if len(p.AdminGroups) > 0 && claims.Withheld(p.GroupsClaim) {
-		s.lacks(p, fmt.Sprintf("%s is in too many groups for a token, and so is no administrator: use roles (groups_claim: roles)", u))
+		s.lacks(p, fmt.Sprintf("%s has too many groups to fit in a token and was not made an administrator; use roles instead (groups_claim: roles)", u))
 	}
 	if err := s.deps.Accounts.Provision(ctx, u, who); err != nil {
 		return "", fmt.Errorf("%s: %w", u, err)
 	}
 	link := user.Link{Subject: p.linkName("sub", id), SID: p.linkName("sid", id), IssuedS: id.IssuedS()}
 	if link.Token = s.sealToken(u, tokens.Refresh); link.Token == nil {
-		s.lacks(p, "there is no refresh token, so sessions cannot be checked and end after a day: allow this client refresh tokens and the scope offline_access")
+		s.lacks(p, "no refresh token was issued, so sessions cannot be revalidated and expire after a day; allow refresh tokens and the offline_access scope")
 	}
 	if ticket, err = s.deps.Accounts.LinkedTicket(ctx, u, link, ticketFor, p.CheckEvery); err != nil {
 		return "", fmt.Errorf("%s: %w", u, err)
 	}
 	s.deps.Count(p.ID, "signed_in")
-	s.deps.Log.InfoContext(ctx, "a user has signed in with a company's account", "user", u, "issuer", p.Issuer)
+	s.deps.Log.InfoContext(ctx, "user signed in with SSO", "user", u, "issuer", p.Issuer)
 	return ticket, nil
 }
 
@@ -63,11 +65,11 @@ func (p *provider) userOf(c oidc.Claims) (chat.UserID, error) {
 	name := c.Text(p.UserClaim)
 	switch {
 	case name == "":
-		return "", fmt.Errorf("the provider does not give the claim %s, which user_claim names", p.UserClaim)
+		return "", fmt.Errorf("the identity provider did not return the claim %s, which is configured as user_claim", p.UserClaim)
 	case p.UserClaim == "email" && !c.HasAny("email_verified", "true"):
-		return "", because{Denied, fmt.Errorf("user_claim is email, and the provider has not verified %.160q (email_verified)", name)}
+		return "", because{Denied, fmt.Errorf("user_claim is email, but the identity provider has not verified %.160q (email_verified)", name)}
 	case !chat.ValidUserID(p.Prefix + name):
-		return "", fmt.Errorf("%.160q cannot be a user id (%s): choose another user_claim", p.Prefix+name, chat.UserIDRule)
+		return "", fmt.Errorf("%.160q is not a valid user ID (%s); configure a different user_claim", p.Prefix+name, chat.UserIDRule)
 	}
 	return chat.UserID(p.Prefix + name), nil
 }
@@ -89,7 +91,7 @@ func (s *Service) openToken(u chat.UserID, sealed []byte) (string, bool) {
 // lacks tells of something that keeps nobody from signing in.
 func (s *Service) lacks(p *provider, what string) {
 	if held, ok := p.lacking.Now(s.deps.Now()); ok {
-		s.deps.Log.Warn("an identity provider gives less than is needed", "issuer", p.Issuer, "reason", what, "not_logged", held)
+		s.deps.Log.Warn("an identity provider returned incomplete data", "issuer", p.Issuer, "reason", what, "not_logged", held)
 	}
 }
 

@@ -41,9 +41,10 @@ func ParseDestination(q url.Values) (Destination, error) {
 	d := Destination{Next: q.Get("next"), Port: uint16(port), Challenge: q.Get("challenge")}
 	switch {
 	case d.Next != "" && (!nextForm.MatchString(d.Next) || len(d.Next) > 512):
-		return Destination{}, chat.E(op, chat.Invalid, "next must be the path of a page here, as /c/tea", nil)
+		return Destination{}, chat.E(op, chat.Invalid, "next must be a path on this server, such as /c/tea", nil)
 	case (q.Has("port") || d.Challenge != "") && (err != nil || port == 0 || !challengeForm.MatchString(d.Challenge)):
-		return Destination{}, chat.E(op, chat.Invalid, "a program gives its port on 127.0.0.1, and the S256 challenge of its verifier", nil)
+		return Destination{},
+			chat.E(op, chat.Invalid, "a native application must send both port (its listener on 127.0.0.1) and challenge (the S256 PKCE challenge)", nil)
 	}
 	return d, nil
 }
@@ -108,7 +109,7 @@ func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 	q, origin := r.URL.Query(), p.origin(r)
 	to, err := ParseDestination(q)
 	if err != nil {
-		s.refuse(r.Context(), p, fmt.Errorf("the link that began it wants the browser redirected to a place that is not allowed: %w", err))
+		s.refuse(r.Context(), p, fmt.Errorf("the sign-in link has an invalid redirect target: %w", err))
 		return Step{}, err
 	}
 	// The cookie must be on the host that the answer comes to. Once is enough: a proxy may hide which host was asked.
@@ -140,7 +141,7 @@ func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 func (s *Service) tellRedirect(p *provider, redirect string) {
 	if was := p.redirect.Swap(&redirect); was == nil || *was != redirect {
 		if _, ok := p.redirects.Now(s.deps.Now()); ok {
-			s.deps.Log.Info("people are sent to an identity provider, which has to allow this redirect URL", "issuer", p.Issuer, "redirect_url", redirect)
+			s.deps.Log.Info("redirecting users to an identity provider; this redirect URL must be registered there", "issuer", p.Issuer, "redirect_url", redirect)
 		}
 	}
 }
@@ -165,8 +166,8 @@ func (s *Service) Finish(r *http.Request, id string, answer url.Values, address 
 	var a attempt
 	if sent := r.CookiesNamed(c.Name); len(sent) == 0 || !s.unwrap("attempt", sent[0].Value, &a) || a.State != answer.Get("state") {
 		return Destination{}.refused(p, s.refuse(r.Context(), p, because{Expired, fmt.Errorf(
-			"the state in the answer is of no sign-in that this browser has under way at %.100s: it began at another host, "+
-				"in another browser or over %v ago, has finished already, or its cookie was blocked", r.Host, attemptFor)})), nil
+			"the state parameter matches no sign-in that this browser started at %.100s: the sign-in started on another host, "+
+				"in another browser or more than %v ago, has already finished, or its cookie was blocked", r.Host, attemptFor)})), nil
 	}
 	var step Step
 	switch ticket, err := s.finish(r.Context(), p, &a, answer, address); {
@@ -184,9 +185,9 @@ func (s *Service) Finish(r *http.Request, id string, answer url.Values, address 
 func (s *Service) finish(ctx context.Context, p *provider, a *attempt, answer url.Values, address string) (ticket string, err error) {
 	switch {
 	case a.Provider != p.ID:
-		return "", fmt.Errorf("issuer mix-up: the sign-in began with %s, and its answer came to the redirect URL of %s", a.Provider, p.ID)
+		return "", fmt.Errorf("issuer mismatch: the sign-in started with %s, but the response arrived at the redirect URL of %s", a.Provider, p.ID)
 	case s.deps.Now().After(a.Ends):
-		return "", because{Expired, errors.New("the user took longer than " + attemptFor.String() + " at the provider")}
+		return "", because{Expired, errors.New("the user took longer than " + attemptFor.String() + " to sign in at the identity provider")}
 	}
 	if err := s.mayCall(address); err != nil {
 		return "", err

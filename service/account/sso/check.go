@@ -110,7 +110,7 @@ func (s *Service) tellLate(p *provider, due user.DueCheck) {
 		return
 	}
 	if _, ok := p.late.Now(s.deps.Now()); ok {
-		s.deps.Log.Warn("sessions are checked late; if this goes on, raise check_every", "issuer", p.Issuer, "late_ms", late.Milliseconds())
+		s.deps.Log.Warn("revalidation of SSO sessions is behind schedule; if this persists, increase check_every", "issuer", p.Issuer, "late_ms", late.Milliseconds())
 	}
 }
 
@@ -143,7 +143,8 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 		}
 	}
 	if ended != nil {
-		s.deps.Log.InfoContext(ctx, "a session has ended at its identity provider", "user", u, "device", link.Device, "reason", ended.Error())
+		s.deps.Log.InfoContext(ctx, "an SSO session is no longer valid at its identity provider; signing the device out",
+			"user", u, "device", link.Device, "reason", ended.Error())
 	}
 	if answered {
 		s.review(ctx, p, u, link, tokens)
@@ -155,11 +156,12 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 func (s *Service) ask(ctx context.Context, p *provider, u chat.UserID, link user.Link) (tokens oidc.Tokens, ended error) {
 	token, ok := s.openToken(u, link.Token)
 	if !ok {
-		return tokens, errors.New("its refresh token was encrypted by a secret or for a cluster that is gone")
+		return tokens, errors.New("the session's refresh token cannot be decrypted, because the token secret or the cluster ID has changed")
 	}
 	if p == nil {
 		if held, ok := s.orphaned.Now(s.deps.Now()); ok {
-			s.deps.Log.Warn("a session came from an identity provider that this node does not have in auth.issuers; it ends in a week", "user", u, "not_logged", held)
+			s.deps.Log.Warn("cannot revalidate an SSO session because its identity provider is not in auth.issuers; the session expires in a week",
+				"user", u, "not_logged", held)
 		}
 		return oidc.Tokens{}, nil
 	}
@@ -170,7 +172,7 @@ func (s *Service) ask(ctx context.Context, p *provider, u chat.UserID, link user
 		return oidc.Tokens{}, nil
 	}
 	if p.failing.Swap(false) {
-		s.deps.Log.Info("an identity provider answers again", "issuer", p.Issuer)
+		s.deps.Log.Info("an identity provider is reachable again", "issuer", p.Issuer)
 	}
 	if err != nil {
 		s.deps.Count(p.ID, "check_refused")
@@ -187,7 +189,7 @@ func (s *Service) unanswered(p *provider, err error) {
 		p.pausedUntil.Store(mono.Now() + int64(min(max(outage.RetryAfter, min(pauseLeast, p.CheckEvery)), pauseMost)))
 	}
 	if held, ok := p.unanswered.Now(s.deps.Now()); ok {
-		s.deps.Log.Warn("sessions cannot be checked with their identity provider; they stay for up to a week",
+		s.deps.Log.Warn("cannot revalidate SSO sessions with their identity provider; the sessions remain valid for up to a week",
 			"issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
 	}
 }
@@ -198,7 +200,7 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 		return
 	}
 	if tokens.ID == "" {
-		s.lacks(p, "a refresh gives no ID token, so admin_groups and require count only at a sign-in")
+		s.lacks(p, "a token refresh returned no ID token, so admin_groups and require are checked only at sign-in")
 		return
 	}
 	claims, err := p.client.VerifyID(tokens.ID, "", s.deps.Now())
@@ -210,15 +212,15 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 		claims, err = p.client.WithUserInfo(ctx, claims, tokens.Access)
 	}
 	if err != nil {
-		s.lacks(p, "the groups of a user could not be checked: "+err.Error())
+		s.lacks(p, "failed to check the groups of a user: "+err.Error())
 		return
 	}
 	if was.Admin && !claims.HasAny(p.GroupsClaim, p.AdminGroups...) {
 		err = s.deps.Accounts.Provision(ctx, u, account.ExternalProfile{Admin: new(false)})
-		s.deps.Log.InfoContext(ctx, "an administrator has left admin_groups, and has to sign in again", "user", u, "err", err)
+		s.deps.Log.InfoContext(ctx, "an administrator is no longer in admin_groups and must sign in again", "user", u, "err", err)
 	}
 	if unfit := p.Require.Admit(claims); unfit != nil {
 		_, err = s.deps.Accounts.EndLinked(ctx, link.Subject, math.MaxInt64)
-		s.deps.Log.InfoContext(ctx, "a user may no longer sign in", "user", u, "reason", unfit.Error(), "err", err)
+		s.deps.Log.InfoContext(ctx, "a user no longer meets the requirements for SSO sign-in", "user", u, "reason", unfit.Error(), "err", err)
 	}
 }

@@ -33,7 +33,7 @@ func TestWhoIsDisabledThereIsOutEverywhere(t *testing.T) {
 	if _, reused := idp.Refreshes("bob"); reused > 0 {
 		t.Errorf("%d refresh tokens were used twice", reused)
 	}
-	o.wantLog("a session has ended at its identity provider")
+	o.wantLog("an SSO session is no longer valid at its identity provider")
 }
 
 func TestTroubleSignsNobodyOut(t *testing.T) {
@@ -48,7 +48,7 @@ func TestTroubleSignsNobodyOut(t *testing.T) {
 	b := o.browser()
 	answer := b.LogIn(b.Follow(o.url+begin), "bob")
 	idp.Down(true)
-	o.wantRefused(b.Follow(answer.String()), sso.Unavailable, "the provider does not answer")
+	o.wantRefused(b.Follow(answer.String()), sso.Unavailable, "the identity provider is unavailable")
 	o.checkFor("check_unanswered", 3)
 	idp.Down(false)
 	expired.Store(true)
@@ -175,7 +175,7 @@ func TestGroupsAreFollowed(t *testing.T) {
 		p.AdminGroups, p.Require = []string{"it"}, map[string][]string{"groups": {"chat", "it"}}
 	})
 	in := func(name string, groups ...string) { idp.Set(name, ssotest.Claims{"groups": groups}) }
-	o.wantRefused(o.try("ann"), sso.Denied, "the setting require wants groups to be chat or it")
+	o.wantRefused(o.try("ann"), sso.Denied, "require setting needs the claim groups to be chat or it")
 	in("ann", "it", "chat")
 	in("bob", "chat")
 	o.wantPerson(o.signIn("ann"), person{Admin: true})
@@ -222,8 +222,8 @@ func TestBackChannelLogout(t *testing.T) {
 	} {
 		logout(token, http.StatusBadRequest)
 	}
-	o.wantLog("none of the keys that the provider publishes")
-	o.wantLog("issuer mix-up: it is from")
+	o.wantLog("the identity provider publishes no key that matches")
+	o.wantLog("issuer mismatch: the token was issued by")
 	logout(made("iat", time.Now().Add(-time.Hour).Unix()), http.StatusOK) // from before these sign-ins
 	o.wantSessions("staff:ann", 3)
 	logout(idp.LogoutToken(t, "", idp.LastSignIn("ann")), http.StatusOK)
@@ -237,5 +237,5 @@ func TestWithoutARefreshTokenTheLogSaysSo(t *testing.T) {
 	t.Parallel()
 	o, _ := withProvider(t, func(p *sso.Provider) { p.Scopes = []string{"profile"} })
 	o.signIn("ann")
-	o.wantLog("sessions cannot be checked and end after a day")
+	o.wantLog("sessions cannot be revalidated and expire after a day")
 }

@@ -15,12 +15,12 @@ func (s *Service) Logout(ctx context.Context, id, token string) error {
 	claims, err := p.client.VerifyLogout(token, s.deps.Now())
 	if err != nil {
 		if held, ok := p.refused.Now(s.deps.Now()); ok {
-			s.deps.Log.WarnContext(ctx, "a back-channel logout was refused", "issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
+			s.deps.Log.WarnContext(ctx, "OIDC back-channel logout rejected", "issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
 		}
 		if reasonOf(err) == Unavailable {
-			return chat.E("sign out", chat.Unavailable, "the provider's keys cannot be had now: try again", nil)
+			return chat.E("sign out", chat.Unavailable, "the signing keys of the identity provider are unavailable; try again", nil)
 		}
-		return chat.E("sign out", chat.Invalid, "logout_token does not hold: the node's log says why", nil)
+		return chat.E("sign out", chat.Invalid, "logout_token is invalid; see the node's log for the reason", nil)
 	}
 	name := p.linkName("sid", claims)
 	if name == nil {
@@ -29,7 +29,7 @@ func (s *Service) Logout(ctx context.Context, id, token string) error {
 	users, err := s.deps.Accounts.EndLinked(ctx, name, claims.IssuedS())
 	if err == nil {
 		s.deps.Count(p.ID, "logout")
-		s.deps.Log.InfoContext(ctx, "an identity provider has sent a logout", "issuer", p.Issuer, "users", users)
+		s.deps.Log.InfoContext(ctx, "received an OIDC back-channel logout", "issuer", p.Issuer, "users", users)
 	}
 	return err
 }

@@ -43,7 +43,7 @@ func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, addre
 		if failed, ok := errors.AsType[*url.Error](err); ok { // the address may have a secret
 			err = failed.Err
 		}
-		s.deps.Log.InfoContext(ctx, "the picture that an identity provider names is not used", "user", u, "reason", err)
+		s.deps.Log.InfoContext(ctx, "failed to import a user's avatar from the identity provider", "user", u, "reason", err)
 		return nil
 	}
 	return b
@@ -65,7 +65,7 @@ func (route pictureRoute) RoundTrip(r *http.Request) (*http.Response, error) {
 		r = r.Clone(r.Context())
 		r.Header.Set("Authorization", "Bearer "+route.accessToken)
 	case !own && (r.URL.Scheme != "https" || r.URL.Port() != "" && r.URL.Port() != "443"):
-		return nil, errors.New("it is neither on the provider's site nor on the usual port of https")
+		return nil, errors.New("the image URL must be on the identity provider's site or use https on port 443")
 	case !own:
 		return route.internet.RoundTrip(r)
 	}
@@ -86,11 +86,11 @@ func fetch(ctx context.Context, route pictureRoute, address string) ([]byte, err
 		return nil, nil
 	}
 	if resp.StatusCode != http.StatusOK {
-		return nil, errors.New("its host answers " + resp.Status)
+		return nil, errors.New("the image host responded with " + resp.Status)
 	}
 	b, err := io.ReadAll(io.LimitReader(resp.Body, pictureBytesMax+1))
 	if err == nil && len(b) > pictureBytesMax {
-		err = fmt.Errorf("it has more than %d bytes", pictureBytesMax)
+		err = fmt.Errorf("the image is larger than %d bytes", pictureBytesMax)
 	}
 	return b, err
 }
@@ -100,13 +100,13 @@ func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
 	found := sniff.At(bytes.NewReader(b))
 	switch {
 	case !strings.HasPrefix(found.Type, "image/") || min(found.Width, found.Height) <= 0:
-		return nil, errors.New("it is no JPEG, PNG, GIF or WebP")
+		return nil, errors.New("the file is not a JPEG, PNG, GIF or WebP image")
 	case len(b) <= chat.PictureBytesMax && max(found.Width, found.Height) <= chat.PictureSideMax:
 		return b, nil
 	}
 	// The decoder's own reading of the size is the one that it allocates by.
 	if c, _, err := image.DecodeConfig(bytes.NewReader(b)); err != nil || c.Width > picturePixelsMax/max(c.Height, 1) {
-		return nil, errors.Join(fmt.Errorf("it is damaged or has more than %d pixels", picturePixelsMax), err)
+		return nil, errors.Join(fmt.Errorf("the image is corrupt or has more than %d pixels", picturePixelsMax), err)
 	}
 	select {
 	case s.decoding <- struct{}{}:
@@ -127,7 +127,7 @@ func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
 	var out bytes.Buffer
 	err = jpeg.Encode(&out, to, &jpeg.Options{Quality: 80})
 	if err == nil && out.Len() > chat.PictureBytesMax {
-		err = errors.New("it cannot be made small enough")
+		err = errors.New("the image exceeds the size limit for avatars even after resizing")
 	}
 	return out.Bytes(), err
 }

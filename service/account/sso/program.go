@@ -44,7 +44,7 @@ func (s *Service) BeginDevice(ctx context.Context, id, address string) (Device, 
 		if reason := s.refuse(ctx, p, err); reason == Unavailable {
 			return Device{}, reason.Err(p.Name)
 		}
-		return Device{}, chat.E(op, chat.Invalid, p.Name+" does not allow this service the device flow: sign in with a browser on this machine", nil)
+		return Device{}, chat.E(op, chat.Invalid, p.Name+" does not allow the device authorization flow for this server; sign in with a browser on this machine", nil)
 	}
 	return Device{s.wrap("program", handover{Provider: id, Device: d.Code}), d.UserCode, d.URL, d.Every.Milliseconds(), d.For.Milliseconds()}, nil
 }
@@ -69,8 +69,8 @@ func (s *Service) Redeem(ctx context.Context, id, code, verifier, address string
 	case known && h.Ticket != "" && h.Challenge == oidc.Challenge(verifier):
 		return Redeemed{Ticket: h.Ticket}, nil
 	case !known || h.Provider != id:
-		s.refuse(ctx, p, errors.New("a program gave a code that is not of this cluster and provider, or not with its verifier (PKCE)"))
-		return Redeemed{}, chat.E(op, chat.Unauthenticated, "this code does not hold: begin the sign-in again", nil)
+		s.refuse(ctx, p, errors.New("a client sent a sign-in code that was issued by another cluster or for another identity provider, or failed the PKCE check"))
+		return Redeemed{}, chat.E(op, chat.Unauthenticated, "the sign-in code is invalid; start the sign-in again", nil)
 	}
 	if err := s.mayCall(address); err != nil {
 		return Redeemed{}, err

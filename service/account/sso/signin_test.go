@@ -40,7 +40,7 @@ func TestAnyNodeFinishesWhatAnotherBegan(t *testing.T) {
 	}
 	idp.RotateKey(t)
 	o.arrive(b.Follow(b.LogIn(second, "bob").String()))
-	o.wantRefused(b.Follow(answer.String()), sso.Expired, "has finished already")
+	o.wantRefused(b.Follow(answer.String()), sso.Expired, "has already finished")
 }
 
 func TestWrongAnswersAreRefused(t *testing.T) {
@@ -62,29 +62,29 @@ func TestWrongAnswersAreRefused(t *testing.T) {
 		reason sso.Reason
 		log    string
 	}{
-		{"another state", answer("state", "ABCDEF"), sso.Expired, "the state in the answer is of no sign-in that this browser has under way"},
-		{"no state", answer("state", ""), sso.Expired, "the state in the answer"},
+		{"another state", answer("state", "ABCDEF"), sso.Expired, "the state parameter matches no sign-in that this browser started"},
+		{"no state", answer("state", ""), sso.Expired, "the state parameter matches no sign-in"},
 		{"the answer for another browser", func(o *office, _ *ssotest.Browser, _ *url.URL) *url.URL {
 			other := o.browser()
 			return other.LogIn(other.Follow(o.url+begin), "bob")
 		}, sso.Expired, "in another browser"},
-		{"another nonce", request("nonce", "other"), sso.Failed, "its nonce is not the one that this browser has sent"},
-		{"no nonce", request("nonce", ""), sso.Failed, "its nonce is not the one"},
-		{"another challenge", request("code_challenge", oidc.Challenge("other")), sso.Failed, "belongs to another browser's sign-in (PKCE)"},
+		{"another nonce", request("nonce", "other"), sso.Failed, "nonce does not match this browser's sign-in attempt"},
+		{"no nonce", request("nonce", ""), sso.Failed, "nonce does not match"},
+		{"another challenge", request("code_challenge", oidc.Challenge("other")), sso.Failed, "failed the PKCE check"},
 		{"the code of another browser", func(o *office, _ *ssotest.Browser, r *url.URL) *url.URL {
 			other := o.browser()
 			return withQuery(other.LogIn(other.Follow(o.url+begin), "bob"), "state", r.Query().Get("state"))
-		}, sso.Failed, "(PKCE)"},
+		}, sso.Failed, "failed the PKCE check"},
 		{"a code for another redirect URL", func(o *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			u := b.LogIn(withQuery(r, "redirect_uri", o.url+"/elsewhere"), "ann")
 			u.Path = callback
 			return u
-		}, sso.Failed, "or to another redirect URL than http://127.0.0.1"},
-		{"another issuer", answer("iss", "https://other.example"), sso.Failed, "issuer mix-up: the answer is from"},
-		{"no code", answer("code", ""), sso.Failed, "the answer has no code"},
+		}, sso.Failed, "for a redirect URL other than http://127.0.0.1"},
+		{"another issuer", answer("iss", "https://other.example"), sso.Failed, "issuer mismatch: the authorization response is from"},
+		{"no code", answer("code", ""), sso.Failed, "the authorization response has no code"},
 		{"somebody unknown there", func(_ *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			return b.LogIn(r, "eve")
-		}, sso.Denied, "the provider answers access_denied (this person may not sign in)"},
+		}, sso.Denied, "the identity provider returned the error access_denied (this person may not sign in)"},
 		{"too late", func(o *office, b *ssotest.Browser, r *url.URL) *url.URL {
 			o.skew.Store(int64(31 * time.Minute))
 			return b.LogIn(r, "ann")
@@ -118,7 +118,7 @@ func TestACodeGoesToItsOwnProviderOnly(t *testing.T) {
 	began := b.Follow(o.url + "/v1/sign-in/guests")
 	began.Host = strings.TrimPrefix(staff.URL, "http://")
 	answer := b.LogIn(withQuery(began, "redirect_uri", o.url+callback), "ann")
-	o.wantRefused(b.Follow(answer.String()), sso.Failed, "issuer mix-up: the sign-in began with guests, and its answer came to the redirect URL of staff")
+	o.wantRefused(b.Follow(answer.String()), sso.Failed, "issuer mismatch: the sign-in started with guests, but the response arrived at the redirect URL of staff")
 }
 
 func TestBrowsersAreSentToOwnPagesOnly(t *testing.T) {
@@ -132,7 +132,7 @@ func TestBrowsersAreSentToOwnPagesOnly(t *testing.T) {
 			t.Errorf("%s: %d, to %v; want 400", query, got.Status, got.To)
 		}
 	}
-	o.wantLog("wants the browser redirected to a place that is not allowed")
+	o.wantLog("the sign-in link has an invalid redirect target")
 	if got := o.browser().Get(o.url + "/v1/sign-in/nobody"); got.Status != http.StatusNotFound {
 		t.Errorf("an unknown provider: %d, want 404", got.Status)
 	}
@@ -155,14 +155,14 @@ func TestSettingsThatAreWrongAreNamed(t *testing.T) {
 	t.Parallel()
 	for sentence, change := range map[string]func(*sso.Provider){
 		"check client_id and client_secret_file": func(p *sso.Provider) { p.Secret = func() string { return "expired" } },
-		"does not give the claim oid":            func(p *sso.Provider) { p.UserClaim = "oid" },
-		"cannot be a user id":                    func(p *sso.Provider) { p.UserClaim = "name" },
+		"did not return the claim oid":           func(p *sso.Provider) { p.UserClaim = "oid" },
+		"is not a valid user ID":                 func(p *sso.Provider) { p.UserClaim = "name" },
 	} {
 		o, _ := withProvider(t, change)
 		o.wantRefused(o.try("ann"), sso.Failed, sentence)
 	}
 	o, _ := withProvider(t, func(p *sso.Provider) { p.Issuer += "/" })
-	o.wantRefused(o.browser().Follow(o.url+begin), sso.Failed, "write it so in the configuration")
+	o.wantRefused(o.browser().Follow(o.url+begin), sso.Failed, "use exactly that value in auth.issuers")
 
 	o, _ = withProvider(t, func(p *sso.Provider) { p.PublicURL = "https://chat.example.org" })
 	if got := o.browser().Follow(o.url + begin + "?next=/console").String(); got != "https://chat.example.org"+begin+"?moved=1&next=%2Fconsole" {
@@ -172,7 +172,7 @@ func TestSettingsThatAreWrongAreNamed(t *testing.T) {
 	if got := b.Get(b.Follow(o.url + begin + "?moved=1").String()); got.Status != http.StatusBadRequest {
 		t.Errorf("the provider answers %d to a redirect URL that it does not know", got.Status)
 	}
-	o.wantLog(`has to allow this redirect URL" issuer=`)
+	o.wantLog(`this redirect URL must be registered there" issuer=`)
 	o.wantLog("redirect_url=https://chat.example.org" + callback)
 }
 
@@ -194,7 +194,7 @@ func TestSomebodyIsDisabledBeforehand(t *testing.T) {
 	if err := o.accounts.Disable(t.Context(), "staff:ann", true); err != nil {
 		t.Fatal(err)
 	}
-	o.wantRefused(o.try("ann"), sso.Disabled, "staff:ann is disabled or deleted here")
+	o.wantRefused(o.try("ann"), sso.Disabled, "the account staff:ann has been disabled or deleted")
 	if err := o.accounts.Disable(t.Context(), "staff:ann", false); err != nil {
 		t.Fatal(err)
 	}

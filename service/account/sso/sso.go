@@ -119,7 +119,7 @@ func (s *Service) find(id string) (*provider, error) {
 			return p, nil
 		}
 	}
-	return nil, chat.E(op, chat.NotFound, "this node knows no such identity provider: GET /v1/sign-in lists them", nil)
+	return nil, chat.E(op, chat.NotFound, "unknown identity provider; GET /v1/sign-in lists the configured providers", nil)
 }
 
 // linkName is what a logout finds sessions by: the value of the claim sub or sid.
@@ -164,15 +164,15 @@ const (
 func (r Reason) Err(providerName string) error {
 	switch r {
 	case Denied:
-		return chat.E(op, chat.Forbidden, providerName+" did not let you in: try again, or ask who looks after your account there", nil)
+		return chat.E(op, chat.Forbidden, providerName+" denied the sign-in; try again, or contact the administrator of your account there", nil)
 	case Disabled:
-		return chat.E(op, chat.Forbidden, "your account here is disabled: ask an administrator", nil)
+		return chat.E(op, chat.Forbidden, "your account is disabled; contact an administrator", nil)
 	case Expired:
-		return chat.E(op, chat.Unauthenticated, "this sign-in took too long: begin it again", nil)
+		return chat.E(op, chat.Unauthenticated, "the sign-in took too long; start it again", nil)
 	case Unavailable:
-		return chat.E(op, chat.Unavailable, "signing in with "+providerName+" is not possible now: try again in a moment", nil)
+		return chat.E(op, chat.Unavailable, "signing in with "+providerName+" is temporarily unavailable; try again in a moment", nil)
 	}
-	return chat.E(op, chat.Forbidden, "signing in with "+providerName+" has failed: an administrator finds the reason in the log", nil)
+	return chat.E(op, chat.Forbidden, "signing in with "+providerName+" failed; an administrator can find the reason in the server log", nil)
 }
 
 // because is an error that knows its reason.
@@ -209,7 +209,7 @@ func reasonOf(err error) Reason {
 func (s *Service) refuse(ctx context.Context, p *provider, err error) Reason {
 	s.deps.Count(p.ID, "sign_in_failed")
 	if held, ok := p.refused.Now(s.deps.Now()); ok {
-		s.deps.Log.WarnContext(ctx, "a sign-in with a company's account has failed", "issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
+		s.deps.Log.WarnContext(ctx, "SSO sign-in failed", "issuer", p.Issuer, "reason", err.Error(), "not_logged", held)
 	}
 	return reasonOf(err)
 }
@@ -220,7 +220,7 @@ func (s *Service) mayCall(address string) error {
 	if wait == 0 {
 		return nil
 	}
-	err := chat.E(op, chat.RateLimited, "too many sign-ins come from "+address+"; the limit is "+s.calls.String(), nil)
+	err := chat.E(op, chat.RateLimited, "too many sign-in attempts from "+address+"; the rate limit is "+s.calls.String(), nil)
 	err.RetryAfter = wait
 	return err
 }

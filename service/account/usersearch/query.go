@@ -125,7 +125,7 @@ func (q Query) Request() ([]byte, error) {
 // Decode reads the answer, the best first.
 func (Query) Decode(b []byte) (found []Person, err error) {
 	if !flat.Decode(b, func(c *flat.Codec) { walkFound(&found, c) }) {
-		return nil, chat.E("find people", chat.Corrupt, "the answer is malformed", nil)
+		return nil, chat.E("find people", chat.Corrupt, "cannot decode the user search results from another node", nil)
 	}
 	return found, nil
 }

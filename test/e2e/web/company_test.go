@@ -194,7 +194,7 @@ func TestCompany(t *testing.T) {
 
 	f.idp.Down(true)
 	clustertest.Until(t, "a check during the outage", func() error {
-		if !strings.Contains(f.Nodes[0].Log()+f.Nodes[1].Log(), "sessions cannot be checked") {
+		if !strings.Contains(f.Nodes[0].Log()+f.Nodes[1].Log(), "cannot revalidate SSO sessions") {
 			return errors.New("none yet")
 		}
 		return nil
