@@ -56,3 +56,18 @@ func TestDocumentPromisesWhatIsSent(t *testing.T) {
 		}
 	}
 }
+
+// TestOperationsAreDescribed checks that every operation has a summary, a description and one declared tag.
+func TestOperationsAreDescribed(t *testing.T) {
+	doc, err := openapi3.NewLoader().LoadFromData(openAPI)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, item := range doc.Paths.Map() {
+		for method, op := range item.Operations() {
+			if op.Summary == "" || op.Description == "" || len(op.Tags) != 1 || doc.Tags.Get(op.Tags[0]) == nil {
+				t.Errorf("%s %s has the summary %q, the description %q and the tags %q", method, path, op.Summary, op.Description, op.Tags)
+			}
+		}
+	}
+}

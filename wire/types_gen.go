@@ -6,26 +6,42 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Limits of frames.
+// Size limits of the protocol.
 const (
-	DraftBytesMax  = 65536 // of the text of a draft
-	DraftsPageMax  = 200   // of drafts in one answer
-	EntriesMax     = 1024  // of entries in one frame
-	FeedEntriesMax = 50    // of entries that come with a feed, for each conversation
-	FeedFirstMax   = 20    // of conversations whose newest entries come with a feed
-	FeedRowsMax    = 200   // of rows in one answer
-	HashesMax      = 64    // of the path of a proof
-	HitsMax        = 100   // of hits in one page
-	KeyLogsMax     = 200   // of logs of keys in one request
-	MarksMax       = 100   // of marks in one request
-	MembersMax     = 10000 // of members in an info or an entry
-	ResumeMax      = 1000  // of cursors in a bye
-	TokenBytesMax  = 8192  // of a token
-	UsesMax        = 10000 // of uses of one invitation
-	WatchedMax     = 200   // of users that one connection watches, over all conversations
+	// DraftBytesMax is the maximum size of the text of a draft.
+	DraftBytesMax = 65536
+	// DraftsPageMax is the maximum number of drafts in one response.
+	DraftsPageMax = 200
+	// EntriesMax is the maximum number of entries in one frame.
+	EntriesMax = 1024
+	// FeedEntriesMax is the maximum number of entries per conversation in a feed response.
+	FeedEntriesMax = 50
+	// FeedFirstMax is the maximum number of conversations whose latest entries a feed response includes.
+	FeedFirstMax = 20
+	// FeedRowsMax is the maximum number of conversations in one feed response.
+	FeedRowsMax = 200
+	// HashesMax is the maximum number of hashes in the path of a proof.
+	HashesMax = 64
+	// HitsMax is the maximum number of search results in one page.
+	HitsMax = 100
+	// KeyLogsMax is the maximum number of key logs in one request.
+	KeyLogsMax = 200
+	// MarksMax is the maximum number of read positions in one mark request.
+	MarksMax = 100
+	// MembersMax is the maximum number of members in an info frame or an entry.
+	MembersMax = 10000
+	// ResumeMax is the maximum number of cursors in a bye frame.
+	ResumeMax = 1000
+	// TokenBytesMax is the maximum size of a token.
+	TokenBytesMax = 8192
+	// UsesMax is the maximum number of times that an invitation can be accepted.
+	UsesMax = 10000
+	// WatchedMax is the maximum number of users that one connection can watch, across all conversations.
+	WatchedMax = 200
 )
 
-// The types of client frames, then those that only nodes send.
+// The frame types. Types below Welcome are requests, and some of them are also used for the response.
+// Only the server sends the remaining types.
 const (
 	Unknown Type = iota
 	Hello
@@ -331,7 +347,7 @@ func newRequest(t Type) Request {
 	return nil
 }
 
-// IsOwnSetting reports whether a set request can change a setting of this name.
+// IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.
 func IsOwnSetting(name string) bool {
 	if name == "pinned" {
 		return true
@@ -357,55 +373,55 @@ func IsOwnSetting(name string) bool {
 	return false
 }
 
-// HelloRequest logs in, or renews the token; answered by welcome.
+// HelloRequest authenticates the connection or renews its token. The server responds with welcome.
 type HelloRequest struct {
 	Header
 	Token       string
 	Device      chat.DeviceID
 	Version     uint64
-	Traceparent string // Of W3C Trace Context: the requests of this connection belong to that trace.
-	Sealed      bool   // The client opens private conversations, so its feed is to have them.
+	Traceparent string // A W3C Trace Context header value. The connection's requests are added to that trace.
+	Sealed      bool   // Set to true to include end-to-end encrypted conversations in the conversation list.
 }
 
 // Type implements [Request].
 func (*HelloRequest) Type() Type { return Hello }
 
-// CreateRequest makes a conversation; answered by ack.
+// CreateRequest creates a conversation. The server responds with ack.
 type CreateRequest struct {
 	Header
 	Kind       chat.Kind
-	To         chat.UserID // For a direct conversation, instead of conv and members.
-	Title      string      // Blanks are trimmed and invisible characters removed. At most 256 bytes below level 3.
+	To         chat.UserID // The other user of a direct conversation. Use it instead of conv and members.
+	Title      string      // The display name, without surrounding whitespace or invisible characters. At most 256 bytes below feature level 3.
 	Policy     chat.HistoryPolicy
 	MembersMax uint64
 	Members    []chat.Change
-	Text       string     // For a private conversation, whose conv begins with d~~: the statement of its first key.
-	Boxes      []chat.Box // With text: one for each member.
+	Text       string     // For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
+	Boxes      []chat.Box // For an end-to-end encrypted conversation: one wrapped key for each member.
 }
 
 // Type implements [Request].
 func (*CreateRequest) Type() Type { return Create }
 
-// SendRequest appends a message; answered by ack.
+// SendRequest appends a message to a conversation. The server responds with ack.
 type SendRequest struct {
 	Header
-	After       chat.ClientID // The message that has to be in the log before this one.
-	To          chat.UserID   // Instead of conv: the other user of a direct conversation.
-	Text        string        // May be missing with attachments or forward.
+	After       chat.ClientID // The ID of an earlier message that must be stored before this one.
+	To          chat.UserID   // The recipient of a direct message. Use it instead of conv.
+	Text        string        // The message body. Optional if attachments or forward is set.
 	ContentType string
-	Target      chat.Seq // The message that this one answers.
-	ThreadOnly  bool     // With target: the answer shows in its thread only.
+	Target      chat.Seq // The sequence number of the message to reply to.
+	ThreadOnly  bool     // Makes the reply appear only in its thread. Requires target.
 	Mentions    []chat.UserID
-	Everyone    chat.Everyone // Mentions all members, or those who are connected.
+	Everyone    chat.Everyone // Mentions all members (all) or the members who are connected (here).
 	Attachments []chat.Attachment
-	Forward     Source // Instead of text: the message that the node copies.
-	Preview     string // A link in the text that is to get a preview.
+	Forward     Source // The message to forward. Use it instead of text.
+	Preview     string // A URL in the text for which the server adds a link preview.
 }
 
 // Type implements [Request].
 func (*SendRequest) Type() Type { return Send }
 
-// MembersRequest adds, removes or changes members; answered by ack.
+// MembersRequest adds members, removes members or changes their roles. The server responds with ack.
 type MembersRequest struct {
 	Header
 	Changes []chat.Change
@@ -414,18 +430,18 @@ type MembersRequest struct {
 // Type implements [Request].
 func (*MembersRequest) Type() Type { return Members }
 
-// SubscribeRequest delivers the entries from a seq on; answered by subscribed.
+// SubscribeRequest starts the delivery of a conversation's entries. The server responds with subscribed.
 type SubscribeRequest struct {
 	Header
-	From     chat.Seq
-	Receipts bool // Also tell how far others have read.
-	Live     bool // The newest entries are enough.
+	From     chat.Seq // The first sequence number to deliver. By default, only new entries are delivered.
+	Receipts bool     // Set to true to also receive read receipts.
+	Live     bool     // Set to true to let the server skip entries in order to keep the client current.
 }
 
 // Type implements [Request].
 func (*SubscribeRequest) Type() Type { return Subscribe }
 
-// UnsubscribeRequest ends a subscription; answered by unsubscribed.
+// UnsubscribeRequest ends a subscription. The server responds with unsubscribed.
 type UnsubscribeRequest struct {
 	Header
 }
@@ -433,61 +449,61 @@ type UnsubscribeRequest struct {
 // Type implements [Request].
 func (*UnsubscribeRequest) Type() Type { return Unsubscribe }
 
-// HistoryRequest reads a page, by default the newest; answered by page.
+// HistoryRequest reads a page of entries, by default the latest ones. The server responds with page.
 type HistoryRequest struct {
 	Header
-	Before *chat.Seq
-	After  *chat.Seq
-	Around *chat.Seq
-	TimeMS *int64 // Start with the first entry at this time or later.
+	Before *chat.Seq // Return the entries before this sequence number.
+	After  *chat.Seq // Return the entries after this sequence number.
+	Around *chat.Seq // Return the entries on both sides of this sequence number.
+	TimeMS *int64    // Start with the first entry at this time or later.
 	Limit  uint64
 	View   string
-	Target chat.Seq // For the view thread: a message in it.
-	Level  Level
-	MinSeq chat.Seq // What a stale replica must have reached.
+	Target chat.Seq // For the thread view: the sequence number of any message in the thread.
+	Level  Level    // The read consistency. The default is linearizable.
+	MinSeq chat.Seq // The request fails with the error behind if the replica has not reached this sequence number.
 }
 
 // Type implements [Request].
 func (*HistoryRequest) Type() Type { return History }
 
-// InfoRequest reads head and members; answered by info.
+// InfoRequest reads a conversation's settings, members and latest sequence number. The server responds with info.
 type InfoRequest struct {
 	Header
-	Level  Level
-	MinSeq chat.Seq // What a stale replica must have reached.
+	Level  Level    // The read consistency. The default is linearizable.
+	MinSeq chat.Seq // The request fails with the error behind if the replica has not reached this sequence number.
 }
 
 // Type implements [Request].
 func (*InfoRequest) Type() Type { return Info }
 
-// ProofRequest proves an entry (seq) or a prefix (from_size); answered by proof.
+// ProofRequest requests a Merkle inclusion proof (seq) or consistency proof (from_size). The server responds with proof.
 type ProofRequest struct {
 	Header
 	Seq      chat.Seq
 	FromSize chat.Seq
-	Size     chat.Seq // Absent for the head.
-	Level    Level
-	MinSeq   chat.Seq // What a stale replica must have reached.
+	Size     chat.Seq // The number of entries in the tree. The default is the latest sequence number.
+	Level    Level    // The read consistency. The default is linearizable.
+	MinSeq   chat.Seq // The request fails with the error behind if the replica has not reached this sequence number.
 }
 
 // Type implements [Request].
 func (*ProofRequest) Type() Type { return Proof }
 
-// FeedRequest lists the user's conversations, or what has changed since a token; answered by feed.
+// FeedRequest lists the user's conversations, or only the ones that changed since a sync token. The server responds with feed.
 type FeedRequest struct {
 	Header
-	Token   string
-	Place   string // What the previous page gave; absent for the first.
+	Token   string // The sync token from an earlier response.
+	Place   string // The pagination cursor from the previous page. Omit it for the first page.
 	Limit   uint64
-	First   uint64 // How many conversations come with their newest entries.
-	Entries uint64 // How many entries each of them brings.
-	Sealed  bool   // With private conversations. On a socket hello says so.
+	First   uint64 // The number of conversations for which to include the latest entries.
+	Entries uint64 // The number of entries to include for each conversation selected by first.
+	Sealed  bool   // Includes end-to-end encrypted conversations. Over WebSocket, the hello frame sets this.
 }
 
 // Type implements [Request].
 func (*FeedRequest) Type() Type { return FeedType }
 
-// MarkRequest tells how far the user has read; answered by marked.
+// MarkRequest updates the user's read and delivery positions. The server responds with marked.
 type MarkRequest struct {
 	Header
 	Marks []Mark
@@ -496,7 +512,7 @@ type MarkRequest struct {
 // Type implements [Request].
 func (*MarkRequest) Type() Type { return MarkType }
 
-// PingRequest measures the round trip; answered by pong.
+// PingRequest checks the connection and requests the server's time. The server responds with pong.
 type PingRequest struct {
 	Header
 }
@@ -504,21 +520,21 @@ type PingRequest struct {
 // Type implements [Request].
 func (*PingRequest) Type() Type { return Ping }
 
-// AlterRequest changes the settings of a conversation; answered by ack.
+// AlterRequest changes the settings of a conversation. The server responds with ack.
 type AlterRequest struct {
 	Header
-	Fields   chat.AlterFields // The settings that change.
+	Fields   chat.AlterFields // Selects the fields of Settings to change.
 	Settings chat.Settings
 }
 
 // Type implements [Request].
 func (*AlterRequest) Type() Type { return Alter }
 
-// InviteRequest makes an invitation, or takes one back; answered by invited.
+// InviteRequest creates or revokes an invitation to a conversation. The server responds with invited.
 type InviteRequest struct {
 	Header
 	Role      chat.Role
-	Uses      *uint64 // 0 takes the invitation back.
+	Uses      *uint64 // How many users can accept the invitation. 0 revokes it.
 	ExpiresMS int64
 	Code      string
 }
@@ -526,7 +542,7 @@ type InviteRequest struct {
 // Type implements [Request].
 func (*InviteRequest) Type() Type { return Invite }
 
-// AcceptRequest joins by the code of an invitation; answered by ack.
+// AcceptRequest joins a conversation with an invitation code. The server responds with ack.
 type AcceptRequest struct {
 	Header
 	Code string
@@ -535,7 +551,7 @@ type AcceptRequest struct {
 // Type implements [Request].
 func (*AcceptRequest) Type() Type { return Accept }
 
-// SetRequest changes the user's own settings of a conversation; answered by marked.
+// SetRequest changes the user's personal settings for a conversation. The server responds with marked.
 type SetRequest struct {
 	Header
 	Pinned       *bool
@@ -543,100 +559,100 @@ type SetRequest struct {
 	MarkedUnread *bool
 	Hidden       *bool
 	Blocked      *bool
-	MutedUntilMS *int64       // 0 ends the mute.
-	Notify       *chat.Notify // Which messages notify the user.
+	MutedUntilMS *int64       // Mutes notifications until this time, in Unix milliseconds. 0 unmutes.
+	Notify       *chat.Notify // Selects the messages that trigger a notification.
 }
 
 // Type implements [Request].
 func (*SetRequest) Type() Type { return Set }
 
-// ThreadRequest reads whether the user follows the thread of a message; answered by thread.
+// ThreadRequest reads whether the user follows the thread of a message. The server responds with thread.
 type ThreadRequest struct {
 	Header
-	Target chat.Seq
+	Target chat.Seq // The sequence number of the message.
 }
 
 // Type implements [Request].
 func (*ThreadRequest) Type() Type { return Thread }
 
-// FollowRequest makes the user follow the thread of a message; answered by marked.
+// FollowRequest follows the thread that contains a message. The server responds with marked.
 type FollowRequest struct {
 	Header
-	Target chat.Seq
+	Target chat.Seq // The sequence number of the message.
 }
 
 // Type implements [Request].
 func (*FollowRequest) Type() Type { return Follow }
 
-// UnfollowRequest makes the user stop following the thread of a message; answered by marked.
+// UnfollowRequest stops following the thread that contains a message. The server responds with marked.
 type UnfollowRequest struct {
 	Header
-	Target chat.Seq
+	Target chat.Seq // The sequence number of the message.
 }
 
 // Type implements [Request].
 func (*UnfollowRequest) Type() Type { return Unfollow }
 
-// MarkThreadRequest tells how far the user has read a thread; answered by marked.
+// MarkThreadRequest updates the user's read position in a thread. The server responds with marked.
 type MarkThreadRequest struct {
 	Header
-	Target chat.Seq // A message in the thread. Absent for all threads of the conversation.
+	Target chat.Seq // Any message in the thread. Omit it to mark all threads of the conversation.
 	Read   chat.Seq
 }
 
 // Type implements [Request].
 func (*MarkThreadRequest) Type() Type { return MarkThread }
 
-// EditRequest gives the user's own message a new text; answered by ack.
+// EditRequest replaces the text of one of the user's own messages. The server responds with ack.
 type EditRequest struct {
 	Header
-	Target   chat.Seq
+	Target   chat.Seq // The sequence number of the message.
 	Text     string
-	Mentions []chat.UserID // Replaces the mentions of the message. Absent, or below level 3, they stay.
+	Mentions []chat.UserID // The new mentions. If omitted, or below feature level 3, the mentions do not change.
 }
 
 // Type implements [Request].
 func (*EditRequest) Type() Type { return Edit }
 
-// EraseRequest deletes a message; answered by ack.
+// EraseRequest deletes a message. The server responds with ack.
 type EraseRequest struct {
 	Header
-	Target chat.Seq
-	Text   string // In a private conversation: a sealed text without content, which proves who deleted it.
+	Target chat.Seq // The sequence number of the message.
+	Text   string   // In an end-to-end encrypted conversation: an encrypted empty message that proves who deleted the target.
 }
 
 // Type implements [Request].
 func (*EraseRequest) Type() Type { return Erase }
 
-// ReactRequest sets the user's reaction to a message; answered by ack.
+// ReactRequest sets or removes the user's reaction to a message. The server responds with ack.
 type ReactRequest struct {
 	Header
-	Target chat.Seq
-	Text   string // At most 64 bytes, unless it is sealed. Empty to take the reaction back.
+	Target chat.Seq // The sequence number of the message.
+	Text   string   // The emoji, at most 64 bytes unless it is encrypted. An empty text removes the reaction.
 }
 
 // Type implements [Request].
 func (*ReactRequest) Type() Type { return React }
 
-// PinRequest pins a message for all members; answered by ack.
+// PinRequest pins a message for all members. The server responds with ack.
 type PinRequest struct {
 	Header
-	Target chat.Seq
+	Target chat.Seq // The sequence number of the message.
 }
 
 // Type implements [Request].
 func (*PinRequest) Type() Type { return Pin }
 
-// UnpinRequest takes the pin of a message away; answered by ack.
+// UnpinRequest unpins a message. The server responds with ack.
 type UnpinRequest struct {
 	Header
-	Target chat.Seq
+	Target chat.Seq // The sequence number of the message.
 }
 
 // Type implements [Request].
 func (*UnpinRequest) Type() Type { return Unpin }
 
-// DeleteRequest deletes a conversation for all its members; answered by ack.
+// DeleteRequest deletes a conversation for all its members. The server responds with ack.
 type DeleteRequest struct {
 	Header
 }
@@ -644,7 +660,7 @@ type DeleteRequest struct {
 // Type implements [Request].
 func (*DeleteRequest) Type() Type { return Delete }
 
-// WatchRequest names the users whom the client shows; answered by presence.
+// WatchRequest subscribes to the online status of the listed users. The server responds with presence.
 type WatchRequest struct {
 	Header
 	Users []chat.UserID
@@ -653,7 +669,7 @@ type WatchRequest struct {
 // Type implements [Request].
 func (*WatchRequest) Type() Type { return Watch }
 
-// PresenceRequest sets what others see of this device; answered by presence.
+// PresenceRequest sets the online status that other users see for this device. The server responds with presence.
 type PresenceRequest struct {
 	Header
 	State PresenceState
@@ -662,7 +678,7 @@ type PresenceRequest struct {
 // Type implements [Request].
 func (*PresenceRequest) Type() Type { return PresenceType }
 
-// TypingRequest says that the user is writing; answered by typing if it has a ref.
+// TypingRequest sends a typing indicator. The server responds with typing only if the request has a ref.
 type TypingRequest struct {
 	Header
 }
@@ -670,55 +686,55 @@ type TypingRequest struct {
 // Type implements [Request].
 func (*TypingRequest) Type() Type { return Typing }
 
-// DraftRequest stores what the user is about to write, or clears it; answered by drafts.
+// DraftRequest saves or clears a draft. The server responds with drafts.
 type DraftRequest struct {
 	Header
-	Thread chat.Seq // The first message of its thread; absent for the conversation itself.
-	Text   string   // The limit is in bytes.
-	Reply  chat.Seq // The message that it answers.
-	Base   uint64   // The version that it replaces; absent if there is none.
+	Thread chat.Seq // The root message of the draft's thread. Omitted for a draft in the main timeline.
+	Text   string   // The text of the draft. Its size limit is in bytes.
+	Reply  chat.Seq // The sequence number of the message that the draft replies to.
+	Base   uint64   // The version of the draft that this request replaces. Omit it for a new draft.
 }
 
 // Type implements [Request].
 func (*DraftRequest) Type() Type { return Draft }
 
-// DraftsRequest lists the user's drafts; answered by drafts.
+// DraftsRequest lists the user's drafts. The server responds with drafts.
 type DraftsRequest struct {
 	Header
-	Since  uint64 // Only what has changed after this version.
-	Follow bool   // From now on this connection gets drafts_changed.
+	Since  uint64 // Return only the drafts that changed after this version.
+	Follow bool   // Set to true to receive drafts_changed frames on this connection.
 }
 
 // Type implements [Request].
 func (*DraftsRequest) Type() Type { return Drafts }
 
-// SearchRequest finds messages by their words; answered by search.
+// SearchRequest runs a full-text search over messages. The server responds with search.
 type SearchRequest struct {
 	Header
 	Text      string
-	Mentioned bool   // Instead of text: find what mentions the user.
-	Prefix    bool   // Words outside of quotes may be beginnings of words. Without the feature prefix they are whole words.
+	Mentioned bool   // Set to true, instead of text, to list the messages that mention the user.
+	Prefix    bool   // Set to true to match unquoted words as prefixes. Ignored unless the server has the prefix feature.
 	Zone      string // The time zone of the dates in text: a name such as Europe/Berlin, or an offset such as +02:00.
-	Place     string // What the previous page gave; absent for the first.
+	Place     string // The pagination cursor from the previous page. Omit it for the first page.
 	Limit     uint64
 }
 
 // Type implements [Request].
 func (*SearchRequest) Type() Type { return Search }
 
-// ReactionsRequest lists who has reacted to a message; answered by reacted.
+// ReactionsRequest lists the users who reacted to a message. The server responds with reacted.
 type ReactionsRequest struct {
 	Header
-	Target chat.Seq
-	Text   string // Only those with this reaction.
-	Place  string // What the previous page gave; absent for the first.
+	Target chat.Seq // The sequence number of the message.
+	Text   string   // Return only the users who reacted with this emoji.
+	Place  string   // The pagination cursor from the previous page. Omit it for the first page.
 	Limit  uint64
 }
 
 // Type implements [Request].
 func (*ReactionsRequest) Type() Type { return Reactions }
 
-// PreviewRequest asks for the preview that a link would get; answered by previewed.
+// PreviewRequest fetches the link preview for a URL. The server responds with previewed.
 type PreviewRequest struct {
 	Header
 	URL string
@@ -727,28 +743,28 @@ type PreviewRequest struct {
 // Type implements [Request].
 func (*PreviewRequest) Type() Type { return Preview }
 
-// DropPreviewRequest takes the preview of the user's own message away; answered by ack.
+// DropPreviewRequest removes the link preview from one of the user's own messages. The server responds with ack.
 type DropPreviewRequest struct {
 	Header
-	Target chat.Seq
+	Target chat.Seq // The sequence number of the message.
 }
 
 // Type implements [Request].
 func (*DropPreviewRequest) Type() Type { return DropPreview }
 
-// KeyRequest gives a private conversation, or the user, a new key; answered by ack.
+// KeyRequest appends a key statement to an end-to-end encrypted conversation or to the user's key log. The server responds with ack.
 type KeyRequest struct {
 	Header
-	Seen    chat.Seq // The newest entry that made a key or changed members.
+	Seen    chat.Seq // The sequence number of the latest entry that created a key or changed the members.
 	Text    string
 	Changes []chat.Change
-	Boxes   []chat.Box // In a conversation: one for each who is a member afterwards.
+	Boxes   []chat.Box // The wrapped keys. In a conversation, send one for each user who is a member after the change.
 }
 
 // Type implements [Request].
 func (*KeyRequest) Type() Type { return Key }
 
-// KeysRequest reads logs of keys; answered by keys.
+// KeysRequest reads the key logs of users and of end-to-end encrypted conversations. The server responds with keys.
 type KeysRequest struct {
 	Header
 	Of []KeysOf
@@ -757,72 +773,72 @@ type KeysRequest struct {
 // Type implements [Request].
 func (*KeysRequest) Type() Type { return Keys }
 
-// Source names a message to forward.
+// Source identifies a message to forward.
 type Source struct {
-	Conv chat.ConvID
+	Conv chat.ConvID // The conversation ID.
 	Seq  chat.Seq
 }
 
-// Mark says how far a user has read a conversation.
+// Mark is the caller's read and delivery position in a conversation.
 type Mark struct {
-	Conv      chat.ConvID
-	Read      chat.Seq
-	Delivered chat.Seq
-	Private   bool // Others are not told of read.
+	Conv      chat.ConvID // The conversation ID.
+	Read      chat.Seq    // The sequence number of the last entry that the user has read.
+	Delivered chat.Seq    // The sequence number of the last entry that the user has received.
+	Private   bool        // If true, other members do not see this position.
 }
 
-// KeysOf names a log of keys.
+// KeysOf identifies a key log to read.
 type KeysOf struct {
-	Conv  chat.ConvID
-	After chat.Seq // The last entry that the client has.
+	Conv  chat.ConvID // The conversation ID.
+	After chat.Seq    // The sequence number of the last entry that the client already has.
 }
 
-// WelcomeBody is what a welcome says.
+// WelcomeBody contains the fields of a welcome frame.
 type WelcomeBody struct {
-	User          chat.UserID
+	User          chat.UserID // The user ID.
 	Device        chat.DeviceID
 	Session       string
 	Node          string
-	Cluster       string // Another one than before says that the history may have gone back.
+	Cluster       string // The cluster ID. If it has changed, the cluster was restored from a backup and recent entries may be lost.
 	Version       uint64
 	TimeMS        int64
 	ExpiresMS     int64
 	Limits        Limits
-	Features      []string    // What a client may use that not every node and level has.
-	PrivateMember chat.UserID // Who has to be a member of every new private conversation.
+	Features      []string    // The optional features that are available on this cluster.
+	PrivateMember chat.UserID // A user who must be a member of every new end-to-end encrypted conversation.
 }
 
-// Cursor is the last seq that was handed to a connection.
+// Cursor is the last sequence number that the server wrote to a connection for one subscription.
 type Cursor struct {
-	Conv chat.ConvID
+	Conv chat.ConvID // The conversation ID.
 	Seq  chat.Seq
 }
 
-// MemberMark says how far another member has read and received.
+// MemberMark is another member's read and delivery position (a read receipt).
 type MemberMark struct {
-	User      chat.UserID
-	Read      chat.Seq
-	Delivered chat.Seq
+	User      chat.UserID // The user ID.
+	Read      chat.Seq    // The sequence number of the last entry that the user has read.
+	Delivered chat.Seq    // The sequence number of the last entry that the user has received.
 }
 
-// Invitation is what its maker gets.
+// Invitation is an invitation to a conversation, as returned to its creator.
 type Invitation struct {
-	Code      string // Whoever has it can accept.
+	Code      string // The invitation code. Any user who knows it can accept the invitation.
 	Role      chat.Role
 	Uses      uint64
 	ExpiresMS int64
 }
 
-// ThreadState is where a user stands in a thread.
+// ThreadState describes whether a user follows a thread and where its unread replies begin.
 type ThreadState struct {
-	Root       chat.Seq // The message that began it.
+	Root       chat.Seq // The sequence number of the thread's root message.
 	Following  bool
-	UnreadFrom chat.Seq // The first answer that a follower has not read.
+	UnreadFrom chat.Seq // The sequence number of the first unread reply, if the user follows the thread.
 }
 
 // ProofReply proves that an entry, or a smaller tree, is part of the tree of Size entries.
 type ProofReply struct {
-	Conv     chat.ConvID
+	Conv     chat.ConvID // The conversation ID.
 	Seq      chat.Seq
 	Leaf     chat.Hash
 	FromSize chat.Seq
@@ -832,46 +848,46 @@ type ProofReply struct {
 	Path     []chat.Hash
 }
 
-// Feed is the list of a user's conversations, or what has changed in it.
+// Feed is a user's conversation list, or the changes to it since a sync token.
 type Feed struct {
-	Token       string // For the next request: what changes from now on.
-	Before      string // Where the next page begins. There may be one even after an empty page.
-	Partial     bool   // Some groups did not answer, so their conversations are missing.
-	TotalUnread uint64 // Over the conversations that the user is in and has not hidden.
+	Token       string // The sync token. Send it in a later request to get only the changes since this response.
+	Before      string // The pagination cursor for the next page. It can be present even if this page is empty.
+	Partial     bool   // True if some Raft groups did not respond, so their conversations are missing.
+	TotalUnread uint64 // The number of unread messages in all of the user's conversations that are not hidden.
 	Rows        []FeedRow
-	Pages       []FeedPage // The newest entries of the first rows, if asked for.
+	Pages       []FeedPage // The latest entries of the first conversations, if the request specified first.
 }
 
-// PresenceBody is what a presence frame of a node says.
+// PresenceBody contains the fields of a presence frame sent by the server.
 type PresenceBody struct {
-	State PresenceState // Instead of users: what the client has set.
-	TTLMS uint64        // No changes will follow: ask again after this time.
+	State PresenceState // The status that the client has set. Sent instead of users in the response to a presence request.
+	TTLMS uint64        // If present, the server sends no updates. Repeat the request after this many milliseconds.
 	Users []Presence
 }
 
 // DraftPage is a page of the drafts of a user.
 type DraftPage struct {
-	More   bool // There is more in the direction of reading.
+	More   bool // True if more items exist in the direction of the request.
 	Drafts []SavedDraft
 }
 
-// Reactors is a page of those who have reacted to a message, in the order of their ids.
+// Reactors is a page of the users who reacted to a message, ordered by user ID.
 type Reactors struct {
-	Before string // Where the next page begins. There may be one even after an empty page.
+	Before string // The pagination cursor for the next page. It can be present even if this page is empty.
 	Who    []chat.Reactor
 }
 
-// KeyLog has the entries of a log that made a key or changed its members.
+// KeyLog contains the entries of a log that created a key or changed the members.
 type KeyLog struct {
-	Conv    chat.ConvID
-	Code    chat.Code // Instead of the rest: not_found, or unavailable.
-	Head    chat.Seq
-	More    bool         // There is more in the direction of reading.
-	Entries []chat.Entry // Ascending by seq.
-	Boxes   []chat.Box   // Those of the caller.
+	Conv    chat.ConvID  // The conversation ID.
+	Code    chat.Code    // The error code if this log could not be read: not_found or unavailable.
+	Head    chat.Seq     // The latest sequence number of the conversation.
+	More    bool         // True if more items exist in the direction of the request.
+	Entries []chat.Entry // The entries, in ascending order of sequence number.
+	Boxes   []chat.Box   // The keys that were wrapped for the caller.
 }
 
-// Limits are what a client may count on.
+// Limits are the protocol limits that the server announces in the welcome frame.
 type Limits struct {
 	FrameBytes        uint64
 	FrameObjects      uint64
@@ -882,26 +898,26 @@ type Limits struct {
 	PageEntries       uint64
 	PageBytes         uint64
 	MembersPerCommand uint64
-	FileBytes         uint64 // Of one upload; absent without the feature files.
+	FileBytes         uint64 // The maximum size of an uploaded file. Omitted if the files feature is unavailable.
 }
 
-// FeedRow is one conversation in the feed of a user.
+// FeedRow is one conversation in a user's conversation list.
 type FeedRow struct {
-	Conv         chat.ConvID
-	Role         chat.Role // None for a former member.
-	TimeMS       int64     // Of the newest entry that the user may see.
-	Version      uint64    // A row replaces one with the same or a smaller version.
-	Head         chat.Seq
+	Conv         chat.ConvID // The conversation ID.
+	Role         chat.Role   // The user's role, or none for a former member.
+	TimeMS       int64       // The time of the latest activity that the user may see, in Unix milliseconds.
+	Version      uint64      // The version of the row. Replace your copy unless it has a higher version.
+	Head         chat.Seq    // The latest sequence number of the conversation.
 	MsgNo        chat.MsgNo
-	Read         chat.Seq
-	ReadNo       chat.MsgNo
-	Delivered    chat.Seq
-	Unread       uint64
-	Mentions     uint64      // Unread messages that mention the user.
-	Threads      uint64      // Threads that the user follows and that have unread answers which show only there.
-	Answer       chat.Seq    // The newest unread answer in a thread that the user follows.
-	Here         chat.Seq    // The newest unread message with @here.
-	Notify       chat.Notify // Absent for default.
+	Read         chat.Seq    // The sequence number of the last entry that the user has read.
+	ReadNo       chat.MsgNo  // The read position as a message number.
+	Delivered    chat.Seq    // The sequence number of the last entry that the user has received.
+	Unread       uint64      // The number of unread messages.
+	Mentions     uint64      // The number of unread messages that mention the user.
+	Threads      uint64      // The number of followed threads that have unread thread-only replies.
+	Answer       chat.Seq    // The sequence number of the latest unread reply in a followed thread.
+	Here         chat.Seq    // The sequence number of the latest unread @here message.
+	Notify       chat.Notify // The user's notification preference. Omitted if it is the default.
 	Members      uint64
 	Pinned       bool
 	Archived     bool
@@ -910,36 +926,36 @@ type FeedRow struct {
 	Private      bool
 	Blocked      bool
 	Mentioned    bool
-	Deleted      bool // The conversation is gone: drop the row.
+	Deleted      bool // True if the conversation was deleted. Remove the row.
 	MutedUntilMS int64
-	Kind         chat.Kind // Absent if title and members have not changed since the token.
+	Kind         chat.Kind // The kind of conversation. Omitted if the title and members have not changed since the sync token.
 	Title        string
-	Avatar       string // The path of its uploaded picture, if it has one. Comes with kind.
+	Avatar       string // The URL path of the conversation's uploaded avatar, if any. Sent only together with kind.
 }
 
-// FeedPage is a run of entries of a conversation.
+// FeedPage contains the latest entries of one conversation in the conversation list.
 type FeedPage struct {
-	Conv    chat.ConvID
-	Head    chat.Seq
-	More    bool         // There is more in the direction of reading.
-	Entries []chat.Entry // Ascending by seq.
+	Conv    chat.ConvID  // The conversation ID.
+	Head    chat.Seq     // The latest sequence number of the conversation.
+	More    bool         // True if more items exist in the direction of the request.
+	Entries []chat.Entry // The entries, in ascending order of sequence number.
 }
 
-// Presence is what is known of one user.
+// Presence is the online status of one user.
 type Presence struct {
-	User   chat.UserID
+	User   chat.UserID // The user ID.
 	State  PresenceState
-	SeenMS int64 // When the user was last online, to the minute; absent while online or if unknown.
-	Stale  bool  // The node that knows has not answered for a while.
+	SeenMS int64 // When the user was last online, to the minute. Omitted if the user is online or the time is unknown.
+	Stale  bool  // True if the state may be out of date because the node that tracks the user is not responding.
 }
 
-// SavedDraft is what a user is about to write. Without text and reply it was cleared.
+// SavedDraft is an unsent message. A draft without text and reply has been cleared.
 type SavedDraft struct {
-	Conv    chat.ConvID
-	Thread  chat.Seq // The first message of its thread; absent for the conversation itself.
-	Text    string   // The limit is in bytes.
-	Reply   chat.Seq // The message that it answers.
-	Version uint64   // Counts the changes of all drafts of the user.
+	Conv    chat.ConvID // The conversation ID.
+	Thread  chat.Seq    // The root message of the draft's thread. Omitted for a draft in the main timeline.
+	Text    string      // The text of the draft. Its size limit is in bytes.
+	Reply   chat.Seq    // The sequence number of the message that the draft replies to.
+	Version uint64      // A counter that increases with every change to any of the user's drafts.
 	TimeMS  int64
 }
 

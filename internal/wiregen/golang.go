@@ -46,11 +46,12 @@ func inHeader(r row) bool { return r.name == "conv" || r.name == "id" }
 
 func goTypes() ([]byte, error) {
 	f := goFile("")
-	f.line("// Limits of frames.\nconst (")
+	f.line("// Size limits of the protocol.\nconst (")
 	for _, name := range slices.Sorted(maps.Keys(limits)) {
-		f.line("%s = %d // of %s", name, limit(name), limits[name].of)
+		f.line("// %[1]s is %[3]s.\n%[1]s = %[2]d", name, limit(name), limits[name].of)
 	}
-	f.line(")\n\n// The types of client frames, then those that only nodes send.\nconst (\nUnknown Type = iota")
+	f.line(")\n\n// The frame types. Types below Welcome are requests, and some of them are also used for the response.\n" +
+		"// Only the server sends the remaining types.\nconst (\nUnknown Type = iota")
 	var names, cases file
 	for _, o := range frames {
 		if find(frames, o.name) == o {
@@ -66,7 +67,7 @@ func goTypes() ([]byte, error) {
 		f.line("case %s:\nreturn new(%s)", typeName(o), o.goType)
 	}
 	f.line("}\nreturn nil\n}")
-	f.line("\n// IsOwnSetting reports whether a set request can change a setting of this name.\nfunc IsOwnSetting(name string) bool {")
+	f.line("\n// IsOwnSetting reports whether name is a personal conversation setting that a [SetRequest] can change.\nfunc IsOwnSetting(name string) bool {")
 	for _, r := range find(requests, "set").rows[1:] {
 		f.line("if name == %q {\nreturn true\n}", r.name)
 	}

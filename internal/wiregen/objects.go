@@ -12,21 +12,21 @@ var limits = map[string]struct {
 	value uint64
 	of    string
 }{
-	"TokenBytesMax":  {8 << 10, "a token"},
-	"EntriesMax":     {1024, "entries in one frame"},
-	"HashesMax":      {64, "the path of a proof"},
-	"MembersMax":     {10_000, "members in an info or an entry"},
-	"ResumeMax":      {1000, "cursors in a bye"},
-	"FeedRowsMax":    {200, "rows in one answer"},
-	"FeedFirstMax":   {20, "conversations whose newest entries come with a feed"},
-	"FeedEntriesMax": {50, "entries that come with a feed, for each conversation"},
-	"MarksMax":       {100, "marks in one request"},
-	"WatchedMax":     {200, "users that one connection watches, over all conversations"},
-	"HitsMax":        {100, "hits in one page"},
-	"UsesMax":        {10_000, "uses of one invitation"},
-	"DraftBytesMax":  {64 << 10, "the text of a draft"},
-	"DraftsPageMax":  {200, "drafts in one answer"},
-	"KeyLogsMax":     {200, "logs of keys in one request"},
+	"TokenBytesMax":  {8 << 10, "the maximum size of a token"},
+	"EntriesMax":     {1024, "the maximum number of entries in one frame"},
+	"HashesMax":      {64, "the maximum number of hashes in the path of a proof"},
+	"MembersMax":     {10_000, "the maximum number of members in an info frame or an entry"},
+	"ResumeMax":      {1000, "the maximum number of cursors in a bye frame"},
+	"FeedRowsMax":    {200, "the maximum number of conversations in one feed response"},
+	"FeedFirstMax":   {20, "the maximum number of conversations whose latest entries a feed response includes"},
+	"FeedEntriesMax": {50, "the maximum number of entries per conversation in a feed response"},
+	"MarksMax":       {100, "the maximum number of read positions in one mark request"},
+	"WatchedMax":     {200, "the maximum number of users that one connection can watch, across all conversations"},
+	"HitsMax":        {100, "the maximum number of search results in one page"},
+	"UsesMax":        {10_000, "the maximum number of times that an invitation can be accepted"},
+	"DraftBytesMax":  {64 << 10, "the maximum size of the text of a draft"},
+	"DraftsPageMax":  {200, "the maximum number of drafts in one response"},
+	"KeyLogsMax":     {200, "the maximum number of key logs in one request"},
 }
 
 func limit(name string) uint64 {
@@ -39,51 +39,52 @@ func limit(name string) uint64 {
 
 // Rows that many objects share.
 var (
-	conv        = always("conv", convID)
-	user        = always("user", userID)
-	head        = always("head", seq)
-	more        = optional("more", boolean, "There is more in the direction of reading.")
-	nextPage    = optional("before", text, "Where the next page begins. There may be one even after an empty page.")
-	partial     = optional("partial", boolean, "Some groups did not answer, so their conversations are missing.")
-	retryAfter  = optional("retry_after_ms", number)
+	conv        = always("conv", convID, "The conversation ID.")
+	user        = always("user", userID, "The user ID.")
+	head        = always("head", seq, "The latest sequence number of the conversation.")
+	more        = optional("more", boolean, "True if more items exist in the direction of the request.")
+	nextPage    = optional("before", text, "The pagination cursor for the next page. It can be present even if this page is empty.")
+	partial     = optional("partial", boolean, "True if some Raft groups did not respond, so their conversations are missing.")
+	retryAfter  = optional("retry_after_ms", number, "The minimum time to wait before a retry, in milliseconds.")
 	entries     = list(nested(entry), limit("EntriesMax"))
-	pageEntries = always("entries", entries.max(chat.PageEntriesMax), "Ascending by seq.")
+	pageEntries = always("entries", entries.max(chat.PageEntriesMax), "The entries, in ascending order of sequence number.")
 )
 
-var change = existing("chat.Change", "gives a user a role; none removes the user.",
+var change = existing("chat.Change", "assigns a role to a user. The role none removes the user from the conversation.",
 	user, always("role", role.readBy("anyRole")),
 ).then("d.checkRole(v.Role, o.seen)")
 
 // The log stores attachments as this JSON, so the order of the rows is fixed.
-var attachment = existing("chat.Attachment", "is a file that belongs to a message: an upload, or an address elsewhere.",
-	always("name", text.max(255).with("minLength", 1), "Without directories."),
-	optional("type", text.max(127), "Such as image/png."),
-	optional("size", number, "In bytes."),
+var attachment = existing("chat.Attachment", "is a file attached to a message: either an upload or a reference to an external file.",
+	always("name", text.max(255).with("minLength", 1), "The file name, without directories."),
+	optional("type", text.max(127), "The media type, such as image/png."),
+	optional("size", number, "The size of the file in bytes."),
 	optional("url", text.max(2048).with("pattern", "^https?://[^/?#@]+([/?#].*)?$")),
-	optional("reference", text.max(2048), "Instead of url: what your own programs find the file by."),
+	optional("reference", text.max(2048), "An application-defined identifier of an external file. Use it instead of url."),
 	optional("sha256", text.with("pattern", hash.schema["pattern"])),
 	optional("width", number.max(1_000_000)),
 	optional("height", number.max(1_000_000)),
-	optional("alt", text.max(1000), "What it shows, for people who cannot see it."),
-	optional("file", text.with("pattern", uuid.schema["pattern"]), "Instead of url: the id of an upload. The service fills in type, size, sha256 and preview."),
-	optional("blur", text.max(64), "A ThumbHash in base64."),
-	optional("preview", number.max(chat.PreviewBytesMax), "The size of the file's preview in bytes; absent if it has none."),
-	optional("duration_ms", number, "Of a film or sound."),
-	optional("wave", text.max(64), "The loudness of a voice note over time: base64 digits, each a level from 0 to 63."),
+	optional("alt", text.max(1000), "Alternative text that describes the file for screen readers."),
+	optional("file", text.with("pattern", uuid.schema["pattern"]),
+		"The ID of an uploaded file, instead of url. The server fills in type, size, sha256 and preview."),
+	optional("blur", text.max(64), "A blurred placeholder image, as a ThumbHash in Base64."),
+	optional("preview", number.max(chat.PreviewBytesMax), "The size of the file's thumbnail in bytes. Omitted if it has none."),
+	optional("duration_ms", number, "The duration of a video or audio file, in milliseconds."),
+	optional("wave", text.max(64), "The waveform of a voice message. Each Base64 digit is a volume level from 0 to 63."),
 ).allowRepeats()
 
-var entry = existing("chat.Entry", "is one item in the log of a conversation.",
+var entry = existing("chat.Entry", "is one record in the log of a conversation, such as a message or a membership change.",
 	always("seq", seqOf),
-	always("msg_no", msgNo),
-	always("time", unixMS, "Unix milliseconds; never decreases within a conversation."),
+	always("msg_no", msgNo, "The message number, which counts only the entries that are messages."),
+	always("time", unixMS, "The time in Unix milliseconds. It never decreases within a conversation."),
 	always("sender", userID),
 	optional("device", deviceID),
-	optional("id", ownID(), "As its sender wrote it; in lower case below level 3. Absent if no client named the entry.").as("ClientID"),
-	always("type", entryType, "One of "+entryTypes+", or a future one.").from("shownType(v)"),
-	always("was", entryType, "The type that an erased entry had.").as("Type").from("EntryTypeName(v.Type)").when("v.Erased()"),
-	optional("target", seqOf, "The entry that this one is about."),
-	optional("only", only, "The answer shows in its thread only.").as("ThreadOnly"),
-	always("body_hash", hash, "Replaces salt and body in the leaf of an erased entry.").when("v.Erased()"),
+	optional("id", ownID(), "The UUID as the sender wrote it (lowercase below feature level 3). Omitted if no client supplied one.").as("ClientID"),
+	always("type", entryType, "One of "+entryTypes+". Later releases may add types.").from("shownType(v)"),
+	always("was", entryType, "The original type of a deleted entry.").as("Type").from("EntryTypeName(v.Type)").when("v.Erased()"),
+	optional("target", seqOf, "The sequence number of the entry that this entry replies to or changes."),
+	optional("only", only, "Set if the reply appears only in its thread.").as("ThreadOnly"),
+	always("body_hash", hash, "For a deleted entry: the hash of the original salt and body, from which its Merkle leaf is computed.").when("v.Erased()"),
 	always("salt", hexadecimal("chat.Salt", 32)).when("!v.Erased()"),
 	inline("Body", existing("chat.Body", "",
 		optional("kind", convKind),
@@ -98,18 +99,18 @@ var entry = existing("chat.Entry", "is one item in the log of a conversation.",
 
 const entryTypes = "created, message, member_added, member_removed, role_changed, edit, redact, react, key, erased"
 
-var note = existing("chat.Note", "is what has happened to a message since it was written.",
+var note = existing("chat.Note", "summarizes the edits, replies and reactions of a message.",
 	always("seq", seqOf),
-	optional("erased", boolean),
+	optional("erased", boolean, "True if the message has been deleted."),
 	optional("text", text),
-	optional("edit", seqOf),
-	optional("edited", unixMS),
-	optional("replies", number, "In the thread that the message began."),
-	optional("replied", unixMS, "When the newest reply came."),
-	optional("repliers", list(userID, 100).max(chat.RepliersMax), "Who wrote the newest replies."),
+	optional("edit", seqOf, "The sequence number of the entry that contains the latest text."),
+	optional("edited", unixMS, "The time of the latest edit, in Unix milliseconds."),
+	optional("replies", number, "The number of replies, if the message is the root of a thread."),
+	optional("replied", unixMS, "The time of the latest reply, in Unix milliseconds."),
+	optional("repliers", list(userID, 100).max(chat.RepliersMax), "The users who replied most recently."),
 	optional("reactions", list(nested(existing("chat.Reaction", "", always("text", text), always("count", number))), 100)),
-	optional("own", text, "The reader's own reaction."),
-	optional("preview", pointer(nested(linkPreview)), "Replaces the preview of the message."),
+	optional("own", text, "The caller's reaction."),
+	optional("preview", pointer(nested(linkPreview)), "The current link preview, which replaces the one in the message."),
 )
 
 // settings has a row for each of [chat.SettingFields], which are in the order of the fields of [chat.Settings].
@@ -130,33 +131,33 @@ func settings() (rows []row) {
 var member = existing("chat.Member", "", user, always("role", role), always("seq", seqOf))
 
 var info = existing("chat.Info", "", slices.Concat([]row{conv, always("kind", convKind)}, settings(), []row{
-	optional("pinned", list(seqOf, 1000).max(50), "Pinned messages, the oldest pin first."),
+	optional("pinned", list(seqOf, 1000).max(50), "The sequence numbers of the pinned messages, in the order in which they were pinned."),
 	optional("policy", policy),
 	head,
-	always("msg_no", msgNo),
+	always("msg_no", msgNo, "The message number, which counts only the entries that are messages."),
 	always("time", unixMS),
 	always("root", hash),
-	optional("role", role, "Absent for a reader of an open channel who is not a member."),
+	optional("role", role, "The caller's role. Omitted if the caller reads a public channel without being a member."),
 	always("member_count", integer("int")),
 	always("members", list(nested(member), limit("MembersMax")).max(chat.InfoMembersMax)),
 })...)
 
-var feedRow = declared("FeedRow", "is one conversation in the feed of a user.",
+var feedRow = declared("FeedRow", "is one conversation in a user's conversation list.",
 	conv,
-	always("role", role, "None for a former member."),
-	always("time", unixMS, "Of the newest entry that the user may see."),
-	optional("version", number, "A row replaces one with the same or a smaller version."),
-	optional("head", seq),
+	always("role", role, "The user's role, or none for a former member."),
+	always("time", unixMS, "The time of the latest activity that the user may see, in Unix milliseconds."),
+	optional("version", number, "The version of the row. Replace your copy unless it has a higher version."),
+	optional("head", seq, "The latest sequence number of the conversation."),
 	optional("msg_no", msgNo),
-	optional("read", seq),
-	optional("read_no", msgNo),
-	optional("delivered", seq),
-	optional("unread", number),
-	optional("mentions", number.max(1000), "Unread messages that mention the user."),
-	optional("threads", number, "Threads that the user follows and that have unread answers which show only there."),
-	optional("answer", seqOf, "The newest unread answer in a thread that the user follows."),
-	optional("here", seqOf, "The newest unread message with @here."),
-	optional("notify", notify, "Absent for default."),
+	optional("read", seq, "The sequence number of the last entry that the user has read."),
+	optional("read_no", msgNo, "The read position as a message number."),
+	optional("delivered", seq, "The sequence number of the last entry that the user has received."),
+	optional("unread", number, "The number of unread messages."),
+	optional("mentions", number.max(1000), "The number of unread messages that mention the user."),
+	optional("threads", number, "The number of followed threads that have unread thread-only replies."),
+	optional("answer", seqOf, "The sequence number of the latest unread reply in a followed thread."),
+	optional("here", seqOf, "The sequence number of the latest unread @here message."),
+	optional("notify", notify, "The user's notification preference. Omitted if it is the default."),
 	optional("member_count", number).as("Members"),
 	optional("pinned", boolean),
 	optional("archived", boolean),
@@ -165,70 +166,72 @@ var feedRow = declared("FeedRow", "is one conversation in the feed of a user.",
 	optional("private", boolean),
 	optional("blocked", boolean),
 	optional("mentioned", boolean),
-	optional("deleted", boolean, "The conversation is gone: drop the row."),
+	optional("deleted", boolean, "True if the conversation was deleted. Remove the row."),
 	optional("muted_until", unixMS),
-	optional("kind", convKind, "Absent if title and members have not changed since the token."),
+	optional("kind", convKind, "The kind of conversation. Omitted if the title and members have not changed since the sync token."),
 	optional("title", text),
-	optional("avatar", text, "The path of its uploaded picture, if it has one. Comes with kind."),
+	optional("avatar", text, "The URL path of the conversation's uploaded avatar, if any. Sent only together with kind."),
 )
 
-var feedPage = declared("FeedPage", "is a run of entries of a conversation.", conv, head, more, pageEntries)
+var feedPage = declared("FeedPage", "contains the latest entries of one conversation in the conversation list.", conv, head, more, pageEntries)
 
-var mark = declared("Mark", "says how far a user has read a conversation.",
-	conv, optional("read", seq), optional("delivered", seq), optional("private", boolean, "Others are not told of read."),
+var mark = declared("Mark", "is the caller's read and delivery position in a conversation.",
+	conv, optional("read", seq, "The sequence number of the last entry that the user has read."), optional("delivered", seq,
+		"The sequence number of the last entry that the user has received."), optional("private", boolean, "If true, other members do not see this position."),
 ).allowRepeats()
 
-var memberMark = declared("MemberMark", "says how far another member has read and received.",
-	user, optional("read", seq), optional("delivered", seq),
+var memberMark = declared("MemberMark", "is another member's read and delivery position (a read receipt).",
+	user, optional("read", seq, "The sequence number of the last entry that the user has read."), optional("delivered",
+		seq, "The sequence number of the last entry that the user has received."),
 )
 
-var cursor = declared("Cursor", "is the last seq that was handed to a connection.", conv, always("seq", seq))
+var cursor = declared("Cursor", "is the last sequence number that the server wrote to a connection for one subscription.", conv, always("seq", seq))
 
-var presence = declared("Presence", "is what is known of one user.",
+var presence = declared("Presence", "is the online status of one user.",
 	user,
 	always("state", userState),
-	optional("seen", unixMS, "When the user was last online, to the minute; absent while online or if unknown."),
-	optional("stale", boolean, "The node that knows has not answered for a while."),
+	optional("seen", unixMS, "When the user was last online, to the minute. Omitted if the user is online or the time is unknown."),
+	optional("stale", boolean, "True if the state may be out of date because the node that tracks the user is not responding."),
 )
 
 var span = existing("chat.Span", "", always("from", integer("int")), always("to", integer("int")))
 
-var hit = existing("chat.Hit", "is a message that a search has found.",
+var hit = existing("chat.Hit", "is a message that matches a search.",
 	conv,
 	always("kind", convKind),
 	optional("title", text),
 	always("seq", seqOf),
 	always("time", unixMS),
 	always("sender", userID),
-	always("text", text, "The part of the message around the first match."),
-	optional("marks", list(nested(span), 100), "What matches in text, in UTF-16 units.").from("spansInUnits(v)"),
+	always("text", text, "An excerpt of the message around the first match."),
+	optional("marks", list(nested(span), 100), "The ranges of text to highlight, in UTF-16 code units.").from("spansInUnits(v)"),
 ).then("spansToBytes(v)")
 
 var (
-	draftThread = optional("thread", seqOf, "The first message of its thread; absent for the conversation itself.")
-	draftText   = optional("text", text.max(limit("DraftBytesMax")), "The limit is in bytes.")
-	draftReply  = optional("reply", seqOf, "The message that it answers.")
+	draftThread = optional("thread", seqOf, "The root message of the draft's thread. Omitted for a draft in the main timeline.")
+	draftText   = optional("text", text.max(limit("DraftBytesMax")), "The text of the draft. Its size limit is in bytes.")
+	draftReply  = optional("reply", seqOf, "The sequence number of the message that the draft replies to.")
 )
 
-var savedDraft = declared("SavedDraft", "is what a user is about to write. Without text and reply it was cleared.",
+var savedDraft = declared("SavedDraft", "is an unsent message. A draft without text and reply has been cleared.",
 	conv, draftThread, draftText, draftReply,
-	always("version", number, "Counts the changes of all drafts of the user."),
+	always("version", number, "A counter that increases with every change to any of the user's drafts."),
 	always("time", unixMS),
 )
 
-var clientLimits = declared("Limits", "are what a client may count on.",
+var clientLimits = declared("Limits", "are the protocol limits that the server announces in the welcome frame.",
 	always("frame_bytes", number), always("frame_objects", number), always("text_bytes", number), always("text_runes", number),
 	always("unacked", number), always("subscriptions", number), always("page_entries", number), always("page_bytes", number),
 	always("members_per_command", number),
-	optional("file_bytes", number, "Of one upload; absent without the feature files."),
+	optional("file_bytes", number, "The maximum size of an uploaded file. Omitted if the files feature is unavailable."),
 )
 
-var problem = existing("Problem", "is an error as RFC 9457 has it. Programs switch on code.",
+var problem = existing("Problem", "is an error response in RFC 9457 format. Base error handling on code.",
 	always("type", text).from("ProblemType + v.Code"),
 	always("title", text).from("FaultOf(v.Code).Title"),
 	always("status", integer("int")),
 	always("code", code),
-	optional("detail", text),
+	optional("detail", text, "A human-readable explanation of this error. The wording can change between releases."),
 	optional("request_id", text),
 	retryAfter,
 )

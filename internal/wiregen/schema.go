@@ -115,19 +115,19 @@ func asyncAPI() ([]byte, error) {
 			inChannel[name] = ref("components/messages/" + name)
 			refs = append(refs, ref("channels/socket/messages/"+name))
 		}
-		return schema{"action": action, "channel": ref("channels/socket"), "summary": "What a " + side + " may send.", "messages": refs}
+		return schema{"action": action, "channel": ref("channels/socket"), "summary": "The frames that a " + side + " can send.", "messages": refs}
 	}
 	operations := schema{"request": operation("receive", "client", requests), "answer": operation("send", "node", replies)}
 	return indented(schema{
 		"asyncapi": "3.0.0", "defaultContentType": "application/json",
 		"info": schema{
 			"title": "chatnode WebSocket", "version": "1.0.0",
-			"description": "One JSON object, or an array of 1 to 512 objects, per text frame, both ways. " +
-				"docs/protocol.md and docs/conversations.md explain the meaning of each.",
+			"description": "The real-time API of chatnode. In both directions, a text frame contains one JSON object or an array of 1 to 512 objects. " +
+				"See docs/reference/websocket-api.md for the protocol, and docs/guides/ for the individual features.",
 		},
 		"servers": schema{"node": schema{"host": "localhost:7400", "protocol": "ws", "description": "Any node of the cluster."}},
 		"channels": schema{"socket": schema{
-			"address": "/v1/ws", "title": "The one socket", "description": "Subprotocol chatnode.v1.json.", "messages": inChannel,
+			"address": "/v1/ws", "title": "WebSocket connection", "description": "Connect with the subprotocol chatnode.v1.json.", "messages": inChannel,
 		}},
 		"operations": operations,
 		"components": schema{"messages": messages, "schemas": all.schemas()},
@@ -173,12 +173,13 @@ var bodies = views{
 
 const openAPIPath = "api/openapi.json"
 
-// openAPI replaces the schemas of bodies in the document. Its paths, and the schemas of accounts, are edited in that file.
+// openAPI replaces the schemas of bodies in the document. The tags, paths and all other schemas are edited by hand in that file.
 func openAPI() ([]byte, error) {
 	var doc struct {
 		OpenAPI    json.RawMessage   `json:"openapi"`
 		Info       json.RawMessage   `json:"info"`
 		Security   json.RawMessage   `json:"security"`
+		Tags       json.RawMessage   `json:"tags"`
 		Paths      json.RawMessage   `json:"paths"`
 		Components map[string]schema `json:"components"`
 	}

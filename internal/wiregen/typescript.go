@@ -13,7 +13,7 @@ var interfaces = views{
 	"Box": {of: box}, "KeyLog": {of: keyLog},
 
 	"FeedRow":    {of: feedRow, require: "version head msg_no read read_no delivered unread"},
-	"Settings":   {of: &object{doc: "are what the admins of a conversation can change.", rows: settings()}},
+	"Settings":   {of: &object{doc: "are the properties of a conversation that its admins can change.", rows: settings()}},
 	"Ack":        {of: find(replies, "ack"), without: "peer"},
 	"Page":       {of: find(replies, "page"), require: "more"},
 	"Info":       {of: find(replies, "info"), require: "role"},
@@ -28,10 +28,10 @@ var interfaces = views{
 	"Reactors":   {of: find(replies, "reacted")},
 }
 
-const tsPreamble = `// The objects of docs/protocol.md, with the same names. A newer service may add fields.
+const tsPreamble = `// The types of the protocol in docs/reference/websocket-api.md. Later server releases may add fields.
 import type { Code } from "./errors.js";
 
-/** Any object of a node. */
+/** Any frame sent by the server. */
 export interface Frame {
   type: string;
   ref?: number;

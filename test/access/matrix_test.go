@@ -147,6 +147,8 @@ func TestNoRouteIsForgotten(t *testing.T) {
 	tried["PUT /v1/drafts/{conv}"] = true
 	// Only private conversations have keys: see TestPrivateConversations.
 	tried["POST /v1/conversations/{conv}/keys"] = true
+	// Access to the admin API depends on the token's scope, not on a role in the conversation.
+	tried["GET /v1/admin/conversations/{conv}"] = true
 	_, rows := parse(t, groups)
 	for _, r := range rows {
 		tried[verbs[r.verb].method+" "+verbs[r.verb].path] = true

@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"encoding/json"
+	"maps"
+	"net/http"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/node/frontends"
+)
+
+type openAPIDocument struct {
+	Paths      map[string]map[string]json.RawMessage
+	Components struct {
+		Schemas map[string]struct{ Properties map[string]json.RawMessage }
+	}
+}
+
+func loadOpenAPI(t *testing.T) (doc openAPIDocument) {
+	t.Helper()
+	if err := json.Unmarshal(api.OpenAPI(), &doc); err != nil {
+		t.Fatal(err)
+	}
+	return doc
+}
+
+// TestOpenAPIDescribesEveryRoute checks that api/openapi.json lists exactly the admin routes that exist.
+func TestOpenAPIDescribesEveryRoute(t *testing.T) {
+	// Packages node and api serve these two routes.
+	served := map[string]bool{"POST /v1/admin/init": true, "GET /v1/admin/files": true}
+	parameter := regexp.MustCompile(`:(\w+)`)
+	for _, r := range Routes(Deps{}) {
+		for _, method := range r.Methods {
+			// The probe route exists only in binaries that are built to test upgrades.
+			if method != http.MethodHead && r.Path != "/v1/admin/probe" {
+				served[method+" "+parameter.ReplaceAllString(r.Path, "{$1}")] = true
+			}
+		}
+	}
+	for path, operations := range loadOpenAPI(t).Paths {
+		for method := range operations {
+			route := strings.ToUpper(method) + " " + path
+			if strings.HasPrefix(path, "/v1/admin/") && !served[route] {
+				t.Errorf("api/openapi.json describes %s, which does not exist", route)
+			}
+			delete(served, route)
+		}
+	}
+	for route := range served {
+		t.Errorf("api/openapi.json does not describe %s", route)
+	}
+}
+
+// TestOpenAPISchemasMatchTheTypes checks that the handwritten schemas have the same fields as the Go types.
+func TestOpenAPISchemasMatchTheTypes(t *testing.T) {
+	schemas := loadOpenAPI(t).Components.Schemas
+	for name, value := range map[string]any{
+		"AdminStatus": ClusterReport{}, "AdminUpgrade": Upgrade{}, "AdminNode": NodeReport{}, "AdminGroup": GroupReport{},
+		"AdminReplica": ReplicaReport{}, "AdminSlots": SlotsReport{}, "AdminMove": MoveReport{}, "AdminHotSlot": HotSlot{},
+		"AdminFrontend": frontends.Frontend{}, "AdminSeries": Series{}, "AdminEvent": Event{}, "AdminAuditRecord": meta.Record{},
+		"AdminConversation": ConversationReport{}, "AdminGroupsChange": GroupsAnswer{}, "AdminJoinToken": meta.Token{},
+		"AdminCertificates": Certificates{}, "AdminUser": UserAnswer{}, "AdminSession": SessionAnswer{},
+	} {
+		var want []string
+		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
+			if key, _, _ := strings.Cut(field.Tag.Get("json"), ","); key != "" && key != "-" {
+				want = append(want, key)
+			}
+		}
+		slices.Sort(want)
+		if got := slices.Sorted(maps.Keys(schemas[name].Properties)); !slices.Equal(got, want) {
+			t.Errorf("schema %s has the fields %v, want %v", name, got, want)
+		}
+	}
+}
