@@ -125,11 +125,11 @@ func (d *Decoder) policy(name string) chat.HistoryPolicy {
 }
 
 func (d *Decoder) notify(name string) chat.Notify {
-	return chat.Notify(d.word(name, notifyNames, "must be thread or be omitted"))
+	return chat.Notify(d.word(name, notifyNames, "must be all, mentions, none or default"))
 }
 
 func (d *Decoder) onlyThread(name string) bool {
-	return d.word(name, []string{1: "thread"}, "must be thread, or absent") == 1
+	return d.word(name, []string{1: "thread"}, "must be thread or be omitted") == 1
 }
 
 func (d *Decoder) level(name string) Level {
