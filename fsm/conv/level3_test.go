@@ -324,5 +324,5 @@ func TestRefusalsNameTheLimit(t *testing.T) {
 	large := fsmtest.Group("new", "ann", s.id(), all.Changes[1:]...)
 	names(chat.MemberLimit, large, "100 members (members_max")
 	large.MembersMax = 501
-	names(chat.TooLarge, large, "members_max of a group is at most 500")
+	names(chat.TooLarge, large, "members_max of a group must be at most 500")
 }

@@ -163,10 +163,10 @@ func TestReservedGroupsHaveOneSlot(t *testing.T) {
 
 func TestWhyMovesWait(t *testing.T) {
 	for want, spoil := range map[string]func(*growing){
-		"node n2 does not answer":      func(g *growing) { delete(g.Nodes, "n2") },
+		"node n2 is unreachable":       func(g *growing) { delete(g.Nodes, "n2") },
 		"group 1 has no leader":        func(g *growing) { delete(g.Group, 1) },
 		"group 2 is being set up":      func(g *growing) { g.Map.Groups[2].Epoch = 1 },
-		"replica of group 2 is being":  func(g *growing) { g.Group[2] = GroupView{Leader: "n1", Level: 3, Voters: []shard.NodeID{"n1"}} },
+		"group 2 is still catching up": func(g *growing) { g.Group[2] = GroupView{Leader: "n1", Level: 3, Voters: []shard.NodeID{"n1"}} },
 		"node n3 has too little free ": func(g *growing) { g.Nodes["n3"] = NodeView{Up: true, FreeBytes: 1 << 20} },
 		"":                             func(g *growing) { g.Map.MovesPaused = true },
 	} {

@@ -35,7 +35,7 @@ func BoundsAfter(first, last, low, high uint64) (uint64, uint64, error) {
 // CheckStable refuses a stable value that is too large.
 func CheckStable(key, val []byte) error {
 	if len(key) > StableKeyBytesMax || len(val) > StableValueBytesMax {
-		return fmt.Errorf("Raft metadata value of %d bytes with a key of %d bytes is outside the size limits: %w", len(val), len(key), ErrOrder)
+		return fmt.Errorf("a Raft metadata value of %d bytes with a key of %d bytes exceeds the size limits: %w", len(val), len(key), ErrOrder)
 	}
 	return nil
 }

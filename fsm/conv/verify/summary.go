@@ -30,7 +30,7 @@ func (v *verifier) followSummary(e *rows.Stored) error {
 	}
 	want := rows.Summarize(&v.row, &tail)
 	if !bytes.Equal(rows.Append(nil, &v.summary), rows.Append(nil, &want)) {
-		return v.broken("a message summary does not match the conversation's entries", "seq", e.Seq)
+		return v.broken("the summary row does not match the conversation's entries", "seq", e.Seq)
 	}
 	v.summarized = true
 	return nil
@@ -42,7 +42,7 @@ func countSummaries(r fsm.Reader, group uint32, compared int) error {
 	extra := -compared
 	err := rows.Scan(r, lower, upper, func([]byte, rows.Summary) bool { extra++; return true })
 	if err == nil && extra != 0 {
-		return invariant.Broken("there are message summaries that belong to no entry", "extra", extra)
+		return invariant.Broken("there are summary rows that match no conversation entry", "extra", extra)
 	}
 	return err
 }

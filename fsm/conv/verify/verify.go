@@ -219,7 +219,7 @@ func (v *verifier) entry(e *rows.Stored) error {
 		msgNo++
 	}
 	if seq != v.at.Seq+1 || e.MsgNo != msgNo || e.TimeMS < v.at.TimeMS || (seq == 1) != (e.Type == chat.Created) {
-		return v.broken("the sequence numbers of the entries are not consecutive", "seq", seq, "after", v.at.Seq)
+		return v.broken("an entry's sequence number, message number, time or type is out of order", "seq", seq, "after", v.at.Seq)
 	}
 	if since := v.head.Annotated.Since; since != 0 && seq >= since {
 		if v.annotated.EndsRun(v.at, &e.View) {
