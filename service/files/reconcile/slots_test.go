@@ -21,7 +21,8 @@ func TestFilesOfAMovedSlotStayUntilTheMoveEnds(t *testing.T) {
 		key, moving := fsm.HoldingKey(1), shard.SlotSetOf(slot)
 		r.mu.Lock()
 		must(0, r.rows.Delete(fileOf("a canary").Key.Row(1)))
-		must(0, r.rows.Set(key, fsm.AppendChecksum(key, fsm.Write(nil, fsm.SlotOwnership{Served: m.SlotsOf(1).Minus(moving), Move: 2, Step: fsm.Cleaned, Slots: moving}))))
+		must(0, r.rows.Set(key, fsm.AppendChecksum(key,
+			fsm.Write(nil, fsm.SlotOwnership{Served: m.SlotsOf(1).Minus(moving), Move: 2, Step: fsm.Cleaned, Slots: moving}))))
 		r.mu.Unlock()
 		r.Watcher(1).RowsReplaced()
 		r.pass(time.Minute)
