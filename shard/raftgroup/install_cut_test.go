@@ -54,7 +54,7 @@ func TestInstallWhileTheLogIsCut(t *testing.T) {
 	t.Cleanup(release) // before the nodes are stopped
 	c.deps = func(_ *member, d *Deps) {
 		h := d.Logger.Handler()
-		h = heldHandler{h, "is waiting for Raft log truncation", sync.OnceFunc(func() { close(waits) }), closed()}
+		h = heldHandler{h, "is waiting for Raft log truncation to finish", sync.OnceFunc(func() { close(waits) }), closed()}
 		h = heldHandler{h, "raft: Installed remote snapshot", sync.OnceFunc(func() { close(installed) }), closed()}
 		d.Logger = slog.New(heldHandler{h, "raft: starting snapshot up to", sync.OnceFunc(func() { close(began) }), open})
 	}
