@@ -119,7 +119,7 @@ func (q *query) page(id chat.ConvID) *wire.HistoryRequest {
 		Before: place("before"), After: place("after"), Around: place("around"),
 	}
 	if given > 1 {
-		q.fault("used one at a time", "given one at a time")
+		q.fault("before, after and around", "used one at a time")
 	}
 	req.Level, req.MinSeq = q.freshness()
 	if q.Has("time") {
