@@ -28,57 +28,58 @@ import (
 	"github.com/chatnode/chatnode/internal/obs"
 )
 
-// Limits and tolerances.
+// Limits and tolerances of token verification.
 const (
 	TokenBytesMax  = 8 << 10
 	SecretBytesMin = 16
-	SecretBytesNew = 32               // at least, for a new cluster: as many as the hash has (RFC 7518, 3.2)
-	Leeway         = 30 * time.Second // between clocks
+	SecretBytesNew = 32               // the minimum for a new cluster: the size of the hash (RFC 7518, section 3.2)
+	Leeway         = 30 * time.Second // the clock skew that is tolerated when a token's times are checked
 )
 
-// Principal is who is calling.
+// Principal is the authenticated identity of a caller, with its permissions.
 type Principal struct {
 	User    chat.UserID
-	Device  chat.DeviceID // "" when the token fixes none
-	Admin   bool          // a full one
-	Roles   Roles         // of an administrator who is no full one
-	Secret  bool          // the token was signed by the secret of this cluster
-	Epoch   uint64        // of the session that the token is of; 0 for one that nothing but its time ends
-	Key     bool          // it is the key of a bot
-	Scopes  Scopes        // of the key; 0 for all
-	Expires time.Time     // when it ends; it is taken until Leeway after that
+	Device  chat.DeviceID // the device to which the token is bound, or "" if it is not bound
+	Admin   bool          // whether the caller is a full administrator
+	Roles   Roles         // the operator roles of a caller who is not a full administrator
+	Secret  bool          // whether the token was signed with this cluster's token secret
+	Epoch   uint64        // identifies the token's session; 0 if the token has no session
+	Key     bool          // whether the token is a bot's API key
+	Scopes  Scopes        // the scopes of an API key; 0 allows all scopes
+	Expires time.Time     // the expiry time; the token is accepted for another [Leeway]
 
-	stray bool // it names an audience, and none was asked for
+	stray bool // whether the token has an audience although none is configured
 }
 
-// Scheme verifies tokens of one kind. It may be slow; [Verifier] remembers.
+// Scheme verifies one kind of token. An implementation may be slow, because [Verifier] caches successful results.
 type Scheme interface {
 	Verify(token string, now time.Time) (Principal, error)
 }
 
-// Verifier is what the transports ask. It may be used from many goroutines.
+// Verifier authenticates bearer tokens with a [Scheme] and caches the results. It is safe for concurrent use.
 type Verifier struct {
 	now func() time.Time
 	log *slog.Logger
 	cur atomic.Pointer[generation]
 
-	// Live refuses a token whose session has ended, or whose user was disabled or deleted. It is
-	// asked for every use, and set before the first.
+	// Live, if set, returns an error if the token's session was revoked or its user was disabled or deleted. It is called every
+	// time a token is used, even on a cache hit. Set it before the first call to Verify.
 	Live func(Principal) error
-	// Kept reports whether the cluster has given out a key that no present secret has sealed. It is set with Live.
+	// Kept, if set, reports whether the cluster has a record of an API key whose signature matches no current secret. Set it before
+	// the first call to Verify.
 	Kept func(key string) (bool, error)
 
 	refused, stray obs.Rarely
 }
 
-// generation is a scheme with the tokens that it has verified.
+// generation pairs a scheme with the cache of the tokens that it has verified.
 type generation struct {
 	scheme Scheme
 	cache  cache
 }
 
-// NewVerifier makes a verifier over a scheme. now gives the time; log, which may be nil,
-// hears why tokens are refused.
+// NewVerifier returns a Verifier that checks tokens with s and reads the time from now. The reasons for rejections are logged
+// to log, which may be nil.
 func NewVerifier(s Scheme, now func() time.Time, log *slog.Logger) *Verifier {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -88,22 +89,22 @@ func NewVerifier(s Scheme, now func() time.Time, log *slog.Logger) *Verifier {
 	return v
 }
 
-// Use verifies by another scheme from now on, also what was verified before.
+// Use replaces the scheme and clears the cache, so that all tokens are verified again.
 func (v *Verifier) Use(s Scheme) { v.cur.Store(&generation{scheme: s}) }
 
-// Forget verifies again what was verified before: a key may have been withdrawn.
+// Forget clears the cache, so that all tokens are verified again. Call it when a signing key may have been withdrawn.
 func (v *Verifier) Forget() {
 	for g := v.cur.Load(); !v.cur.CompareAndSwap(g, &generation{scheme: g.scheme}); g = v.cur.Load() {
 	}
 }
 
-// Verify gives the principal of a token, or unauthenticated; unavailable, while nobody can
-// tell.
+// Verify returns the principal that a token authenticates. The error has the code [chat.Unauthenticated] if the token is
+// invalid, or [chat.Unavailable] if the token cannot be checked right now.
 func (v *Verifier) Verify(token string) (Principal, error) {
 	now := v.now()
 	switch {
 	case token == "":
-		return Principal{}, refuse(errNone) // nobody has tried to log in
+		return Principal{}, refuse(errNone) // an anonymous request is not worth logging
 	case len(token) > TokenBytesMax:
 		return Principal{}, v.refuse(now, errLong)
 	}
@@ -139,12 +140,13 @@ func (v *Verifier) alive(p Principal) error {
 	return v.Live(p)
 }
 
-// Holds reports whether the token is still taken, for a login and for what lives
-// on from one. It allows for a clock that goes ahead of the issuer's.
+// Holds reports whether the token is still valid at the time now. It allows [Leeway] for a clock that is ahead of the issuer's.
 func (p Principal) Holds(now time.Time) bool { return now.Before(p.Expires.Add(Leeway)) }
 
-// On gives the device that a connection is of, which asks to be one, or none when it is "". A
-// token may fix it; but a session is one of several connections, such as the tabs of a browser.
+// On returns the device ID for a connection that requested the device asked. If asked is "", it returns the token's device.
+//
+// A token that is bound to a device cannot be used for another device, unless it belongs to a session. Several connections,
+// such as browser tabs, can share one session under different device IDs.
 func (p Principal) On(asked chat.DeviceID) (chat.DeviceID, error) {
 	switch {
 	case asked == "":
@@ -161,7 +163,7 @@ var (
 	errEnded = errors.New("the token has expired")
 )
 
-// refuse refuses a token and says why, where only operators read it.
+// refuse logs why a token was rejected, and returns the error for the caller.
 func (v *Verifier) refuse(now time.Time, cause error) error {
 	if held, ok := v.refused.Now(now); ok {
 		v.log.Warn("token rejected", "reason", cause.Error(), "not_logged", held)
@@ -176,11 +178,11 @@ func refuse(cause error) error {
 	return chat.E("authenticate", chat.Unauthenticated, "missing or invalid bearer token", cause)
 }
 
-// Bearer gives the token of an Authorization header, "" when there is none.
+// Bearer returns the token in the value of an Authorization header, or "" if the header has no bearer token.
 func Bearer(header string) string {
 	const scheme = "bearer "
 	if len(header) < len(scheme) || !strings.EqualFold(header[:len(scheme)], scheme) {
 		return ""
 	}
-	return strings.TrimLeft(header[len(scheme):], " ") // RFC 6750, 2.1 allows several
+	return strings.TrimLeft(header[len(scheme):], " ") // RFC 6750, section 2.1 allows several spaces
 }

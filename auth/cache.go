@@ -6,12 +6,11 @@ import (
 	"time"
 )
 
-// cacheEntriesMax bounds the memory of verified tokens, over two generations.
+// cacheEntriesMax is the maximum number of cached tokens in both generations together.
 const cacheEntriesMax = 32 << 10
 
-// cache remembers principals by the hash of their token, so that the tokens
-// themselves do not lie in memory. It has two generations: a full young one
-// becomes the old one, and what is used is kept.
+// cache stores principals by the hash of their token, so that the tokens themselves are not kept in memory. When the young
+// generation is full, it replaces the old one. An entry that is used moves back to the young generation.
 type cache struct {
 	mu    sync.Mutex // guards both maps
 	young map[[32]byte]Principal

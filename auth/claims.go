@@ -11,16 +11,15 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// minted are the claims of a token that this service makes.
+// minted contains the claims of a token that this server issues.
 type minted struct {
 	jwt.RegisteredClaims
 	Device string `json:"dev,omitempty"`
-	Epoch  uint64 `json:"chatnode_session,omitempty"` // a name that no other issuer has
+	Epoch  uint64 `json:"chatnode_session,omitempty"` // the name is prefixed so that it cannot collide with another issuer's claim
 	Scope  string `json:"scope,omitempty"`
 }
 
-// claims are those that the service goes by, under their exact names. Issuers put others
-// beside them, of any form.
+// claims holds the claims of a token, undecoded. Names are matched exactly, and other claims may have any type.
 type claims struct {
 	raw map[string]json.RawMessage
 }
@@ -34,8 +33,7 @@ var (
 	errAud    = errors.New("the aud claim is neither a string nor an array of strings")
 )
 
-// parse gives the claims of a token that one of the keys has signed, and that holds now by
-// the options.
+// parse verifies a token's signature, its times and the given options, and returns its claims.
 func parse(token string, now time.Time, keys jwt.Keyfunc, options ...jwt.ParserOption) (*claims, error) {
 	options = append(options,
 		jwt.WithExpirationRequired(), jwt.WithIssuedAt(), jwt.WithLeeway(Leeway),
@@ -56,7 +54,7 @@ func parse(token string, now time.Time, keys jwt.Keyfunc, options ...jwt.ParserO
 // UnmarshalJSON implements [json.Unmarshaler].
 func (c *claims) UnmarshalJSON(b []byte) error { return json.Unmarshal(b, &c.raw) }
 
-// text gives a claim that is text, "" for one that is absent.
+// text returns a string claim, or "" if the claim is missing.
 func (c *claims) text(name string, wrong error) (string, error) {
 	var s string
 	if raw, ok := c.raw[name]; ok && json.Unmarshal(raw, &s) != nil {
@@ -65,7 +63,7 @@ func (c *claims) text(name string, wrong error) (string, error) {
 	return s, nil
 }
 
-// isTrue reads a boolean claim. Apple and Amazon Cognito may send it as text.
+// isTrue reads a boolean claim. Apple and Amazon Cognito may send it as a string.
 func (c *claims) isTrue(name string) bool {
 	raw := string(c.raw[name])
 	return raw == `true` || raw == `"true"`
@@ -107,8 +105,8 @@ func (c *claims) GetAudience() (jwt.ClaimStrings, error) {
 	return aud, nil
 }
 
-// principal gives who the token is for. The scope of this service is one word alone, or only its roles:
-// other services have lists, and an admin of theirs is none here.
+// principal returns the identity that the claims describe. The scope claim grants rights only if it is exactly "admin" or
+// contains only chatnode roles. A list of other scopes is meant for another service, whose administrators have no rights here.
 func (c *claims) principal() (Principal, error) {
 	user, err := c.user("sub", "")
 	if err != nil {
@@ -139,8 +137,8 @@ func (c *claims) end() (time.Time, error) {
 	return end.Time, nil
 }
 
-// user gives the user that a claim names, behind the prefix. One that cannot be a user here
-// is told by name: its token is good, and nobody would find out from a plain refusal.
+// user returns the value of a claim, with the prefix, as a user ID. If the result is not a valid ID, the error includes the
+// value. The token itself is valid in that case, so the generic error would be very hard to diagnose.
 func (c *claims) user(claim, prefix string) (chat.UserID, error) {
 	name, err := c.text(claim, errUser)
 	if err != nil || name == "" {

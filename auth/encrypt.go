@@ -8,10 +8,12 @@ import (
 	"crypto/sha256"
 )
 
-// saltBytes make a key of its own for each text: one key with random nonces would wear out after 2³² texts.
+// saltBytes is the size of the salt from which each message's key is derived. A single key with random nonces would be safe for
+// only 2³² messages.
 const saltBytes = 24
 
-// Encrypt gives bytes that only who has the secret can read or change. purpose keeps them from being taken for anything else.
+// Encrypt encrypts and authenticates plain with AES-256-GCM, under a key derived from the secret. The result can be decrypted
+// only with the same purpose, which prevents its reuse in another context.
 func (s *HS256) Encrypt(purpose string, plain []byte) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails
@@ -19,7 +21,7 @@ func (s *HS256) Encrypt(purpose string, plain []byte) []byte {
 	return box.Seal(salt, make([]byte, box.NonceSize()), plain, nil)
 }
 
-// Decrypt gives what was encrypted, by this secret or one that is accepted.
+// Decrypt reverses [HS256.Encrypt], trying the signing secret and all accepted secrets. ok is false if none of them matches.
 func (s *HS256) Decrypt(purpose string, encrypted []byte) (plain []byte, ok bool) {
 	if len(encrypted) < saltBytes {
 		return nil, false
@@ -33,7 +35,7 @@ func (s *HS256) Decrypt(purpose string, encrypted []byte) (plain []byte, ok bool
 	return nil, false
 }
 
-// boxOf ignores errors that only other sizes of keys can cause.
+// boxOf derives the cipher for one message. It ignores errors, because they occur only for other key sizes.
 func boxOf(seed, salt []byte) cipher.AEAD {
 	key, _ := hkdf.Key(sha256.New, seed, salt, "", 32)
 	block, _ := aes.NewCipher(key)

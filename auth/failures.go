@@ -9,17 +9,18 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// allowance is how many failures cost nothing, and up to what the wait doubles with each further one.
+// allowance defines how many failures cause no delay, and the maximum to which the delay doubles with each further failure.
 type allowance struct {
 	free    int
 	waitMax time.Duration
 }
 
-// Limits of guessing. Whoever guesses from one address waits longer than the name does, and so cannot keep its user out.
-// Behind a proxy that no setting names everybody has one address, so its wait is short, and a success of anybody ends it.
+// Limits on password guessing. An attacker at one IP address is delayed longer than the user name is, and so cannot lock the
+// user out. Behind a proxy that is not configured as trusted, all clients share one address. The delay per address is therefore
+// short, and any successful sign-in resets it.
 var (
 	ofNameAtAddress = allowance{5, 5 * time.Minute}
-	ofName          = allowance{20, time.Minute} // from all addresses that are new to it
+	ofName          = allowance{20, time.Minute} // counts failures from all addresses at which the user has not signed in before
 	ofAddress       = allowance{20, 30 * time.Second}
 )
 
@@ -29,29 +30,31 @@ const (
 	failuresEntriesMax = 64 << 10
 )
 
-// Failures makes who guesses wait: longer with each failure for a name, and for an address. The zero value is ready.
+// Failures throttles password guessing. It imposes a delay that grows with each failed attempt for a user name and for an IP
+// address. The zero value is ready to use, and it is safe for concurrent use.
 type Failures struct {
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the following fields
 	counts generations[failures]
-	known  generations[time.Time] // when a name last had the right password from an address; guesses cannot push it out
+	known  generations[time.Time] // the last successful sign-in per name and address; failures cannot evict these entries
 }
 
 type failures struct {
 	count        int
-	last, before time.Time // of the newest failure, and of the one before it
+	last, before time.Time // the times of the last two failures
 }
 
-// Outcome is how an attempt went.
+// Outcome is the result of a sign-in attempt.
 type Outcome uint8
 
-// The outcomes of an attempt.
+// The possible results of a sign-in attempt.
 const (
-	Undecided Outcome = iota // nobody has looked at the secret
+	Undecided Outcome = iota // the attempt ended before the password was checked
 	Wrong
 	Right
 )
 
-// Begin counts an attempt for a name from an address, or refuses it while one of them has to wait. done says how it went.
+// Begin registers a sign-in attempt for a user name from an IP address. It returns a [chat.RateLimited] error while either of
+// them is throttled. Otherwise the caller must call done with the outcome.
 func (f *Failures) Begin(now time.Time, name, address string) (done func(Outcome), err error) {
 	wait := f.AddressWait(now, address)
 	if wait == 0 {
@@ -66,7 +69,7 @@ func (f *Failures) Begin(now time.Time, name, address string) (done func(Outcome
 	}, nil
 }
 
-// Slowed refuses an attempt that has to wait.
+// Slowed returns the [chat.RateLimited] error for an attempt that must be delayed by wait.
 func Slowed(wait time.Duration) error {
 	e := chat.E("sign in", chat.RateLimited, fmt.Sprintf(
 		"too many failed sign-in attempts (the limit is %d per user name or %d per IP address); try again in %v",
@@ -75,14 +78,14 @@ func Slowed(wait time.Duration) error {
 	return e
 }
 
-// AddressWait is how long nobody is heard from an address.
+// AddressWait returns how long sign-in attempts from an IP address remain blocked, or 0 if they are allowed.
 func (f *Failures) AddressWait(now time.Time, address string) time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.wait(addressSubject(address), now, ofAddress)
 }
 
-// EndAddress says how an attempt from an address went.
+// EndAddress records the outcome of an attempt from an IP address.
 func (f *Failures) EndAddress(now time.Time, address string, o Outcome) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -94,8 +97,8 @@ func (f *Failures) EndAddress(now time.Time, address string, o Outcome) {
 	}
 }
 
-// BeginName returns how long an attempt for a name has to wait, or 0 when it may go on. Then it counts as a failure until
-// [Failures.EndName] says otherwise, or many guesses at once would be one.
+// BeginName returns how long an attempt for a user name must wait, or 0 if it may proceed. An attempt that proceeds counts as a
+// failure until [Failures.EndName] reports another outcome, so that concurrent guesses cannot bypass the limit.
 func (f *Failures) BeginName(now time.Time, name, address string) time.Duration {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -113,7 +116,7 @@ func (f *Failures) BeginName(now time.Time, name, address string) time.Duration 
 	return wait
 }
 
-// EndName says how an attempt went that [Failures.BeginName] has let go on.
+// EndName records the outcome of an attempt that [Failures.BeginName] allowed.
 func (f *Failures) EndName(now time.Time, name, address string, o Outcome) {
 	if o == Wrong {
 		return
@@ -163,7 +166,8 @@ func (f *Failures) undo(of subject, now time.Time) {
 	}
 }
 
-// subject is what failures are counted for, as a hash: names are as long as strangers make them.
+// subject is the key under which failures are counted. It is a hash because unauthenticated callers control the length of
+// names.
 type subject [16]byte
 
 func nameSubject(name string) subject          { return subjectOf("name", name, "") }
@@ -175,7 +179,7 @@ func subjectOf(kind, name, address string) subject {
 	return subject(sum[:])
 }
 
-// generations is a map of bounded size: when its younger half is full, the older one goes.
+// generations is a map of bounded size. When the young generation is full, the old one is discarded.
 type generations[V any] struct{ young, old map[subject]V }
 
 func (g *generations[V]) get(key subject) V {

@@ -13,16 +13,17 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// HS256 is the scheme of tokens signed with a shared secret.
+// HS256 is the [Scheme] for JWTs that are signed with the cluster's shared secret. It also issues tokens, and signs and
+// encrypts other values with that secret. It is safe for concurrent use.
 type HS256 struct {
-	key      []byte                 // signs
-	keys     jwt.VerificationKeySet // verify
+	key      []byte                 // the signing key
+	keys     jwt.VerificationKeySet // all keys that are accepted for verification
 	audience string
 }
 
-// NewHS256 makes the scheme from a secret as a file or a variable holds it; its key is
-// [Key]. With an audience, tokens must name it. Tokens signed with one of the accepted
-// secrets hold, too.
+// NewHS256 returns a scheme that signs with secret, which is the content of a secret file or environment variable; see [Key].
+// If audience is not "", tokens must list it in their aud claim. Tokens signed with one of the accepted secrets are also valid,
+// which allows secret rotation. Each secret must have at least [SecretBytesMin] bytes.
 func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error) {
 	s := &HS256{key: Key(secret), audience: audience}
 	for _, secret := range append([][]byte{secret}, accepted...) {
@@ -37,7 +38,7 @@ func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error
 	return s, nil
 }
 
-// Key gives what signs tokens, nil when the secret is too short.
+// Key returns the HMAC signing key for the content of a secret file, or nil if the secret is too short.
 func Key(secret []byte) []byte {
 	if all := keys(secret); len(all) > 0 {
 		return []byte(all[0])
@@ -45,10 +46,9 @@ func Key(secret []byte) []byte {
 	return nil
 }
 
-// keys gives what may have signed a token: the secret as a person sees it, and the bytes
-// of its file, this one or one that an editor has marked. Whoever reads the bytes as they
-// are signs with the mark, and verifies so. Thus a marked file gives a key with its mark,
-// which all take, and any other one the secret itself.
+// keys returns the HMAC keys with which a token may have been signed, starting with the signing key. Other programs may use
+// either the trimmed text of the secret or the raw bytes of its file, which can begin with a byte order mark (BOM). A file with
+// a BOM therefore signs with the BOM, so that such programs can verify the token. All of these variants are accepted.
 func keys(secret []byte) []string {
 	all := textfile.Readings(secret)
 	if word := all[0]; len(word) >= SecretBytesMin {
@@ -61,7 +61,7 @@ func keys(secret []byte) []string {
 	return slices.DeleteFunc(all, func(key string) bool { return len(key) < SecretBytesMin })
 }
 
-// scopeAdmin opens the control routes.
+// scopeAdmin is the scope that grants access to the whole admin API.
 const scopeAdmin = "admin"
 
 // Verify implements [Scheme].
@@ -81,8 +81,8 @@ func (s *HS256) Verify(token string, now time.Time) (Principal, error) {
 	return p, err
 }
 
-// Mint makes a token for p that holds from now for ttl. It checks nothing but
-// what Verify would refuse.
+// Mint returns a signed JWT for p that is valid from now for the duration ttl. It rejects only values that Verify would reject,
+// and does not check that the user exists.
 func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, error) {
 	if !chat.ValidUserID(string(p.User)) {
 		return "", chat.E("mint", chat.Invalid, "the user id must be "+chat.UserIDRule, errUser)
@@ -112,19 +112,19 @@ func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, err
 	return token, nil
 }
 
-// Prove shows that text comes from somebody with the same secret and audience.
+// Prove returns an HMAC of text. It proves to a peer that the sender has the same secret and audience.
 func (s *HS256) Prove(text []byte) []byte { return s.proof(s.key, text) }
 
-// Proves reports whether proof is one, by any secret whose tokens hold.
+// Proves reports whether proof is the result of [HS256.Prove] for text, with the signing secret or any accepted secret.
 func (s *HS256) Proves(text, proof []byte) bool {
 	return slices.ContainsFunc(s.keys.Keys, func(key jwt.VerificationKey) bool {
 		return hmac.Equal(s.proof(key.([]byte), text), proof)
 	})
 }
 
-// proof is no signature of a token, which has no byte of zero.
+// proof computes the HMAC. Its input contains a zero byte and a JWT does not, so a proof cannot be used as a token signature.
 func (s *HS256) proof(key, text []byte) []byte {
 	h := hmac.New(sha256.New, key)
-	h.Write(slices.Concat(text, []byte{0}, []byte(s.audience))) // a hash never fails
+	h.Write(slices.Concat(text, []byte{0}, []byte(s.audience))) // writing to a hash never fails
 	return h.Sum(nil)
 }

@@ -11,21 +11,20 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// Issuer is the scheme of the tokens that one identity provider signs. They give no rights
-// of an administrator, and fix no device: what other services mean by such claims is unknown.
+// Issuer is the [Scheme] for JWTs that are signed by one external identity provider. Its tokens never grant administrator
+// rights and are never bound to a device, because other services may use those claims with a different meaning.
 type Issuer struct {
-	Name     string   // the claim iss
-	Audience []string // the claim aud has to name one of them
-	Claim    string   // the claim that names the user
-	Prefix   string   // of the names of its users here
+	Name     string   // the expected value of the iss claim
+	Audience []string // the aud claim must contain one of these values
+	Claim    string   // the name of the claim that identifies the user
+	Prefix   string   // is prepended to the claim's value to form the user ID
 	Keys     Keys
-	Admit    func(claims []byte) error // may refuse a token for its claims, which are JSON; nil for none
+	Admit    func(claims []byte) error // if not nil, receives the claims as JSON and may reject the token
 }
 
-// Keys are those that an issuer signs with.
+// Keys provides the keys that verify an issuer's signatures.
 type Keys interface {
-	// Find gives what verifies an algorithm, of the key with the id, or of any when a token
-	// names none.
+	// Find returns the verification keys for an algorithm and a key ID. If id is "", it returns all keys for the algorithm.
 	Find(algorithm, id string) ([]jwt.VerificationKey, error)
 }
 
@@ -48,12 +47,12 @@ func (i *Issuer) Verify(token string, now time.Time) (Principal, error) {
 	if name, _ := c.GetIssuer(); !i.isNamed(name) {
 		return Principal{}, jwt.ErrTokenInvalidIssuer
 	}
-	// Where people may type any address, one that nobody has verified speaks for nobody.
+	// Some providers let users enter any email address, so an unverified address must not identify a user.
 	if i.Claim == "email" && !c.isTrue("email_verified") {
 		return Principal{}, errUnverified
 	}
 	if i.Admit != nil {
-		all, _ := json.Marshal(c.raw) // it was JSON
+		all, _ := json.Marshal(c.raw) // cannot fail: the claims were decoded from JSON
 		if err := i.Admit(all); err != nil {
 			return Principal{}, err
 		}
@@ -66,14 +65,14 @@ func (i *Issuer) Verify(token string, now time.Time) (Principal, error) {
 	return Principal{User: user, Expires: end}, err
 }
 
-// isNamed reports whether the claim iss names this issuer. Google documents two spellings of its own name.
+// isNamed reports whether an iss claim refers to this issuer. Google documents two spellings of its own name.
 func (i *Issuer) isNamed(iss string) bool {
 	return iss == i.Name || iss == "accounts.google.com" && i.Name == "https://"+iss
 }
 
-// keys gives the keys that may have signed a token.
+// keys returns the keys that may have signed a token.
 func (i *Issuer) keys(t *jwt.Token) (any, error) {
-	// Providers sign other things with the same keys, such as the news of a logout.
+	// Providers sign other kinds of token with the same keys, such as logout tokens.
 	kind, _ := t.Header["typ"].(string)
 	if _, given := t.Header["typ"]; given && !slices.Contains([]string{"jwt", "at+jwt"}, strings.TrimPrefix(strings.ToLower(kind), "application/")) {
 		return nil, errKind
@@ -89,11 +88,11 @@ func (i *Issuer) keys(t *jwt.Token) (any, error) {
 	return jwt.VerificationKeySet{Keys: found}, err
 }
 
-// Schemes takes tokens of the service's own secret, whatever they say of their issuer, keys of
-// bots, and tokens of other issuers.
+// Schemes combines all the kinds of token that a cluster accepts: API keys, JWTs signed with the cluster's secret (whatever
+// their iss claim), and JWTs from external issuers.
 type Schemes struct {
 	Own     *HS256
-	Cluster string // whose keys are taken
+	Cluster string // the ID of the cluster whose API keys are accepted
 	Others  []*Issuer
 }
 
@@ -121,7 +120,7 @@ func (s *Schemes) Verify(token string, now time.Time) (Principal, error) {
 	return Principal{}, fmt.Errorf("the token is not signed with the token secret or by a configured issuer (iss %.200q): %w", name, err)
 }
 
-// issuerOf gives who a token says has signed it, "" when it does not say.
+// issuerOf returns the iss claim of a token without verifying it, or "" if there is none.
 func issuerOf(token string) string {
 	_, rest, _ := strings.Cut(token, ".")
 	payload, _, _ := strings.Cut(rest, ".")

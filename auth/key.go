@@ -9,23 +9,24 @@ import (
 	"time"
 )
 
-// The key of a bot has no end, so it must outlive the secret that sealed it. The cluster therefore keeps a digest of each
-// key, and takes a key whose seal no longer holds if it finds the digest (ADR 0060).
+// An API key does not expire, so it must remain valid after the secret that signed it is rotated. The cluster therefore stores
+// a digest of each key, and accepts a key with an unknown signature if it finds the digest (ADR 0060).
 
 const (
-	keyRemembered  = time.Hour // by a [Verifier]
+	keyRemembered  = time.Hour // how long a [Verifier] caches an API key
 	keyRandomBytes = 16
 )
 
-// NewKey makes the key of a bot. It ends with random bytes, so that a leaked secret does not give it away. Nodes of version
-// 0.2.0 pass over them.
+// NewKey returns a new API key for a bot. The key ends with random bytes, so that it cannot be reconstructed from a leaked
+// secret. Nodes of release 0.2.0 ignore those bytes.
 func (s *HS256) NewKey(cluster string, t SessionToken) string {
 	random := make([]byte, keyRandomBytes)
 	_, _ = rand.Read(random) // never fails
 	return s.Seal(kindKey, cluster, append(t.encode(), random...))
 }
 
-// ReleasedKeys lists the keys that version 0.2.0 may have given out for a session: one for each secret that holds here.
+// ReleasedKeys returns the API keys that release 0.2.0 may have issued for a session, one for each accepted secret. Those keys
+// contain no random bytes.
 func (s *HS256) ReleasedKeys(cluster string, t SessionToken) (all []string) {
 	for _, key := range s.keys.Keys {
 		all = append(all, seal(key.([]byte), kindKey, cluster, t.encode()))
@@ -33,14 +34,14 @@ func (s *HS256) ReleasedKeys(cluster string, t SessionToken) (all []string) {
 	return all
 }
 
-// KeyDigest is what a cluster keeps of a key. It covers the cluster's id: one restored from a backup knows nothing of keys
-// that were ended afterwards, and so takes none.
+// KeyDigest returns the hash of an API key that the cluster stores. The hash covers the cluster ID, so a cluster that was
+// restored from a backup accepts no old keys. That cluster cannot know which keys were revoked after the backup.
 func KeyDigest(cluster, key string) string {
 	sum := sha256.Sum256([]byte(cluster + "\x00" + key))
 	return hex.EncodeToString(sum[:])
 }
 
-// keptKey verifies a key that no present secret has sealed.
+// keptKey verifies an API key whose signature matches no current secret, by looking up its digest.
 func (v *Verifier) keptKey(key string, now time.Time) (Principal, error) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(strings.TrimPrefix(key, kindKey))
 	if v.Kept == nil || err != nil || len(b) <= sealBytes {

@@ -18,18 +18,18 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// Algorithms are those that an issuer may sign with.
+// Algorithms returns the JWT signature algorithms that an [Issuer] may use.
 func Algorithms() []string { return []string{"EdDSA", "ES256", "RS256", "HS256"} }
 
-// Bounds of keys.
+// Limits on the keys of an issuer.
 const (
 	rsaBitsMin = 2048 // RFC 7518, 3.3
-	keysMax    = 64   // of one issuer
+	keysMax    = 64   // per issuer
 )
 
-// IssuerKey verifies signatures of one algorithm.
+// IssuerKey is a key that verifies an issuer's signatures for one algorithm.
 type IssuerKey struct {
-	ID        string // "" when it has none: then it is tried for every id
+	ID        string // the key ID (kid); if it is "", the key is tried for every token
 	Algorithm string
 	value     jwt.VerificationKey
 }
@@ -48,8 +48,9 @@ func (s KeySet) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 	return found, nil
 }
 
-// ReadKey reads a key of an issuer from the content of its file: a secret for HS256, else a
-// public key or a certificate in PEM. A secret gives a key for each way to read its file.
+// ReadKey parses the content of an issuer's key file: a shared secret for HS256, and otherwise a public key or certificate in
+// PEM format. For a secret, the result has one key for each way to read the file, such as with or without surrounding
+// whitespace.
 func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 	if algorithm == "HS256" {
 		var set KeySet
@@ -94,7 +95,7 @@ func publicKey(content []byte) (any, error) {
 	return x509.ParsePKIXPublicKey(block.Bytes)
 }
 
-// algorithmOf gives the algorithm that a public key is for.
+// algorithmOf returns the JWT algorithm that matches a public key.
 func algorithmOf(key any) (string, error) {
 	switch k := key.(type) {
 	case ed25519.PublicKey:
@@ -112,8 +113,7 @@ func algorithmOf(key any) (string, error) {
 	return "", errors.New("unsupported key type; use an Ed25519, P-256 or RSA key")
 }
 
-// parseKeySet reads a JSON Web Key Set. Issuers publish keys for other ends, too: these are
-// left out, and so are shared secrets, which nobody publishes.
+// parseKeySet parses a JSON Web Key Set (JWKS). It skips keys that are not for signatures, unsupported keys and shared secrets.
 func parseKeySet(b []byte) (KeySet, error) {
 	var document struct {
 		Keys []json.RawMessage `json:"keys"`

@@ -14,26 +14,28 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Bounds of passwords, in characters and in bytes.
+// The minimum length of a password in characters, and its maximum length in bytes.
 const (
 	PasswordCharsMin = 8
 	PasswordBytesMax = 1 << 10
 )
 
-// passwordsWaiting is how many may wait for a core: about two seconds.
+// passwordsWaiting is the number of requests that may queue for a CPU core. It amounts to about two seconds of work.
 const passwordsWaiting = 64
 
-// Passwords hashes and compares passwords. Each takes 19 MiB and a core for some 30 ms, so no
-// more run at once than there are cores; and an unknown user takes as long as a known one.
+// Passwords hashes and verifies passwords with Argon2id. It is safe for concurrent use.
+//
+// Each operation needs 19 MiB and about 30 ms of CPU time, so at most one runs per CPU core. When too many are queued, the
+// methods fail with [chat.Busy].
 type Passwords struct {
 	running, waiting chan struct{}
 	params           argon2id.Params
 }
 
-// nobody is in the form of a hash, for the work of comparing: no password gives only zeros.
+// nobody is a dummy hash that no password matches. Comparing against it makes an unknown user take as long as a known one.
 var nobody = "$argon2id$v=19$m=19456,t=2,p=1$" + strings.Repeat("A", 22) + "$" + strings.Repeat("A", 43)
 
-// NewPasswords begins to take passwords.
+// NewPasswords returns a Passwords whose concurrency is limited to GOMAXPROCS.
 func NewPasswords() *Passwords {
 	cores := runtime.GOMAXPROCS(0)
 	return &Passwords{
@@ -42,7 +44,7 @@ func NewPasswords() *Passwords {
 	}
 }
 
-// turn waits for a core.
+// turn waits until a CPU core is free. The caller must call done to release it.
 func (p *Passwords) turn(ctx context.Context) (done func(), err error) {
 	select {
 	case p.waiting <- struct{}{}:
@@ -60,7 +62,7 @@ func (p *Passwords) turn(ctx context.Context) (done func(), err error) {
 	}
 }
 
-// Hash gives what is kept of a new password.
+// Hash validates a new password and returns the hash to store.
 func (p *Passwords) Hash(ctx context.Context, password string) (string, error) {
 	switch {
 	case !utf8.ValidString(password) || strings.ContainsRune(password, 0):
@@ -78,8 +80,8 @@ func (p *Passwords) Hash(ctx context.Context, password string) (string, error) {
 	return argon2id.CreateHash(typed(password), &p.params)
 }
 
-// Matches reports whether a password is the one that a hash was made from. A hash that is ""
-// matches none, and takes as long.
+// Matches reports whether password matches a hash returned by [Passwords.Hash]. An empty hash matches no password but takes
+// just as long, so that timing does not reveal whether a user exists.
 func (p *Passwords) Matches(ctx context.Context, password, hash string) (bool, error) {
 	if len(password) > PasswordBytesMax {
 		return false, nil
@@ -97,5 +99,5 @@ func (p *Passwords) Matches(ctx context.Context, password, hash string) (bool, e
 	return ok && known, err
 }
 
-// typed makes one form of what keyboards and systems give for the same characters.
+// typed normalizes a password to NFC, because keyboards and operating systems encode the same characters differently.
 func typed(password string) string { return norm.NFC.String(password) }

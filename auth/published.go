@@ -20,40 +20,41 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Limits of fetching keys.
+// Limits on fetching an issuer's keys.
 const (
 	documentBytesMax = 256 << 10
 	redirectsMax     = 3
-	fetchWait        = 5 * time.Second  // for a discovery document and its keys
-	refreshEvery     = 5 * time.Minute  // so soon a withdrawn key ends, and a new one is known
-	askEvery         = 10 * time.Second // at least, between fetches for unknown keys, and after a failure
-	waitersMax       = 64               // tokens that wait for the answer of an issuer
+	fetchWait        = 5 * time.Second  // the timeout for the discovery document and the key set together
+	refreshEvery     = 5 * time.Minute  // bounds how long a withdrawn key is still accepted
+	askEvery         = 10 * time.Second // the minimum interval between fetches after an unknown key or a failure
+	waitersMax       = 64               // the number of requests that may wait for a fetch
 )
 
-// Published are the keys that an issuer publishes. [Published.Run] keeps them fresh; while the
-// issuer does not answer, those that were there go on.
+// Published implements [Keys] with the JSON Web Key Set (JWKS) that an issuer publishes. [Published.Run] refreshes the keys.
+// While the issuer is unreachable, the cached keys remain in use.
 type Published struct {
-	issuer string // has a discovery document, when url is ""
-	url    string // of the key set
+	issuer string // used for OIDC discovery if url is ""
+	url    string // the URL of the key set
 	plain  bool
 	http   *http.Client
 	log    *slog.Logger
 	forget func()
 
-	wake chan struct{} // a token has named an unknown key
+	wake chan struct{} // signals that a token referenced an unknown key
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the following fields
 	keys    KeySet
-	sum     [sha256.Size]byte // of their document
-	failure error             // of the last fetch
-	next    time.Time         // until then no fetch is made for an unknown key
-	round   chan struct{}     // closed when the fetch under way, or the next one, has ended
+	sum     [sha256.Size]byte // the hash of the key set document
+	failure error             // the error of the last fetch
+	next    time.Time         // an unknown key does not trigger a fetch before this time
+	round   chan struct{}     // closed when the current or next fetch has finished
 	waiters int
 }
 
-// NewPublished gives the keys at a URL or, when it is "", those that the discovery document of
-// the issuer names. plain allows HTTP without TLS beyond this machine. forget is called when
-// keys have changed, and must not ask for them.
+// NewPublished returns a key source for the JWKS at url. If url is "", it finds the JWKS through the issuer's OpenID Connect
+// discovery document. If plain is true, HTTP without TLS is allowed for hosts other than loopback.
+//
+// forget is called whenever the keys change, and must not call methods of the Published. The caller must start [Published.Run].
 func NewPublished(issuer, url string, plain bool, forget func(), log *slog.Logger) *Published {
 	p := &Published{
 		issuer: issuer, url: url, plain: plain, forget: forget, log: log,
@@ -73,7 +74,8 @@ func NewPublished(issuer, url string, plain bool, forget func(), log *slog.Logge
 
 const headerBytesMax = 32 << 10
 
-// CheckURL refuses a place that keys cannot come from safely.
+// CheckURL returns an error unless s is a URL from which keys can be fetched safely. The URL must use https, unless its host is
+// loopback or plain is true.
 func CheckURL(s string, plain bool) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Host == "" || u.User != nil {
@@ -87,8 +89,8 @@ func CheckURL(s string, plain bool) error {
 	return nil
 }
 
-// Find implements [Keys]. For an unknown key it asks the issuer, when that has not just been
-// done; while nobody can tell, the answer is unavailable.
+// Find implements [Keys]. If the key is unknown, Find fetches the key set again, unless that was done recently. The error has
+// the code [chat.Unavailable] if the key is unknown and the key set could not be fetched.
 func (p *Published) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -107,18 +109,18 @@ func (p *Published) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 	return found, nil
 }
 
-// Doubt lets the next [Published.Find] ask the issuer, however lately that was done.
+// Doubt allows the next [Published.Find] of an unknown key to fetch the key set, even if it was fetched recently.
 func (p *Published) Doubt() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.next = time.Time{}
 }
 
-// await waits for the next fetch, without the mutex.
+// await triggers a fetch and waits for it. It releases the mutex while it waits.
 func (p *Published) await() {
 	select {
 	case p.wake <- struct{}{}:
-	default: // somebody has asked already
+	default: // a fetch has already been requested
 	}
 	round := p.round
 	p.waiters++
@@ -131,7 +133,7 @@ func (p *Published) await() {
 	p.waiters--
 }
 
-// Run fetches the keys until ctx ends: now and then, and when a token has named an unknown one.
+// Run fetches the keys periodically, and whenever a token references an unknown key. It returns when ctx is canceled.
 func (p *Published) Run(ctx context.Context) {
 	for {
 		wait := p.refresh(ctx)
@@ -144,13 +146,13 @@ func (p *Published) Run(ctx context.Context) {
 	}
 }
 
-// refresh fetches the keys once, and says when to do so again.
+// refresh fetches the keys once, and returns the delay until the next fetch.
 func (p *Published) refresh(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, fetchWait)
 	defer cancel()
 	keys, sum, err := p.fetch(ctx)
 	p.mu.Lock()
-	select { // asked for while this was under way
+	select { // discard a request that arrived during this fetch
 	case <-p.wake:
 	default:
 	}
@@ -158,8 +160,8 @@ func (p *Published) refresh(ctx context.Context) time.Duration {
 	changed := err == nil && sum != p.sum
 	if changed {
 		p.keys, p.sum = keys, sum
-		p.forget() // before anybody sees the new keys: from then on no token of a withdrawn one holds
-	} else { // strangers cannot have the issuer asked without end
+		p.forget() // under the lock, so that no token of a withdrawn key is accepted once the new keys are visible
+	} else { // keeps unauthenticated callers from triggering unlimited fetches
 		p.next = time.Now().Add(askEvery)
 	}
 	p.failure = err
@@ -196,7 +198,7 @@ func (p *Published) fetch(ctx context.Context) (set KeySet, sum [sha256.Size]byt
 	return set, sha256.Sum256(b), err
 }
 
-// discover gives the URL of the keys by OpenID Connect Discovery.
+// discover returns the URL of the key set from the OpenID Connect discovery document.
 func (p *Published) discover(ctx context.Context) (string, error) {
 	where := strings.TrimSuffix(p.issuer, "/") + "/.well-known/openid-configuration"
 	b, err := p.get(ctx, where)

@@ -6,26 +6,28 @@ import (
 	"strings"
 )
 
-// Roles are parts of an administrator's rights. A token names them in its claim scope: "admin:operate admin:backup".
+// Roles is a set of operator roles, each of which grants part of an administrator's rights. A token lists them in its scope
+// claim, as in "admin:operate admin:backup".
 type Roles uint8
 
-// The roles. Each includes RoleRead, and none can give anybody a role.
+// The operator roles. Each includes RoleRead, and none allows granting roles.
 const (
-	RoleRead    Roles = 1 << iota // sees the cluster's state, its log and the list of users
-	RoleOperate                   // moves leaders, drains and removes nodes, finalizes upgrades
-	RoleBackup                    // takes backups, and so reads every message
+	RoleRead    Roles = 1 << iota // may view the cluster status, the logs and the list of users
+	RoleOperate                   // may transfer leadership, drain and remove nodes, and finalize upgrades
+	RoleBackup                    // may take backups, and can therefore read every message
 )
 
 const rolePrefix = scopeAdmin + ":"
 
 var roleNames = []string{"read", "operate", "backup"}
 
-// Has reports whether the principal may act in a role. Only a full administrator has the zero role.
+// Has reports whether the principal has the role r. A full administrator has every role. Has(0) is true only for a full
+// administrator.
 func (p Principal) Has(r Roles) bool {
 	return p.Admin || p.Roles&r != 0 || r == RoleRead && p.Roles != 0
 }
 
-// ParseRoles reads names of roles, with or without "admin:".
+// ParseRoles parses role names, with or without the prefix "admin:".
 func ParseRoles(names []string) (r Roles, err error) {
 	for _, name := range names {
 		at := slices.Index(roleNames, strings.TrimPrefix(name, rolePrefix))
@@ -37,7 +39,7 @@ func ParseRoles(names []string) (r Roles, err error) {
 	return r, nil
 }
 
-// Names gives the names of the roles, nil for none.
+// Names returns the names of the roles in the set, or nil if the set is empty.
 func (r Roles) Names() (names []string) {
 	for i, name := range roleNames {
 		if r&(1<<i) != 0 {
@@ -47,7 +49,7 @@ func (r Roles) Names() (names []string) {
 	return names
 }
 
-// Scope gives the roles as a token names them.
+// Scope returns the roles in the format of a token's scope claim.
 func (r Roles) Scope() string {
 	if r == 0 {
 		return ""
@@ -55,12 +57,12 @@ func (r Roles) Scope() string {
 	return rolePrefix + strings.Join(r.Names(), " "+rolePrefix)
 }
 
-// rolesOf reads the claim scope. A list with any other word is meant for another service, and gives no role.
+// rolesOf parses the scope claim. A list that contains any other word is meant for another service, and grants no role.
 func rolesOf(scope string) Roles {
 	words := strings.Fields(scope)
 	if slices.ContainsFunc(words, func(w string) bool { return !strings.HasPrefix(w, rolePrefix) }) {
 		return 0
 	}
-	r, _ := ParseRoles(words) // an unknown role gives none
+	r, _ := ParseRoles(words) // an unknown role results in no roles at all
 	return r
 }

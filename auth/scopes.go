@@ -6,22 +6,22 @@ import (
 	"strings"
 )
 
-// Scopes are what the key of a bot is for; none given means all of them.
+// Scopes is the set of permissions of an API key. The empty set allows everything.
 type Scopes uint64
 
-// The scopes.
+// The scopes of an API key.
 const (
-	Read   Scopes = 1 << iota // conversations
-	Send                      // messages
-	Manage                    // conversations and their members, the bot's own profile and settings
+	Read   Scopes = 1 << iota // may read conversations
+	Send                      // may send messages
+	Manage                    // may manage conversations, their members, and the bot's own profile and settings
 )
 
 var scopeNames = []string{"read", "send", "manage"}
 
-// Allows reports whether one may act by a scope.
+// Allows reports whether the principal has all the scopes in s.
 func (p Principal) Allows(s Scopes) bool { return p.Scopes == 0 || p.Scopes&s == s }
 
-// ParseScopes reads the names of scopes.
+// ParseScopes parses the scope names "read", "send" and "manage".
 func ParseScopes(names []string) (s Scopes, err error) {
 	for _, name := range names {
 		at := slices.Index(scopeNames, name)
@@ -33,7 +33,7 @@ func ParseScopes(names []string) (s Scopes, err error) {
 	return s, nil
 }
 
-// Names gives the names of the scopes.
+// Names returns the names of the scopes in the set. For the empty set, it returns all names.
 func (s Scopes) Names() []string {
 	names := []string{}
 	for i, name := range scopeNames {

@@ -10,11 +10,11 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// sealBytes is how much of the HMAC a sealed text has.
+// sealBytes is the length to which the HMAC of a signed token is truncated.
 const sealBytes = 16
 
-// Seal gives a text that only who has the secret could make, and that anybody can read. kind
-// begins it, and purpose keeps it from being taken for anything else.
+// Seal returns a signed token that contains body. The body is not encrypted. The token begins with the prefix kind, and is
+// valid only for the given purpose.
 func (s *HS256) Seal(kind, purpose string, body []byte) string {
 	return seal(s.key, kind, purpose, body)
 }
@@ -23,7 +23,7 @@ func seal(secret []byte, kind, purpose string, body []byte) string {
 	return kind + base64.RawURLEncoding.EncodeToString(append(mac(secret, kind, purpose, body), body...))
 }
 
-// Unseal gives what was sealed, by this secret or one that is accepted.
+// Unseal verifies a token created by [HS256.Seal] with the signing secret or any accepted secret, and returns its body.
 func (s *HS256) Unseal(kind, purpose, text string) (body []byte, ok bool) {
 	text, found := strings.CutPrefix(text, kind)
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
@@ -38,13 +38,13 @@ func (s *HS256) Unseal(kind, purpose, text string) (body []byte, ok bool) {
 	return nil, false
 }
 
-// Derive gives a code that is the same each time, and that only who has the secret can foretell.
+// Derive returns a deterministic code for purpose and body that cannot be predicted without the secret.
 func (s *HS256) Derive(purpose string, body []byte) string {
 	return base64.RawURLEncoding.EncodeToString(mac(s.key, kindDerived, purpose, body))
 }
 
-// Seeds gives a secret for another purpose from each whose tokens hold. The first is from the one that
-// signs, and all nodes have the same.
+// Seeds derives keys for the given purpose, one from each accepted secret. The first is derived from the signing secret, and is
+// the same on all nodes.
 func (s *HS256) Seeds(purpose string) (all [][]byte) {
 	for _, key := range s.keys.Keys {
 		all = append(all, s.proof(key.([]byte), []byte("seed\x00"+purpose)))
@@ -54,32 +54,32 @@ func (s *HS256) Seeds(purpose string) (all [][]byte) {
 
 func mac(secret []byte, kind, purpose string, body []byte) []byte {
 	h := hmac.New(sha256.New, secret)
-	// No token of another kind has such bytes: those begin with base64. A hash never fails.
+	// The leading zero byte separates this input from JWTs, which begin with Base64. Writing to a hash never fails.
 	h.Write([]byte("\x00chatnode\x00" + kind + "\x00" + purpose + "\x00"))
 	h.Write(body)
 	return h.Sum(nil)[:sealBytes]
 }
 
-// The kinds of sealed texts.
+// The prefixes of the kinds of signed token.
 const (
-	kindRefresh = "cnr_" // exchanged for the next one and an access token
-	kindKey     = "cnk_" // of a bot: a bearer token by itself
-	kindInvite  = "cni_" // lets one user register
-	kindTicket  = "cnt_" // signs a user in once
-	kindDerived = "cnd_" // stands in no text
+	kindRefresh = "cnr_" // a refresh token
+	kindKey     = "cnk_" // an API key, which is used directly as a bearer token
+	kindInvite  = "cni_" // an invitation for one user to register
+	kindTicket  = "cnt_" // a single-use sign-in ticket
+	kindDerived = "cnd_" // used only as HMAC input by Derive
 )
 
-// SessionToken is what a refresh token or the key of a bot says.
+// SessionToken is the content of a refresh token or an API key.
 type SessionToken struct {
 	User       chat.UserID
 	Device     chat.DeviceID
-	Epoch      uint64 // of the session
-	Generation uint64 // 0 for a key
-	Scopes     uint64 // of a key
+	Epoch      uint64 // identifies the session
+	Generation uint64 // increases with each refresh; 0 for an API key
+	Scopes     uint64 // the [Scopes] of an API key
 }
 
-// SealSession makes the token for a cluster: another one, also one that was restored from a
-// backup, does not take it.
+// SealSession returns t as a signed token. Only the given cluster accepts it. A cluster that was restored from a backup has a
+// different ID.
 func (s *HS256) SealSession(cluster string, t SessionToken) string {
 	return s.Seal(kindOf(t.Generation == 0), cluster, t.encode())
 }
@@ -100,10 +100,10 @@ func kindOf(key bool) string {
 	return kindRefresh
 }
 
-// IsKey reports whether a bearer token is the key of a bot.
+// IsKey reports whether a bearer token has the format of an API key.
 func IsKey(token string) bool { return strings.HasPrefix(token, kindKey) }
 
-// UnsealSession reads a refresh token, or a key.
+// UnsealSession verifies and decodes a refresh token or an API key.
 func (s *HS256) UnsealSession(cluster, text string) (t SessionToken, ok bool) {
 	b, ok := s.Unseal(kindOf(IsKey(text)), cluster, text)
 	if !ok {
@@ -112,7 +112,7 @@ func (s *HS256) UnsealSession(cluster, text string) (t SessionToken, ok bool) {
 	return decodeSession(b), true
 }
 
-// decodeSession reads what this cluster is known to have encoded, and so checks nothing.
+// decodeSession decodes bytes that were already authenticated, and therefore does not validate them.
 func decodeSession(b []byte) (t SessionToken) {
 	n := 1 + int(b[0])
 	t.User, b = chat.UserID(b[1:n]), b[n:]
@@ -125,18 +125,18 @@ func decodeSession(b []byte) (t SessionToken) {
 	return t
 }
 
-// Ticket lets whoever has it sign in once as a user.
+// Ticket is the content of a single-use sign-in token.
 type Ticket struct {
 	User   chat.UserID
-	Number uint64 // random; the account knows which hold
+	Number uint64 // a random number; the account records which numbers are still valid
 }
 
-// SealTicket makes the text that is handed on.
+// SealTicket returns t as a signed token for the given cluster.
 func (s *HS256) SealTicket(cluster string, t Ticket) string {
 	return s.Seal(kindTicket, cluster, append(binary.BigEndian.AppendUint64(nil, t.Number), t.User...))
 }
 
-// UnsealTicket reads it.
+// UnsealTicket verifies and decodes a token from [HS256.SealTicket]. The caller must check that the ticket is unused.
 func (s *HS256) UnsealTicket(cluster, text string) (t Ticket, ok bool) {
 	b, ok := s.Unseal(kindTicket, cluster, text)
 	if !ok {
@@ -145,18 +145,19 @@ func (s *HS256) UnsealTicket(cluster, text string) (t Ticket, ok bool) {
 	return Ticket{User: chat.UserID(b[8:]), Number: binary.BigEndian.Uint64(b)}, true
 }
 
-// Invitation lets one user register until it ends.
+// Invitation allows one user to register before EndsMS, a time in Unix milliseconds.
 type Invitation struct {
-	Number uint64 // random, for it to be used once
+	Number uint64 // a random number that is recorded to prevent reuse
 	EndsMS int64
 }
 
-// SealInvitation makes the text that is handed on.
+// SealInvitation returns i as a signed token for the given cluster.
 func (s *HS256) SealInvitation(cluster string, i Invitation) string {
 	return s.Seal(kindInvite, cluster, binary.AppendUvarint(binary.BigEndian.AppendUint64(nil, i.Number), uint64(i.EndsMS)))
 }
 
-// UnsealInvitation reads it.
+// UnsealInvitation verifies and decodes a token from [HS256.SealInvitation]. The caller must check that the invitation is
+// unused and has not expired.
 func (s *HS256) UnsealInvitation(cluster, text string) (i Invitation, ok bool) {
 	b, ok := s.Unseal(kindInvite, cluster, text)
 	if !ok {

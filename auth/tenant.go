@@ -2,10 +2,11 @@ package auth
 
 import "strings"
 
-// AnyTenant stands for the tenant in the issuer of Microsoft's endpoints for several tenants.
+// AnyTenant is the placeholder for the tenant ID in the issuer name of Microsoft's multi-tenant endpoints.
 const AnyTenant = "{tenantid}"
 
-// TenantPattern gives the name that such an issuer has in its discovery document. ok is false for all other issuers.
+// TenantPattern returns the issuer name that the discovery document of a Microsoft multi-tenant endpoint contains. ok is false
+// for all other issuers.
 func TenantPattern(issuer string) (pattern string, ok bool) {
 	for _, end := range []string{"/common/v2.0", "/organizations/v2.0"} {
 		if site, ok := strings.CutSuffix(issuer, end); ok {
@@ -15,7 +16,7 @@ func TenantPattern(issuer string) (pattern string, ok bool) {
 	return "", false
 }
 
-// Discovers reports whether a discovery document that names an issuer is that of the configured one.
+// Discovers reports whether named, the issuer in a discovery document, matches the configured issuer.
 func Discovers(configured, named string) bool {
 	pattern, ok := TenantPattern(configured)
 	return named == configured || ok && named == pattern

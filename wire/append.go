@@ -9,9 +9,8 @@ import (
 
 const hexDigits = "0123456789abcdef"
 
-// AppendString appends s as a JSON string. Bytes that are not UTF-8 become
-// U+FFFD, so that the frame stays readable; texts are checked before they are
-// stored.
+// AppendString appends s to dst as a JSON string. Invalid UTF-8 is replaced with U+FFFD, so that the frame stays valid. Message
+// text is validated before it is stored.
 func AppendString(dst []byte, s string) []byte {
 	dst = append(dst, '"')
 	start := 0
@@ -69,7 +68,7 @@ func appendHex(dst, b []byte) []byte {
 	return append(dst, '"')
 }
 
-// braces makes an object of the fields from start on, each of which begins with a comma.
+// braces turns the fields in dst[start:], each of which begins with a comma, into a JSON object.
 func braces(dst []byte, start int) []byte {
 	if len(dst) == start {
 		return append(dst, "{}"...)
@@ -78,7 +77,7 @@ func braces(dst []byte, start int) []byte {
 	return append(dst, '}')
 }
 
-// closeList ends an array whose items each end with a comma.
+// closeList closes a JSON array whose items each end with a comma.
 func closeList(dst []byte) []byte {
 	if last := len(dst) - 1; dst[last] == ',' {
 		dst = dst[:last]
@@ -86,7 +85,7 @@ func closeList(dst []byte) []byte {
 	return append(dst, ']')
 }
 
-// begin opens a frame.
+// begin appends the opening brace, type and ref of a frame.
 func begin(dst []byte, t Type, ref uint64) []byte {
 	dst = append(dst, `{"type":"`...)
 	dst = append(dst, t.String()...)
@@ -100,7 +99,8 @@ func appendRef(dst []byte, ref uint64) []byte {
 	return strconv.AppendUint(append(dst, `,"ref":`...), ref, 10)
 }
 
-// AppendAttachments appends the field attachments of a message. The log depends on each byte.
+// AppendAttachments appends a comma and the attachments field of a message to dst. The output is stored and hashed in the log,
+// so it must never change.
 func AppendAttachments(dst []byte, list []chat.Attachment) []byte {
 	dst = append(dst, `,"attachments":[`...)
 	for i := range list {

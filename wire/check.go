@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// The rules of requests. Where cmp.Or lists several, the first that is broken is reported.
+// This file validates requests. Where cmp.Or lists several rules, the first one that is violated is reported.
 
 func require(ok bool, rule string) error {
 	if ok {
@@ -29,7 +29,7 @@ func tooLarge(format string, limits ...any) error {
 	return chat.E("decode", chat.TooLarge, fmt.Sprintf(format, limits...), nil)
 }
 
-// IDRule says in errors what [chat.ValidID] takes.
+// IDRule describes the IDs that [chat.ValidID] accepts, for use in error messages.
 const IDRule = "1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +"
 
 // Check implements [Request] for those that need no more than a conversation.
@@ -37,23 +37,25 @@ func (h *Header) Check() error {
 	return require(chat.ValidConvID(h.Conv), "conv must be a conversation ID of "+IDRule)
 }
 
-// checkChange is for requests that append an entry to a conversation.
+// checkChange validates the header of a request that appends an entry to a conversation.
 func (h *Header) checkChange() error {
 	return cmp.Or(require(!h.ID.IsZero(), "id must be a UUID"), h.Check())
 }
 
-// checkAct is for requests that do something to a message.
+// checkAct validates a request that acts on an existing message.
 func (h *Header) checkAct(target chat.Seq) error {
 	return cmp.Or(h.checkChange(), require(target != 0, "target must be the sequence number of a message"))
 }
 
-// checkPlace refuses the ways of history to name a page, which would silently give the first one.
+// checkPlace rejects the pagination fields of history in requests that use a cursor. Ignoring them would silently return the
+// first page.
 func (h *Header) checkPlace(place string) error {
 	wrong := h.given.has(fAfter) || h.given.has(fAround) || h.given.has(fBefore) && place == ""
 	return require(!wrong, "before must be the pagination cursor returned with the previous page")
 }
 
-// checkText leaves the characters of a sealed text to its writer to count.
+// checkText checks the length of a message. For encrypted text it checks only the bytes, because only the sender can count the
+// characters.
 func (h *Header) checkText(text string) error {
 	if len(text) > chat.TextBytesMax || len(text) > chat.TextRunesMax && !chat.IsPrivate(h.Conv) && utf8.RuneCountInString(text) > chat.TextRunesMax {
 		return tooLarge("a message must be at most %d characters and %d bytes long", chat.TextRunesMax, chat.TextBytesMax)
@@ -226,7 +228,7 @@ func (v *AlterRequest) Check() error {
 	return err
 }
 
-// defaultUses is how often an invitation can be used that does not say it.
+// defaultUses is how many times an invitation can be accepted if the request sets no limit.
 const defaultUses uint64 = 100
 
 // Check implements [Request].
@@ -262,10 +264,10 @@ func (v *EditRequest) Check() error {
 
 // Check implements [Request].
 func (v *ReactRequest) Check() error {
-	// Over HTTP, where the path names the target, a body without text takes the reaction back.
+	// Over HTTP, where the target is in the path, a body without text removes the reaction.
 	hasText := v.given.has(fText) || !v.given.has(fTarget)
 	err := cmp.Or(v.checkAct(v.Target), require(hasText, "the text field is required"))
-	if err == nil && len(v.Text) > chat.TextBytesMax { // the log refuses the rest, by the limit of its level
+	if err == nil && len(v.Text) > chat.TextBytesMax { // the state machine enforces the exact limit, which depends on the feature level
 		return tooLarge("a reaction must be at most %d bytes long", chat.ReactionBytesMax)
 	}
 	return err

@@ -21,12 +21,12 @@ type Decoder struct {
 	p     scanner
 	count int
 	place place
-	empty bool // the frame is an array without objects, an error yet to be read
+	empty bool // the frame is an empty array, which the next read reports as an error
 
-	// Of the object that is being read.
-	typ    Type  // what its field "type" says
-	wrong  error // the first value that was refused
-	copies bool  // its strings must not point into the frame
+	// The state of the current object.
+	typ    Type  // the value of its "type" field
+	wrong  error // the first invalid value
+	copies bool  // whether strings must be copied out of the frame
 }
 
 type place uint8
@@ -37,15 +37,16 @@ const (
 	atEnd
 )
 
-// NewDecoder reads a frame. What it decodes shares the memory of frame.
+// NewDecoder returns a Decoder for one frame. Decoded strings may share memory with frame.
 func NewDecoder(frame string) Decoder {
 	return Decoder{p: scanner{s: frame}}
 }
 
-// Broken reports whether the frame is not JSON, or over a limit, from here on.
+// Broken reports whether decoding has stopped because the frame is malformed JSON or exceeds a limit.
 func (d *Decoder) Broken() bool { return d.p.fault != nil }
 
-// Next reports whether there is an object, or an error, to read.
+// Next advances to the next object. It returns true if there is an object or an error for [Decoder.Request] or [Decoder.Reply]
+// to read.
 func (d *Decoder) Next() bool {
 	switch d.place {
 	case atEnd:
@@ -80,8 +81,8 @@ func (d *Decoder) Next() bool {
 	return true
 }
 
-// end checks that nothing follows the last object; what follows is an error yet
-// to be read.
+// end checks for trailing data after the last object. It returns true if there is some, which the next read reports as an
+// error.
 func (d *Decoder) end() bool {
 	d.place = atEnd
 	if d.p.peek() != 0 || d.p.i < len(d.p.s) {
@@ -91,8 +92,8 @@ func (d *Decoder) end() bool {
 	return false
 }
 
-// begin enters an element of the frame, and result ends it. If its first field is the type, as nodes and SDKs write it,
-// begin reads that.
+// begin starts to read an object of the frame, and result finishes it. If the first field is the type, as servers and SDKs
+// write it, begin reads that field too.
 func (d *Decoder) begin(o *members) {
 	d.typ, d.wrong, *o = Unknown, nil, members{}
 	switch {
@@ -125,7 +126,7 @@ func (d *Decoder) result() error {
 	return d.wrong
 }
 
-// refuse notes what is wrong with a value. Reading goes on to the end of the object (W5).
+// refuse records that a value is invalid. Decoding continues to the end of the object (invariant W5).
 func (d *Decoder) refuse(name, why string) {
 	if d.wrong == nil {
 		d.wrong = invalid(name + " " + why)
@@ -139,7 +140,7 @@ func (d *Decoder) skipAndRefuse(name, why string) {
 
 func invalid(msg string) error { return chat.E("decode", chat.Invalid, msg, nil) }
 
-// field is the name of a field as a number.
+// field identifies a field name by number.
 type field uint8
 
 type fieldSet [(fieldCount + 63) / 64]uint64
@@ -147,7 +148,7 @@ type fieldSet [(fieldCount + 63) / 64]uint64
 func (s *fieldSet) has(f field) bool { return s[f/64]&(1<<(f%64)) != 0 }
 func (s *fieldSet) add(f field)      { s[f/64] |= 1 << (f % 64) }
 
-// members steps through the fields of an object. The zero value has none.
+// members iterates over the fields of a JSON object. The zero value has no fields.
 type members struct {
 	open, first bool
 	key         string
@@ -178,7 +179,7 @@ func (o *members) next(d *Decoder) (ok bool) {
 	return ok
 }
 
-// once reports whether the value is to be read. It skips and refuses a field that is repeated.
+// once reports whether the caller should read the value. It skips and rejects a duplicate field.
 func (o *members) once(d *Decoder, f field) bool {
 	if o.seen.has(f) {
 		d.skipAndRefuse(o.key, "appears more than once in the JSON object")
@@ -188,7 +189,7 @@ func (o *members) once(d *Decoder, f field) bool {
 	return true
 }
 
-// given is once for the fields of requests, where null means absent.
+// given is like once, but treats null as an omitted field, as requests require.
 func (o *members) given(d *Decoder, f field) bool {
 	if d.p.peek() == 'n' && !o.seen.has(f) {
 		d.p.skip()
@@ -197,7 +198,7 @@ func (o *members) given(d *Decoder, f field) bool {
 	return o.once(d, f)
 }
 
-// items steps through an array. The zero value has none.
+// items iterates over a JSON array. The zero value has no items.
 type items struct {
 	open, first bool
 	name        string
@@ -213,7 +214,7 @@ func (d *Decoder) list(name string) items {
 	return items{open: true, first: true, name: name}
 }
 
-// item reports whether there is another item to read. It skips and refuses those beyond limit.
+// item reports whether there is another item to read. It skips and rejects items beyond limit.
 func (d *Decoder) item(l *items, limit int) bool {
 	for l.open && d.p.more(&l.first, ']') {
 		l.count++

@@ -29,20 +29,20 @@ package wire
 
 import "github.com/chatnode/chatnode/chat"
 
-// Limits of what is read.
+// Limits of the decoder, and the protocol version.
 const (
-	FrameBytesMax    = 512 << 10 // of a client frame
-	FrameObjectsMax  = 512       // in one array
-	DepthMax         = 8         // of nested arrays and objects
-	RefMax           = 1<<53 - 1 // also of every number, so that JavaScript can hold it
-	PresenceUsersMax = 100       // in one HTTP request
-	Version          = 1         // of the protocol
+	FrameBytesMax    = 512 << 10 // the maximum size of a client frame
+	FrameObjectsMax  = 512       // the maximum number of objects in one frame
+	DepthMax         = 8         // the maximum nesting depth of arrays and objects
+	RefMax           = 1<<53 - 1 // the maximum of ref and all other integers; JavaScript represents it exactly
+	PresenceUsersMax = 100       // the maximum number of users in one HTTP presence request
+	Version          = 1         // the protocol version
 )
 
-// Subprotocol is the name under which a WebSocket carries these frames.
+// Subprotocol is the name of the WebSocket subprotocol.
 const Subprotocol = "chatnode.v1.json"
 
-// DefaultLimits are those of this program.
+// DefaultLimits returns the limits that a server with default settings announces in its welcome frame.
 func DefaultLimits() Limits {
 	return Limits{
 		FrameBytes: FrameBytesMax, FrameObjects: FrameObjectsMax, TextBytes: chat.TextBytesMax,

@@ -6,7 +6,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// AppendEntry appends one entry without its conversation.
+// AppendEntry appends an entry to dst as a JSON object. The conversation ID is not included.
 func AppendEntry(dst []byte, e *chat.Entry) []byte { return braces(appendEntry(dst, e), len(dst)) }
 
 func shownType(e *chat.Entry) string {
@@ -16,8 +16,8 @@ func shownType(e *chat.Entry) string {
 	return EntryTypeName(e.Type)
 }
 
-// OpenEntries appends an entries frame up to the bracket of its list; what
-// follows is entries with commas between, and [CloseEntries].
+// OpenEntries appends the start of an entries frame, up to the opening bracket of its list. The caller then appends
+// comma-separated entries and calls [CloseEntries].
 func OpenEntries(dst []byte, conv chat.ConvID, head chat.Seq) []byte {
 	dst = append(dst, `{"type":"entries","conv":`...)
 	dst = AppendString(dst, string(conv))
@@ -26,5 +26,5 @@ func OpenEntries(dst []byte, conv chat.ConvID, head chat.Seq) []byte {
 	return append(dst, `,"entries":[`...)
 }
 
-// CloseEntries ends what OpenEntries began.
+// CloseEntries finishes a frame that [OpenEntries] started.
 func CloseEntries(dst []byte) []byte { return append(dst, ']', '}') }

@@ -7,18 +7,17 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Fault says how one code travels: the status of an HTTP answer, the code that
-// closes a WebSocket, and whether the same request may succeed later. A close
-// of 40xx says come back, one of 45xx says stay away.
+// Fault describes how an error code is reported: its HTTP status, its WebSocket close code, and whether a retry of the same
+// request can succeed. After a close code of 40xx a client should reconnect. After 45xx it must fix the cause first.
 type Fault struct {
 	Code  chat.Code
 	HTTP  int
 	Close int
 	Retry bool
-	Title string // for a person who has never seen the code
+	Title string // a short description that is true for every use of the code
 }
 
-// faults has one row per code, append-only: clients switch on both columns.
+// faults has one row per code. Only append to it, because released clients depend on the HTTP statuses and close codes.
 var faults = [...]Fault{
 	{chat.Internal, 500, 4000, true, "internal server error"},
 	{chat.ShuttingDn, 503, 4001, true, "the node is shutting down or draining; connect to another node"},
@@ -57,11 +56,10 @@ var faults = [...]Fault{
 	{chat.StaleLogin, 403, 4520, false, "this action requires a sign-in within the last 10 minutes; sign in again"},
 }
 
-// Faults gives a copy of the table in its written order.
+// Faults returns the descriptions of all error codes. The caller may modify the slice.
 func Faults() []Fault { return append([]Fault(nil), faults[:]...) }
 
-// FaultOf gives the row of a code; an unknown code has the row of
-// [chat.Internal].
+// FaultOf returns the description of an error code. For an unknown code, it returns the description of [chat.Internal].
 func FaultOf(code chat.Code) Fault {
 	for i := range faults {
 		if faults[i].Code == code {
@@ -71,11 +69,10 @@ func FaultOf(code chat.Code) Fault {
 	return faults[0]
 }
 
-// OfService reports whether it is a fault of the service, whose cause an operator has
-// to find in the log.
+// OfService reports whether the code means an internal server error (HTTP 500), whose cause the server must log.
 func (f Fault) OfService() bool { return f.HTTP == 500 }
 
-// CodeOfClose gives the code whose connection was closed with the number n.
+// CodeOfClose returns the error code for the WebSocket close code n, and whether n is known.
 func CodeOfClose(n int) (chat.Code, bool) {
 	for i := range faults {
 		if faults[i].Close == n {
@@ -85,8 +82,8 @@ func CodeOfClose(n int) (chat.Code, bool) {
 	return chat.OK, false
 }
 
-// Explain gives what may be shown of err: its code, a text, and how long to
-// wait. Causes stay inside; an error without a code shows nothing of itself.
+// Explain returns the parts of err that are safe to send to a client: its code, its message and its retry delay. Wrapped causes
+// are never included. An error that is not a [*chat.Error] is reported as [chat.Internal] with a generic message.
 func Explain(err error) (code chat.Code, msg string, retryAfter time.Duration) {
 	var e *chat.Error
 	if !errors.As(err, &e) || e.Code == chat.OK {

@@ -6,10 +6,10 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Forwards reports whether the message is a copy of another one.
+// Forwards reports whether the request forwards another message.
 func (v *SendRequest) Forwards() bool { return v.Forward != Source{} || v.given.has(fForward) }
 
-// CheckCopy holds the rules for a forward.
+// CheckCopy validates the fields of a request that forwards a message. It returns nil for other messages.
 func (v *SendRequest) CheckCopy() error {
 	if !v.Forwards() {
 		return nil
@@ -41,7 +41,8 @@ func (v *ReactionsRequest) Check() error {
 	)
 }
 
-// AppendPreview appends the field preview of a message or an edit, if there is one. The log depends on each byte.
+// AppendPreview appends a comma and the preview field of a message or an edit to dst, unless p is nil. The output is stored and
+// hashed in the log, so it must never change.
 func AppendPreview(dst []byte, p *chat.LinkPreview) []byte {
 	if p == nil {
 		return dst

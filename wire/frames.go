@@ -1,14 +1,13 @@
 package wire
 
-// Frames gathers objects into one frame: one stands alone, more are an array.
-// The zero value is empty and ready.
+// Frames collects JSON objects into one WebSocket frame. A single object is sent as it is, and several objects are sent as an
+// array. The zero value is an empty frame that is ready to use.
 type Frames struct {
-	buf   []byte // '[' and the objects with commas between
+	buf   []byte // '[' followed by the comma-separated objects
 	count int
 }
 
-// Begin returns where the next object is to be appended; Commit takes it back
-// with the object.
+// Begin returns a buffer to which the caller appends one object. Pass the result to [Frames.Commit].
 func (f *Frames) Begin() []byte {
 	if f.count == 0 {
 		return append(f.buf[:0], '[')
@@ -16,19 +15,20 @@ func (f *Frames) Begin() []byte {
 	return append(f.buf, ',')
 }
 
-// Commit ends what Begin began.
+// Commit adds the object that was appended to the buffer from [Frames.Begin].
 func (f *Frames) Commit(buf []byte) {
 	f.buf = buf
 	f.count++
 }
 
-// Len is the number of bytes gathered.
+// Len returns the number of buffered bytes.
 func (f *Frames) Len() int { return len(f.buf) }
 
-// Count is the number of objects gathered.
+// Count returns the number of objects in the frame.
 func (f *Frames) Count() int { return f.count }
 
-// Bytes is the frame of what was gathered, valid until Clear or Begin.
+// Bytes returns the finished frame, or nil if it is empty. Call it once per frame. The result is valid until the next call to
+// Clear or Begin.
 func (f *Frames) Bytes() []byte {
 	switch f.count {
 	case 0:
@@ -40,8 +40,7 @@ func (f *Frames) Bytes() []byte {
 	return f.buf
 }
 
-// Clear empties f for the next frame, which is written into the same memory if that has
-// no more than bytesMax.
+// Clear empties f. It keeps the buffer for the next frame unless its capacity exceeds bytesMax.
 func (f *Frames) Clear(bytesMax int) {
 	if cap(f.buf) > bytesMax {
 		f.buf = nil

@@ -6,13 +6,13 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Type is the type of a frame. Zero is a type that nobody knows.
+// Type is the type of a frame. The zero value is [Unknown].
 type Type uint8
 
-// String gives the name that stands in a frame.
+// String returns the name of t as it appears in the type field of a frame.
 func (t Type) String() string { return nameOf(typeNames, t) }
 
-// Answers reports whether a type of client frames is the type of its answer, too.
+// Answers reports whether the response to a request of type t has the same type.
 func (t Type) Answers() bool {
 	switch t {
 	case Info, Proof, FeedType, PresenceType, Typing, Search, Thread, Drafts, Keys:
@@ -21,66 +21,67 @@ func (t Type) Answers() bool {
 	return false
 }
 
-// Level says how fresh a read must be.
+// Level is the consistency level of a read.
 type Level uint8
 
-// The levels of reading. The zero value is the default.
+// The read consistency levels. The zero value is the default.
 const (
-	Linearizable Level = iota // as of now: the leader, confirmed by a quorum
-	Leader                    // the leader without a round
-	Stale                     // any replica
+	Linearizable Level = iota // reads from the leader after a quorum has confirmed its leadership
+	Leader                    // reads from the leader without confirming its leadership
+	Stale                     // reads from any replica, and may miss recent writes
 )
 
-// String gives the name that stands in a frame.
+// String returns the name of l as it appears in a frame.
 func (l Level) String() string { return nameOf(levelNames, l) }
 
-// ParseLevel reads the name of a level; "" is the default.
+// ParseLevel parses the name of a consistency level. The empty string means [Linearizable].
 func ParseLevel(s string) (Level, bool) {
 	l, ok := numberOf[Level](levelNames, s)
 	return l, ok || s == ""
 }
 
-// Direction says where a page lies.
+// Direction selects a page of history relative to a position.
 type Direction uint8
 
-// The directions of a page.
+// The directions of a page. Newest selects the latest entries.
 const (
 	Newest Direction = iota
-	Before           // entries with a seq below At
-	After            // above At
-	Around           // on both sides of At, with it
-	Since            // from the first entry at TimeMS or later on
+	Before           // the entries before a sequence number
+	After            // the entries after a sequence number
+	Around           // the entry at a sequence number, and the entries on both sides of it
+	Since            // the entries from a given time on
 )
 
-// The views of a history that have notes instead of the entries behind them.
+// The values of [HistoryRequest.View]. A view summarizes edits, deletions and reactions in notes instead of returning their
+// entries.
 const (
 	ViewMessages = "messages"
-	ViewTimeline = "timeline" // without the answers that show in their thread only
-	ViewAnswers  = "answers"  // the newest unread answer of each thread that the user follows
-	ViewThread   = "thread"   // only that of the message Target
-	ViewPinned   = "pinned"   // only what is pinned
-	ViewFiles    = "files"    // only messages with uploaded files
+	ViewTimeline = "timeline" // all messages except thread-only replies
+	ViewAnswers  = "answers"  // the latest unread reply in each thread that the user follows
+	ViewThread   = "thread"   // the thread that contains the message Target
+	ViewPinned   = "pinned"   // the pinned messages
+	ViewFiles    = "files"    // the messages that have uploaded files
 )
 
-// PresenceState is what others see of a user, or what a client says of itself.
+// PresenceState is the online status of a user, or the status that a client sets for its device.
 type PresenceState uint8
 
-// The states. Those of a user are the first four, in the order in which several devices count.
+// The presence states. Other users see only the first four. If a user has several devices, the highest of these applies.
 const (
 	StateUnknown PresenceState = iota
 	StateOffline
 	StateIdle
 	StateOnline
-	StateInvisible // a client wants to be taken for offline while it is connected
+	StateInvisible // set by a client that wants to appear offline while it is connected
 )
 
-// String gives the name that stands in a frame.
+// String returns the name of s as it appears in a frame.
 func (s PresenceState) String() string { return nameOf(stateNames, s) }
 
-// ParseState reads the name of a state.
+// ParseState parses the name of a presence state.
 func ParseState(s string) (PresenceState, bool) { return numberOf[PresenceState](stateNames, s) }
 
-// The names of numbers. An index without a name is a number that does not exist.
+// The protocol names of enum values, indexed by value. An empty name marks an unused value.
 var (
 	levelNames     = []string{"linearizable", "leader", "stale"}
 	stateNames     = []string{"unknown", "offline", "idle", "online", "invisible"}
@@ -91,7 +92,7 @@ var (
 	roleNames      = namesOf(chat.NoRole, chat.Owner)
 )
 
-// namesOf gives the words from one number to another, each at its number.
+// namesOf returns the names of the values in the inclusive range, indexed by value.
 func namesOf[T interface {
 	~uint8
 	String() string
@@ -115,11 +116,11 @@ func numberOf[T ~uint8](names []string, s string) (T, bool) {
 	return T(max(i, 0)), i >= 0 && s != ""
 }
 
-// EntryTypeName is the name of t, "" for one that does not exist.
+// EntryTypeName returns the protocol name of t, or "" if t is unknown.
 func EntryTypeName(t chat.EntryType) string { return nameOf(entryTypeNames, t) }
 
-// KindName is the name of k, "" for one that does not exist.
+// KindName returns the protocol name of k, or "" if k is unknown.
 func KindName(k chat.Kind) string { return nameOf(kindNames, k) }
 
-// RoleName is the name of r, "" for one that does not exist.
+// RoleName returns the protocol name of r, or "" if r is unknown.
 func RoleName(r chat.Role) string { return nameOf(roleNames, r) }

@@ -29,7 +29,7 @@ func checkStatement(text string, boxes []chat.Box) error {
 	)
 }
 
-// checkPrivate holds the rules that the creation of a private conversation has besides the others.
+// checkPrivate applies the additional rules for creating an end-to-end encrypted conversation.
 func (v *CreateRequest) checkPrivate() error {
 	if !chat.IsPrivate(v.Conv) {
 		return nil

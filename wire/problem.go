@@ -7,23 +7,23 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// ProblemType begins the type of every problem; the code follows.
+// ProblemType is the prefix of a problem document's type field. The error code follows it.
 const ProblemType = "urn:chatnode:error:"
 
-// ProblemContentType is the media type of RFC 9457.
+// ProblemContentType is the media type of a problem document (RFC 9457).
 const ProblemContentType = "application/problem+json"
 
-// Problem is an error as an HTTP body.
+// Problem is the body of an HTTP error response (RFC 9457).
 type Problem struct {
-	Status       int // of the response; usually that of the code
+	Status       int // the HTTP status, which is usually the one that [FaultOf] returns for Code
 	Code         chat.Code
 	Detail       string
 	RequestID    string
 	RetryAfterMS uint64
-	NoToken      bool // the request brought none; not part of the body
+	NoToken      bool // whether the request had no token; affects only the WWW-Authenticate header
 }
 
-// ProblemOf gives what may be shown of err as a problem.
+// ProblemOf converts err to a Problem that is safe to send to a client; see [Explain].
 func ProblemOf(err error) Problem {
 	code, msg, retry := Explain(err)
 	return Problem{
@@ -32,7 +32,7 @@ func ProblemOf(err error) Problem {
 	}
 }
 
-// SetHeaders sets the headers of the answer whose body the problem is.
+// SetHeaders calls set for each HTTP header that must accompany the problem.
 func (p *Problem) SetHeaders(set func(name, value string)) {
 	set("Content-Type", ProblemContentType)
 	set("Cache-Control", "no-store")
@@ -48,5 +48,5 @@ func (p *Problem) SetHeaders(set func(name, value string)) {
 	}
 }
 
-// AppendProblem appends a problem.
+// AppendProblem appends p to dst as a JSON object.
 func AppendProblem(dst []byte, p *Problem) []byte { return braces(appendProblem(dst, p), len(dst)) }

@@ -6,29 +6,29 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Reply is one node frame. Which fields count follows from Type. Strings of a
-// decoded reply point into the text of its frame.
+// Reply is a frame sent by the server. Type determines which fields are used; each field's comment lists those frame types. The
+// strings of a decoded Reply share memory with the frame.
 type Reply struct {
 	Type Type
-	Ref  uint64 // 0 for none
+	Ref  uint64 // the ref of the request, or 0 if there is none
 	Conv chat.ConvID
 
 	Ack  chat.Ack      // ack
-	Peer PresenceState // ack of a direct conversation: the other user, when it is known
+	Peer PresenceState // ack in a direct conversation: the other user's status, if it is known
 
 	Code         chat.Code // error, unsubscribed, bye
 	Message      string
 	RetryAfterMS uint64
 	Resume       []Cursor // bye
 
-	Entries []chat.Entry // entries, page: Conv of each is set
+	Entries []chat.Entry // entries, page: the decoder sets Conv in each entry
 	Thread  ThreadState
-	Notes   []chat.Note // page of the view messages
+	Notes   []chat.Note // page with a view
 	Head    chat.Seq    // entries, page, subscribed
-	From    chat.Seq    // subscribed, skip; page of messages: what is before it was not looked at
-	To      chat.Seq    // skip; page of messages: nor what is behind it
+	From    chat.Seq    // subscribed, skip; page with a view: the start of the scanned range
+	To      chat.Seq    // skip; page with a view: the end of the scanned range
 	More    bool        // page
-	Cluster string      // subscribed, in an event stream
+	Cluster string      // subscribed, in a server-sent event stream
 
 	Info   chat.Info   // info
 	Proof  ProofReply  // proof
@@ -37,7 +37,7 @@ type Reply struct {
 	Hello  WelcomeBody // welcome
 	TimeMS int64       // pong
 
-	ReturnMS uint64 // welcome, pong: after which this client goes elsewhere if the node is gone
+	ReturnMS uint64 // welcome, pong: how long to wait before failing over if the node is unreachable
 
 	Invited Invitation // invited
 	Drafts  DraftPage  // drafts
@@ -47,24 +47,25 @@ type Reply struct {
 	Preview  chat.LinkPreview // previewed
 
 	Presence PresenceBody // presence
-	User     chat.UserID  // typing: who does, "" in the answer to a client
+	User     chat.UserID  // typing: the user who is typing, or "" in the response to a request
 	Marks    []MemberMark // marks
 }
 
-// AppendReply appends any node frame.
+// AppendReply appends a server frame of any type to dst.
 func AppendReply(dst []byte, r *Reply) []byte {
 	return append(r.appendFields(begin(dst, r.Type, r.Ref)), '}')
 }
 
-// AppendBody appends a reply as an HTTP body: its fields without type and ref.
+// AppendBody appends r to dst as an HTTP response body, which is the frame without its type and ref fields.
 func AppendBody(dst []byte, r *Reply) []byte { return braces(r.appendFields(dst), len(dst)) }
 
-// AppendError appends an error that answers ref, 0 for none.
+// AppendError appends an error frame to dst. ref identifies the failed request, or is 0 if there is none.
 func AppendError(dst []byte, ref uint64, code chat.Code, msg string, retryAfterMS uint64) []byte {
 	return AppendReply(dst, &Reply{Type: Error, Ref: ref, Code: code, Message: msg, RetryAfterMS: retryAfterMS})
 }
 
-// AppendAck appends an ack without the cost of a [Reply]. conv is given where the client did not name it.
+// AppendAck appends an ack frame to dst without the cost of building a [Reply]. Pass conv only if the request did not specify
+// the conversation.
 func AppendAck(dst []byte, ref uint64, conv chat.ConvID, a *chat.Ack) []byte {
 	dst = appendRef(append(dst, `{"type":"ack"`...), ref)
 	if conv != "" {
@@ -73,8 +74,8 @@ func AppendAck(dst []byte, ref uint64, conv chat.ConvID, a *chat.Ack) []byte {
 	return append(appendAck(dst, a), '}')
 }
 
-// AddPeer adds the state of the other user of a direct conversation to an ack that was just appended,
-// when it is known.
+// AddPeer adds the online status of the other user of a direct conversation to the ack frame at the end of ack. It does nothing
+// if the status is unknown.
 func AddPeer(ack []byte, state PresenceState) []byte {
 	if state == StateUnknown {
 		return ack
@@ -82,8 +83,8 @@ func AddPeer(ack []byte, state PresenceState) []byte {
 	return append(AppendString(append(ack[:len(ack)-1], `,"peer":`...), state.String()), '}')
 }
 
-// Reply reads the next object as a node frame, and reuses rep.Entries. A type that this program does not know is
-// an error with the code unknown_type, which a client should ignore.
+// Reply decodes the next object as a server frame into rep, reusing the memory of rep.Entries. For an unknown frame type, it
+// returns an error with the code [chat.UnknownType], which a client should ignore.
 func (d *Decoder) Reply(rep *Reply) error {
 	start := d.p
 	err := d.reply(Unknown, rep)
@@ -97,7 +98,7 @@ func (d *Decoder) Reply(rep *Reply) error {
 	return err
 }
 
-// Body reads a whole HTTP body as a reply of type t.
+// Body decodes an HTTP response body into v as a reply of type t.
 func (v *Reply) Body(t Type, body string) error {
 	*v = Reply{}
 	d := NewDecoder(body)
@@ -126,7 +127,7 @@ func (d *Decoder) reply(t Type, rep *Reply) error {
 	return d.result()
 }
 
-// replyHeader reads a field that is not among the rows of the frame.
+// replyHeader reads type and ref, and skips any other field that the frame type does not define.
 func (d *Decoder) replyHeader(o *members, rep *Reply) {
 	switch o.key {
 	case "type":

@@ -6,24 +6,24 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Request is a client frame: a pointer to one of the structs whose names end in Request.
+// Request is a frame sent by a client. It is a pointer to one of the structs in this package whose names end in Request.
 type Request interface {
 	Type() Type
 	Head() *Header
-	// Check says what the request lacks or has too much of, and fills in defaults.
+	// Check validates the request and fills in default values.
 	Check() error
 	appendFields(dst []byte) []byte
 }
 
-// Header is what requests have in common. On its own it stands for a request of an unknown type.
+// Header contains the fields that all requests share. A bare Header represents a request of an unknown type.
 type Header struct {
-	Ref      uint64        // 0 for none
-	Conv     chat.ConvID   // of requests about one conversation
-	ID       chat.ClientID // of requests that append an entry
-	Capitals chat.Capitals // of ID
+	Ref      uint64        // a number that the server copies into the response, or 0 for none
+	Conv     chat.ConvID   // the conversation, if the request is about one
+	ID       chat.ClientID // the idempotency key of a request that appends an entry
+	Capitals chat.Capitals // records which digits of ID the client wrote in uppercase
 
-	given fieldSet // fields that a decoded frame had, even as zero
-	stray fieldSet // those of them that had a value and do not belong to its type
+	given fieldSet // the fields that were present in the decoded frame, even with a zero value
+	stray fieldSet // the nonzero fields that belong to a different request type
 }
 
 // Type implements [Request].
@@ -34,18 +34,18 @@ func (h *Header) Head() *Header { return h }
 
 func (*Header) appendFields(dst []byte) []byte { return dst }
 
-// AppendRequest appends a client frame without checking it.
+// AppendRequest appends a client frame to dst without validating it.
 func AppendRequest(dst []byte, req Request) []byte {
 	return append(req.appendFields(begin(dst, req.Type(), req.Head().Ref)), '}')
 }
 
-// Request reads and checks the next object as a client frame. It returns what it could read even with an error, which
-// is a [*chat.Error].
+// Request decodes and validates the next object as a client frame. If it fails, it returns a [*chat.Error] together with the
+// fields that it could decode, so that the caller can respond to the request's ref.
 //
-// A send costs no allocation: it is read into send, and its strings point into the frame. Any other request owns its
-// memory and may be kept.
+// A send request is decoded into send without allocating, and its strings share memory with the frame. Any other request owns
+// its memory and may be retained.
 func (d *Decoder) Request(send *SendRequest) (Request, error) {
-	// An object that does not begin with its type is read as a send, and once more if that was wrong.
+	// An object whose first field is not its type is decoded as a send, and decoded again if it turns out to be another type.
 	start := d.p
 	req, err := d.request(Unknown, send)
 	switch {
@@ -65,7 +65,8 @@ func (d *Decoder) Request(send *SendRequest) (Request, error) {
 	return req, req.Check()
 }
 
-// ReadBody reads a whole HTTP body as a request of type t. The caller completes and checks it.
+// ReadBody decodes an HTTP request body as a request of type t. The caller must fill in the fields that come from the URL and
+// the headers, and then call Check.
 func ReadBody(t Type, body string) (Request, error) {
 	d := NewDecoder(body)
 	if d.p.peek() != '{' {
@@ -75,7 +76,7 @@ func ReadBody(t Type, body string) (Request, error) {
 	return d.request(t, new(SendRequest))
 }
 
-// request reads an object as the type t, or else as the type that it begins with.
+// request decodes an object as type t. If t is Unknown, it uses the type in the object's first field.
 func (d *Decoder) request(t Type, send *SendRequest) (req Request, err error) {
 	var o members
 	d.begin(&o)
@@ -93,7 +94,7 @@ func (d *Decoder) request(t Type, send *SendRequest) (req Request, err error) {
 	return req, d.result()
 }
 
-// requestHeader reads a field that is not one of the request's own.
+// requestHeader reads a field that the request type itself does not define.
 func (d *Decoder) requestHeader(o *members, h *Header) {
 	switch o.key {
 	case "type":

@@ -10,10 +10,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// scanner reads JSON from a string that nobody changes, so that what it returns
-// may be parts of it. A method that meets bytes which are not JSON sets fault
-// and reports false; nothing can be read after that. What is JSON and cannot be
-// taken is read to its end and remembered in refused, for the object around it.
+// scanner reads JSON from an immutable string, so it can return substrings without copying. On malformed JSON, a method sets
+// fault and returns false, and nothing more can be read. A value that is well-formed but unacceptable is read to its end, and
+// its error is stored in refused for the enclosing object.
 type scanner struct {
 	s       string
 	i       int
@@ -39,7 +38,7 @@ func (p *scanner) malformed() bool {
 	return p.fail(chat.Invalid, "the JSON is malformed or incomplete")
 }
 
-// peek gives the next byte that is not space, 0 at the end.
+// peek skips whitespace and returns the next byte, or 0 at the end of the input.
 func (p *scanner) peek() byte {
 	for ; p.i < len(p.s); p.i++ {
 		if b := p.s[p.i]; b > ' ' || b != ' ' && b != '\n' && b != '\t' && b != '\r' {
@@ -57,7 +56,7 @@ func (p *scanner) expect(b byte) bool {
 	return true
 }
 
-// open enters the object or array that the caller has seen; more then steps through it.
+// open enters the object or array at the current position. Use more to iterate over it.
 func (p *scanner) open() {
 	p.i++
 	p.depth++
@@ -89,7 +88,7 @@ func (p *scanner) more(first *bool, closing byte) bool {
 	return true
 }
 
-// key reads the name of a member and the colon behind it.
+// key reads the name of an object member and the colon after it.
 func (p *scanner) key() (string, bool) {
 	if p.peek() != '"' {
 		return "", p.malformed()
@@ -101,7 +100,7 @@ func (p *scanner) key() (string, bool) {
 	return k, p.expect(':')
 }
 
-// plainKey is a shortcut for more and key. It reads ,"name": if the name is in lower case and there is no space.
+// plainKey is a fast path for more followed by key. It reads ,"name": if the name is lowercase and there is no whitespace.
 func (p *scanner) plainKey() (string, bool) {
 	s := p.s[p.i:]
 	if len(s) < 2 || s[:2] != `,"` || p.fault != nil {
@@ -123,9 +122,8 @@ const (
 	highs = 0x8080808080808080
 )
 
-// plain gives the length of the run at the start of s that stands for itself in
-// a JSON string and is ASCII, eight bytes at a time. It may leave out the last
-// seven bytes of s.
+// plain returns the length of a prefix of s that is ASCII and needs no escaping in JSON. It checks eight bytes at a time, so it
+// may not examine the last seven bytes.
 func plain(s string) int {
 	n := 0
 	for ; len(s)-n >= 8; n += 8 {
@@ -141,7 +139,7 @@ func plain(s string) int {
 	return n
 }
 
-// str reads a string; the caller has seen the quote.
+// str reads the string at the current position, which must be a quote.
 func (p *scanner) str() (string, bool) {
 	p.i++
 	start := p.i
@@ -168,7 +166,7 @@ func (p *scanner) str() (string, bool) {
 	return "", p.malformed()
 }
 
-// escaped goes on with a string that began at start and has an escape at i.
+// escaped continues to read a string that began at start and has an escape sequence at the current position.
 func (p *scanner) escaped(start int) (string, bool) {
 	var b strings.Builder
 	rest := p.s[start:]
@@ -220,8 +218,8 @@ func (p *scanner) escape(b *strings.Builder) bool {
 	return true
 }
 
-// unicode reads \uXXXX, or two of them that are a surrogate pair. Half a pair,
-// as a text has that was cut within a character, is no character and refused.
+// unicode reads one \uXXXX escape, or two that form a surrogate pair. It rejects an unpaired surrogate, which typically results
+// from truncating a string within a character.
 func (p *scanner) unicode(b *strings.Builder) bool {
 	r, ok := p.hex4()
 	if !ok {
@@ -236,7 +234,7 @@ func (p *scanner) unicode(b *strings.Builder) bool {
 		}
 		if low < 0xDC00 || low >= 0xE000 {
 			p.refuse(chat.InvalidUTF8, "a JSON string contains an unpaired UTF-16 surrogate")
-			p.i = next // what follows stands for itself
+			p.i = next // decode the next escape separately
 			return true
 		}
 		r = (r-0xD800)<<10 + (low - 0xDC00) + 0x10000
@@ -255,7 +253,7 @@ func (p *scanner) hex4() (rune, bool) {
 	return rune(r), err == nil
 }
 
-// skip reads any value and forgets it.
+// skip reads and discards any value.
 func (p *scanner) skip() bool {
 	switch p.peek() {
 	case '"':
@@ -274,15 +272,14 @@ func (p *scanner) skip() bool {
 	}
 }
 
-// skipMax is how deep a refused value may be for the rest of its frame to be
-// read.
+// skipMax is how deeply a rejected value can be nested without making the rest of the frame unreadable.
 const skipMax = 1024
 
 var tooDeep = fmt.Sprintf("JSON arrays and objects must be nested at most %d levels deep", DepthMax)
 
 // skipNested reads an array or object without recursion.
 func (p *scanner) skipNested() bool {
-	var objects [DepthMax + skipMax]bool // of the levels that are open
+	var objects [DepthMax + skipMax]bool // for each open level: whether it is an object
 	for n := 0; ; {
 		first := false
 		switch b := p.peek(); {
@@ -369,8 +366,7 @@ func (p *scanner) number() bool {
 	return true
 }
 
-// uint reads an integer from 0 to [RefMax]. ok is false, and the value skipped,
-// when it is something else.
+// uint reads an integer from 0 to [RefMax]. For any other value, it skips the value and returns false.
 func (p *scanner) uint() (n uint64, ok bool) {
 	p.peek()
 	start := p.i

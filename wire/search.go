@@ -6,17 +6,17 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Found is a page of a search.
+// Found is a page of search results.
 type Found struct {
-	Hits    []chat.Hit // newest first
-	Before  string     // where the next page begins, "" for none
-	Partial bool       // some groups did not answer: their messages are missing
+	Hits    []chat.Hit // the matching messages, most recent first
+	Before  string     // the cursor for the next page, or "" if this is the last page
+	Partial bool       // whether results are missing because some Raft groups did not respond
 }
 
-// AppendHit appends one hit.
+// AppendHit appends one search result to dst as a JSON object.
 func AppendHit(dst []byte, h *chat.Hit) []byte { return braces(appendHit(dst, h), len(dst)) }
 
-// spansInUnits returns the matches of a hit as they travel.
+// spansInUnits converts the match ranges of a search result from bytes to the UTF-16 code units that the protocol uses.
 func spansInUnits(h *chat.Hit) []chat.Span {
 	spans := make([]chat.Span, len(h.Marks))
 	for i, m := range h.Marks {
@@ -31,7 +31,7 @@ func spansToBytes(h *chat.Hit) {
 	}
 }
 
-// units is the length of a text in UTF-16, in which places are counted here as in JavaScript.
+// units returns the length of s in UTF-16 code units, which is how JavaScript indexes strings.
 func units(s string) (n int) {
 	for _, r := range s {
 		n += utf16.RuneLen(r)
@@ -39,7 +39,7 @@ func units(s string) (n int) {
 	return n
 }
 
-// bytesOf is the length in bytes of the first units of a text.
+// bytesOf returns the length in bytes of the prefix of s that has the given number of UTF-16 code units.
 func bytesOf(s string, units int) int {
 	for i, r := range s {
 		if units <= 0 {

@@ -8,12 +8,13 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Readers of values. Each consumes the next value whatever it is, and refuses one that does not fit under its name.
+// This file decodes individual values. Each method consumes the next value, whatever its type. If the value is invalid, the
+// method records an error that includes the field name.
 
 func (d *Decoder) atString() bool { return d.p.peek() == '"' }
 func (d *Decoder) atBool() bool   { return d.p.peek() == 't' || d.p.peek() == 'f' }
 
-// view reads a string that may point into the frame.
+// view reads a string that may share memory with the frame.
 func (d *Decoder) view(name string) string {
 	if !d.atString() {
 		d.skipAndRefuse(name, "must be a string")
@@ -60,7 +61,7 @@ func (d *Decoder) clientID(name string) (chat.ClientID, chat.Capitals) {
 	return id, chat.CapitalsOf(s)
 }
 
-// uuidAt gives where the digits of each byte stand in the text of a UUID.
+// uuidAt holds the offset of each byte's two digits in the text form of a UUID.
 var uuidAt = [16]uint8{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34}
 
 func parseUUID(s string) (id chat.ClientID, lower, ok bool) {
@@ -68,7 +69,7 @@ func parseUUID(s string) (id chat.ClientID, lower, ok bool) {
 		return id, false, false
 	}
 	var bad byte
-	small := byte('a' - 'A') // the bit that only capitals lack
+	small := byte('a' - 'A') // this bit is set in digits and lowercase letters, but not in uppercase letters
 	for i, at := range uuidAt {
 		hi, lo := unhexTable[s[at]], unhexTable[s[at+1]]
 		bad |= hi | lo
@@ -103,7 +104,7 @@ func (d *Decoder) hex(name string, v []byte) {
 	}
 }
 
-// word reads one of names and returns its number.
+// word reads a string that must be one of names, and returns its index.
 func (d *Decoder) word(name string, names []string, otherwise string) uint8 {
 	n, ok := numberOf[uint8](names, d.view(name))
 	if !ok {
@@ -136,25 +137,27 @@ func (d *Decoder) level(name string) Level {
 	return Level(d.word(name, levelNames, "must be linearizable, leader or stale"))
 }
 
-// state takes a state of a later version for unknown.
+// state reads a presence state. A state from a later release is decoded as StateUnknown.
 func (d *Decoder) state(name string) PresenceState {
 	s, _ := ParseState(d.view(name))
 	return s
 }
 
-// entryType leaves v alone for "erased" and for types of later versions: the entry still has its place.
+// entryType reads an entry type. It leaves v unchanged for "erased" and for types from later releases, because such entries
+// still occupy a sequence number.
 func (d *Decoder) entryType(name string, v *chat.EntryType) {
 	if t, ok := numberOf[chat.EntryType](entryTypeNames, d.view(name)); ok {
 		*v = t
 	}
 }
 
-// anyRole reads the role of a change. An unknown one is above all roles, and left to checkRole.
+// anyRole reads the role of a membership change. An unknown role becomes a value above all valid roles, which checkRole
+// rejects.
 func (d *Decoder) anyRole(name string) chat.Role {
 	return chat.Role(slices.Index(roleNames, d.view(name)))
 }
 
-// checkRole also refuses a change without a role, which would otherwise remove the user.
+// checkRole rejects an unknown role. It also rejects a missing role, which would otherwise remove the user.
 func (d *Decoder) checkRole(r chat.Role, seen fieldSet) {
 	if r > chat.Owner || !seen.has(fRole) {
 		d.refuse("role", "must be none, reader, writer, admin or owner")
