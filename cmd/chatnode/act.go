@@ -32,7 +32,7 @@ func (c *commands) act(ctx context.Context, conv chat.ConvID, name, rest string)
 	}
 	word := strings.TrimSpace(text) // texts keep their indentation
 	if word == "" && (name == "/reply" || name == "/answer" || name == "/edit") {
-		return errors.New("say what: " + name + " TEXT")
+		return errors.New("missing text: use " + name + " TEXT")
 	}
 	switch name {
 	case "/reply", "/answer":
@@ -47,7 +47,7 @@ func (c *commands) act(ctx context.Context, conv chat.ConvID, name, rest string)
 		_, err = c.c.Unpin(ctx, conv, seq)
 	case "/delete":
 		if word != "" {
-			return errors.New("/delete takes the number of a message, as #17, or nothing for your newest")
+			return errors.New("/delete accepts only a message number, such as #17; without a number, it deletes your latest message")
 		}
 		_, err = c.c.Erase(ctx, conv, seq)
 	}
@@ -61,7 +61,7 @@ func (c *commands) message(ctx context.Context, conv chat.ConvID, rest string, o
 		number, text, _ = strings.Cut(number, " ")
 		n, err := strconv.ParseUint(number, 10, 53)
 		if err != nil {
-			return 0, "", fmt.Errorf("#%s is no number of a message", number)
+			return 0, "", fmt.Errorf("#%s is not a valid message number", number)
 		}
 		return chat.Seq(n), text, nil
 	}
@@ -75,7 +75,7 @@ func (c *commands) message(ctx context.Context, conv chat.ConvID, rest string, o
 			return e.Seq, rest, nil
 		}
 	}
-	return 0, "", errors.New("there is no such message among the newest; name it by its number, as #17")
+	return 0, "", errors.New("no recent message to act on: specify a message number, such as #17")
 }
 
 // list gives some messages of a conversation as they are now, one a line.
@@ -95,7 +95,7 @@ func (c *commands) list(ctx context.Context, q client.Query) (string, error) {
 		}
 		lines = append(lines, fmt.Sprintf("#%d %s", e.Seq, tui.Describe(&e)))
 	}
-	return cmp.Or(strings.Join(lines, "\n"), "there is none"), nil
+	return cmp.Or(strings.Join(lines, "\n"), "no messages found"), nil
 }
 
 // attach sends a file that is somewhere on the web. It is not opened here, so only its name tells
@@ -104,7 +104,7 @@ func (c *commands) attach(ctx context.Context, conv chat.ConvID, rest string) er
 	address, text, _ := strings.Cut(rest, " ")
 	u, err := url.Parse(address)
 	if err != nil || u.Host == "" {
-		return errors.New("say where the file is: /attach https://example.org/tea.png TEXT")
+		return errors.New("invalid URL: use /attach https://example.org/tea.png TEXT")
 	}
 	name := path.Base(u.Path)
 	if name == "/" || name == "." {
@@ -127,5 +127,5 @@ func (c *commands) mentions(ctx context.Context) (string, error) {
 		text, _, _ := strings.Cut(h.Text, "\n")
 		lines = append(lines, fmt.Sprintf("%s #%d %s: %s", h.Conv, h.Seq, h.Sender, humanize.Printable(text)))
 	}
-	return cmp.Or(strings.Join(lines, "\n"), "nobody has mentioned you"), nil
+	return cmp.Or(strings.Join(lines, "\n"), "no messages mention you"), nil
 }

@@ -11,13 +11,18 @@ import (
 func (a *app) addressCommand() *cobra.Command {
 	var remove bool
 	cmd := &cobra.Command{
-		Use:   "address [EMAIL]",
-		Short: "Sign in by an e-mail address, too, or list those that you have",
-		Args:  cobra.MaximumNArgs(1),
+		Use:     "email [EMAIL]",
+		Aliases: []string{"address"},
+		Short:   "List, add or remove your email addresses",
+		Long: `With EMAIL, add an email address to your account. You can then sign in with that
+address instead of your username. Without EMAIL, list your email addresses.`,
+		Example: `  chatnode email ann@example.org
+  chatnode email ann@example.org --remove`,
+		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if remove && len(args) == 0 {
-			return usageError("address: say which one to remove")
+			return usageError("--remove requires an email address")
 		}
 		c, err := a.caller(cmd)
 		if err != nil {
@@ -42,7 +47,7 @@ func (a *app) addressCommand() *cobra.Command {
 		}
 		return nil
 	}
-	cmd.Flags().BoolVar(&remove, "remove", false, "it is yours no more")
+	cmd.Flags().BoolVar(&remove, "remove", false, "remove the email address from your account")
 	a.callerFlags(cmd.Flags())
 	return cmd
 }

@@ -33,7 +33,7 @@ func (a *app) inConversation(cmd *cobra.Command, id, advice string, fn func(*cli
 // conversationCommand makes a command whose first argument is a conversation. run gets the other arguments.
 func (a *app) conversationCommand(cmd *cobra.Command, run func(context.Context, *client.Client, chat.ConvID, []string) error) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return a.inConversation(cmd, args[0], "its admins can add or invite you", func(c *client.Client, conv chat.ConvID) error {
+		return a.inConversation(cmd, args[0], "ask one of its admins to add or invite you", func(c *client.Client, conv chat.ConvID) error {
 			ctx, cancel := answer(cmd)
 			defer cancel()
 			return run(ctx, c, conv, args[1:])
@@ -45,7 +45,10 @@ func (a *app) conversationCommand(cmd *cobra.Command, run func(context.Context, 
 
 func (a *app) renameCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
-		Use: "rename CONVERSATION TITLE", Short: "Give a conversation another title", Args: cobra.ExactArgs(2),
+		Use:     "rename CONVERSATION TITLE",
+		Short:   "Change the title of a conversation",
+		Example: `  chatnode rename tea "Tea break"`,
+		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		_, err := c.Rename(ctx, conv, args[0])
 		return err
@@ -59,12 +62,12 @@ type settingFlag struct{ name, help string }
 func flagOf(s chat.Setting) settingFlag {
 	name := strings.ReplaceAll(strings.TrimSuffix(s.Name, "_ms"), "_", "-")
 	return cmp.Or(map[string]settingFlag{
-		"title":     {name, "what it is called"},
-		"topic":     {name, "what it is about"},
-		"avatar":    {name, "its picture: a URL, or an emoji"},
-		"open":      {name, "let everybody read this channel; --open=false closes it"},
-		"slow":      {name, "how long who is no admin waits from one message to the next, such as 30s; 0 for not at all"},
-		"retention": {"keep", "for how long messages are kept; 0 for good"},
+		"title":     {name, "display name of the conversation"},
+		"topic":     {name, "topic of the conversation"},
+		"avatar":    {name, "avatar of the conversation: an image URL or an emoji"},
+		"open":      {name, "make the channel public, so that non-members can read it (undo with --open=false)"},
+		"slow":      {"slow-mode", "minimum time between messages from each non-admin member, such as 30s (0 = off)"},
+		"retention": {name, "how long messages are kept before they are deleted, such as 720h (0 = forever)"},
 	}[name], settingFlag{name, s.Doc})
 }
 
@@ -79,10 +82,10 @@ func changesOf(fs *pflag.FlagSet) (ch client.Changes, err error) {
 		if d, err := fs.GetDuration(name); err == nil {
 			ms := uint64(d.Milliseconds())
 			switch {
-			case name == "keep" && d != 0 && (ms < s.Min || ms > s.Max):
-				return ch, usageError("--keep is 0, for good, or from 1s to 876000h (100 years)")
+			case name == "retention" && d != 0 && (ms < s.Min || ms > s.Max):
+				return ch, usageError("--retention must be between 1s and 876000h (100 years), or 0 to keep messages forever")
 			case d < 0:
-				return ch, usageError("--" + name + " must not be below 0")
+				return ch, usageError("--" + name + " must not be negative")
 			}
 			value = ms
 		}
@@ -94,10 +97,19 @@ func changesOf(fs *pflag.FlagSet) (ch client.Changes, err error) {
 
 func (a *app) alterCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "alter CONVERSATION", Short: "Change topic, avatar or title of a conversation, open a channel to all, or slow it down", Args: cobra.ExactArgs(1),
-		Example: "  chatnode alter tea --topic \"green or black\" --avatar 🍵\n  chatnode alter news --open\n  chatnode alter tea --keep 720h",
+		Use:     "update CONVERSATION",
+		Aliases: []string{"alter"},
+		Short:   "Change the settings of a conversation",
+		Long: `Change the title, topic, avatar, message retention or slow mode of a
+conversation, or make a channel public. Settings that you do not specify keep
+their values.`,
+		Example: `  chatnode update tea --topic "green or black" --avatar 🍵
+  chatnode update news --open
+  chatnode update tea --retention 720h --slow-mode 30s`,
+		Args: cobra.ExactArgs(1),
 	}
 	fs := cmd.Flags()
+	aliasFlags(fs, map[string]string{"keep": "retention", "slow": "slow-mode"})
 	for _, s := range chat.SettingFields {
 		switch f := flagOf(s); s.In(new(chat.Settings)).(type) {
 		case *string:
@@ -114,7 +126,7 @@ func (a *app) alterCommand() *cobra.Command {
 			return err
 		}
 		if ch == (client.Changes{}) {
-			return usageError("say what to change: --title, --topic, --avatar, --keep, --slow or --open")
+			return usageError("nothing to update: specify --title, --topic, --avatar, --retention, --slow-mode or --open")
 		}
 		_, err = c.Alter(ctx, conv, ch)
 		return err
@@ -123,25 +135,31 @@ func (a *app) alterCommand() *cobra.Command {
 
 func (a *app) inviteCommand() *cobra.Command {
 	var (
-		uses     int
-		expires  time.Duration
-		reader   bool
-		takeBack string
+		uses    int
+		expires time.Duration
+		reader  bool
+		revoke  string
 	)
 	cmd := &cobra.Command{
-		Use: "invite CONVERSATION", Short: "Make an invitation to a conversation", Args: cobra.ExactArgs(1),
-		Long: "invite prints a link. Whoever has it becomes a member: in a browser, or with chatnode accept.",
+		Use:   "invite CONVERSATION",
+		Short: "Create or revoke an invitation link to a conversation",
+		Long: `Print an invitation link. Anyone who has the link can join the conversation by
+opening it in a browser or by passing it to "chatnode accept".`,
+		Example: `  chatnode invite tea --uses 10 --expires 48h
+  chatnode invite tea --revoke 'https://chat.example.org/#join=tea/CODE'`,
+		Args: cobra.ExactArgs(1),
 	}
-	cmd.Flags().IntVar(&uses, "uses", 1, "how many users may accept it")
-	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long it holds")
-	cmd.Flags().BoolVar(&reader, "reader", false, "they may read, and not write")
-	cmd.Flags().StringVar(&takeBack, "take-back", "", "an invitation that nobody shall accept any more")
+	aliasFlags(cmd.Flags(), map[string]string{"take-back": "revoke"})
+	cmd.Flags().IntVar(&uses, "uses", 1, "number of users who can accept the invitation")
+	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the invitation stays valid")
+	cmd.Flags().BoolVar(&reader, "reader", false, "give invited users read-only access")
+	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invitation link instead of creating one")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
-		if takeBack != "" {
-			return c.TakeBack(ctx, conv, strings.TrimPrefix(joining(takeBack), string(conv)+"/"))
+		if revoke != "" {
+			return c.TakeBack(ctx, conv, strings.TrimPrefix(joining(revoke), string(conv)+"/"))
 		}
 		if uses < 1 || expires <= 0 {
-			return usageError("--uses and --expires must be above 0")
+			return usageError("--uses and --expires must be greater than 0")
 		}
 		i := client.Invitation{Conv: conv, Uses: uses, Expires: time.UnixMilli(c.Welcome().TimeMS).Add(expires)}
 		if reader {
@@ -160,17 +178,22 @@ func (a *app) inviteCommand() *cobra.Command {
 }
 
 func (a *app) acceptCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "accept INVITATION", Short: "Become a member by an invitation or its link", Args: cobra.ExactArgs(1)}
+	cmd := &cobra.Command{
+		Use:     "accept INVITATION",
+		Short:   "Join a conversation with an invitation link",
+		Example: "  chatnode accept 'https://chat.example.org/#join=tea/CODE'",
+		Args:    cobra.ExactArgs(1),
+	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		name, code, ok := strings.Cut(joining(args[0]), "/")
 		if !ok {
-			return usageError("an invitation is a link, or CONVERSATION/CODE")
+			return usageError("invalid invitation: expected an invitation link or CONVERSATION/CODE")
 		}
 		return a.inConversation(cmd, name, "", func(c *client.Client, conv chat.ConvID) (err error) {
 			ctx, cancel := answer(cmd)
 			defer cancel()
 			if _, err = c.Accept(ctx, conv, code); chat.CodeOf(err) == chat.NotFound {
-				return humanize.New("accept", chat.NotFound, "this invitation does not hold: it was used up or taken back, has expired, or was mistyped", nil)
+				return humanize.New("accept", chat.NotFound, "the invitation is not valid: it has expired, was used up or revoked, or is mistyped", nil)
 			}
 			return err
 		})
@@ -181,7 +204,11 @@ func (a *app) acceptCommand() *cobra.Command {
 
 func (a *app) handoverCommand() *cobra.Command {
 	return a.conversationCommand(&cobra.Command{
-		Use: "handover CONVERSATION USER", Short: "Make a member the owner of a conversation in your place", Args: cobra.ExactArgs(2),
+		Use:     "transfer-ownership CONVERSATION USER",
+		Aliases: []string{"handover"},
+		Short:   "Make another member the owner of a conversation",
+		Example: "  chatnode transfer-ownership tea bob",
+		Args:    cobra.ExactArgs(2),
 	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
 		_, err := c.TransferOwnership(ctx, conv, chat.UserID(args[0]))
 		return err
@@ -191,17 +218,22 @@ func (a *app) handoverCommand() *cobra.Command {
 func (a *app) deleteCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "delete CONVERSATION", Short: "Delete a conversation for all its members", Args: cobra.ExactArgs(1),
-		Long: "delete takes an owner of the conversation. Nobody reads it any more, and there is no way back.",
+		Use:   "delete CONVERSATION",
+		Short: "Permanently delete a conversation for all members",
+		Long: `Permanently delete a conversation and all its messages for every member. You
+must be an owner of the conversation. Without --yes, the command only reports
+how many messages and members would be affected.`,
+		Example: "  chatnode delete tea --yes",
+		Args:    cobra.ExactArgs(1),
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do it")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
 		if !yes {
 			info, err := c.Info(ctx, conv)
 			if err != nil {
 				return err
 			}
-			return usageError(fmt.Sprintf("this deletes all messages (%d) for all members (%d), for good: repeat it with --yes", info.MsgNo, info.MemberCount))
+			return usageError(fmt.Sprintf("this would permanently delete %d messages for %d members: add --yes to confirm", info.MsgNo, info.MemberCount))
 		}
 		_, err := c.Delete(ctx, conv)
 		return err

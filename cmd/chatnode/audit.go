@@ -20,18 +20,23 @@ const auditPoll = time.Second
 func (a *app) auditCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "audit",
-		Short: "List what operators have asked of the cluster",
-		Long: `audit prints the cluster's record of joins, and of all that operators have changed or copied, the
-oldest first: when, who, from where, and what. A request that failed has the reason at its end.
-The cluster keeps the newest 65,536 records.`,
+		Short: "Print the audit log",
+		Long: `Print the cluster's audit log, oldest record first. The log records node joins
+and all admin requests that change or copy data.
+
+Each line shows the time, the actor, the source IP address and the action. A
+failed request also shows its error code. The cluster keeps the latest 65,536
+records.`,
+		Example: `  chatnode audit --since 24h
+  chatnode audit --follow --json`,
 		Args: cobra.NoArgs,
 	}
-	since := cmd.Flags().Duration("since", 0, "only records of this last time, as 24h (default: all)")
-	follow := cmd.Flags().BoolP("follow", "f", false, "go on printing new records")
-	asJSON := cmd.Flags().Bool("json", false, "print one JSON object a line")
+	since := cmd.Flags().Duration("since", 0, "show only records from this recent period, such as 24h (default: all records)")
+	follow := cmd.Flags().BoolP("follow", "f", false, "keep running and print new records as they arrive")
+	asJSON := cmd.Flags().Bool("json", false, "print one JSON object per line")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if *since < 0 {
-			return usageError("--since: want a time above 0, as 24h")
+			return usageError("--since must be a positive duration, such as 24h")
 		}
 		return nil
 	}

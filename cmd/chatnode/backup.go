@@ -18,21 +18,6 @@ import (
 	"github.com/chatnode/chatnode/service/backup"
 )
 
-const backupHelp = `backup copies the state of every group and the uploaded files to DEST while the cluster works: a directory on
-this machine, FILE.tar, or s3://BUCKET/PREFIX?endpoint=URL&region=NAME, whose keys are AWS_ACCESS_KEY_ID and
-AWS_SECRET_ACCESS_KEY. Any node can be asked, and when it ends meanwhile, another one is. All that was
-acknowledged before the command began is in the backup. It is put beside those that DEST has, and is never
-written over one. Uploaded files are shared by all backups there. chatnode restore makes a new cluster of it.
-
-With --follow it goes on until it is stopped, and adds what is new every few seconds, so that a disaster
-loses no more than those, and any moment can be restored.
-
-These need no cluster:
-  backup list DEST     what can be restored
-  backup verify DEST   reads all backups and ends with 1 if one is damaged; --deep also restores the newest
-                       moment below $TMPDIR, and checks it as chatnode check does
-  backup prune DEST    removes what --keep does not need, and the uploaded files that no backup names`
-
 // backupFlags is the command line of chatnode backup.
 type backupFlags struct {
 	asJSON, withoutFiles, follow, incremental, deep bool
@@ -49,8 +34,35 @@ func (a *app) backupCommand() *cobra.Command {
 	f := backupFlags{rate: 12 << 20, every: longDuration(10 * time.Second), fullEvery: longDuration(24 * time.Hour)}
 	cmd := &cobra.Command{
 		Use:   "backup [list|verify|prune] DEST",
-		Short: "Back up the running cluster to a directory, a tar file or S3",
-		Long:  backupHelp,
+		Short: "Create, list, verify or prune backups",
+		Long: `Back up all Raft groups and uploaded files while the cluster keeps running. The
+backup contains every write that was acknowledged before the command started.
+Use "chatnode restore" to create a new cluster from it.
+
+DEST is a local directory, a file whose name ends in .tar, or an S3 URL of the
+form s3://BUCKET/PREFIX?endpoint=URL&region=NAME. S3 credentials are read from
+AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A new backup never overwrites an
+earlier one, and all backups in DEST share one copy of each uploaded file.
+
+You can connect to any node. If that node fails, the backup continues from
+another node.
+
+With --follow, the command runs a continuous backup: it adds an incremental
+backup every few seconds until you stop it. This limits data loss to those
+seconds and enables point-in-time recovery.
+
+The following forms do not need a running cluster:
+
+  backup list DEST    List the backups and the time range that each covers.
+  backup verify DEST  Read all backups, and exit with status 1 if any is
+                      corrupt. With --deep, also restore the latest state under
+                      $TMPDIR and check it as "chatnode check" does.
+  backup prune DEST   Delete backups that are outside the --keep period, and
+                      uploaded files that no backup references.`,
+		Example: `  chatnode backup /var/backups/chatnode
+  chatnode backup /var/backups/chatnode --follow --keep 14d
+  chatnode backup list /var/backups/chatnode
+  chatnode backup verify /var/backups/chatnode --deep`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && backupVerbs[args[0]] != nil {
 				if _, absent := os.Stat(args[0]); len(args) > 1 || absent != nil {
@@ -62,16 +74,16 @@ func (a *app) backupCommand() *cobra.Command {
 		PreRunE: func(cmd *cobra.Command, args []string) error { return f.check(cmd.Flags(), args) },
 	}
 	fs := cmd.Flags()
-	fs.BoolVar(&f.asJSON, "json", false, "print JSON")
-	fs.BoolVar(&f.withoutFiles, "without-files", false, "leave uploaded files out")
-	fs.BoolVar(&f.follow, "follow", false, "go on adding increments and full backups until stopped")
-	fs.BoolVar(&f.incremental, "incremental", false, "add one increment, and a full backup only where DEST has none")
-	fs.Var(&f.every, "every", "with --follow: time between increments")
-	fs.Var(&f.fullEvery, "full-every", "with --follow: time between full backups")
-	fs.Var(&f.keep, "keep", "remove what is not needed to restore any moment of this long, such as 14d (default: keep all)")
-	fs.Var(&f.rate, "rate", "bytes per second that snapshots and their files are read at; 0 for no limit")
-	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt for this public key of age, or for those in this file (repeatable)")
-	fs.BoolVar(&f.deep, "deep", false, "with verify: also restore the newest moment, and check every conversation in it")
+	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
+	fs.BoolVar(&f.withoutFiles, "without-files", false, "exclude uploaded files from the backup")
+	fs.BoolVar(&f.follow, "follow", false, "run a continuous backup: keep adding incremental and full backups until stopped")
+	fs.BoolVar(&f.incremental, "incremental", false, "add one incremental backup (takes a full backup first if DEST has none)")
+	fs.Var(&f.every, "every", "interval between incremental backups, with --follow")
+	fs.Var(&f.fullEvery, "full-every", "interval between full backups, with --follow")
+	fs.Var(&f.keep, "keep", "retention period, such as 14d: delete backups that are not needed to restore a time within it (default: keep all)")
+	fs.Var(&f.rate, "rate", "maximum rate per second for reading snapshots and files from the cluster (0 = unlimited)")
+	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt the backup to this age public key, or to the keys in this file (repeatable)")
+	fs.BoolVar(&f.deep, "deep", false, "with \"backup verify\", also run a test restore and check every restored conversation")
 	identityFlag(fs)
 	a.callerFlags(fs)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return a.runBackup(cmd, &f, args) }
@@ -84,18 +96,18 @@ func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 		switch name := flag.Name; {
 		case len(args) == 2 && slices.Contains([]string{"addr", "token", "auth-secret-file", "data-dir"}, name): // scripts give these to all
 		case len(args) == 2 && !slices.Contains(backupVerbs[args[0]], name):
-			err = usageError(fmt.Sprintf("--%s does not go with backup %s", name, args[0]))
+			err = usageError(fmt.Sprintf("--%s cannot be used with backup %s", name, args[0]))
 		case len(args) == 1 && (name == "deep" || name == "identity"):
-			err = usageError(fmt.Sprintf("--%s goes with backup verify; a backup is encrypted by --recipient", name))
+			err = usageError(fmt.Sprintf("--%s applies only to backup verify; to encrypt a backup, use --recipient", name))
 		case !f.follow && (name == "every" || name == "full-every"):
-			err = usageError(fmt.Sprintf("--%s goes with --follow", name))
+			err = usageError(fmt.Sprintf("--%s requires --follow", name))
 		}
 	})
 	switch {
 	case f.follow && f.incremental:
-		return usageError("give --follow or --incremental, not both")
+		return usageError("--follow and --incremental cannot be used together")
 	case time.Duration(f.every) < 100*time.Millisecond || time.Duration(f.fullEvery) < time.Second:
-		return usageError("--every is at least 100ms, and --full-every at least 1s")
+		return usageError("--every must be at least 100ms, and --full-every must be at least 1s")
 	}
 	return err
 }
@@ -139,17 +151,19 @@ func (a *app) takeBackup(ctx context.Context, place *backup.Repository, src back
 	case f.follow:
 		return place.Follow(ctx, src, backup.Schedule{
 			Every: time.Duration(f.every), FullEvery: time.Duration(f.fullEvery), Keep: time.Duration(f.keep), Took: took,
-			Began: func() { a.noteBackup(fmt.Sprintf("increments go to %s every %s", place, &f.every)) },
+			Began: func() { a.noteBackup(fmt.Sprintf("writing incremental backups to %s every %s", place, &f.every)) },
 		})
 	case f.incremental:
-		until, err := place.Increment(ctx, src, func(b *backup.Full) { a.noteBackup("there was no full backup to add to, so " + b.Name + " was made") })
+		until, err := place.Increment(ctx, src, func(b *backup.Full) {
+			a.noteBackup("the destination had no full backup, so full backup " + b.Name + " was created")
+		})
 		if err != nil {
 			return err
 		}
 		if f.asJSON {
 			unwritten = writeJSON(a.stdout, map[string]time.Time{"until": until})
 		} else {
-			unwritten = a.printf("%s has all that was acknowledged before %s\n", humanize.Printable(place.String()), backup.Moment(until))
+			unwritten = a.printf("%s contains all writes acknowledged before %s\n", humanize.Printable(place.String()), backup.Moment(until))
 		}
 	default:
 		b, err := place.Take(ctx, src)
@@ -196,7 +210,7 @@ func (a *app) writeTaken(b *backup.Full, asJSON bool) error {
 	if asJSON {
 		return writeJSON(a.stdout, reportOf(b))
 	}
-	return a.printf("backup %s of cluster %s is in %s: %d groups, %s\n%s",
+	return a.printf("backup %s of cluster %s was written to %s: %d Raft groups, %s\n%s",
 		b.Name, b.Cluster, humanize.Printable(b.Path), len(b.Groups), bytesText(b.Stored()), filesLine(b.Files))
 }
 
@@ -223,7 +237,7 @@ func (d *longDuration) Set(text string) error {
 		v = time.Duration(days) * 24 * time.Hour
 	}
 	if err != nil || v <= 0 {
-		return errors.New("write a time such as 30s, 12h or 14d")
+		return errors.New("expected a positive duration such as 30s, 12h or 14d")
 	}
 	*d = longDuration(v)
 	return nil
@@ -249,7 +263,7 @@ func (r *byteRate) Set(text string) error {
 	n, err := strconv.ParseUint(digits, 10, 20)
 	unit := map[string]int64{"MB": 1e6, "MiB": 1 << 20, "GB": 1e9, "GiB": 1 << 30}[text[len(digits):]]
 	if err != nil || unit == 0 && text != "0" {
-		return errors.New("write a rate such as 50MiB or 1GiB, or 0 for no limit")
+		return errors.New("expected a rate such as 50MiB or 1GiB, or 0 for unlimited")
 	}
 	*r = byteRate(int64(n) * unit)
 	return nil

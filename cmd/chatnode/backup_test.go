@@ -10,18 +10,18 @@ func TestWrongBackupLines(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for line, want := range map[string]string{
 		"backup list":                            "DEST",
-		"backup d --follow --incremental":        "not both",
-		"backup d --every 1s":                    "goes with --follow",
+		"backup d --follow --incremental":        "cannot be used together",
+		"backup d --every 1s":                    "requires --follow",
 		"backup d --follow --every 1ms":          "at least 100ms",
 		"backup d --keep 14":                     "14d",
 		"backup d --keep -1d":                    "14d",
 		"backup d --rate 50":                     "50MiB",
 		"backup d --deep":                        "backup verify",
-		"backup list d --keep 1d":                "does not go with backup list",
+		"backup list d --keep 1d":                "cannot be used with backup list",
 		"backup d --recipient AGE-SECRET-KEY-1X": "the recipient is a secret key",
 		"backup verify d --identity none":        "no such file",
-		"restore d --at 2026-12-20T08:30:00":     "with its zone",
-		"restore d --undo-deletions":             "goes with --at",
+		"restore d --at 2026-12-20T08:30:00":     "with a time zone",
+		"restore d --undo-deletions":             "requires --at",
 	} {
 		var said bytes.Buffer
 		a := &app{stdout: &said, stderr: &said, nohup: true}

@@ -22,7 +22,7 @@ import (
 )
 
 func identityFlag(fs *pflag.FlagSet) {
-	fs.StringArray("identity", nil, "file with a secret key of age that opens encrypted backups (repeatable)")
+	fs.StringArray("identity", nil, "file containing an age private key that decrypts the backups (repeatable)")
 }
 
 // openPlace opens the backups at dest, with the keys of the command's [identityFlag].
@@ -71,7 +71,7 @@ func listBackups(c *backup.Catalog) []listedBackup {
 		}
 		for _, inc := range rest[from:] {
 			if inc.Cut {
-				b.Fault = "the increment of " + backup.Moment(inc.Time) + " is cut short"
+				b.Fault = "the incremental backup from " + backup.Moment(inc.Time) + " is truncated"
 				break
 			}
 			b.Increments, b.IncrementBytes, b.Last = b.Increments+1, b.IncrementBytes+inc.Bytes, inc.Time
@@ -93,7 +93,7 @@ func (a *app) listBackups(ctx context.Context, place *backup.Repository, asJSON 
 	rows, remarks := [][]string{{"BACKUP", "RESTORES FROM", "TO", "SIZE", "FILES", "INCREMENTS"}}, ""
 	for _, b := range list {
 		if b.State != "whole" {
-			remarks += fmt.Sprintf("%s is no backup: %s\n", b.Backup, cmp.Or(b.Fault, "it is being made, or was interrupted"))
+			remarks += fmt.Sprintf("%s cannot be restored: %s\n", b.Backup, cmp.Or(b.Fault, "it is still in progress or was interrupted"))
 			continue
 		}
 		row := []string{b.Backup, backup.Moment(b.Ended), "-", bytesText(b.Stored), fmt.Sprint(b.Files.Files), "-"}
@@ -102,7 +102,7 @@ func (a *app) listBackups(ctx context.Context, place *backup.Repository, asJSON 
 		}
 		rows = append(rows, row)
 		if b.Fault != "" {
-			remarks += fmt.Sprintf("behind %s %s\n", b.Backup, b.Fault)
+			remarks += fmt.Sprintf("after backup %s, %s\n", b.Backup, b.Fault)
 		}
 	}
 	fmt.Fprintf(a.stdout, "cluster %s, %s\n\n", c.Cluster, map[bool]string{true: "encrypted", false: "not encrypted"}[c.Encrypted])
@@ -157,7 +157,7 @@ func rehearse(ctx context.Context, place *backup.Repository, v *verifiedBackups)
 	}
 	scratch, err := os.MkdirTemp("", "chatnode-verify-")
 	if err != nil {
-		return fmt.Errorf("set TMPDIR to a directory with room for the restored cluster: %w", err)
+		return fmt.Errorf("cannot create a directory for the test restore (set TMPDIR to a directory with enough free space): %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
 	o := rebuild.Options{DataDir: filepath.Join(scratch, "data"), Node: "rehearsal", Log: node.Default().Storage.Log, Logger: slog.New(slog.DiscardHandler)}
@@ -171,12 +171,12 @@ func rehearse(ctx context.Context, place *backup.Repository, v *verifiedBackups)
 }
 
 func (a *app) writeVerified(v *verifiedBackups) error {
-	fmt.Fprintf(a.stdout, "read %d full backups, %d increments, %d files and previews\n", v.Backups, v.Increments, v.Files)
+	fmt.Fprintf(a.stdout, "read %d full backups, %d incremental backups, %d files and previews\n", v.Backups, v.Increments, v.Files)
 	for _, name := range v.Cut {
-		fmt.Fprintf(a.stdout, "%s is no backup: it is being made, or was interrupted\n", name)
+		fmt.Fprintf(a.stdout, "%s cannot be restored: it is still in progress or was interrupted\n", name)
 	}
 	if v.Locked && v.Files > 0 {
-		fmt.Fprintln(a.stdout, "the files and previews were only looked for: --identity checks their content")
+		fmt.Fprintln(a.stdout, "the encrypted files and previews were checked only for existence: add --identity to verify their content")
 	}
 	if v.Restored != nil {
 		rows := [][]string{{"GROUP", "APPLIED", "CONVERSATIONS", "ENTRIES", "CONTENT HASH", "STATE"}}
@@ -185,7 +185,7 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 				fmt.Sprint(g.Group), fmt.Sprint(g.Applied), fmt.Sprint(g.Conversations), fmt.Sprint(g.Entries), g.Hash, cmp.Or(g.Fault, "sound"),
 			})
 		}
-		fmt.Fprint(a.stdout, "restored the newest moment\n"+filesLine(*v.Uploads))
+		fmt.Fprint(a.stdout, "completed a test restore of the latest state\n"+filesLine(*v.Uploads))
 		if err := table(a.stdout, rows...); err != nil {
 			return err
 		}
@@ -194,9 +194,10 @@ func (a *app) writeVerified(v *verifiedBackups) error {
 		fmt.Fprintln(a.stdout, "DAMAGED: "+oneLine(fault))
 	}
 	if !v.Sound {
-		return a.printf("remove what is damaged below files/, and take a new full backup; chatnode restore --dry-run says what can still be restored\n")
+		return a.printf("delete any corrupt files under files/ in the destination, then take a new full backup; " +
+			"chatnode restore --dry-run shows what can still be restored\n")
 	}
-	return a.printf("sound: it has all that was acknowledged before %s\n", backup.Moment(v.Until))
+	return a.printf("sound: the backups are intact and contain all writes acknowledged before %s\n", backup.Moment(v.Until))
 }
 
 func (a *app) prune(ctx context.Context, place *backup.Repository, f *backupFlags) error {
@@ -211,5 +212,5 @@ func (a *app) prune(ctx context.Context, place *backup.Repository, f *backupFlag
 }
 
 func prunedText(n backup.Pruned) string {
-	return fmt.Sprintf("removed %d full backups, %d increments, %d files and previews: %s", n.Backups, n.Increments, n.Files, bytesText(n.Bytes))
+	return fmt.Sprintf("removed %d full backups, %d incremental backups, %d files and previews: %s", n.Backups, n.Increments, n.Files, bytesText(n.Bytes))
 }

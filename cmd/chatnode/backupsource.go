@@ -44,10 +44,10 @@ func (s *backupSource) Map(ctx context.Context) (m *shard.Map, err error) {
 			return err
 		}
 		if m, err = shard.Decode(v.Map); err != nil || m.Cluster != v.Cluster {
-			return chat.Plain("backup", chat.UnsupportedVer, "the answer of "+c.base+" is not understood: use the chatnode of the same version as the node's", err)
+			return chat.Plain("backup", chat.UnsupportedVer, "cannot parse the response from "+c.base+": use the same chatnode version as the node", err)
 		}
 		if id != "" && m.Cluster != id {
-			return chat.Plain("backup", chat.WrongClust, "another cluster answers at "+c.base+" than at the beginning: give the address of a node of the right one", nil)
+			return chat.Plain("backup", chat.WrongClust, "the node at "+c.base+" belongs to a different cluster than when the backup started: check --addr", nil)
 		}
 		return nil
 	})
@@ -125,10 +125,10 @@ func olderNode(base string, alone bool, err error) error {
 	if alone {
 		code = chat.UnsupportedVer
 	}
-	return chat.Plain("backup", code, "the node at "+base+" runs a version that cannot do this: ask one that is updated already (--addr)", err)
+	return chat.Plain("backup", code, "the node at "+base+" runs a version that is too old for this operation: use --addr to select an upgraded node", err)
 }
 
-var errStoodStill = errors.New("nothing came for a minute")
+var errStoodStill = errors.New("received no data for one minute")
 
 // stream takes what a node gives, for as long as something comes.
 func (c *caller) stream(ctx context.Context, path string, to io.Writer) error {
@@ -161,7 +161,7 @@ func (c *caller) stream(ctx context.Context, path string, to io.Writer) error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
-			return humanize.New("backup", chat.Unavailable, "the stream from "+c.base+" broke off", err)
+			return humanize.New("backup", chat.Unavailable, "the download from "+c.base+" was interrupted", err)
 		}
 		still.Reset(admin.BackupStill)
 	}

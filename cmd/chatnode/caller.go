@@ -42,10 +42,10 @@ var calls = &http.Client{Timeout: callTimeout}
 
 // callerFlags declares how a command finds a node and proves who it is.
 func (a *app) callerFlags(fs *pflag.FlagSet) {
-	fs.String("addr", "", "client address of a node (default: that of --data-dir, else CHATNODE_ADDR, else that of the last login, else http://127.0.0.1:7400)")
-	fs.String("token", "", "bearer token (better: CHATNODE_TOKEN, which others cannot see)")
-	fs.String("auth-secret-file", "", "file with the secret of the tokens, to make one for this call (or CHATNODE_AUTH_SECRET)")
-	fs.String("data-dir", "", "data directory of a node that runs on this machine: gives its address, and the secret of a dev node")
+	fs.String("addr", "", "address of a node (default: the node running in --data-dir, then $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)")
+	fs.String("token", "", "bearer token (prefer $CHATNODE_TOKEN, which does not appear in the process list)")
+	fs.String("auth-secret-file", "", "file containing the token secret, used to sign a short-lived token (or set $CHATNODE_AUTH_SECRET)")
+	fs.String("data-dir", "", "data directory of a local running node, to read its address and, for a dev node, its token secret")
 }
 
 // caller gives the node that the flags name, and a token for it: the given
@@ -130,7 +130,7 @@ func (a *app) baseURL(addr, dataDir string) (string, error) {
 }
 
 // errNoToken says that nothing tells who the caller is, but perhaps a session.
-var errNoToken = errors.New("who are you? give --auth-secret-file, --token, or --data-dir of a dev node")
+var errNoToken = errors.New("no credentials found (who are you?): use --token, --auth-secret-file, or the --data-dir of a dev node")
 
 // scheme makes tokens with the secret that the caller names.
 func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {
@@ -146,7 +146,7 @@ func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {
 	case file != "":
 		b, err := textfile.ReadFile(file)
 		if err != nil {
-			return nil, fmt.Errorf("secret: %w", err)
+			return nil, fmt.Errorf("cannot read the token secret: %w", err)
 		}
 		secret = string(b)
 	case secret == "":
@@ -186,13 +186,13 @@ func (c *caller) do(ctx context.Context, method, path string, body, into any) er
 	defer resp.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax))
 	if err != nil {
-		return humanize.New("ask", chat.Unavailable, "the answer of "+c.base+" broke off", err)
+		return humanize.New("ask", chat.Unavailable, "the response from "+c.base+" was interrupted", err)
 	}
 	if resp.StatusCode/100 != 2 {
 		return problem(c.base, resp.StatusCode, b)
 	}
 	if err := json.Unmarshal(b, into); err != nil {
-		return fmt.Errorf("the answer of %s is not understood: %w", c.base, err)
+		return fmt.Errorf("cannot parse the response from %s: %w", c.base, err)
 	}
 	return nil
 }
@@ -210,7 +210,7 @@ func order[T comparable](ctx context.Context, c *caller, path string, what T) er
 
 // stranger says that something else than a node answered.
 func (c *caller) stranger() error {
-	return fmt.Errorf("what answers at %s is no chatnode: is this the client address of a node?", c.base)
+	return fmt.Errorf("the server at %s is not a chatnode node: check that --addr is a node's client address", c.base)
 }
 
 // problem turns a problem+json answer back into the error that it was.
@@ -220,7 +220,7 @@ func problem(base string, status int, body []byte) error {
 		Detail string    `json:"detail"`
 	}
 	if json.Unmarshal(body, &p) != nil || p.Code == "" {
-		return fmt.Errorf("%s answered %d: %.200q", base, status, body)
+		return fmt.Errorf("unexpected response from %s (HTTP %d): %.200q", base, status, body)
 	}
 	return humanize.New("ask", p.Code, p.Detail, nil)
 }

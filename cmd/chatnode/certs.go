@@ -20,20 +20,26 @@ const (
 func (a *app) certsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "certs",
-		Short: "Show or change the certificates between nodes",
-		Long: `certs says whether the nodes use TLS among themselves. A new cluster does: it has an authority of
-its own, and its nodes and front-ends get and renew their certificates by themselves.`,
-		Args: cobra.NoArgs,
+		Short: "Show or manage mutual TLS between nodes",
+		Long: `Show whether the nodes use mutual TLS with each other. A new cluster uses it by
+default: the cluster has its own certificate authority (CA), and nodes and
+front-ends obtain and renew their certificates automatically.`,
+		Example: "  chatnode certs",
+		Args:    cobra.NoArgs,
 	}
-	asJSON := cmd.Flags().Bool("json", false, "print JSON")
+	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
 	cmd.AddCommand(
-		a.certsChange("enable", "Move a cluster without TLS between its nodes to it, while it runs",
-			`enable gives the cluster an authority. All processes get certificates, then dial with TLS, then
-refuse connections without. At last the authority is replaced once, since its key was replicated
-without TLS. There is no way back.`),
-		a.certsChange("rotate-ca", "Replace the authority and all certificates, while the cluster runs",
-			`rotate-ca makes a new authority. All processes trust it, then get certificates of it, then drop the
-old one. Do it after you removed a node whose disk others may have: it may hold the old key.`),
+		a.certsChange("enable", "Enable mutual TLS between nodes without downtime",
+			`Enable mutual TLS in a running cluster that does not use it yet. The cluster
+creates a certificate authority (CA). All nodes and front-ends then obtain
+certificates, switch to TLS and reject plaintext connections. Finally, the CA is
+rotated once, because its first key was replicated in plaintext. You cannot turn
+mutual TLS off again.`),
+		a.certsChange("rotate-ca", "Replace the certificate authority and all certificates",
+			`Replace the cluster's certificate authority (CA) without downtime. All nodes and
+front-ends first trust the new CA, then obtain new certificates, and finally
+stop trusting the old CA. Rotate the CA after removing a node whose disk may be
+compromised, because that disk may contain the CA's private key.`),
 	)
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		var now admin.Certificates
@@ -49,10 +55,11 @@ old one. Do it after you removed a node whose disk others may have: it may hold 
 
 func (a *app) certsChange(verb, short, long string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: verb, Short: short, Args: cobra.NoArgs,
-		Long: long + "\n\nEach step waits for every member, so start or remove one that is down. The cluster goes on with\nthe change when this command ends.",
+		Use: verb, Short: short, Example: "  chatnode certs " + verb + " --wait 5m", Args: cobra.NoArgs,
+		Long: long + "\n\n" + `Each step waits for every node, so restart or remove any node that is down. The
+cluster continues the change even if this command exits.`,
 	}
-	wait := cmd.Flags().Duration("wait", 2*time.Minute, "longest time to wait for the end of the change; 0 returns at once")
+	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait for the change to complete (0 = do not wait)")
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		var change admin.CertificatesChange
 		if err := c.post(ctx, certsPath+"/"+verb, struct{}{}, &change); err != nil {
@@ -62,7 +69,7 @@ func (a *app) certsChange(verb, short, long string) *cobra.Command {
 			return c.stranger()
 		}
 		if *wait <= 0 {
-			return a.printf("the change has begun; chatnode certs says how far it is\n")
+			return a.printf("the change has started; run chatnode certs to see its progress\n")
 		}
 		return a.awaitCerts(ctx, c, change.Version, time.Now().Add(*wait))
 	})
@@ -72,28 +79,28 @@ func (a *app) awaitCerts(ctx context.Context, c *caller, version uint64, until t
 	for {
 		var now admin.Certificates
 		if err := c.poll(ctx, certsPath, &now); err != nil {
-			return fmt.Errorf("%w; the change goes on: chatnode certs says how far it is", err)
+			return fmt.Errorf("%w; the change continues in the background: run chatnode certs to see its progress", err)
 		}
 		if now.Version >= version && now.State == admin.PeerTLSOn && len(now.WaitsFor) == 0 {
 			return a.printf("%s\n", certsText(now))
 		}
 		if time.Now().After(until) || !mono.Sleep(ctx, certsPoll) {
-			return fmt.Errorf("%s; the change goes on by itself once they run, or are removed", certsText(now))
+			return fmt.Errorf("%s; the change continues automatically once these nodes are running or removed", certsText(now))
 		}
 	}
 }
 
 func certsText(c admin.Certificates) string {
-	authorities := strings.Join(c.Authorities, " by ")
+	authorities := strings.Join(c.Authorities, " with ")
 	text := map[string]string{
-		admin.PeerTLSOff:      "the nodes use no TLS among themselves: chatnode certs enable gives them some",
-		admin.PeerTLSOperator: "the nodes use mutual TLS with the certificates that they were given (tls.peer_cert)",
-		admin.PeerTLSEnabling: "the nodes are moving to mutual TLS",
-		admin.PeerTLSRotating: "the nodes use mutual TLS, and are replacing authority " + authorities,
+		admin.PeerTLSOff:      "the nodes do not use TLS with each other: run chatnode certs enable to turn it on",
+		admin.PeerTLSOperator: "the nodes use mutual TLS with operator-provided certificates (tls.peer_cert)",
+		admin.PeerTLSEnabling: "the nodes are switching to mutual TLS",
+		admin.PeerTLSRotating: "the nodes use mutual TLS and are replacing certificate authority " + authorities,
 		admin.PeerTLSOn:       "the nodes use mutual TLS with certificates of the cluster's authority " + authorities,
 	}[c.State]
 	if len(c.WaitsFor) > 0 {
-		text += "; not confirmed by " + strings.Trim(fmt.Sprint(c.WaitsFor), "[]")
+		text += "; waiting for confirmation from " + strings.Trim(fmt.Sprint(c.WaitsFor), "[]")
 	}
 	return oneLine(dash(text))
 }

@@ -23,10 +23,21 @@ func (a *app) chatCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "chat [CONVERSATION]",
-		Short: "Talk from the terminal",
-		Long: "chat shows your conversations with what is unread in each, and the one that you open. With a name it shows\n" +
-			"that conversation line by line as it goes on, and creates it when there is none of that id; with --to it is the\n" +
-			"direct conversation with that user.\n\n" + chatHelp,
+		Short: "Open the interactive terminal client",
+		Long: `Without an argument, open a full-screen client that lists your conversations and
+their unread counts. If standard input or output is not a terminal, print the
+list as a table instead.
+
+With CONVERSATION or --to USER, open one conversation in line mode. Line mode
+prints messages as they arrive and sends each line that you type. The
+conversation is created if it does not exist.
+
+Both modes accept the following commands. By default, a command acts on the
+latest message. To choose another message, put its number first, as in
+"/react #17 👍".` + "\n\n" + allSlashHelp(),
+		Example: `  chatnode chat
+  chatnode chat tea --member bob
+  chatnode chat --to bob`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -36,7 +47,7 @@ func (a *app) chatCommand() *cobra.Command {
 		case len(args) == 0 && to == "":
 			return a.overview(cmd)
 		case len(args) == 1 && to != "":
-			return usageError("say which conversation, or --to USER")
+			return usageError("specify either a conversation or --to USER, not both")
 		case to == "":
 			if conv, err = namedConv(cmd, args[0]); err != nil {
 				return err
@@ -60,7 +71,7 @@ func (a *app) chatCommand() *cobra.Command {
 		}
 		newest, err := lookBack(cmd, c, conv, count)
 		if err != nil {
-			return strange(c, conv, "the id is taken, so a member of it has to add you; if it was deleted, choose another id", err)
+			return strange(c, conv, adviceIDTaken, err)
 		}
 		s := &chatting{
 			cmd: cmd, conv: conv, rewinds: rewinds, commands: commands{app: a, c: c, mention: a.mentioner(cmd, c)},
@@ -70,7 +81,7 @@ func (a *app) chatCommand() *cobra.Command {
 			s.p.names = tui.NewNames(c)
 		}
 		if fresh && chat.DirectPeer(conv, c.Welcome().User) == "" {
-			s.say("%s is new; /add USER lets others in", conv)
+			s.say("created %s; use /add USER to add members", conv)
 		}
 		if to != "" {
 			a.warnUnknown(cmd, c, chat.UserID(to))
@@ -80,9 +91,9 @@ func (a *app) chatCommand() *cobra.Command {
 		}
 		return s.run(cmd.Context(), newest.start)
 	}
-	cmd.Flags().StringVar(&to, "to", "", "a user: the direct conversation with this one")
-	cmd.Flags().StringSliceVar(&members, "member", nil, "further members; they are added where they are none")
-	cmd.Flags().IntVarP(&count, "lines", "n", 20, "newest entries to start with")
+	cmd.Flags().StringVar(&to, "to", "", toUsage)
+	cmd.Flags().StringSliceVar(&members, "member", nil, memberUsage)
+	cmd.Flags().IntVarP(&count, "lines", "n", 20, "number of recent entries to show at the start")
 	privateFlag(cmd)
 	a.personFlags(cmd)
 	return cmd
@@ -123,7 +134,7 @@ func (s *chatting) run(ctx context.Context, from chat.Seq) error {
 	if err != nil {
 		return err
 	}
-	s.say("you are %s on %s; /help for help", s.c.Welcome().User, s.c.Welcome().Node)
+	s.say("connected as %s to node %s; type /help for commands", s.c.Welcome().User, s.c.Welcome().Node)
 	for _, note := range s.app.privacyNotes(ctx, s.cmd, s.c, s.conv) {
 		s.say("%s", note)
 	}
@@ -138,7 +149,7 @@ func (s *chatting) run(ctx context.Context, from chat.Seq) error {
 			return err
 		case r := <-s.rewinds:
 			for _, m := range r.Lost {
-				s.say("! the service has lost this message of yours; write it again if it still matters:\n%s", humanize.Printable(m.Text))
+				s.say("! this message of yours was lost when the server was restored to an earlier state; send it again if needed:\n%s", humanize.Printable(m.Text))
 			}
 		case l, ok := <-lines:
 			if !ok || l.err != nil {
@@ -176,7 +187,7 @@ func (s *chatting) show(ctx context.Context, sub *client.Subscription) error {
 			return s.show(ctx, sub)
 		}
 		if chat.CodeOf(err) == chat.NotFound {
-			return errors.New("you are no member of this conversation any more")
+			return errors.New("you are no longer a member of this conversation")
 		}
 		if err != nil {
 			return err

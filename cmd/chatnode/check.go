@@ -14,16 +14,23 @@ func (a *app) checkCommand() *cobra.Command {
 	var storage, filesDir string
 	cmd := &cobra.Command{
 		Use:   "check DIR",
-		Short: "Verify the data directory of a stopped node",
-		Long: `check reads every log record, every stored row, Merkle root and uploaded file of a data directory whose node
-does not run, and prints a hash of each group's content: replicas that have applied the same
-entries have the same hash. It compares logs, state and promises as a start does, and says what a
-start would refuse. It ends with 1 when something is damaged.
-It changes no content, but opens the files as a node does, which writes to their headers: the
-directory must be writable, and of a copy that is kept as evidence check another copy.
-Logs kept by bolt are not read, and it says so: of such a directory the state is verified, and that
-no log is missing.`,
-		Args: cobra.ExactArgs(1),
+		Short: "Check the data directory of a stopped node for corruption",
+		Long: `Verify every log record, stored row, Merkle root and uploaded file in the data
+directory of a stopped node. The command also runs the consistency checks that a
+node runs at startup, and reports anything that would prevent the node from
+starting. It exits with status 1 if it finds corruption.
+
+The output includes a content hash for each Raft group. Replicas that have
+applied the same log entries have the same hash.
+
+The command does not change any stored data, but opening the files updates their
+headers. The directory must therefore be writable. To preserve a directory as
+evidence, check a copy of it.
+
+Raft logs in the bolt format are not read. For such a directory, the command
+verifies the stored state and checks only that no log is missing.`,
+		Example: "  chatnode check /var/lib/chatnode",
+		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			report, err := datadir.Check(cmd.Context(), args[0], storage, filesDir)
 			if err != nil {
@@ -40,9 +47,9 @@ no log is missing.`,
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	cmd.Flags().StringVar(&storage, "storage-log", "", "how the logs are kept (default: what is found)")
-	cmd.Flags().StringVar(&filesDir, "files-dir", "", "the node's files.dir (default: files in DIR)")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
+	cmd.Flags().StringVar(&storage, "storage-log", "", "storage format of the Raft logs (default: detected automatically)")
+	cmd.Flags().StringVar(&filesDir, "files-dir", "", "directory of the node's uploaded files, as set by files.dir (default: DIR/files)")
 	return cmd
 }
 
@@ -65,19 +72,19 @@ func (a *app) writeCheck(r datadir.Report) error {
 		return err
 	}
 	if erasures > 0 {
-		fmt.Fprintf(a.stdout, "\nerasures waiting: %d\n", erasures)
+		fmt.Fprintf(a.stdout, "\ndeleted messages waiting to be purged from disk: %d\n", erasures)
 	}
 	if f := r.Files; f.Sound+f.Missing+len(f.Damaged) > 0 {
 		fmt.Fprintf(a.stdout, "\nuploaded files and previews: %d sound, %d missing, %d damaged\n", f.Sound, f.Missing, len(f.Damaged))
 	}
 	if len(r.Files.Damaged) > 0 {
-		fmt.Fprintf(a.stdout, "Move these away; the node then fetches them from other replicas:\n  %s\n", strings.Join(r.Files.Damaged, "\n  "))
+		fmt.Fprintf(a.stdout, "Move these corrupt files out of the directory. The node will then download them from other replicas:\n  %s\n", strings.Join(r.Files.Damaged, "\n  "))
 	}
 	if r.Fault != "" {
 		fmt.Fprintln(a.stdout, "\n"+r.Fault)
 	}
 	if damaged {
-		fmt.Fprintln(a.stdout, "\nThis directory is damaged: "+datadir.DamageAdvice+".")
+		fmt.Fprintln(a.stdout, "\nThis data directory is corrupt: "+datadir.DamageAdvice+".")
 	}
 	return nil
 }

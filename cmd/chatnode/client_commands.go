@@ -15,12 +15,17 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// clientCommands chat: they use the service as any other client does.
-func (a *app) clientCommands() []*cobra.Command {
-	return []*cobra.Command{a.chatCommand(), a.sendCommand(), a.tailCommand(), a.filesCommand(), a.searchCommand(), a.peopleCommand(),
-		a.renameCommand(), a.alterCommand(), a.inviteCommand(), a.acceptCommand(), a.handoverCommand(), a.deleteCommand(),
-		a.createCommand(), a.deviceCommand(), a.pageCommand()}
-}
+// Flag help that several chat commands share.
+const (
+	toUsage     = "use your direct conversation with this user"
+	memberUsage = "users to add to the conversation if they are not yet members (repeatable or comma-separated)"
+)
+
+// Advice for a conversation that was not found. See [strange].
+const (
+	adviceIDTaken           = "this ID is already taken, so ask a member to add you, or choose another ID if the conversation was deleted"
+	adviceListConversations = "run chatnode chat to list your conversations"
+)
 
 // personTokenTTL is how long a token holds that a client command made itself; a
 // new one is made at every connect.
@@ -29,9 +34,9 @@ const personTokenTTL = time.Hour
 // personFlags declares how a client command finds nodes and says who speaks.
 func (a *app) personFlags(cmd *cobra.Command) {
 	a.callerFlags(cmd.Flags())
-	cmd.Flags().String("user", "", "who speaks, when the token is made from the secret (default: CHATNODE_USER, else USER)")
-	cmd.Flags().String("device", "", "device of the user (default: one drawn at random)")
-	cmd.Flags().Duration("timeout", 30*time.Second, "longest wait for a connection and for an answer")
+	cmd.Flags().String("user", "", "user to act as when signing a token with the secret (default: $CHATNODE_USER, then $USER)")
+	cmd.Flags().String("device", "", "device ID for this connection (default: random)")
+	cmd.Flags().Duration("timeout", 30*time.Second, "timeout for connecting and for each request")
 }
 
 // person connects as the user that the flags name.
@@ -65,7 +70,7 @@ func (a *app) personTold(cmd *cobra.Command, rewound func(*client.RewoundError))
 			c, err = client.Dial(ctx, []string{at.base}, tokens, cfg)
 		}
 		return err
-	}, fmt.Sprintf("no node answers at %s yet; trying for %v (--timeout)", base, timeout))
+	}, fmt.Sprintf("cannot reach a node at %s yet; retrying for up to %v (--timeout)", base, timeout))
 	if err == nil {
 		welcomed(c.Welcome().User)
 	}
@@ -91,7 +96,7 @@ func (a *app) tokens(cmd *cobra.Command, base string, at *sight) (client.TokenSo
 	}
 	user := cmp.Or(flagText(cmd, "user"), a.env("CHATNODE_USER"), a.env("USER"))
 	if user == "" {
-		return nil, errors.New("who are you? give --user")
+		return nil, errors.New("no user specified: use --user or set CHATNODE_USER")
 	}
 	who := auth.Principal{User: chat.UserID(user)}
 	if _, err := scheme.Mint(who, time.Now(), personTokenTTL); err != nil {
@@ -106,8 +111,8 @@ func (a *app) tokens(cmd *cobra.Command, base string, at *sight) (client.TokenSo
 // convID takes an argument that names a conversation.
 func convID(arg string) (chat.ConvID, error) {
 	if !chat.ValidConvID(arg) {
-		return "", fmt.Errorf("%q is no id of a conversation, which is 1 to %d of A-Z a-z 0-9 - _ . : @ ~ +, "+
-			"or d~USER~USER with the users of a direct one in order", arg, chat.IDBytesMax)
+		return "", fmt.Errorf("invalid conversation ID %q: use 1 to %d characters from A-Z a-z 0-9 - _ . : @ ~ +, "+
+			"or d~USER~USER with the two user IDs in sorted order for a direct conversation", arg, chat.IDBytesMax)
 	}
 	return chat.ConvID(arg), nil
 }
@@ -130,6 +135,6 @@ func strange(c *client.Client, conv chat.ConvID, advice string, err error) error
 	if chat.CodeOf(err) != chat.NotFound || conv == "" || advice == "" {
 		return err
 	}
-	msg := fmt.Sprintf("%s is a member of no conversation %s: %s", c.Welcome().User, conv, advice)
+	msg := fmt.Sprintf("conversation %[2]s does not exist, or %[1]s is not a member of it: %[3]s", c.Welcome().User, conv, advice)
 	return humanize.New("find", chat.NotFound, msg, nil)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-var waitNote = regexp.MustCompile(`(?m)^chatnode: (no node answers at .* yet; trying|no answer yet; still trying).*\n`)
+var waitNote = regexp.MustCompile(`(?m)^chatnode: (cannot reach a node at .* yet; retrying|no response yet; still trying).*\n`)
 
 // withoutWaitNotes leaves out what a command says only when the machine is slow.
 func withoutWaitNotes(said string) string { return waitNote.ReplaceAllString(said, "") }
@@ -48,31 +48,31 @@ func TestClientCommands(t *testing.T) {
 		{name: "send creates", user: "ann", args: []string{"send", "room", "hello", "--create", "--member", "bob"}, stdout: []string{"2\n"}},
 		{name: "send lines", user: "bob", stdin: "one\n\ntwo שלום\n", args: []string{"send", "room"}, stdout: []string{"3\n", "4\n"}},
 		{name: "send to a user", user: "ann", args: []string{"send", "--to", "bob", "only you"}, stdout: []string{"2\n"}},
-		{name: "send to a mistyped name", user: "ann", args: []string{"send", "--to", "bbo", "hi"}, stdout: []string{"2\n"}, stderr: "nobody has signed in as bbo"},
+		{name: "send to a mistyped name", user: "ann", args: []string{"send", "--to", "bbo", "hi"}, stdout: []string{"2\n"}, stderr: "no user named bbo has signed in"},
 		{name: "tail", user: "ann", args: []string{"tail", "room", "-n", "2"}, stdout: []string{"bob: one", "bob: two שלום"}},
 		{name: "tail from", user: "ann", args: []string{"tail", "room", "--from", "1", "--json"}, stdout: []string{`{"seq":1,`, `"type":"created"`, `{"seq":4,`}},
 		{
 			name: "chat", user: "ann", stdin: "from the terminal\n//slash\n/who\n/add cas\n/verify\n/nonsense\n/remove\n/help\n/quit\nnever sent\n",
 			args:   []string{"chat", "room"},
-			stdout: []string{"you are ann", "members: ann, bob", "unchanged", "/nonsense is no command", "say whom", "/quit"},
+			stdout: []string{"connected as ann", "members: ann, bob", "unchanged", "unknown command /nonsense", "specify a user ID", "/quit"},
 		},
 		{name: "what chat left", user: "cas", args: []string{"tail", "room", "-n", "3"},
 			stdout: []string{"ann: from the terminal", "ann: /slash", "* ann added cas (writer)"}},
-		{name: "people of others' conversations", user: "eve", args: []string{"people", "ann"}, stdout: []string{"nobody found"}},
+		{name: "people of others' conversations", user: "eve", args: []string{"people", "ann"}, stdout: []string{"no users found"}},
 		{name: "add a free name", user: "ann", stdin: "/add dora\n/members dora\n/quit\n", args: []string{"chat", "invites"},
-			stdout: []string{"invited, without an account yet: dora", "dora, invited as writer"}},
+			stdout: []string{"have no account yet and were only invited: dora", "dora, invited as writer"}},
 		{name: "conversations", user: "cas", args: []string{"chat"}, stdout: []string{"CONVERSATION", "room", " 0 "}},
 		{name: "unread", user: "bob", args: []string{"chat"}, stdout: []string{"room", " 2 ", "d~ann~bob", " 1 ", "ann\n"}},
 		{
 			name: "chat changes messages", user: "ann", args: []string{"chat", "room"},
 			stdin:  "/edit from my terminal\n/react #3 👍\n/reply yes, one\n/delete #2\n/edit\n/react #1 👍\n/quit\n",
-			stdout: []string{"say what", "the message does not exist"},
+			stdout: []string{"missing text", "the message does not exist"},
 		},
 		{name: "what became of them", user: "bob", args: []string{"tail", "room", "-n", "4"}, stdout: []string{
 			": from my terminal", "* ann reacted to #3: 👍", "ann (to #4): yes, one", "* ann deleted #2",
 		}},
 		{name: "stranger", user: "eve", args: []string{"tail", "room"}, code: exitFailure, stderr: "not_found"},
-		{name: "no conversation", user: "ann", args: []string{"send"}, code: exitUsage, stderr: "say which conversation"},
+		{name: "no conversation", user: "ann", args: []string{"send"}, code: exitUsage, stderr: "specify a conversation"},
 		{name: "no UUID", user: "ann", args: []string{"send", "room", "x", "--id", "7"}, code: exitUsage, stderr: "--id"},
 		{name: "refused line", user: "eve", stdin: "x\n", args: []string{"send", "room"}, code: exitFailure, stderr: "line 1"},
 	}
@@ -139,7 +139,7 @@ func TestPrintable(t *testing.T) {
 		}
 	}
 	unknown := chat.Entry{Sender: "ann", Type: 99}
-	if got := tui.Describe(&unknown); !strings.Contains(got, "does not know") {
+	if got := tui.Describe(&unknown); !strings.Contains(got, "cannot display") {
 		t.Errorf("an unknown entry is %q", got)
 	}
 }

@@ -66,13 +66,13 @@ func chooseProvider(ctx context.Context, c *caller, id string) (sso.Button, erro
 		return all[at], nil
 	}
 	if len(all) == 0 {
-		return sso.Button{}, fmt.Errorf("%s has no sign-in with a company's account: use chatnode login USER", c.base)
+		return sso.Button{}, fmt.Errorf("single sign-on is not configured at %s: use chatnode login USER", c.base)
 	}
 	var choices []string
 	for _, p := range all {
 		choices = append(choices, fmt.Sprintf("%s (%s)", chat.CleanName(p.ID), chat.CleanName(p.Name)))
 	}
-	return sso.Button{}, errors.New("say which company, as chatnode login --company ID: " + strings.Join(choices, ", "))
+	return sso.Button{}, errors.New("choose an identity provider with chatnode login --sso ID: " + strings.Join(choices, ", "))
 }
 
 // ticketByDevice has the user confirm a code in a browser on any machine.
@@ -80,11 +80,11 @@ func (a *app) ticketByDevice(ctx context.Context, c *caller, p sso.Button) (stri
 	var d sso.Device
 	path := sso.Path + url.PathEscape(p.ID)
 	if err := c.post(ctx, path+"/device", nil, &d); chat.CodeOf(err) == chat.Invalid {
-		return "", fmt.Errorf("%w (--via browser)", err)
+		return "", fmt.Errorf("%w (try --via browser)", err)
 	} else if err != nil {
 		return "", err
 	}
-	fmt.Fprintf(a.stderr, "To sign in with %s, open %s\nand type the code %s\n", chat.CleanName(p.Name), chat.CleanName(d.URL), chat.CleanName(d.UserCode))
+	fmt.Fprintf(a.stderr, "To sign in with %s, open %s\nand enter the code %s\n", chat.CleanName(p.Name), chat.CleanName(d.URL), chat.CleanName(d.UserCode))
 	ctx, cancel := context.WithTimeoutCause(ctx, time.Duration(d.EndsInMS)*time.Millisecond, sso.Expired.Err(p.Name))
 	defer cancel()
 	for every := max(time.Duration(d.IntervalMS)*time.Millisecond, time.Second); mono.Sleep(ctx, every); {
@@ -117,7 +117,7 @@ func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (str
 
 	_, port, _ := strings.Cut(l.Addr().String(), ":")
 	link := c.base + path + "?" + url.Values{"port": {port}, "challenge": {oidc.Challenge(verifier)}}.Encode()
-	fmt.Fprintf(a.stderr, "Sign in with %s in your browser. If none opens, open this on this machine:\n%s\n", chat.CleanName(p.Name), link)
+	fmt.Fprintf(a.stderr, "Sign in with %s in your browser. If no browser opens, visit this URL on this machine:\n%s\n", chat.CleanName(p.Name), link)
 	_ = a.browse(link) // the user has been told what to do then
 	select {
 	case <-ctx.Done():
@@ -141,7 +141,7 @@ func awaitBrowser(challenge string, back chan<- url.Values) http.HandlerFunc {
 			return
 		}
 		if answer.Has("refused") {
-			page = "You are not signed in. The terminal says why.\n"
+			page = "Sign-in failed. See the terminal for details.\n"
 		}
 		w.Header().Set("Content-Length", strconv.Itoa(len(page)))
 		fmt.Fprint(w, page)

@@ -28,12 +28,15 @@ func (a *app) configCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "config",
-		Short: "Print the settings that a node would start with, and where each is from",
-		Long: `config takes the flags of chatnode start, and reads the same environment and the same file. It
-prints every setting that counts, and whether it is from a flag, the environment, the file, the data
-directory or the default. Secrets are not shown. What would keep a node from starting so is said on
-standard error.`,
-		Args: cobra.NoArgs,
+		Short: "Print the effective configuration and the source of each setting",
+		Long: `Print the settings that "chatnode start" would use with the same flags,
+environment variables and configuration file. Each setting is shown with its
+source: a flag, the environment, the file, the data directory or the default.
+Secrets are hidden.
+
+Problems that would prevent a node from starting are reported on standard error.`,
+		Example: "  chatnode config --config /etc/chatnode/chatnode.yaml",
+		Args:    cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		cfg, loaded, err := a.loadNode(cmd)
@@ -50,11 +53,11 @@ standard error.`,
 			fmt.Fprintln(a.stderr, "chatnode: ignored: "+w)
 		}
 		if fault := cfg.Startable(); fault != nil {
-			a.complain(fmt.Errorf("no node starts with this:\n%w", fault))
+			a.complain(fmt.Errorf("a node would not start with this configuration:\n%w", fault))
 		}
 		return err
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	nodeFlags(cmd.Flags(), node.Default())
 	return cmd
 }

@@ -31,10 +31,13 @@ const bundleAsksMax = 16
 
 func (a *app) debugCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "debug",
-		Short: "Gather what helps to find a fault",
-		Args:  cobra.NoArgs,
-		RunE:  func(*cobra.Command, []string) error { return usageError("debug: say what to do: bundle") },
+		Use:     "debug",
+		Short:   "Collect diagnostic information",
+		Example: "  chatnode debug bundle report.tgz",
+		Args:    cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			return usageError("missing subcommand: use chatnode debug bundle FILE.tgz")
+		},
 	}
 	cmd.AddCommand(a.bundleCommand())
 	return cmd
@@ -44,25 +47,30 @@ func (a *app) bundleCommand() *cobra.Command {
 	var profile time.Duration
 	cmd := &cobra.Command{
 		Use:   "bundle FILE.tgz",
-		Short: "Write the state of all nodes into one file, for a bug report",
-		Long: `bundle writes the cluster's status and its last 24 hours, and of each node the settings, the metrics, the newest
-lines of its log and profiles. A front-end is included when it is the one that is asked. What cannot be had is
-listed in missing.txt, so it also works while nodes are down.
+		Short: "Save diagnostics from all nodes to an archive for a bug report",
+		Long: `Write an archive that contains the cluster's status, its statistics for the last
+24 hours, and each node's settings, metrics, recent log lines and profiles. A
+front-end is included only if --addr points to it.
 
-The file has no secret and no message. It does have names of nodes and users, addresses and paths.`,
-		Args: showUse(cobra.ExactArgs(1)),
+The command also works while nodes are down. Anything that it could not collect
+is listed in missing.txt in the archive.
+
+The archive contains no secrets and no chat messages. It does contain node
+names, user names, network addresses and file paths.`,
+		Example: "  chatnode debug bundle report.tgz",
+		Args:    showUse(cobra.ExactArgs(1)),
 	}
-	cmd.Flags().DurationVar(&profile, "profile", 5*time.Second, "how long the processors are profiled: whole seconds up to 15s, or 0s for not at all")
+	cmd.Flags().DurationVar(&profile, "profile", 5*time.Second, "duration of the CPU profile in whole seconds, at most 15s (0s = no CPU profile)")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if profile < 0 || profile > admin.ProfileMax || profile%time.Second != 0 {
-			return usageError(fmt.Sprintf("--profile: want whole seconds from 0s to %v", admin.ProfileMax))
+			return usageError(fmt.Sprintf("--profile must be a whole number of seconds from 0s to %v", admin.ProfileMax))
 		}
 		return nil
 	}
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {
 		out, err := os.OpenFile(args[0], os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("%s exists: name a new file", args[0])
+			return fmt.Errorf("%s already exists: choose another file name", args[0])
 		} else if err != nil {
 			return err
 		}
@@ -74,7 +82,7 @@ The file has no secret and no message. It does have names of nodes and users, ad
 			return errors.Join(err, os.Remove(args[0]))
 		}
 		for _, line := range b.missing {
-			fmt.Fprintln(a.stderr, "chatnode: missing: "+humanize.Printable(line))
+			fmt.Fprintln(a.stderr, "chatnode: could not collect "+humanize.Printable(line))
 		}
 		return a.printf("wrote %d files to %s\n", len(b.files), args[0])
 	})
@@ -128,7 +136,7 @@ func (b *bundle) gather(ctx context.Context) error {
 		if n.Reachable {
 			nodes[n.Node] = true
 		} else {
-			b.keep(bundleDir(n.Node), nil, errors.New("the node does not answer"))
+			b.keep(bundleDir(n.Node), nil, errors.New("the node is unreachable"))
 		}
 	}
 	places := make(chan struct{}, bundleAsksMax)

@@ -86,7 +86,7 @@ func TestBundle(t *testing.T) {
 	clustertest.Until(t, "a bundle with the survivors", func() error { // on a busy machine a node may answer too late
 		os.Remove(file)
 		runWith(t, nil, 0, "", "debug", "bundle", file, "--addr", addr, "--token", token, "--profile", "1s")
-		if files = unpacked(t, file); files["missing.txt"] != "node-n3: the node does not answer\n" {
+		if files = unpacked(t, file); files["missing.txt"] != "node-n3: the node is unreachable\n" {
 			return errors.New(files["missing.txt"])
 		}
 		return nil

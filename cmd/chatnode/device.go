@@ -35,35 +35,50 @@ type devices struct {
 
 type deviceAction func(d *devices, ctx context.Context, args []string) error
 
+const deviceHelp = `Manage the devices that can decrypt your private (end-to-end encrypted)
+conversations. Without a subcommand, list them.
+
+Your first device is approved automatically. Each additional device must be
+approved by an existing device or with a recovery code, and can then read
+everything that you can read. The encryption has not been independently
+reviewed.
+
+This machine stores its keys in ~/.config/chatnode/devices, separately for each
+user and server address. Set CHATNODE_DEVICE_DIR to store them elsewhere and to
+use the same keys for all addresses of one server.`
+
 func (a *app) deviceCommand() *cobra.Command {
-	sub := func(use, short string, args cobra.PositionalArgs, do deviceAction) *cobra.Command {
-		cmd := &cobra.Command{Use: use, Short: short, Args: args}
+	sub := func(use, short string, args cobra.PositionalArgs, do deviceAction, aliases ...string) *cobra.Command {
+		cmd := &cobra.Command{Use: use, Aliases: aliases, Short: short, Args: args}
+		cmd.Example = "  chatnode device " + cmd.Name()
 		cmd.RunE = func(cmd *cobra.Command, args []string) error { return a.onDevices(cmd, args, do) }
 		a.personFlags(cmd)
 		return cmd
 	}
-	cmd := sub("device", "List and change the devices that read your private conversations", cobra.NoArgs, (*devices).list)
-	cmd.Long = `Your first device reads private conversations by itself. Each further one is let in by one that does, or by a recovery
-code, and then reads all that you can. New: ` + notReviewed + `.
-
-This machine is a device for each user and address of a service, by the files in ~/.config/chatnode/devices. With
-CHATNODE_DEVICE_DIR they are kept there, and serve for every address of one service.`
-	cmd.Example = `  chatnode device join       # on the new device: shows a code
-  chatnode device let-in     # on one that reads already: asks for that code`
-	letIn := sub("let-in", "Let in a new device, by the code that it shows", cobra.NoArgs, (*devices).letIn)
-	letIn.Aliases = []string{"add"}
+	cmd := sub("device", "Manage your devices for end-to-end encryption", cobra.NoArgs, (*devices).list)
+	cmd.Long = deviceHelp
+	cmd.Example = `  chatnode device           # list your devices
+  chatnode device join      # on the new device: shows a code
+  chatnode device approve   # on an approved device: prompts for that code`
+	remove := sub("remove [ID…]", "Remove other devices or recovery codes", cobra.ArbitraryArgs, (*devices).remove)
+	remove.Long = `Remove devices or recovery codes, so that they cannot decrypt new messages.
+"chatnode device list" shows the IDs. Without an ID, finish a removal that was
+interrupted.`
+	remove.Example += " 5d41402a"
+	recoverDevice := sub("recover", "Approve this device with a recovery code", cobra.NoArgs, (*devices).recover)
+	recoverDevice.Example += "\n  chatnode device recover < recovery-code.txt"
+	fingerprint := sub("fingerprint [USER]", "Print your key fingerprint, or another user's to verify it", cobra.MaximumNArgs(1), (*devices).code, "code")
+	fingerprint.Example += "\n  chatnode device fingerprint bob"
 	cmd.AddCommand(
+		remove, recoverDevice, fingerprint,
 		sub("list", "List your devices and recovery codes", cobra.NoArgs, (*devices).list),
-		sub("join", "Have this device let in by another one", cobra.NoArgs, (*devices).join),
-		letIn,
-		sub("remove [ID…]", "Remove other devices or recovery codes; without an id, finish a removal that was stopped", cobra.ArbitraryArgs, (*devices).remove),
-		sub("recovery", "Make a recovery code, and print it once", cobra.NoArgs, (*devices).recovery),
-		sub("recover", "Let this device in by a recovery code, which is asked for or read from standard input", cobra.NoArgs, (*devices).recover),
-		sub("start-anew", "Go on without any of your devices and recovery codes", cobra.NoArgs, (*devices).startAnew),
-		sub("deny", "Tell the others that it was not you who has started anew", cobra.NoArgs, (*devices).deny),
-		sub("code [USER]", "Print your code, or that of a user, to compare it with theirs", cobra.MaximumNArgs(1), (*devices).code),
-		sub("accept-restore", "Go on after the operator has restored the service from a backup", cobra.NoArgs, (*devices).acceptRestore),
-		sub("forget", "Delete what makes this machine a device", cobra.NoArgs, (*devices).forget),
+		sub("join", "Request approval for this device from another device", cobra.NoArgs, (*devices).join),
+		sub("approve", "Approve a new device by entering the code that it shows", cobra.NoArgs, (*devices).letIn, "let-in", "add"),
+		sub("recovery", "Create a recovery code, which is shown only once", cobra.NoArgs, (*devices).recovery),
+		sub("reset-keys", "Reset your keys after losing all devices and recovery codes", cobra.NoArgs, (*devices).startAnew, "start-anew"),
+		sub("dispute-reset", "Warn other users that someone else reset your keys", cobra.NoArgs, (*devices).deny, "deny"),
+		sub("accept-restore", "Confirm that the server was restored from a backup", cobra.NoArgs, (*devices).acceptRestore),
+		sub("forget", "Delete your encryption keys from this machine", cobra.NoArgs, (*devices).forget),
 	)
 	return cmd
 }
@@ -94,7 +109,7 @@ func (d *devices) list(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"ID", "DEVICE", "SINCE", "LET IN BY"}}
+	rows := [][]string{{"ID", "DEVICE", "SINCE", "APPROVED BY"}}
 	for _, l := range st.Devices {
 		name, by := deviceTitle(l), shortID(l.By)
 		if l.ID == st.Own {
@@ -115,13 +130,15 @@ func (d *devices) list(ctx context.Context, _ []string) error {
 func (d *devices) join(ctx context.Context, _ []string) error {
 	st, err := d.d.Status(ctx)
 	if err == nil && !st.Ready {
-		fmt.Fprintln(d.stderr, "On a device that already reads your private conversations, run chatnode device let-in, or open Settings, Devices, Let in a device.")
-		err = d.d.AskToBeLetIn(ctx, func(code string) { fmt.Fprintf(d.stdout, "Type this there: %s %s\n", code[:3], code[3:]) })
+		fmt.Fprintln(d.stderr, "On a device that is already approved, run chatnode device approve, or open Settings > Devices > Let in a device in the web client.")
+		err = d.d.AskToBeLetIn(ctx, func(code string) {
+			fmt.Fprintf(d.stdout, "Enter this code on the approved device: %s %s\n", code[:3], code[3:])
+		})
 	}
 	if err != nil {
 		return err
 	}
-	return d.printf("This device reads your private conversations.\n")
+	return d.printf("This device is approved and can read your private conversations.\n")
 }
 
 // ask reads a line that the user types, or gives up with the context.
@@ -134,33 +151,34 @@ func (d *devices) ask(ctx context.Context, question string) (string, error) {
 		}
 		return strings.TrimSpace(l.text), l.err
 	case <-ctx.Done():
-		return "", errors.New("no answer was typed, and nothing has changed")
+		return "", errors.New("canceled while waiting for input; nothing was changed")
 	}
 }
 
 // confirm asks before what cannot be undone.
 func (d *devices) confirm(ctx context.Context, warning string) error {
-	typed, err := d.ask(ctx, warning+"\nType yes to go on: ")
+	typed, err := d.ask(ctx, warning+"\nType yes to continue: ")
 	if err == nil && !strings.EqualFold(typed, "yes") {
-		err = errors.New("nothing has changed")
+		err = errors.New("canceled; nothing was changed")
 	}
 	return err
 }
 
 func (d *devices) letIn(ctx context.Context, _ []string) error {
-	fmt.Fprintln(d.stderr, "Waiting for the new device. There, run chatnode device join, or open a private conversation in the browser.")
+	fmt.Fprintln(d.stderr, "Waiting for the new device. On that device, run chatnode device join, or open a private conversation in the web client.")
 	guest, err := d.d.Await(ctx)
 	if err != nil {
 		return err
 	}
 	name := tui.Name(cmp.Or(guest.Name, "The new device"))
-	typed, err := d.ask(ctx, name+" shows a code. Type only what stands on a screen in front of you: ")
+	typed, err := d.ask(ctx, name+" shows a code. Enter it only if you can see that device's screen yourself: ")
 	if err != nil {
 		return err
 	}
 	id, err := guest.LetIn(ctx, typed)
 	if errors.Is(err, client.ErrWrongCode) {
-		return errors.New("that is not the code. Nothing was let in. If the new device says otherwise, sign out there; else begin again on both")
+		return errors.New("wrong code: the device was not approved. If the new device claims that it was approved, sign out on it. " +
+			"Otherwise, start again on both devices")
 	}
 	if err != nil {
 		return err
@@ -182,7 +200,7 @@ func (d *devices) remove(ctx context.Context, names []string) error {
 			}
 		}
 		if len(ids) == found {
-			return fmt.Errorf("%q is none of your other devices: chatnode device list shows them. This one is removed on another", name)
+			return fmt.Errorf("%q is not one of your other devices (see chatnode device list); to remove this device, run the command on another one", name)
 		}
 	}
 	began := false
@@ -196,12 +214,12 @@ func (d *devices) remove(ctx context.Context, names []string) error {
 		fmt.Fprintln(d.stderr)
 	}
 	if err != nil && began {
-		return fmt.Errorf("%w\nit is removed, but not all conversations know of it yet: run chatnode device remove again, without an id", err)
+		return fmt.Errorf("%w\nthe device was removed, but some conversations have not been updated yet: run chatnode device remove without an ID to finish", err)
 	}
 	if err != nil {
 		return err
 	}
-	return d.printf("Removed. It reads nothing new.\n")
+	return d.printf("Removed. A removed device or recovery code cannot decrypt new messages.\n")
 }
 
 func (d *devices) recovery(ctx context.Context, _ []string) error {
@@ -209,7 +227,8 @@ func (d *devices) recovery(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(d.stderr, "Keep this code away from this machine. It is shown once, and whoever has it and can sign in as you reads your private conversations.")
+	fmt.Fprintln(d.stderr, "Store this recovery code somewhere other than this machine. It is shown only once.\n"+
+		"Anyone who has it and can sign in as you can read your private conversations.")
 	return d.printf("%s\n", code)
 }
 
@@ -228,7 +247,7 @@ func (d *devices) recover(ctx context.Context, _ []string) error {
 	if err != nil {
 		return err
 	}
-	return d.printf("This device reads your private conversations.\n")
+	return d.printf("This device is approved and can read your private conversations.\n")
 }
 
 func (d *devices) startAnew(ctx context.Context, _ []string) error {
@@ -237,30 +256,31 @@ func (d *devices) startAnew(ctx context.Context, _ []string) error {
 		return err
 	}
 	if st.Ready {
-		return errors.New("this device reads your private conversations: remove those that you have lost instead, by chatnode device remove")
+		return errors.New("this device is approved, so a key reset is not needed: remove your lost devices with chatnode device remove")
 	}
-	err = d.confirm(ctx, "Start anew only if no device and no recovery code is left. You stay in your conversations, and can read them once\n"+
-		"another member lets you back in. Private notes to yourself are lost.")
+	err = d.confirm(ctx, "Reset your keys only if you have lost all your devices and recovery codes. You stay in your private conversations,\n"+
+		"but cannot read them until another member readmits you. Your private notes to yourself will be lost.")
 	if err == nil {
 		err = d.d.StartAnew(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	return d.printf("This is now your only device. Ask a member of each private conversation to let you back in: /letin %s\n", d.c.Welcome().User)
+	return d.printf("Your keys were reset, and this is now your only device.\n"+
+		"Ask a member of each private conversation to readmit you with /letin %s\n", d.c.Welcome().User)
 }
 
 func (d *devices) deny(ctx context.Context, _ []string) error {
 	if err := d.d.Deny(ctx); err != nil {
 		return err
 	}
-	return d.printf("The others are told that it was not you. Change your password now: chatnode password\n")
+	return d.printf("Other users will see that you dispute the key reset. Change your password now with chatnode password.\n")
 }
 
 func (d *devices) code(ctx context.Context, args []string) error {
 	user := cmp.Or(chat.UserID(strings.Join(args, "")), d.c.Welcome().User)
 	if !chat.ValidUserID(string(user)) {
-		return usageError("a user's id has " + chat.UserIDRule)
+		return usageError("invalid user ID: a user ID has " + chat.UserIDRule)
 	}
 	code, err := d.d.CodeOf(ctx, user)
 	if err != nil {
@@ -270,7 +290,8 @@ func (d *devices) code(ctx context.Context, args []string) error {
 }
 
 func (d *devices) acceptRestore(ctx context.Context, _ []string) error {
-	err := d.confirm(ctx, "Go on only if the operator has told you of a restore. Members and devices that were removed since the backup are back.")
+	err := d.confirm(ctx, "Continue only if the operator has confirmed that the server was restored from a backup.\n"+
+		"Members and devices that were removed after that backup will regain access.")
 	if err == nil {
 		err = d.d.AcceptRestore()
 	}
@@ -283,11 +304,11 @@ func (d *devices) acceptRestore(ctx context.Context, _ []string) error {
 func (d *devices) forget(ctx context.Context, _ []string) error {
 	dir := d.ownDir(d.cmd, d.c).path
 	if _, err := os.Stat(dir); err != nil {
-		return errors.New("this machine is none of your devices")
+		return errors.New("this machine has no device keys for your account")
 	}
-	warning := "To read private conversations here again you will need another device or your recovery code."
+	warning := "To read private conversations on this machine again, you will need another approved device or a recovery code."
 	if st, err := d.d.Status(ctx); err == nil && st.Ready && !slices.ContainsFunc(st.Devices, func(l sealed.Listed) bool { return l.ID != st.Own }) {
-		warning = "This is your only device, and you have no recovery code. Only other members could bring your private conversations back."
+		warning = "This is your only device, and you have no recovery code. To regain access, you would have to reset your keys and be readmitted by other members."
 	}
 	if err := d.confirm(ctx, warning); err != nil {
 		return err
@@ -295,5 +316,5 @@ func (d *devices) forget(ctx context.Context, _ []string) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
-	return d.printf("Forgotten. It stays in the list until another device removes it.\n")
+	return d.printf("The keys were deleted from this machine. It stays in your device list until you remove it from another device.\n")
 }

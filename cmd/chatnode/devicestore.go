@@ -49,10 +49,10 @@ func (d *deviceDir) store() (client.KeyStore, error) {
 		return nil, d.refusal
 	}
 	if d.path == "" {
-		return nil, tui.Advice("there is no place for this device's files: set HOME, XDG_CONFIG_HOME or CHATNODE_DEVICE_DIR")
+		return nil, tui.Advice("cannot determine where to store this device's keys: set HOME, XDG_CONFIG_HOME or CHATNODE_DEVICE_DIR")
 	}
 	if info, err := os.Stat(d.path); err == nil && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
-		return nil, tui.Advice("others on this machine could read your private conversations; run: chmod 700 " + d.path)
+		return nil, tui.Advice("other users of this machine can access your encryption keys; run: chmod 700 " + d.path)
 	}
 	return client.KeyDir(d.path), nil
 }
@@ -108,7 +108,7 @@ func (a *app) asDevice(cfg *client.Config, base string, signedIn chat.UserID) (w
 	return func(user chat.UserID) {
 		dir.path = a.devicePath(base, user)
 		if signedIn != "" && user != signedIn {
-			dir.refusal = tui.Advice(fmt.Sprintf("you have signed in as %s, but the service calls you %q: tell its operator", signedIn, user))
+			dir.refusal = tui.Advice(fmt.Sprintf("you signed in as %s, but the server identifies you as %q: report this to the server's operator", signedIn, user))
 		}
 	}
 }

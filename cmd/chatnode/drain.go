@@ -17,14 +17,20 @@ func (a *app) drainCommand() *cobra.Command {
 	var off bool
 	cmd := &cobra.Command{
 		Use:   "drain [NODE]",
-		Short: "Send the clients of a front-end or a node to others",
-		Long: `drain has a front-end or a node take no new clients, and send those that it has to others, each at
-a moment of its own; until then they are served. A node gives its leaderships away, too. It goes on
-running until it is stopped; --off, or a restart, ends the drain. Without NODE it is that of --addr.`,
+		Short: "Move clients off a node or front-end before maintenance",
+		Long: `Make a node or front-end reject new client connections and gradually move its
+existing clients to other servers. Each client is served until it moves. A node
+also hands over the leadership of its Raft groups. Without NODE, the command
+drains the server at --addr.
+
+The drained process keeps running until you stop it. To end the drain, use --off
+or restart the process.`,
+		Example: `  chatnode drain n2 --over 5m
+  chatnode drain n2 --off`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if over < 0 || off && over > 0 {
-				return usageError("drain: --over is the time that clients have, as 5m, and --off has none")
+				return usageError("--over must be a positive duration, such as 5m, and cannot be used with --off")
 			}
 			c, err := a.caller(cmd)
 			if err != nil {
@@ -41,15 +47,15 @@ running until it is stopped; --off, or a restart, ends the drain. Without NODE i
 			if err := order(cmd.Context(), c, "/v1/admin/drain", req); err != nil {
 				return err
 			}
-			said := "%s sends its clients to others; chatnode status says how many are left\n"
+			said := "%s is draining; run chatnode status to see its progress\n"
 			if off {
-				said = "%s takes clients again\n"
+				said = "%s accepts clients again\n"
 			}
 			return a.printf(said, name)
 		},
 	}
-	cmd.Flags().DurationVar(&over, "over", 0, "time over which the clients leave (default: 1,000 a second, or what drain.per_second says)")
-	cmd.Flags().BoolVar(&off, "off", false, "take clients again")
+	cmd.Flags().DurationVar(&over, "over", 0, "period over which clients are moved (default: at the rate set by drain.per_second, normally 1,000 per second)")
+	cmd.Flags().BoolVar(&off, "off", false, "stop draining and accept clients again")
 	a.callerFlags(cmd.Flags())
 	return cmd
 }
@@ -75,7 +81,7 @@ func (c *caller) turnTo(ctx context.Context, id shard.NodeID) error {
 		}
 	}
 	if at == "" {
-		return fmt.Errorf("the cluster has no node and no front-end %s: chatnode status lists them", id)
+		return fmt.Errorf("the cluster has no node or front-end named %s: run chatnode status to list them", id)
 	}
 	scheme, _, _ := strings.Cut(c.base, "://")
 	found := reach(ctx, scheme+"://"+at)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -25,15 +24,17 @@ import (
 func (a *app) exportCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export",
-		Short: "Write a conversation, or all that a user wrote, to a file with proofs",
-		Args:  cobra.NoArgs,
+		Short: "Export a conversation or a user's data to a verifiable file",
+		Example: `  chatnode export conversation tea tea.jsonl
+  chatnode export verify tea.jsonl`,
+		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return usageError("want chatnode export conversation ID FILE, user ID FILE, private NAME FILE, report NAME FILE MESSAGE…, or verify FILE")
+			return usageError("missing subcommand: use conversation, user, private, report or verify")
 		},
 	}
 	cmd.AddCommand(
-		a.exportOf("conversation", "conv", "Write all entries of a conversation"),
-		a.exportOf("user", "user", "Write what is kept of a user, and all their entries"),
+		a.exportOf("conversation", "conv", "tea", "Export all entries of a conversation"),
+		a.exportOf("user", "user", "ann", "Export a user's account data and all their entries"),
 		a.exportPrivateCommand(),
 		a.exportReportCommand(),
 		a.exportVerifyCommand(),
@@ -41,14 +42,18 @@ func (a *app) exportCommand() *cobra.Command {
 	return cmd
 }
 
-func (a *app) exportOf(name, param, short string) *cobra.Command {
+func (a *app) exportOf(name, param, exampleID, short string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: name + " ID FILE", Short: short, Args: showUse(cobra.ExactArgs(2)),
-		Long: short + ` to FILE, as JSON Lines; - is standard output.
-The file is verified while it comes, and appears only when it is whole. It is never written over another one.
-Deleted texts are not in it. This takes a full administrator.`,
+		Example: fmt.Sprintf("  chatnode export %s %s %[2]s.jsonl", name, exampleID),
+		Long: short + `.
+
+The export is written to FILE as JSON Lines. Use - for standard output. The data
+is verified during the download, and FILE is created only when it is complete.
+An existing file is never overwritten. The text of deleted messages is not
+included. The command requires full administrator rights.`,
 	}
-	asJSON := cmd.Flags().Bool("json", false, "print what was written as JSON")
+	asJSON := cmd.Flags().Bool("json", false, "print the export summary as JSON")
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {
 		var s export.Summary
 		fetch := func(to io.Writer) (err error) {
@@ -67,14 +72,23 @@ Deleted texts are not in it. This takes a full administrator.`,
 
 func (a *app) exportVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "verify FILE", Short: "Check an export, without a cluster", Args: showUse(cobra.ExactArgs(1)),
-		Long: `verify checks every entry of FILE against the root of its conversation, and every byte against the checksum; - is
-standard input. It ends with 1 for a file that was changed or cut. Somebody who rewrites a file can compute both anew:
-compare the roots or the checksum that it prints with those that you have from elsewhere, or add --compare.
-In a member's file of a private conversation it also checks each text against its writer's signature.`,
+		Use:   "verify FILE",
+		Short: "Verify an export file offline",
+		Long: `Verify every entry in FILE against the Merkle root of its conversation, and the
+whole file against its checksum. Use - as FILE to read standard input. In an
+export of a private conversation, each message is also checked against its
+author's signature. The command exits with status 1 if the file was modified or
+truncated.
+
+Anyone who rewrites the file can also recompute the roots and the checksum. To
+detect that, compare the printed values with ones from a trusted source, or use
+--compare to check the roots against the server.`,
+		Example: `  chatnode export verify tea.jsonl
+  chatnode export verify tea.jsonl --compare`,
+		Args: showUse(cobra.ExactArgs(1)),
 	}
-	asJSON := cmd.Flags().Bool("json", false, "print JSON")
-	compare := cmd.Flags().Bool("compare", false, "also compare the roots with those that the service shows you")
+	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
+	compare := cmd.Flags().Bool("compare", false, "also compare the file's Merkle roots with those on the server")
 	a.personFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		in := a.stdin
@@ -97,7 +111,7 @@ In a member's file of a private conversation it also checks each text against it
 			}
 			defer a.sayAll([]string{outcome})
 		} else if s.Format > 1 {
-			defer a.sayAll([]string{"whoever made the file could have invented the writers' devices: add --compare to ask the service"})
+			defer a.sayAll([]string{"the authors' device keys come from the file itself and could be forged: add --compare to check them against the server"})
 		}
 		return a.printExport(&s, *asJSON)
 	}
@@ -114,9 +128,9 @@ func (a *app) printExport(s *export.Summary, asJSON bool) error {
 	}
 	texts := ""
 	if s.Format > 1 {
-		texts = fmt.Sprintf("texts in clear, signed by their writers: %d; that could not be read: %d\n", s.Signed, s.Unreadable)
+		texts = fmt.Sprintf("decrypted messages signed by their authors: %d; messages that could not be decrypted: %d\n", s.Signed, s.Unreadable)
 	}
-	err := a.printf("verified: %s of cluster %s at %s\nentries: %d, of which erased: %d\n%schecksum: %s\n\n",
+	err := a.printf("verified: %s of cluster %s at %s\nentries: %d, of which deleted: %d\n%schecksum: %s\n\n",
 		oneLine(of), oneLine(s.Cluster), s.Time.Format(time.RFC3339), s.Entries, s.Erased, texts, s.SHA256)
 	rows := [][]string{{"CONVERSATION", "SIZE", "ROOT"}}
 	for _, t := range s.Trees {
@@ -139,22 +153,29 @@ func (c *caller) export(ctx context.Context, query url.Values, to io.Writer) (s 
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // the status says enough
-		if bytes.Contains(b, []byte("no such path")) {
-			return s, humanize.New("export", chat.UnsupportedVer, "the node at "+c.base+" runs a version without exports: ask one that is updated (--addr)", nil)
+		if resp.StatusCode == http.StatusNotFound && c.lacksExportRoute(ctx) {
+			return s, humanize.New("export", chat.UnsupportedVer,
+				"the node at "+c.base+" runs an older version that does not support exports: use --addr to select an upgraded node", nil)
 		}
 		return s, problem(c.base, resp.StatusCode, b)
 	}
 	s, err = export.Verify(io.TeeReader(resp.Body, to))
 	if _, lost := errors.AsType[*fs.PathError](err); err != nil && !lost && chat.CodeOf(err) != chat.Corrupt && chat.CodeOf(err) != chat.UnsupportedVer {
-		err = humanize.New("export", chat.Unavailable, "the export from "+c.base+" broke off, and the node's log says why: try again", err)
+		err = humanize.New("export", chat.Unavailable, "the export from "+c.base+" was interrupted (see the node's log for the reason); try again", err)
 	}
 	return s, err
+}
+
+// lacksExportRoute reports whether the node is too old to support exports. An unknown route and an unknown conversation
+// both return not_found, so it probes with POST, which a node that has the route rejects with a different error.
+func (c *caller) lacksExportRoute(ctx context.Context) bool {
+	return chat.CodeOf(c.post(ctx, admin.ExportPath, nil, &struct{}{})) == chat.NotFound
 }
 
 // createWhole makes a new file that only its owner may read. It gets its name when fill has succeeded.
 func createWhole(path string, fill func(io.Writer) error) error {
 	if _, err := os.Lstat(path); err == nil {
-		return humanize.New("export", chat.Exists, path+" is there already: name another file", nil)
+		return humanize.New("export", chat.Exists, path+" already exists: choose another file name", nil)
 	}
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*.part")
 	if err != nil {

@@ -33,7 +33,7 @@ func TestExportCommands(t *testing.T) {
 	tea := filepath.Join(dir, "tea.jsonl")
 	run(0, "2", "send", "tea", "hello", "--create", "--timeout", "2m")
 	run(0, "entries: 2", "export", "conversation", "tea", tea)
-	run(1, "is there already", "export", "user", "ann", tea)
+	run(1, "already exists", "export", "user", "ann", tea)
 	run(0, `"text":"hello"},"proof":["`, "export", "user", "ann", "-")
 	run(1, "conversation does not exist", "export", "conversation", "coffee", filepath.Join(dir, "coffee.jsonl"))
 	if left, _ := os.ReadDir(dir); len(left) != 1 {

@@ -25,12 +25,20 @@ type entries = iter.Seq2[chat.Entry, error]
 
 func (a *app) exportPrivateCommand() *cobra.Command {
 	return a.disclosing(&cobra.Command{
-		Use: "private NAME FILE", Short: "Write a private conversation of yours in clear text", Args: showUse(cobra.ExactArgs(2)),
-		Long: `private writes all that you can read of a private conversation to FILE, as JSON Lines; - is standard output. NAME is that
-of a group, or an id. Each text comes with its writer's signature. Whoever gets the file can read them all.
-Files are not in it: chatnode files --private NAME --save DIR.`,
+		Use:   "private NAME FILE",
+		Short: "Export one of your private conversations in plaintext",
+		Long: `Decrypt all messages that you can read in a private (end-to-end encrypted)
+conversation, and write them to FILE as JSON Lines. Each message includes its
+author's signature. Anyone who obtains the file can read the messages.
+
+NAME is the name of a private group conversation or a conversation ID. Use - as
+FILE to write to standard output.
+
+Attachments are not included. Download them with
+"chatnode files --private NAME --save DIR".`,
 		Example: `  chatnode export private plans plans.jsonl
   chatnode export private d~~ann~bob bob.jsonl`,
+		Args: showUse(cobra.ExactArgs(2)),
 	}, func(cmd *cobra.Command, c *client.Client, conv chat.ConvID, _ []string) (entries, error) {
 		return func(yield func(chat.Entry, error) bool) {
 			if err := c.ReadAll(cmd.Context(), conv, 0, func(e chat.Entry) bool { return yield(e, nil) }); err != nil {
@@ -42,24 +50,30 @@ Files are not in it: chatnode files --private NAME --save DIR.`,
 
 func (a *app) exportReportCommand() *cobra.Command {
 	return a.disclosing(&cobra.Command{
-		Use: "report NAME FILE MESSAGE…", Short: "Write some private messages, with the proof of who wrote them", Args: showUse(cobra.MinimumNArgs(3)),
-		Long: `report writes the messages with the given numbers to FILE, each with its newest edit, for somebody who is to judge them.
-It is sent to nobody. It shows who is and was a member, and the titles; it opens no other message.
-Make it soon: a message that was deleted cannot be reported.`,
+		Use:   "report NAME FILE MESSAGE…",
+		Short: "Export selected private messages with proof of authorship",
+		Long: `Write the messages with the given numbers to FILE in plaintext, each with its
+latest edit, so that you can report them to a moderator. The command does not
+send the file to anyone.
+
+The file also reveals the conversation's current and former members and its
+titles. It does not reveal any other message. Create the report promptly,
+because a deleted message can no longer be reported.`,
 		Example: "  chatnode export report plans report.jsonl 17 19",
+		Args:    showUse(cobra.MinimumNArgs(3)),
 	}, reported)
 }
 
 // disclosing completes a command that writes the entries which choose gives.
 func (a *app) disclosing(cmd *cobra.Command, choose func(*cobra.Command, *client.Client, chat.ConvID, []string) (entries, error)) *cobra.Command {
-	asJSON := cmd.Flags().Bool("json", false, "print what was written as JSON")
+	asJSON := cmd.Flags().Bool("json", false, "print the export summary as JSON")
 	a.personFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		id := args[0]
 		if !chat.IsPrivate(id) {
 			id = string(chat.PrivateID(id))
 		}
-		return a.inConversation(cmd, id, "chatnode chat lists yours", func(c *client.Client, conv chat.ConvID) error {
+		return a.inConversation(cmd, id, adviceListConversations, func(c *client.Client, conv chat.ConvID) error {
 			if err := a.unlocked(cmd, c, conv); err != nil {
 				return err
 			}
@@ -79,7 +93,7 @@ func (a *app) disclosing(cmd *cobra.Command, choose func(*cobra.Command, *client
 				return a.printExport(&s, *asJSON)
 			}
 			if err = fill(a.stdout); err == nil && s.Unreadable > 0 {
-				a.sayAll([]string{fmt.Sprintf("%d texts can't be read here, and are not in clear", s.Unreadable)})
+				a.sayAll([]string{fmt.Sprintf("%d messages could not be decrypted on this device and were exported without their text", s.Unreadable)})
 			}
 			return err
 		})
@@ -98,11 +112,11 @@ func reported(cmd *cobra.Command, c *client.Client, conv chat.ConvID, numbers []
 		case err != nil:
 			return 0, err
 		case len(page.Entries) == 0 || page.Entries[0].Seq != seq || message && page.Entries[0].Type != chat.Message:
-			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d is no message that you can see: chatnode tail shows their numbers", seq), nil)
+			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d is not a message that you can read: chatnode tail shows the message numbers", seq), nil)
 		case page.Entries[0].Erased():
-			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d was deleted", seq), nil)
+			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("message #%d was deleted", seq), nil)
 		case tui.IsUnreadable(&page.Entries[0]):
-			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("#%d can't be read here", seq), nil)
+			return 0, humanize.New("export", chat.Invalid, fmt.Sprintf("message #%d cannot be decrypted on this device", seq), nil)
 		}
 		chosen[seq] = page.Entries[0]
 		if len(page.Notes) > 0 {
@@ -113,7 +127,7 @@ func reported(cmd *cobra.Command, c *client.Client, conv chat.ConvID, numbers []
 	for _, number := range numbers {
 		seq, ok := messageNumber(number)
 		if !ok {
-			return nil, usageError(fmt.Sprintf("%q is no number of a message", number))
+			return nil, usageError(fmt.Sprintf("%q is not a valid message number", number))
 		}
 		edit, err := read(seq, true)
 		if err == nil && edit != 0 {
@@ -147,14 +161,14 @@ func (a *app) compareRoots(cmd *cobra.Command, s *export.Summary) (string, error
 		cancel()
 		switch {
 		case chat.CodeOf(err) == chat.Corrupt || err == nil && !shown && chat.KeyLogUser(t.Conv) != "":
-			return "", humanize.New("export", chat.Corrupt, "the service has another "+oneLine(string(t.Conv))+" than the file: do not rely on it", nil)
+			return "", humanize.New("export", chat.Corrupt, "do not trust this file: the history of "+oneLine(string(t.Conv))+" differs from the server's", nil)
 		case err != nil:
 			return "", err
 		case !shown:
 			hidden++
 		}
 	}
-	return fmt.Sprintf("the service has the same roots: %d; it does not show you: %d", len(s.Trees)-hidden, hidden), nil
+	return fmt.Sprintf("Merkle roots that match the server's: %d; not compared because you have no access: %d", len(s.Trees)-hidden, hidden), nil
 }
 
 func sameRoot(ctx context.Context, c *client.Client, t export.Tree) (shown bool, err error) {

@@ -41,19 +41,22 @@ func (a *app) filesCommand() *cobra.Command {
 	l := listingFiles{app: a}
 	l.cmd = &cobra.Command{
 		Use:   "files CONVERSATION [MESSAGE…]",
-		Short: "List and save the files of a conversation",
-		Long: `files lists the files of a conversation, or of the messages with the given numbers. With --to the first
-argument is left out: it is the direct conversation with that user.
+		Short: "List or download the attachments of a conversation",
+		Long: `List the files attached in a conversation, or only those in the messages with
+the given numbers. With --to USER, omit CONVERSATION to use your direct
+conversation with that user.
 
-With --save it downloads them and prints their paths. No file is written over: one with the same name gets a
-number, and one that is there already is not downloaded again. After Ctrl-C the same command goes on.`,
+With --save, download the files and print their paths. Existing files are never
+overwritten: if a name is taken, the new file gets a number. Files that were
+already downloaded are skipped, so you can run the same command again to resume
+an interrupted download.`,
 		Example: `  chatnode files tea
   chatnode files tea 17 --save ~/Downloads`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(_ *cobra.Command, args []string) error { return l.run(args) },
 	}
 	fs := l.cmd.Flags()
-	fs.StringVar(&l.to, "to", "", "a user: the direct conversation with this one")
+	fs.StringVar(&l.to, "to", "", toUsage)
 	fs.StringVar(&l.dir, "save", "", "download the files into this directory")
 	fs.BoolVar(&l.asJSON, "json", false, "print one JSON object for each file")
 	privateFlag(l.cmd)
@@ -64,7 +67,7 @@ number, and one that is there already is not downloaded again. After Ctrl-C the 
 func (l *listingFiles) run(args []string) (err error) {
 	if l.to == "" {
 		if len(args) == 0 {
-			return usageError("say which conversation, or --to USER")
+			return usageError("specify a conversation or --to USER")
 		}
 		if l.conv, err = namedConv(l.cmd, args[0]); err != nil {
 			return err
@@ -75,7 +78,7 @@ func (l *listingFiles) run(args []string) (err error) {
 	for _, arg := range args {
 		seq, ok := messageNumber(arg)
 		if !ok {
-			return usageError(fmt.Sprintf("%q is no number of a message", arg))
+			return usageError(fmt.Sprintf("%q is not a valid message number", arg))
 		}
 		seqs = append(seqs, seq)
 	}
@@ -118,7 +121,7 @@ func (l *listingFiles) find(seqs []chat.Seq) (all []sharedFile, err error) {
 		page, err := l.c.History(ctx, q)
 		cancel()
 		if err != nil {
-			return nil, strange(l.c, l.conv, "chatnode chat lists yours", err)
+			return nil, strange(l.c, l.conv, adviceListConversations, err)
 		}
 		for i := range page.Entries {
 			all, q.At = append(all, filesOf(&page.Entries[i])...), page.Entries[i].Seq
@@ -148,7 +151,7 @@ func filesOfMessage(ctx context.Context, c *client.Client, conv chat.ConvID, seq
 	}
 	page, err := c.History(ctx, q)
 	if err != nil {
-		return nil, strange(c, conv, "chatnode chat lists yours", err)
+		return nil, strange(c, conv, adviceListConversations, err)
 	}
 	for _, e := range slices.Backward(page.Entries) {
 		if files := filesOf(&e); len(files) > 0 && (seq == 0 || e.Seq == seq) {
@@ -156,9 +159,9 @@ func filesOfMessage(ctx context.Context, c *client.Client, conv chat.ConvID, seq
 		}
 	}
 	if seq == 0 {
-		return nil, fmt.Errorf("%s has no files", conv)
+		return nil, fmt.Errorf("conversation %s has no files", conv)
 	}
-	return nil, fmt.Errorf("#%d is no message with a file that the service keeps", seq)
+	return nil, fmt.Errorf("message #%d does not exist or has no uploaded file", seq)
 }
 
 func (l *listingFiles) print(files []sharedFile) error {

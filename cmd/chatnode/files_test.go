@@ -134,7 +134,7 @@ func TestFileCommands(t *testing.T) {
 	}
 
 	said := d.run("/attach '~/a pot.jpg' look\n/save ~/newest\n/open 2\n/save 1\n/attach ~/nothing\n/attach ~\n", "chat", "tea")
-	for _, want := range []string{"/v1/files/tea/", "#1 is no message with a file", "there is no file", "no regular file"} {
+	for _, want := range []string{"/v1/files/tea/", "message #1 does not exist or has no uploaded file", "nothing does not exist", "not a regular file"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("no %q in:\n%s", want, said)
 		}
@@ -181,7 +181,7 @@ func interruptedTransfers(t *testing.T, d desk) {
 	for _, args := range [][]string{{"send", "tea", "--file", d.write("film", data)}, {"files", "tea", "5", "--save", filepath.Join(d.home, "films")}} {
 		ctx, stop := context.WithCancel(t.Context())
 		interrupt.Store(&stop)
-		if said, code := d.try(ctx, "", args...); code != exitFailure || !strings.Contains(said, "the same command goes on") {
+		if said, code := d.try(ctx, "", args...); code != exitFailure || !strings.Contains(said, "run the same command again to resume") {
 			t.Fatalf("%q: exit code %d: %s", args, code, said)
 		}
 		interrupt.Store(nil)

@@ -20,7 +20,7 @@ const envPrefix = "CHATNODE"
 func nodeFlags(fs *pflag.FlagSet, def node.Config) {
 	frontendFlags(fs, def)
 	config.Declare(fs, def, nodeOnly.MatchString)
-	fs.Lookup("join-token-file").Usage += "; at bootstrap, the token to use instead of a new one"
+	fs.Lookup("join-token-file").Usage += "; with --bootstrap, this token is used instead of a generated one"
 }
 
 // nodeOnly matches the keys of the settings that a front-end has no use for.
@@ -29,8 +29,17 @@ var nodeOnly = regexp.MustCompile(`^(storage|raft|search)\.|^cluster\.(groups|re
 // frontendFlags declares the flags that front-ends share with nodes.
 func frontendFlags(fs *pflag.FlagSet, def node.Config) {
 	config.Declare(fs, def, func(key string) bool { return !nodeOnly.MatchString(key) })
-	fs.Lookup("origins").Usage += ", as https://example.org or capacitor://localhost; * for all"
-	fs.String("config", "", "configuration file (default: the first of ./chatnode.yaml, ~/.config/chatnode/chatnode.yaml, /etc/chatnode/chatnode.yaml)")
+	fs.Lookup("origins").Usage += ", such as https://example.org or capacitor://localhost (* = any origin)"
+	fs.String("config", "",
+		"configuration file (default: the first that exists of ./chatnode.yaml, ~/.config/chatnode/chatnode.yaml, /etc/chatnode/chatnode.yaml)")
+}
+
+// aliasFlags makes fs accept flag names from earlier releases without listing them in the help. The map goes from the
+// old name to the current one.
+func aliasFlags(fs *pflag.FlagSet, renamed map[string]string) {
+	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(cmp.Or(renamed[name], name))
+	})
 }
 
 // flagText returns the value of a flag, "" if the command has no such flag.

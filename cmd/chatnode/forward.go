@@ -30,7 +30,7 @@ func (c *commands) typed(ctx context.Context, m client.Message) client.Message {
 // share does the commands that copy a message, or are about its reactions or its preview.
 func (c *commands) share(ctx context.Context, conv chat.ConvID, name, rest string) (string, error) {
 	if !slices.Contains(c.c.Welcome().Features, "forward") {
-		return "", errors.New(name + " needs a newer cluster, or one whose upgrade is finalized")
+		return "", errors.New(name + " is not supported by this cluster: the operator must upgrade it and finalize the upgrade")
 	}
 	seq, text, err := c.message(ctx, conv, rest, name == "/nopreview")
 	if err != nil {
@@ -41,7 +41,7 @@ func (c *commands) share(ctx context.Context, conv chat.ConvID, name, rest strin
 	case name == "/forward":
 		return c.forward(ctx, from, words)
 	case len(words) > 0:
-		return "", errors.New(name + " takes the number of a message, as #17, or nothing for the newest")
+		return "", errors.New(name + " accepts only a message number, such as #17; without a number, it uses the latest message")
 	case name == "/keep":
 		return c.forward(ctx, from, []string{"@" + string(c.c.Welcome().User)})
 	case name == "/nopreview":
@@ -55,7 +55,7 @@ func (c *commands) share(ctx context.Context, conv chat.ConvID, name, rest strin
 func (c *commands) forward(ctx context.Context, from wire.Source, to []string) (string, error) {
 	to = slices.Compact(slices.Sorted(slices.Values(to)))
 	if len(to) == 0 || len(to) > forwardsMax {
-		return "", errors.New("say where to, up to five conversations and users: /forward #17 team-7 @bob")
+		return "", errors.New("specify one to five conversations or users, as in /forward #17 team-7 @bob")
 	}
 	var done []string
 	var failed []error
@@ -67,7 +67,7 @@ func (c *commands) forward(ctx context.Context, from wire.Source, to []string) (
 		if _, err := c.c.Send(ctx, m); err != nil {
 			failed = append(failed, fmt.Errorf("%s: %w", name, err))
 		} else if m.To == c.c.Welcome().User {
-			done = append(done, fmt.Sprintf("#%d is in your saved messages", from.Seq))
+			done = append(done, fmt.Sprintf("#%d was copied to your saved messages", from.Seq))
 		} else {
 			done = append(done, fmt.Sprintf("#%d was forwarded to %s", from.Seq, name))
 		}
@@ -93,5 +93,5 @@ func (c *commands) reactors(ctx context.Context, conv chat.ConvID, seq chat.Seq)
 			emoji, lines = append(emoji, who.Text), append(lines, humanize.Printable(who.Text)+" "+string(who.User))
 		}
 	}
-	return cmp.Or(strings.Join(lines, "\n"), "nobody has reacted"), nil
+	return cmp.Or(strings.Join(lines, "\n"), "no reactions"), nil
 }

@@ -12,18 +12,22 @@ import (
 func (a *app) frontendCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "frontend --peer HOST:PORT",
-		Short: "Run a front-end: it serves clients of a cluster and stores nothing",
-		Long: `frontend serves clients as a node does, and has everything that they write and read from the
-nodes of the cluster. It is no member: it may be started and ended at any time, and its clients go
-on at any other one. It needs the nodes' token secret, and their peer addresses.`,
-		Args: cobra.NoArgs,
+		Short: "Run a front-end, a stateless gateway for client connections",
+		Long: `Run a front-end. A front-end serves clients as a node does, but stores no data:
+it forwards all reads and writes to the cluster's nodes. You can start and stop
+front-ends at any time, and their clients reconnect to another one.
+
+A front-end needs the peer addresses of the nodes and the same token secret as
+the nodes.`,
+		Example: "  chatnode frontend --peer 127.0.0.1:7401 --listen-client 127.0.0.1:7500 --auth-secret-file auth.secret",
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cfg, loaded, err := a.loadNode(cmd)
 			if err != nil {
 				return err
 			}
 			if len(cfg.Cluster.Peers) == 0 {
-				return usageError("frontend: say whose clients to serve: --peer HOST:PORT, with the peer address of a node")
+				return usageError("--peer is required: specify the peer address (HOST:PORT) of at least one node")
 			}
 			return a.serve(cmd.Context(), cfg, loaded, func(ctx context.Context, log *slog.Logger) (service, error) {
 				f, err := node.NewFrontend(ctx, cfg, node.Options{Peers: cfg.Cluster.Peers, Version: buildOf().Version}, log)
@@ -38,10 +42,10 @@ on at any other one. It needs the nodes' token secret, and their peer addresses.
 	def.NodeID = ""
 	frontendFlags(cmd.Flags(), def)
 	for name, usage := range map[string]string{
-		"node-id":       "name of this front-end (default: one is drawn at each start)",
-		"data-dir":      "directory for the addresses of the nodes, and for commands on this machine (default: none)",
-		"zone":          "clients are sent to front-ends of their zone first",
-		"tls-peer-cert": "certificate that this front-end shows to nodes, as a client",
+		"node-id":       "ID of this front-end (default: randomly generated at each start)",
+		"data-dir":      "directory in which the front-end stores the nodes' addresses, and its own address for local commands (default: none)",
+		"zone":          "availability zone of this front-end; redirected clients prefer front-ends in the same zone",
+		"tls-peer-cert": "client certificate that this front-end presents to nodes",
 	} {
 		cmd.Flags().Lookup(name).Usage = usage
 	}

@@ -23,11 +23,12 @@ const (
 )
 
 func (a *app) groupsCommand() *cobra.Command {
-	cmd := a.listCommand("groups", "List the Raft groups, add some, and move slots between them", func(w io.Writer, r admin.ClusterReport) error {
+	cmd := a.listCommand("groups", "List Raft groups (shards), add groups or rebalance them", func(w io.Writer, r admin.ClusterReport) error {
 		err := writeGroups(w, r)
 		writeSlots(w, r)
 		return err
 	}, func(r admin.ClusterReport) any { return r.Groups })
+	cmd.Example = "  chatnode groups"
 	for _, v := range groupsVerbs() {
 		cmd.AddCommand(a.groupsChange(v))
 	}
@@ -37,6 +38,7 @@ func (a *app) groupsCommand() *cobra.Command {
 // groupsVerb is a subcommand of groups.
 type groupsVerb struct {
 	use, short, long string
+	example          string                                               // the arguments and flags of the example
 	slot             bool                                                 // it takes a conversation, or --slot
 	lasts            bool                                                 // it goes on when the command has ended
 	number           func(req *admin.GroupsRequest, n int)                // takes the last argument, if it has one
@@ -48,68 +50,78 @@ func groupsVerbs() []groupsVerb {
 		return func(admin.GroupsRequest, admin.GroupsAnswer) string { return text }
 	}
 	return []groupsVerb{{
-		use: "add N", short: "Add groups, and move slots to them until all are even", lasts: true,
-		long: `add makes N more groups on the nodes with the fewest replicas. Then slots move to them in the
-background, until load and bytes are even. Messages to a slot wait a moment while it changes its
-group; none fails. Groups cannot be removed, and a cluster has at most 256.`,
+		use: "add N", example: "4 --wait", short: "Add Raft groups and rebalance slots onto them", lasts: true,
+		long: `Create N more Raft groups on the nodes that have the fewest replicas. Slots
+(hash ranges of conversation and user IDs) then move to the new groups in the
+background until load and data are balanced. Writes to a slot are briefly
+delayed while it switches groups, but do not fail.
+
+Raft groups cannot be removed. A cluster can have at most 256.`,
 		number: func(req *admin.GroupsRequest, n int) { req.Count = n },
 		done: func(_ admin.GroupsRequest, r admin.GroupsAnswer) string {
-			return fmt.Sprintf("the cluster has %d groups now, and slots move to the new ones", r.Groups)
+			return fmt.Sprintf("the cluster now has %d Raft groups; slots are moving to the new ones", r.Groups)
 		},
 	}, {
-		use: "balance", short: "Move slots until the groups are even", lasts: true,
-		long: `balance moves slots from groups with more than their share of load and bytes to those with less,
-and ends when they are even. It is needed only after cancel, or when chatnode status advises it.`,
-		done: say("slots move until the groups are even"),
+		use: "balance", example: "--wait", short: "Move slots until the Raft groups are balanced", lasts: true,
+		long: `Move slots from Raft groups with above-average load and data size to groups with
+less, until all are balanced. You need this command only after
+"chatnode groups cancel", or when "chatnode status" recommends it.`,
+		done: say("rebalancing has started"),
 	}, {
-		use: "isolate CONV", short: "Give a busy conversation's slot a group of its own", slot: true, lasts: true,
-		long: `isolate moves the slot of a conversation, with all that shares it, to a group that takes no other
-slot. It adds that group, unless one is empty. chatnode status names slots that are worth it.`,
+		use: "isolate CONV", example: "announcements --wait", short: "Move a busy conversation's slot to a dedicated Raft group", slot: true, lasts: true,
+		long: `Move the slot that contains a conversation to a Raft group that is reserved for
+that slot. Everything else in the slot moves with it. The command uses an empty
+Raft group if there is one, and otherwise adds a group. "chatnode status" lists
+the slots that are worth isolating.`,
 		done: func(_ admin.GroupsRequest, r admin.GroupsAnswer) string {
-			return fmt.Sprintf("group %d is reserved for slot %d", r.Group, *r.Slot)
+			return fmt.Sprintf("Raft group %d is reserved for slot %d", r.Group, *r.Slot)
 		},
 	}, {
-		use: "release CONV", short: "Let an isolated slot's group take other slots again", slot: true, lasts: true,
+		use: "release CONV", example: "announcements", short: "Undo an isolation, so that the Raft group accepts other slots", slot: true, lasts: true,
 		done: func(_ admin.GroupsRequest, r admin.GroupsAnswer) string {
-			return fmt.Sprintf("group %d is no longer reserved, and slots move until the groups are even", r.Group)
+			return fmt.Sprintf("Raft group %d is no longer reserved; rebalancing has started", r.Group)
 		},
 	}, {
-		use: "move CONV GROUP", short: "Move a conversation's slot to a group", slot: true, lasts: true,
-		long:   "move begins one move by hand. The slots stay in their new group until a balancing takes them elsewhere.",
+		use: "move CONV GROUP", example: "tea 3 --wait", short: "Move a conversation's slot to a specific Raft group", slot: true, lasts: true,
+		long: `Move a slot, or a range of slots, to a Raft group of your choice. A later
+rebalance may move the slots again.`,
 		number: func(req *admin.GroupsRequest, n int) { req.To = shard.GroupID(n) },
 		done: func(req admin.GroupsRequest, r admin.GroupsAnswer) string {
 			if req.Count > 1 {
-				return fmt.Sprintf("slots %d-%d move to group %d", *r.Slot, int(*r.Slot)+req.Count-1, r.Group)
+				return fmt.Sprintf("slots %d-%d are moving to Raft group %d", *r.Slot, int(*r.Slot)+req.Count-1, r.Group)
 			}
-			return fmt.Sprintf("slot %d moves to group %d", *r.Slot, r.Group)
+			return fmt.Sprintf("slot %d is moving to Raft group %d", *r.Slot, r.Group)
 		},
 	}, {
-		use: "pause", short: "Hold all moves of slots",
-		long: "pause stops copying, and lets no move begin. A move for which messages wait is finished first.",
-		done: say("moves are paused; chatnode groups resume lets them go on"),
+		use: "pause", short: "Pause all slot moves",
+		long: `Stop copying slots, and do not start new moves. A move that is already blocking
+writes to its slot completes first.`,
+		done: say("slot moves are paused; run chatnode groups resume to continue"),
 	}, {
-		use: "resume", short: "Let paused moves go on", lasts: true, done: say("moves go on"),
+		use: "resume", short: "Resume paused slot moves", lasts: true, done: say("slot moves have resumed"),
 	}, {
-		use: "cancel", short: "Give up the moves under way, and those to come", lasts: true,
-		long: `cancel ends a balancing, an isolation that is not complete, and a pause. Slots that have moved stay
-where they are, and so do added groups. chatnode groups balance takes the work up again.`,
-		done: say("no further move begins, and those under way are given up unless they are nearly done"),
+		use: "cancel", short: "Cancel running and planned slot moves", lasts: true,
+		long: `Cancel a rebalance, an incomplete isolation or a pause. Slots that have already
+moved stay in their new Raft groups, and added groups remain. Run
+"chatnode groups balance" to start rebalancing again.`,
+		done: say("slot moves are canceled; moves that are nearly complete will still finish"),
 	}}
 }
 
 func (a *app) groupsChange(v groupsVerb) *cobra.Command {
 	cmd := &cobra.Command{Use: v.use, Short: v.short, Long: v.long}
+	cmd.Example = strings.TrimRight("  chatnode groups "+cmd.Name()+" "+v.example, " ")
 	var req admin.GroupsRequest
 	var slot int
 	var wait bool
 	if v.slot {
-		cmd.Flags().IntVar(&slot, "slot", 0, "the number of a slot, in place of CONV")
+		cmd.Flags().IntVar(&slot, "slot", 0, "slot number to use instead of CONV")
 	}
 	if cmd.Name() == "move" {
-		cmd.Flags().IntVar(&req.Count, "count", 1, fmt.Sprintf("slots from that one on, at most %d", admin.MoveSlotsMax))
+		cmd.Flags().IntVar(&req.Count, "count", 1, fmt.Sprintf("number of consecutive slots to move (at most %d)", admin.MoveSlotsMax))
 	}
 	if v.lasts {
-		cmd.Flags().BoolVar(&wait, "wait", false, "show the progress, and end when nothing moves any more")
+		cmd.Flags().BoolVar(&wait, "wait", false, "show progress and wait until all slot moves are complete")
 	}
 	cmd.Args = showUse(func(cmd *cobra.Command, args []string) error {
 		want := len(strings.Fields(v.use)) - 1
@@ -121,7 +133,7 @@ func (a *app) groupsChange(v groupsVerb) *cobra.Command {
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case slot < 0 || slot >= shard.Slots:
-			return usageError(fmt.Sprintf("--slot: slots have the numbers 0 to %d", shard.Slots-1))
+			return usageError(fmt.Sprintf("--slot must be a number from 0 to %d", shard.Slots-1))
 		case cmd.Flags().Changed("slot"):
 			req.Slot = new(shard.Slot(slot))
 		case v.slot:
@@ -157,17 +169,17 @@ func (a *app) awaitMoves(ctx context.Context, c *caller, epoch uint64) error {
 	for {
 		var r admin.ClusterReport
 		if err := c.poll(ctx, "/v1/admin/status", &r); err != nil {
-			return fmt.Errorf("%w; the moves go on: chatnode status says how far they are", err)
+			return fmt.Errorf("%w; the slot moves continue in the background: run chatnode status to see their progress", err)
 		}
 		if r.Epoch >= epoch && r.Slots.Done {
-			return a.printf("nothing moves any more\n")
+			return a.printf("all slot moves are complete\n")
 		}
 		if text := slotsText(r.Slots); text != told && time.Since(at) >= movesTell {
 			told, at = text, time.Now()
 			fmt.Fprintln(a.stderr, text)
 		}
 		if !mono.Sleep(ctx, movesPoll) {
-			return errors.New("the moves go on: chatnode status says how far they are, and chatnode groups cancel gives them up")
+			return errors.New("stopped waiting, but the slot moves continue: run chatnode status to see their progress, or chatnode groups cancel to stop them")
 		}
 	}
 }
@@ -191,7 +203,7 @@ func slotsText(s admin.SlotsReport) string {
 func writeSlots(w io.Writer, r admin.ClusterReport) {
 	for _, g := range r.Groups {
 		if g.ReservedFor != nil {
-			fmt.Fprintf(w, "  group %d is reserved for slot %d\n", g.Group, *g.ReservedFor)
+			fmt.Fprintf(w, "  Raft group %d is reserved for slot %d\n", g.Group, *g.ReservedFor)
 		}
 	}
 	if s := r.Slots; s.Balancing || s.Left > 0 || len(s.Moves) > 0 {

@@ -1,27 +1,146 @@
 package main
 
 import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
-// TestEveryCommandHasHelp: the documents leave the reference of commands to --help.
+// allCommands returns cmd and all its descendants, parents first.
+func allCommands(cmd *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{cmd}
+	for _, sub := range cmd.Commands() {
+		all = append(all, allCommands(sub)...)
+	}
+	return all
+}
+
 func TestEveryCommandHasHelp(t *testing.T) {
-	var visit func(*cobra.Command)
-	visit = func(cmd *cobra.Command) {
-		if cmd.Short == "" {
-			t.Errorf("%s does not say what it does", cmd.CommandPath())
+	for _, cmd := range allCommands(new(app).root()) {
+		if cmd.Short == "" || cmd.Example == "" {
+			t.Errorf("%s needs a Short description and an Example", cmd.CommandPath())
+		}
+		if cmd.Parent() == cmd.Root() && cmd.GroupID == "" && !cmd.Hidden && cmd.Name() != "version" {
+			t.Errorf("%s is not in a help group", cmd.CommandPath())
 		}
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if f.Usage == "" {
 				t.Errorf("%s does not explain --%s", cmd.CommandPath(), f.Name)
 			}
 		})
-		for _, sub := range cmd.Commands() {
-			visit(sub)
+	}
+}
+
+var shellWord = regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)
+
+// exampleArgs returns the arguments that a shell would pass to chatnode for one line of an example.
+func exampleArgs(t *testing.T, line string) []string {
+	t.Helper()
+	words := shellWord.FindAllString(line, -1)
+	start := slices.Index(words, "chatnode")
+	if start < 0 {
+		t.Fatalf("example %q does not run chatnode", line)
+	}
+	var args []string
+	for _, word := range words[start+1:] {
+		if slices.Contains([]string{"#", "|", "<", ">"}, word) {
+			break
+		}
+		args = append(args, strings.Trim(word, `"'`))
+	}
+	return args
+}
+
+func TestExamplesParse(t *testing.T) {
+	for _, owner := range allCommands(new(app).root()) {
+		for line := range strings.Lines(owner.Example) {
+			if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
+				continue
+			}
+			cmd, rest, err := new(app).root().Find(exampleArgs(t, line))
+			if err == nil {
+				err = cmd.ParseFlags(rest)
+			}
+			if err == nil {
+				err = cmd.ValidateArgs(cmd.Flags().Args())
+			}
+			if err != nil {
+				t.Errorf("example %q: %v", line, err)
+			} else if !strings.Contains(line, cmd.CommandPath()) || !strings.HasPrefix(cmd.CommandPath(), owner.CommandPath()) {
+				t.Errorf("example %q does not use the current name of %s or of a subcommand", line, owner.CommandPath())
+			}
 		}
 	}
-	visit(new(app).root())
+}
+
+// TestReleasedNamesResolve protects scripts that were written for an earlier release.
+func TestReleasedNamesResolve(t *testing.T) {
+	list, err := os.ReadFile("testdata/commands-0.3.0.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(list)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		path, _, _ := strings.Cut(line, " -")
+		names := strings.Fields(path)
+		cmd, rest, err := new(app).root().Find(names)
+		if err != nil || len(rest) > 0 {
+			t.Errorf("chatnode %s no longer resolves: %v", path, err)
+			continue
+		}
+		for _, name := range strings.Fields(line)[len(names):] {
+			long, isLong := strings.CutPrefix(name, "--")
+			if isLong && cmd.Flags().Lookup(long) == nil || !isLong && cmd.Flags().ShorthandLookup(name[1:]) == nil {
+				t.Errorf("chatnode %s no longer accepts %s", path, name)
+			}
+		}
+	}
+}
+
+func TestHelpShowsOnlyCurrentNames(t *testing.T) {
+	for _, tt := range []struct{ line, want, hidden string }{
+		{"members", "chatnode nodes", "members"},
+		{"handover", "chatnode transfer-ownership", "handover"},
+		{"transfer", "chatnode transfer-leadership", "Aliases"},
+		{"device let-in", "chatnode device approve", "let-in"},
+		{"alter --keep 1h", "--retention", "--keep"},
+		{"invite --take-back x", "--revoke", "take-back"},
+		{"login --company", "--sso", "--company"},
+		{"hook --end --notices", "--notifications", "--notices"},
+	} {
+		out, errs, code := runApp(t, nil, strings.Fields(tt.line+" --help")...)
+		if code != exitOK || !strings.Contains(out, tt.want) || strings.Contains(out, tt.hidden) {
+			t.Errorf("chatnode %s --help exited with %d; want %q and not %q in:\n%s%s", tt.line, code, tt.want, tt.hidden, out, errs)
+		}
+	}
+}
+
+func TestSlashHelpFitsOnSmallScreen(t *testing.T) {
+	const columns, lines = 47, 20 // the message pane on an 80x24 terminal
+	topics := []string{""}
+	for _, topic := range slashTopics {
+		topics = append(topics, topic.name)
+	}
+	for _, topic := range topics {
+		text, err := slashHelp(topic)
+		if err != nil || strings.Count(text, "\n") >= lines || !strings.Contains(slashOverview, topic) {
+			t.Errorf("/help %s must be listed in the overview and have at most %d lines: %v\n%s", topic, lines, err, text)
+		}
+		for line := range strings.SplitSeq(text, "\n") {
+			if ansi.StringWidth(line) > columns {
+				t.Errorf("/help %s: %q is wider than %d columns", topic, line, columns)
+			}
+		}
+	}
+	if _, err := slashHelp("tea"); err == nil {
+		t.Error("/help accepted an unknown topic")
+	}
 }

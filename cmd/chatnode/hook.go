@@ -12,15 +12,22 @@ const hookPath = "/v1/devices/hook/push"
 func (a *app) hookCommand() *cobra.Command {
 	var end, notices bool
 	cmd := &cobra.Command{
-		Use:   "hook [URL]",
-		Short: "Have all entries of your conversations posted to a program",
-		Long: `hook prints the secret that signs the requests to the program; docs/http.md says how it checks them. Without URL it
-prints where the entries go.`,
+		Use:     "webhook [URL]",
+		Aliases: []string{"hook"},
+		Short:   "Register, show or delete a webhook for your conversations",
+		Long: `Register a webhook that receives every entry of your conversations as an HTTP
+POST request to URL. The command prints the secret that signs these requests.
+See docs/guides/webhooks-and-bots.md for the payload and for how to verify the
+signature.
+
+Without URL, print the URL of the current webhook.`,
+		Example: `  chatnode webhook https://bot.example.org/events
+  chatnode webhook --delete`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if end && len(args) > 0 {
-			return usageError("give a URL or --end")
+			return usageError("specify either a URL or --delete, not both")
 		}
 		c, err := a.caller(cmd)
 		if err != nil {
@@ -45,8 +52,9 @@ prints where the entries go.`,
 		}
 		return a.printf("%v\n", target["secret"])
 	}
-	cmd.Flags().BoolVar(&end, "end", false, "post nothing any more")
-	cmd.Flags().BoolVar(&notices, "notices", false, "post only notices, of what you have chosen to hear of, as a phone gets them")
+	aliasFlags(cmd.Flags(), map[string]string{"end": "delete", "notices": "notifications"})
+	cmd.Flags().BoolVar(&end, "delete", false, "delete the webhook")
+	cmd.Flags().BoolVar(&notices, "notifications", false, "send only push notifications, according to your notification settings, instead of every entry")
 	a.callerFlags(cmd.Flags())
 	return cmd
 }

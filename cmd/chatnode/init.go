@@ -22,20 +22,27 @@ func (a *app) initCommand() *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Make a cluster of nodes that wait for one",
-		Long: `init has a node that waits (chatnode start --peer A,B,C on an empty directory) make the cluster,
-and the others join it. All of its peers must be waiting: one that does not answer may have a
-cluster already. Where there is a cluster, init changes nothing and ends with 0, so it may be
-repeated. If the node was given no join token, init prints the new one, once.`,
-		Args: cobra.NoArgs,
+		Short: "Initialize a new cluster from nodes that are waiting",
+		Long: `Initialize a new cluster. First run "chatnode start --peer A,B,C" with an empty
+data directory on every machine, and then run this command against one of the
+nodes. The other nodes join automatically.
+
+All listed peers must be running and waiting, because an unreachable peer might
+already belong to a cluster. If the cluster already exists, the command changes
+nothing and exits with status 0, so it is safe to repeat.
+
+If the node was started without a join token, the command prints a new one. The
+token is shown only once.`,
+		Example: "  chatnode init --addr https://n1:7400 --auth-secret-file auth.secret",
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait <= 0 {
-				return usageError("init: --wait must be above 0")
+				return usageError("--wait must be greater than 0")
 			}
 			return a.initCluster(cmd, time.Now().Add(wait))
 		},
 	}
-	cmd.Flags().DurationVar(&wait, "wait", time.Minute, "how long to go on trying while nodes do not answer")
+	cmd.Flags().DurationVar(&wait, "wait", time.Minute, "how long to retry while nodes are unreachable")
 	a.callerFlags(cmd.Flags())
 	return cmd
 }
@@ -53,9 +60,9 @@ func (a *app) initCluster(cmd *cobra.Command, until time.Time) error {
 		case err == nil && report.Cluster == "":
 			return c.stranger()
 		case err == nil && made:
-			return a.printf("made cluster %s; the other nodes join by themselves (chatnode status)\n", report.Cluster)
+			return a.printf("created cluster %s; the other nodes join automatically (check with chatnode status)\n", report.Cluster)
 		case err == nil:
-			return a.printf("cluster %s exists already; nothing was changed\n", report.Cluster)
+			return a.printf("cluster %s already exists; nothing was changed\n", report.Cluster)
 		case c != nil && !made && chat.CodeOf(err) == chat.Unavailable:
 			if err = a.orderCluster(ctx, c); err == nil {
 				made = true
@@ -67,7 +74,7 @@ func (a *app) initCluster(cmd *cobra.Command, until time.Time) error {
 			return err
 		}
 		if why := humanize.Printable(humanize.Of(err)); why != said && !made {
-			fmt.Fprintln(a.stderr, "chatnode: still trying: "+why)
+			fmt.Fprintln(a.stderr, "chatnode: retrying: "+why)
 			said = why
 		}
 		if !mono.Sleep(ctx, initPause+rand.N(4*initPause)) {
@@ -82,7 +89,7 @@ func (a *app) orderCluster(ctx context.Context, c *caller) error {
 		return err
 	}
 	if err := a.printf("join token (shown once; other nodes need it): %s\n", made.JoinToken); err != nil {
-		return fmt.Errorf("the join token cannot be printed (chatnode join-token rotate makes another): %w", err)
+		return fmt.Errorf("cannot print the join token (create a new one with chatnode join-token rotate): %w", err)
 	}
 	return nil
 }

@@ -155,18 +155,18 @@ func TestNodesWaitForInitAndMakeOneCluster(t *testing.T) {
 	both.Wait()
 	first := m.healthy(0)
 	all := strings.Join(said, "")
-	if strings.Count(all, "made cluster "+first.Cluster) != 1 || strings.Count(all, "cluster "+first.Cluster+" exists already") != 2 {
+	if strings.Count(all, "created cluster "+first.Cluster) != 1 || strings.Count(all, "cluster "+first.Cluster+" already exists") != 2 {
 		t.Fatalf("init at all nodes at once said:\n%s", all)
 	}
 
-	founder := slices.IndexFunc(said, func(s string) bool { return strings.Contains(s, "made cluster") })
+	founder := slices.IndexFunc(said, func(s string) bool { return strings.Contains(s, "created cluster") })
 	lost := m.healthy(founder).From
 	stop[founder]()
 	if err := os.RemoveAll(filepath.Join(m.dir, m.hosts[founder])); err != nil {
 		t.Fatal(err)
 	}
 	m.start(founder)
-	if said, code := m.run(founder, m.env, "init", "--wait", "5m"); code != exitOK || !strings.Contains(said, first.Cluster+" exists already") {
+	if said, code := m.run(founder, m.env, "init", "--wait", "5m"); code != exitOK || !strings.Contains(said, first.Cluster+" already exists") {
 		t.Fatalf("init at the wiped founder ended with %d: %s", code, said)
 	}
 	if again := m.healthy(founder); again.From == lost || again.Cluster != first.Cluster {

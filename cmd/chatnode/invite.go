@@ -74,7 +74,7 @@ func invite(ctx context.Context, c *client.Client, conv chat.ConvID, users []str
 		case member:
 			continue
 		case at == len(info.Members) && info.MemberCount > len(info.Members): // the first are listed only
-			err = humanize.New("members", chat.TooLarge, "among so many members nobody can tell who is one", nil)
+			err = humanize.New("members", chat.TooLarge, "the conversation has too many members to check whether this user is already one", nil)
 		default:
 			_, err = c.ChangeMembers(ctx, conv, change)
 		}

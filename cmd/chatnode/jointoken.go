@@ -20,19 +20,24 @@ import (
 func (a *app) joinTokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join-token",
-		Short: "Make, list and end the tokens by which nodes join",
-		Args:  cobra.NoArgs,
+		Short: "Manage the tokens that let new nodes join the cluster",
+		Example: `  chatnode join-token create
+  chatnode join-token list`,
+		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return usageError("join-token: say what to do: create, list, revoke or rotate")
+			return usageError("missing subcommand: use create, list, revoke or rotate")
 		},
 	}
 	rotate := &cobra.Command{
 		Use:   "rotate",
-		Short: "Make a new shared join token; the old one ends",
-		Long: `rotate makes a new join token for the cluster and prints it, once: the cluster keeps only its
-hash. From then on the old token lets nobody in. Nodes that are members stay members, and need
-no token to start again.`,
-		Args: cobra.NoArgs,
+		Short: "Replace the cluster's shared join token",
+		Long: `Generate a new shared join token and print it. The token is shown only once,
+because the cluster stores only its hash.
+
+The old token stops working immediately. Nodes that have already joined are not
+affected, and they do not need a token to restart.`,
+		Example: "  chatnode join-token rotate > join.token",
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.caller(cmd)
 			if err != nil {
@@ -42,13 +47,13 @@ no token to start again.`,
 			hash := meta.HashToken(token)
 			err = order(cmd.Context(), c, "/v1/admin/join-token", admin.JoinTokenRequest{Hash: hex.EncodeToString(hash[:])})
 			if code := chat.CodeOf(err); code == chat.Unavailable || code == chat.Timeout {
-				return fmt.Errorf("%w; the old token may have ended all the same: rotate again", err)
+				return fmt.Errorf("%w; the old token may already be revoked, so run chatnode join-token rotate again", err)
 			}
 			if err != nil {
 				return err
 			}
 			if _, err = fmt.Fprintln(a.stdout, token); err != nil {
-				return fmt.Errorf("the new join token cannot be printed, rotate again: %w", err)
+				return fmt.Errorf("cannot print the new join token, so run chatnode join-token rotate again: %w", err)
 			}
 			return nil
 		},
@@ -63,19 +68,24 @@ const joinTokensPath = "/v1/admin/join-tokens"
 func (a *app) createTokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create",
-		Short: "Make a join token that lets one node in",
-		Long: `create makes a join token for one node and prints it, once: the cluster keeps only its hash. The
-node takes it as it takes the shared one (--join-token-file). The token's id goes to standard error.`,
-		Args: cobra.NoArgs,
+		Short: "Create a single-use join token for one node",
+		Long: `Generate a join token that one node can use, and print it. The token is shown
+only once, because the cluster stores only its hash. The token's ID is printed
+on standard error.
+
+Pass the token to the new node with --join-token-file, in the same way as the
+shared join token.`,
+		Example: "  chatnode join-token create --node-id n4 --ttl 30m > n4.token",
+		Args:    cobra.NoArgs,
 	}
-	ttl := cmd.Flags().Duration("ttl", time.Hour, "how long it lasts, from 1m to 720h")
-	node := cmd.Flags().String("node-id", "", "the only node that may use it (default: any)")
+	ttl := cmd.Flags().Duration("ttl", time.Hour, "how long the token stays valid, from 1m to 720h")
+	node := cmd.Flags().String("node-id", "", "restrict the token to the node with this ID (default: any node)")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		switch ms := ttl.Milliseconds(); {
 		case ms < meta.TokenLifeMinMS || ms > meta.TokenLifeMaxMS:
-			return usageError(fmt.Sprintf("--ttl: %v is not within 1m and 720h", *ttl))
+			return usageError(fmt.Sprintf("invalid --ttl: %v is not within 1m and 720h", *ttl))
 		case *node != "" && !shard.ValidNodeID(shard.NodeID(*node)):
-			return usageError(fmt.Sprintf("--node-id: %q is not 1 to %d letters, digits or -_.", *node, shard.NodeIDBytesMax))
+			return usageError(fmt.Sprintf("invalid --node-id %q: use 1 to %d letters, digits, hyphens, underscores or dots", *node, shard.NodeIDBytesMax))
 		}
 		return nil
 	}
@@ -92,8 +102,13 @@ node takes it as it takes the shared one (--join-token-file). The token's id goe
 }
 
 func (a *app) listTokensCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "list", Short: "List the one-use join tokens", Args: cobra.NoArgs}
-	asJSON := cmd.Flags().Bool("json", false, "print JSON")
+	cmd := &cobra.Command{
+		Use:     "list",
+		Short:   "List single-use join tokens",
+		Example: "  chatnode join-token list",
+		Args:    cobra.NoArgs,
+	}
+	asJSON := cmd.Flags().Bool("json", false, "print the result as JSON")
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		var all admin.JoinTokens
 		if err := c.get(ctx, joinTokensPath, &all); err != nil {
@@ -118,11 +133,18 @@ func (a *app) listTokensCommand() *cobra.Command {
 }
 
 func (a *app) revokeTokenCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "revoke ID", Short: "End a one-use join token; a node that has used it stays a member", Args: showUse(cobra.ExactArgs(1))}
+	cmd := &cobra.Command{
+		Use:   "revoke ID",
+		Short: "Revoke a single-use join token",
+		Long: `Revoke a single-use join token. "chatnode join-token list" shows the IDs. A node
+that has already joined with the token stays in the cluster.`,
+		Example: "  chatnode join-token revoke 3f9a1c207be4",
+		Args:    showUse(cobra.ExactArgs(1)),
+	}
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {
 		if err := order(ctx, c, joinTokensPath+"/revoke", admin.RevokeTokenRequest{ID: args[0]}); err != nil {
 			return err
 		}
-		return a.printf("join token %s lets nobody in any more\n", args[0])
+		return a.printf("join token %s is revoked and lets nobody in\n", args[0])
 	})
 }

@@ -26,7 +26,7 @@ func linkTo(base, kind, value string) string {
 // hand prints a link that is for somebody else.
 func (a *app) hand(base, kind, value string) error {
 	if u, err := url.Parse(base); err == nil && isLoopback(u.Hostname()) {
-		fmt.Fprintln(a.stderr, "chatnode: this link is for this machine alone; for others give --addr with the address that they use")
+		fmt.Fprintln(a.stderr, "chatnode: this link works only on this machine; to share it, set --addr to the server's public address")
 	}
 	return a.reveal(linkTo(base, kind, value))
 }
@@ -47,11 +47,11 @@ func joining(given string) string {
 func (a *app) signInByLink(cmd *cobra.Command, link string) error {
 	u, err := url.Parse(link)
 	if err != nil {
-		return usageError("this is no link")
+		return usageError("the sign-in link is not a valid URL")
 	}
 	kind, ticket, _ := strings.Cut(u.Fragment, "=")
 	if kind != linkTicket && kind != linkReset {
-		return usageError("this link signs nobody in")
+		return usageError("this is not a sign-in or password reset link")
 	}
 	base, err := client.BaseURL(u.Scheme + "://" + u.Host)
 	if err != nil {

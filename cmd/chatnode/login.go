@@ -16,25 +16,26 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// accountCommands are for people with an account.
-func (a *app) accountCommands() []*cobra.Command {
-	return []*cobra.Command{
-		a.registerCommand(), a.loginCommand(), a.logoutCommand(), a.whoamiCommand(), a.passwordCommand(),
-		a.sessionsCommand(), a.addressCommand(), a.hookCommand(), a.unregisterCommand(),
-	}
-}
-
 func (a *app) loginCommand() *cobra.Command {
 	var byCompany bool
 	var via string
 	cmd := &cobra.Command{
 		Use:   "login USER",
-		Short: "Sign in; the other commands then speak as this user",
-		Long: `login keeps a session for the other commands. In place of the name it takes an e-mail address of the user, or the
-link that chatnode user add or reset has printed with --link: then it asks for the new password.
+		Short: "Sign in and save the session for other commands",
+		Long: `Sign in and save the session on this machine. Other commands then authenticate
+as this user.
 
-With --company it takes no name: you sign in at your company's identity provider, in a browser on this machine or, where
-there is none, by typing a code into a browser elsewhere. If the service has several providers, name one: --company staff.`,
+USER is a username, an email address, or a link printed by
+"chatnode user add --link" or "chatnode user reset --link". With a link, you are
+prompted to choose a new password.
+
+With --sso, omit USER and sign in through your organization's OpenID Connect
+provider. The command opens a browser. If this machine has no browser, it prints
+a code to enter in a browser on another device. If the server has several
+providers, pass the provider's ID as the argument.`,
+		Example: `  chatnode login ann --addr https://chat.example.org
+  chatnode login --sso --addr https://chat.example.org
+  chatnode login --sso staff --via device`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if byCompany {
 				return cobra.MaximumNArgs(1)(cmd, args)
@@ -42,11 +43,13 @@ there is none, by typing a code into a browser elsewhere. If the service has sev
 			return cobra.ExactArgs(1)(cmd, args)
 		},
 	}
-	cmd.Flags().BoolVar(&byCompany, "company", false, "sign in with your company's account")
-	cmd.Flags().StringVar(&via, "via", "", "with --company: browser, on this machine, or device, by a code (default: browser if there is one)")
+	aliasFlags(cmd.Flags(), map[string]string{"company": "sso"})
+	cmd.Flags().BoolVar(&byCompany, "sso", false, "sign in with single sign-on (OpenID Connect) instead of a password")
+	cmd.Flags().StringVar(&via, "via", "",
+		`how to sign in with --sso: "browser" opens a local browser, "device" prints a code to enter elsewhere (default: browser, if available)`)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if via != "" && (!byCompany || via != "browser" && via != "device") {
-			return usageError("--via goes with --company, and is browser or device")
+			return usageError("--via requires --sso and must be browser or device")
 		}
 		if byCompany {
 			return a.signInByCompany(cmd, strings.Join(args, ""), via)
@@ -63,9 +66,10 @@ there is none, by typing a code into a browser elsewhere. If the service has sev
 func (a *app) registerCommand() *cobra.Command {
 	var invitation, name string
 	cmd := &cobra.Command{
-		Use:   "register USER",
-		Short: "Make an account, and sign in",
-		Args:  cobra.ExactArgs(1),
+		Use:     "register USER",
+		Short:   "Create your own account and sign in",
+		Example: `  chatnode register ann --name "Ann Lee" --addr https://chat.example.org`,
+		Args:    cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		body := map[string]string{"invitation": invitation}
@@ -78,14 +82,14 @@ func (a *app) registerCommand() *cobra.Command {
 		return a.signIn(cmd, "/v1/register", args[0], body)
 	}
 	signInFlags(cmd)
-	cmd.Flags().StringVar(&invitation, "invitation", "", "the invitation that you were given, or its link; by a link to a conversation you also join that")
-	cmd.Flags().StringVar(&name, "name", "", "the name that others see")
+	cmd.Flags().StringVar(&invitation, "invitation", "", "invitation code or link; a link to a conversation also makes you a member of it")
+	cmd.Flags().StringVar(&name, "name", "", "display name that other users see")
 	return cmd
 }
 
 func signInFlags(cmd *cobra.Command) {
 	cmd.Flags().String("addr", "", addrUsage)
-	cmd.Flags().String("password-file", "", "file with the password (default: it is asked for, or read from standard input)")
+	cmd.Flags().String("password-file", "", "file containing the password (default: prompt, or read standard input)")
 }
 
 // signIn asks for a session and keeps it.
@@ -135,7 +139,7 @@ func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]strin
 	case s.Joined != "":
 		return a.printf("signed in as %s at %s, and joined %s\n", s.User, base, s.Joined)
 	case body["join"] != "":
-		fmt.Fprintln(a.stderr, "chatnode: the account is there, and has not joined yet: give the link to chatnode accept")
+		fmt.Fprintln(a.stderr, "chatnode: the account was created but has not joined the conversation: pass the link to chatnode accept")
 	}
 	return a.printf("signed in as %s at %s\n", s.User, base)
 }
@@ -149,7 +153,7 @@ func (a *app) password(cmd *cobra.Command, stdin *bufio.Reader, prompt string) (
 	if file := flagText(cmd, "password-file"); file != "" {
 		b, err := textfile.ReadFile(file)
 		if err != nil {
-			return "", fmt.Errorf("password: %w", err)
+			return "", fmt.Errorf("cannot read the password file: %w", err)
 		}
 		return textfile.Word(b), nil
 	}
@@ -161,7 +165,7 @@ func (a *app) password(cmd *cobra.Command, stdin *bufio.Reader, prompt string) (
 	}
 	line, err := stdin.ReadString('\n')
 	if line = strings.TrimRight(line, "\r\n"); line == "" {
-		return "", errors.Join(errors.New("no password was given: type it, or give --password-file"), ignoreEOF(err))
+		return "", errors.Join(errors.New("no password given: type it, or use --password-file"), ignoreEOF(err))
 	}
 	return line, ignoreEOF(err)
 }
@@ -175,9 +179,10 @@ func ignoreEOF(err error) error {
 
 func (a *app) logoutCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "logout",
-		Short: "End the session that login has begun",
-		Args:  cobra.NoArgs,
+		Use:     "logout",
+		Short:   "Sign out and delete the saved session",
+		Example: "  chatnode logout",
+		Args:    cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		base, err := a.address(cmd)
@@ -193,10 +198,10 @@ func (a *app) logoutCommand() *cobra.Command {
 			return fmt.Errorf("you are not signed in at %s", base)
 		}
 		if err := (&caller{base: base}).post(cmd.Context(), "/v1/logout", map[string]string{"refresh_token": s.Refresh}, &struct{}{}); err != nil {
-			return fmt.Errorf("the session goes on: %w", err)
+			return fmt.Errorf("sign-out failed, and the session is still active: %w", err)
 		}
 		if (&deviceDir{path: a.devicePath(base, s.User)}).isDevice() { // it may be the user's only device, so it is never deleted unasked
-			fmt.Fprintln(a.stderr, "chatnode: this machine reads your private conversations again after the next login; chatnode device forget ends that")
+			fmt.Fprintln(a.stderr, "chatnode: your encryption keys remain on this machine; to delete them, sign in and run chatnode device forget")
 		}
 		return a.keepSession(base, client.Grant{})
 	}
@@ -206,9 +211,10 @@ func (a *app) logoutCommand() *cobra.Command {
 
 func (a *app) whoamiCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "whoami",
-		Short: "Print the user whom the commands speak as",
-		Args:  cobra.NoArgs,
+		Use:     "whoami",
+		Short:   "Print the user that commands authenticate as",
+		Example: "  chatnode whoami",
+		Args:    cobra.NoArgs,
 	}
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		var me struct {

@@ -15,11 +15,12 @@ import (
 // and take the help, which is plain text, for Markdown.
 func (a *app) manualCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:    "manual DIR",
-		Short:  "Write a man page for each command into a directory",
-		Hidden: true,
-		Args:   cobra.ExactArgs(1),
-		RunE:   func(cmd *cobra.Command, args []string) error { return writeManual(args[0], cmd.Root()) },
+		Use:     "manual DIR",
+		Short:   "Write a man page for each command to a directory",
+		Example: "  chatnode manual ./man1",
+		Hidden:  true,
+		Args:    cobra.ExactArgs(1),
+		RunE:    func(cmd *cobra.Command, args []string) error { return writeManual(args[0], cmd.Root()) },
 	}
 }
 
@@ -72,15 +73,21 @@ func manPage(cmd *cobra.Command) string {
 	return b.String() + ".I /usr/share/doc/chatnode/docs\n"
 }
 
+// flagHelp returns the placeholder for a flag's value, and the flag's description followed by its default.
+func flagHelp(f *pflag.Flag) (value, usage string) {
+	value, usage = pflag.UnquoteUsage(f)
+	// The default of node-id is the host name of the machine that generates the documentation.
+	if f.Name != "node-id" && !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
+		usage += " (default " + f.DefValue + ")"
+	}
+	return value, usage
+}
+
 func manOption(f *pflag.Flag) string {
 	if f.Hidden {
 		return ""
 	}
-	value, usage := pflag.UnquoteUsage(f)
-	// The default of node-id is the name of the machine that writes the page.
-	if f.Name != "node-id" && !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
-		usage += " (default " + f.DefValue + ")"
-	}
+	value, usage := flagHelp(f)
 	name := "--" + f.Name
 	if f.Shorthand != "" {
 		name = "-" + f.Shorthand + ", " + name

@@ -47,7 +47,7 @@ func mentioning(t *testing.T, c *clustertest.Cluster) {
 		}
 	}
 	got, stderr, _ := talk(t, c, "ann", "/answers\n/thread #3\n/answers\n/unfollow #3\n/notify mentions\n", "chat", "room")
-	for _, want := range []string{"bob (in the thread of #3): @here green", "there is none", "notifications here: mentions"} {
+	for _, want := range []string{"bob (in the thread of #3): @here green", "no messages found", "notifications for this conversation: mentions"} {
 		if !strings.Contains(got+stderr, want) {
 			t.Errorf("the commands about threads say %s%s, want %q in it", got, stderr, want)
 		}

@@ -14,14 +14,16 @@ import (
 func (a *app) passwordCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "password",
-		Short: "Change your password; other devices have to sign in again",
-		Long: `password asks for the present password and for the new one. Without a terminal they are the first two
-lines of standard input.`,
-		Args: cobra.NoArgs,
+		Short: "Change your password and sign out your other devices",
+		Long: `Change your password. The command prompts for the current password and then for
+the new one. If standard input is not a terminal, it reads them from the first
+two lines.`,
+		Example: "  chatnode password",
+		Args:    cobra.NoArgs,
 	}
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		stdin := a.lines()
-		was, err := a.password(cmd, stdin, "present password: ")
+		was, err := a.password(cmd, stdin, "current password: ")
 		if err != nil {
 			return err
 		}
@@ -36,10 +38,12 @@ lines of standard input.`,
 func (a *app) unregisterCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unregister",
-		Short: "Delete your account, for good",
-		Long: `unregister asks for your password. It ends your sessions and takes you out of all conversations. What you wrote
-stays there, and nobody gets your name.`,
-		Args: cobra.NoArgs,
+		Short: "Permanently delete your own account",
+		Long: `Permanently delete your account, after prompting for your password. This revokes
+your sessions and removes you from all conversations. Your messages remain, and
+no one else can register your username.`,
+		Example: "  chatnode unregister",
+		Args:    cobra.NoArgs,
 	}
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		password, err := a.password(cmd, a.lines(), "password: ")
@@ -61,10 +65,13 @@ func (a *app) sessionsCommand() *cobra.Command {
 	var end string
 	cmd := &cobra.Command{
 		Use:   "sessions",
-		Short: "List where you are signed in, or end a session",
-		Args:  cobra.NoArgs,
+		Short: "List or revoke your sign-in sessions",
+		Example: `  chatnode sessions
+  chatnode sessions --revoke DEVICE`,
+		Args: cobra.NoArgs,
 	}
-	cmd.Flags().StringVar(&end, "end", "", "the device whose session ends")
+	aliasFlags(cmd.Flags(), map[string]string{"end": "revoke"})
+	cmd.Flags().StringVar(&end, "revoke", "", "revoke the session with this device ID")
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		if end != "" {
 			return c.do(ctx, http.MethodDelete, "/v1/sessions/"+url.PathEscape(end), nil, &struct{}{})

@@ -27,13 +27,19 @@ import (
 func (a *app) pageCommand() *cobra.Command {
 	var port uint16
 	cmd := &cobra.Command{
-		Use:   "page [ADDRESS]",
-		Short: "Serve the web page from this program, for a service that you do not run",
-		Long: `A service could hand out a page that reads your private conversations along. page serves the one in this program on this
-machine, and passes only its requests on to the service, until Ctrl-C. Sign in there by name and password.
+		Use:     "web-client [ADDRESS]",
+		Aliases: []string{"page"},
+		Short:   "Serve the web client locally for a remote server",
+		Long: `Serve the web client from this binary on 127.0.0.1, and forward only its API
+requests to the server at ADDRESS. Use this command if you do not trust the
+server's operator, who could modify the hosted web client to eavesdrop on your
+private conversations.
 
-The browser keeps its device by the port, so each service has a port of its own, the same every time.`,
-		Example: "  chatnode page https://chat.example.org",
+Sign in with your username and password. Press Ctrl-C to stop.
+
+The browser stores sessions and encryption keys per port. Each server therefore
+gets its own local port, which stays the same between runs.`,
+		Example: "  chatnode web-client https://chat.example.org",
 		Args:    cobra.MaximumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -44,7 +50,7 @@ The browser keeps its device by the port, so each service has a port of its own,
 		const firstPort, ports = 17400, 10000 // below those that systems hand out
 		return a.servePage(cmd.Context(), base, cmp.Or(int(port), firstPort+int(crc32.ChecksumIEEE([]byte(base))%ports)))
 	}
-	cmd.Flags().Uint16Var(&port, "port", 0, "on 127.0.0.1 (default: one that follows from the address)")
+	cmd.Flags().Uint16Var(&port, "port", 0, "local port on 127.0.0.1 (default: derived from the server's address)")
 	return cmd
 }
 
@@ -64,7 +70,7 @@ func (a *app) servePage(ctx context.Context, base string, port int) error {
 	host := net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", host)
 	if err != nil {
-		return fmt.Errorf("%w; if this is not running already, give another --port", err)
+		return fmt.Errorf("%w; unless chatnode web-client is already running, choose another --port", err)
 	}
 	defer l.Close()
 	if err := a.claimPort(port, base); err != nil {
@@ -72,7 +78,7 @@ func (a *app) servePage(ctx context.Context, base string, port int) error {
 	}
 	server := &http.Server{Handler: web.Relay(pages, host, service), ReadHeaderTimeout: time.Minute}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	if err := a.printf("open http://%s for %s; Ctrl-C ends it\n", host, base); err != nil {
+	if err := a.printf("open http://%s to use %s; press Ctrl-C to stop\n", host, base); err != nil {
 		return err
 	}
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
@@ -84,14 +90,14 @@ func (a *app) servePage(ctx context.Context, base string, port int) error {
 // claimPort keeps a port for one service for good: the browser would hand the sign-in at one to the next.
 func (a *app) claimPort(port int, base string) error {
 	if a.configDir() == "" {
-		return errors.New("there is no place to note which service has this port: set HOME or XDG_CONFIG_HOME")
+		return errors.New("cannot determine where to record which server uses this port: set HOME or XDG_CONFIG_HOME")
 	}
 	file := filepath.Join(a.configDir(), "pages", strconv.Itoa(port))
 	switch b, err := textfile.ReadFile(file); {
 	case errors.Is(err, fs.ErrNotExist):
 		return cmp.Or(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(base+"\n"), 0o600))
 	case err == nil && textfile.Word(b) != base:
-		return fmt.Errorf("your browser knows the port %d as %s: give another --port", port, textfile.Word(b))
+		return fmt.Errorf("port %d is already assigned to the server %s: choose another --port", port, textfile.Word(b))
 	default:
 		return err
 	}

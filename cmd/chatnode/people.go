@@ -32,9 +32,12 @@ func (a *app) peopleCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "people [WORDS…]",
-		Short: "Find people by parts of their names, ids and addresses",
-		Long: `Find the people who match all the words, the best first. Case and accents do not matter.
-Who finds whom depends on the setting auth.findable, and on each user's own.`,
+		Short: "Search for users by name, ID or email address",
+		Long: `List the users who match all the words, best match first. The search ignores
+case and accents.
+
+Which users you can find depends on the server setting auth.findable and on each
+user's own privacy setting.`,
 		Example: `  chatnode people mull anna
   chatnode people --conv tea ber`,
 		Args: cobra.ArbitraryArgs,
@@ -42,7 +45,7 @@ Who finds whom depends on the setting auth.findable, and on each user's own.`,
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		q := client.PeopleQuery{Text: strings.Join(args, " "), Limit: count}
 		if count < 1 || count > peopleMax {
-			return usageError("--lines: how many people? 1 to 100")
+			return usageError("--lines must be between 1 and 100")
 		}
 		if conv != "" {
 			if q.Conv, err = convID(conv); err != nil {
@@ -70,9 +73,9 @@ Who finds whom depends on the setting auth.findable, and on each user's own.`,
 		return err
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&conv, "conv", "", "search the members of this conversation only")
-	fs.IntVarP(&count, "lines", "n", 20, "print at most so many people")
-	fs.BoolVar(&asJSON, "json", false, "print JSON")
+	fs.StringVar(&conv, "conv", "", "search only the members of this conversation")
+	fs.IntVarP(&count, "lines", "n", 20, "maximum number of users to print")
+	fs.BoolVar(&asJSON, "json", false, "print the result as JSON")
 	a.personFlags(cmd)
 	return cmd
 }
@@ -97,9 +100,9 @@ func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (st
 		lines = append(lines, line)
 	}
 	if found.Partial {
-		lines = append(lines, "… a part of the cluster does not answer, so some may be missing")
+		lines = append(lines, "… part of the cluster is unavailable, so the results may be incomplete")
 	}
-	return cmp.Or(strings.Join(lines, "\n"), "nobody found"), nil
+	return cmp.Or(strings.Join(lines, "\n"), "no users found"), nil
 }
 
 // add answers /add: it names those who are only invited.
@@ -115,7 +118,8 @@ func (c *commands) add(ctx context.Context, conv chat.ConvID, users []string) (s
 	if len(invited) == 0 {
 		return "", err
 	}
-	return fmt.Sprintf("invited, without an account yet: %s; whoever registers joins by a link of: chatnode invite %s", strings.Join(invited, ", "), conv), err
+	return fmt.Sprintf("these users have no account yet and were only invited: %s; to let them join, send them a link from: chatnode invite %s",
+		strings.Join(invited, ", "), conv), err
 }
 
 // findMembers answers /members.
@@ -132,7 +136,7 @@ func (c *commands) findMembers(ctx context.Context, conv chat.ConvID, text strin
 		lines = append(lines, named(m.User, m.Name)+", "+m.Role)
 	}
 	if found.Matches > len(found.Members) {
-		lines = append(lines, "… for the others, give a part of a name: /members WORDS")
+		lines = append(lines, "… to find the other members, search by name: /members WORDS")
 	}
 	return strings.Join(lines, "\n"), nil
 }

@@ -20,15 +20,15 @@ import (
 )
 
 const (
-	notReviewed = "not reviewed by others yet"
-	saveCode    = "Save a recovery code: chatnode device recovery. Without it or one of your devices, nobody can bring these messages back."
+	notReviewed = "the encryption has not been independently reviewed"
+	saveCode    = "Create a recovery code with chatnode device recovery. Without one, losing all your devices locks you out of these messages."
 
 	firstDeviceWait = 5 * time.Second
 	toldFile        = "told" // among the device's files: the time of the newest device that the user was told of
 )
 
 func privateFlag(cmd *cobra.Command) {
-	cmd.Flags().Bool("private", false, "the private conversation of that name, or with that user: only members can read it ("+notReviewed+")")
+	cmd.Flags().Bool("private", false, "use a private (end-to-end encrypted) conversation; "+notReviewed)
 }
 
 func wantsPrivate(cmd *cobra.Command) bool {
@@ -44,7 +44,7 @@ func namedConv(cmd *cobra.Command, arg string) (chat.ConvID, error) {
 	if id := chat.PrivateID(arg); chat.IsPrivateGroup(id) {
 		return id, nil
 	}
-	return "", usageError(fmt.Sprintf("%q is no name of a private conversation, which is 1 to 61 of A-Z a-z 0-9 - _ . : @ +", arg))
+	return "", usageError(fmt.Sprintf("invalid private conversation name %q: use 1 to 61 characters from A-Z a-z 0-9 - _ . : @ +", arg))
 }
 
 // directWith is the direct conversation with a user that the command means.
@@ -63,12 +63,14 @@ func (a *app) createCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "create NAME",
-		Short: "Begin a group, and print its id",
-		Long: `create begins a group that you own.
+		Short: "Create a group conversation and print its ID",
+		Long: `Create a group conversation with you as its owner.
 
-With --private only its members can read it: messages are encrypted on their devices. Those who run the service see its
-name, who is in it, and when you write. It stays private. New: ` + notReviewed + `.
-Other commands find it by --private NAME, or by its id, d~~NAME.`,
+With --private, the conversation is end-to-end encrypted, so only its members
+can read the messages. The server's operator can still see its name, its members
+and when messages are sent. Encryption cannot be turned off later, and has not
+been independently reviewed. In other commands, refer to a private conversation
+as "--private NAME" or by its ID, d~~NAME.`,
 		Example: `  chatnode create tea --member bob
   chatnode create plans --private --member bob --title "Our plans"`,
 		Args: cobra.ExactArgs(1),
@@ -95,9 +97,9 @@ Other commands find it by --private NAME, or by its id, d~~NAME.`,
 		a.sayAll(a.privacyNotes(ctx, cmd, c, conv))
 		return a.printf("%s\n", conv)
 	}
-	cmd.Flags().StringSliceVar(&members, "member", nil, "its further members")
-	cmd.Flags().StringVar(&title, "title", "", "what members see as its name")
-	cmd.Flags().BoolVar(&fromJoin, "from-join", false, "who is added later does not read what was written before")
+	cmd.Flags().StringSliceVar(&members, "member", nil, "users to add as members (repeatable or comma-separated)")
+	cmd.Flags().StringVar(&title, "title", "", "display name of the conversation")
+	cmd.Flags().BoolVar(&fromJoin, "from-join", false, "hide earlier messages from members who are added later")
 	privateFlag(cmd)
 	a.personFlags(cmd)
 	return cmd
@@ -109,7 +111,8 @@ func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) 
 	must := c.Welcome().PrivateMember
 	lacks := must != "" && must != c.Welcome().User && !slices.ContainsFunc(n.Members, func(m chat.Change) bool { return m.User == must })
 	if chat.CodeOf(err) == chat.Forbidden && chat.IsPrivateGroup(n.Conv) && lacks && !errors.Is(err, client.ErrLocked) {
-		return made, fmt.Errorf("on this service %s reads every private conversation: if you agree, add --member %[1]s", must)
+		return made, fmt.Errorf("this server requires %s to be a member of every private group conversation, which lets that user read it: "+
+			"to agree, add --member %[1]s", must)
 	}
 	return made, err
 }
@@ -130,7 +133,7 @@ func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, e
 	}
 	if !chat.IsPrivate(conv) {
 		if info, _ := c.Info(ctx, twin); info.Head > 0 { // also if this device cannot open it
-			return false, fmt.Errorf("your conversation %s is private: add --private. For an open one of that name: chatnode create %[1]s", conv)
+			return false, fmt.Errorf("your conversation %s is private: add --private, or create an unencrypted one with the same name with chatnode create %[1]s", conv)
 		}
 	}
 	return true, nil
@@ -174,7 +177,7 @@ func (a *app) sayAll(lines []string) {
 // deviceNews tells once of each device that another one has let in, and always that somebody has started anew.
 func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	if st.Replaced {
-		return []string{"Somebody has started anew as you. If that was not you: chatnode device deny, and change your password."}
+		return []string{"Your keys were reset from another device. If that was not you, run chatnode device dispute-reset and change your password."}
 	}
 	own := slices.IndexFunc(st.Devices, func(d sealed.Listed) bool { return d.ID == st.Own })
 	if own < 0 {
@@ -186,7 +189,7 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	for _, d := range st.Devices[own+1:] {
 		if d.TimeMS > toldMS && d.By != st.Own {
 			newestMS = max(newestMS, d.TimeMS)
-			news = append(news, fmt.Sprintf("%s can now read your private conversations. If that was not you: chatnode device remove %s",
+			news = append(news, fmt.Sprintf("%s can now read your private conversations. If you did not approve it, run: chatnode device remove %s",
 				deviceTitle(d), removalOf(st, d)))
 		}
 	}
@@ -232,26 +235,28 @@ func describePrivacy(p *client.Privacy, archive, me chat.UserID) []string {
 	if slices.ContainsFunc(p.Members, func(m chat.Change) bool { return m.User == archive }) {
 		readers = "Members and " + string(archive)
 	}
-	notes := []string{readers + " can read this. New: " + notReviewed + "."}
+	notes := []string{readers + " can read this conversation. Note that " + notReviewed + "."}
 	if p.Outside {
-		notes = append(notes, "You read nothing new here until another member lets you in, by /letin "+string(me)+".")
+		notes = append(notes, "You cannot read new messages here until another member readmits you with /letin "+string(me)+".")
 	}
 	for _, u := range p.Ghosts {
 		if u != me {
-			notes = append(notes, fmt.Sprintf("%s was added, but by none of you, and cannot read this: /remove %[1]s, or /letin %[1]s", u))
+			notes = append(notes, fmt.Sprintf("The server lists %s as a member, but no member added them, so they cannot read this. "+
+				"Use /remove %[1]s or /letin %[1]s.", u))
 		}
 	}
 	for _, u := range p.Anew {
 		switch {
 		case u == me:
 		case slices.Contains(p.Denied, u):
-			notes = append(notes, fmt.Sprintf("Somebody has started anew as %s. Another device of %[1]s says that it was not them.", u))
+			notes = append(notes, fmt.Sprintf("The keys of %s were reset, but one of %[1]s's earlier devices disputes the reset. The account may be compromised.", u))
 		default:
-			notes = append(notes, fmt.Sprintf("%s has lost their devices and started anew. Call them before /letin %[1]s: they then read everything here.", u))
+			notes = append(notes, fmt.Sprintf("%s has reset their keys. Confirm their identity, for example by phone, "+
+				"before you run /letin %[1]s, which lets them read everything here.", u))
 		}
 	}
 	for _, u := range p.Differs {
-		notes = append(notes, fmt.Sprintf("%s and you are shown different things. Tell each other on another way.", u))
+		notes = append(notes, fmt.Sprintf("The server shows you and %s different histories of this conversation. Contact them outside chatnode to compare.", u))
 	}
 	return notes
 }
@@ -267,19 +272,19 @@ func (c *commands) letIn(ctx context.Context, conv chat.ConvID, users []string) 
 		return "", err
 	}
 	if !slices.Contains(p.Ghosts, user) && !slices.Contains(p.Anew, user) {
-		return "", fmt.Errorf("%s is not waiting to be let in; /add makes a member", user)
+		return "", fmt.Errorf("%s is not waiting to be readmitted; use /add to add a new member", user)
 	}
 	_, err = c.c.LetIn(ctx, conv, user)
 	if err != nil {
 		return "", err
 	}
-	return string(user) + " can read this now", nil
+	return string(user) + " can now read this conversation", nil
 }
 
 // privacy answers /private.
 func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error) {
 	if !chat.IsPrivate(conv) {
-		return "This conversation is open: those who run the service can read it.", nil
+		return "This conversation is not end-to-end encrypted, so the server's operator can read it.", nil
 	}
 	p, err := c.c.Privacy(ctx, conv)
 	if err != nil {
@@ -290,7 +295,7 @@ func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error
 		readers[i] = string(m.User)
 	}
 	notes := describePrivacy(&p, c.c.Welcome().PrivateMember, c.c.Welcome().User)
-	return strings.Join(slices.Insert(notes, 1, "It is read by "+strings.Join(readers, ", ")+"."), "\n"), nil
+	return strings.Join(slices.Insert(notes, 1, "Members who can read it: "+strings.Join(readers, ", ")+"."), "\n"), nil
 }
 
 // becomeFirstDevice lets others write to a user in private from the first sign-in on. If it fails, the first private

@@ -73,12 +73,12 @@ func (m *machine) letIn(guest *machine, change func(string) string) (host, joine
 	wg.Go(func() {
 		defer types.Close()
 		for lines := bufio.NewScanner(screen); lines.Scan(); {
-			if code, ok := strings.CutPrefix(lines.Text(), "Type this there: "); ok {
+			if code, ok := strings.CutPrefix(lines.Text(), "Enter this code on the approved device: "); ok {
 				fmt.Fprintln(types, change(code))
 			}
 		}
 	})
-	_, host = m.start(keyboard, io.Discard, "device", "let-in")
+	_, host = m.start(keyboard, io.Discard, "device", "approve")
 	keyboard.Close()
 	wg.Wait()
 	return host, joined
@@ -119,7 +119,7 @@ func TestPrivateConversations(t *testing.T) {
 	ann.ok("", "send", "--private", "--to", "bob", "direct "+canary)
 	bob.run(exitOK, "#3", "two\n/edit two "+canary+"\n/react #3 👍\n/search "+canary+"\n/quit\n", "chat", "--private", "plans")
 	bob.ok("d~~ann~bob", "chat")
-	bob.run(exitOK, "It is read by ann, bob, cas.", "/private\n/quit\n", "chat", "--private", "plans")
+	bob.run(exitOK, "Members who can read it: ann, bob, cas.", "/private\n/quit\n", "chat", "--private", "plans")
 
 	c.Nodes[1].Kill(t)
 	ann.run(exitOK, "members: ann, bob\n", "/remove cas\nthree "+canary+"\n/who\n/quit\n", "chat", "--private", "plans")
@@ -144,15 +144,15 @@ func report(ann, judge *machine, canary string) {
 	t, file := ann.T, filepath.Join(ann.TempDir(), "report.jsonl")
 	all := ann.ok(`"clear":{"text":"three `+canary, "export", "private", "plans", "-", "--json")
 	edited := regexp.MustCompile(`"seq":(\d+),.*"clear":\{"text":"two"`).FindStringSubmatch(all)[1]
-	ann.run(exitFailure, "#2 is no message", "", "export", "report", "plans", file, "2")
-	ann.ok("signed by their writers: 2;", "export", "report", "plans", file, edited)
+	ann.run(exitFailure, "#2 is not a message", "", "export", "report", "plans", file, "2")
+	ann.ok("signed by their authors: 2;", "export", "report", "plans", file, edited)
 	if b, err := os.ReadFile(file); err != nil || strings.Count(string(b), canary) != 1 || !strings.Contains(string(b), "two "+canary) {
 		t.Errorf("the report should have a message with its edit, and no other: %s, %v", b, err)
 	}
 	judge.ok("add --compare", "export", "verify", file)
-	judge.ok("same roots: 3; it does not show you: 1", "export", "verify", file, "--compare")
-	judge.run(exitFailure, "another d~ann", "", "export", "verify", "../../export/testdata/report.jsonl", "--compare") // as if its maker had invented her
-	ann.ok("same roots: 4;", "export", "verify", file, "--compare")
+	judge.ok("match the server's: 3; not compared because you have no access: 1", "export", "verify", file, "--compare")
+	judge.run(exitFailure, "the history of d~ann", "", "export", "verify", "../../export/testdata/report.jsonl", "--compare") // as if its maker had invented her
+	ann.ok("match the server's: 4;", "export", "verify", file, "--compare")
 }
 
 // changeDevices lets devices of bob in and out, and has him lose them all.
@@ -162,7 +162,7 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 		t.Helper()
 		out := m.ok("one "+canary, "tail", "--private", "plans", "--from", "1")
 		for _, want := range []string{"two " + canary, "three " + canary, "👍", canary + ".txt"} {
-			if !strings.Contains(out, want) || strings.Contains(out, "can't be read") {
+			if !strings.Contains(out, want) || strings.Contains(out, "cannot be decrypted") {
 				t.Fatalf("%q is missing, or something cannot be read:\n%s", want, out)
 			}
 		}
@@ -181,13 +181,13 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 		t.Errorf("the file is %q, %v", b, err)
 	}
 
-	code, phone := laptop.ok("shown once", "device", "recovery"), on("bob")
+	code, phone := laptop.ok("shown only once", "device", "recovery"), on("bob")
 	bob.ok("A recovery code can now read", "device")
 	phone.run(exitFailure, "7 groups", "1234", "device", "recover")
-	phone.run(exitOK, "reads your", "\ufeff"+strings.TrimSpace(code)+"\r\n", "device", "recover")
+	phone.run(exitOK, "is approved", "\ufeff"+strings.TrimSpace(code)+"\r\n", "device", "recover")
 	own := regexp.MustCompile(`(?m)^(\w+) .*this one`).FindStringSubmatch(laptop.ok("", "device"))[1]
-	laptop.run(exitFailure, "none of your other", "", "device", "remove", own)
-	phone.ok("reads nothing new", "device", "remove", own)
+	laptop.run(exitFailure, "not one of your other", "", "device", "remove", own)
+	phone.ok("cannot decrypt new messages", "device", "remove", own)
 	laptop.run(exitFailure, "chatnode device join", "", "send", "--private", "plans", "still here")
 	readsAll(phone)
 	if theirs, his := ann.ok("", "device", "code", "bob"), phone.ok("", "device", "code"); theirs != his {
@@ -195,12 +195,12 @@ func changeDevices(ann, bob *machine, on func(user string) *machine, canary stri
 	}
 
 	fresh := on("bob")
-	fresh.run(exitFailure, "nothing has changed", "no\n", "device", "start-anew")
-	fresh.run(exitOK, "only device", "yes\n", "device", "start-anew")
-	fresh.ok("can't be read here", "tail", "--private", "plans")
+	fresh.run(exitFailure, "nothing was changed", "no\n", "device", "reset-keys")
+	fresh.run(exitOK, "only device", "yes\n", "device", "reset-keys")
+	fresh.ok("cannot be decrypted on this device", "tail", "--private", "plans")
 	fresh.ok(`"unreadable":true`, "tail", "--private", "plans", "--json")
-	phone.ok("Somebody has started anew", "device")
-	ann.run(exitOK, "started anew", "/letin bob\n/quit\n", "chat", "--private", "plans")
+	phone.ok("Your keys were reset from another device", "device")
+	ann.run(exitOK, "reset their keys", "/letin bob\n/quit\n", "chat", "--private", "plans")
 	readsAll(fresh)
 	fresh.ok("", "send", "--private", "plans", "back "+canary)
 	ann.ok("bob: back "+canary, "tail", "--private", "plans", "-n", "1")

@@ -123,12 +123,12 @@ func (s *sight) now() time.Time {
 
 // silent says that there is no answer, and what to look at.
 func silent(base string, err error) error {
-	msg := "the node at " + base + " does not answer: does it run, and is this its client address?"
+	msg := "cannot reach the node at " + base + " (check that it is running and that this is its client address)"
 	if rest, ok := strings.CutPrefix(base, "https://"); ok && errors.Is(err, http.ErrSchemeMismatch) {
-		return chat.Plain("ask", chat.Invalid, "what listens at "+rest+" does not use TLS: write http://"+rest, err)
+		return chat.Plain("ask", chat.Invalid, "the server at "+rest+" does not use TLS: use http://"+rest, err)
 	}
 	if distrusted(err) {
-		msg = "the certificate of " + base + " is not trusted here (for a CA of your own, set SSL_CERT_FILE)"
+		msg = "the certificate of " + base + " is not trusted (for a private CA, set SSL_CERT_FILE)"
 	}
 	return humanize.New("ask", chat.Unavailable, msg, err)
 }
@@ -154,7 +154,7 @@ func readRunFile(dir string) (node.Running, error) {
 	var r node.Running
 	b, err := os.ReadFile(filepath.Join(dir, node.RunFile))
 	if errors.Is(err, os.ErrNotExist) {
-		return r, fmt.Errorf("no node runs on %s (it has no %s)", dir, node.RunFile)
+		return r, fmt.Errorf("no node is running in data directory %s (%s not found)", dir, node.RunFile)
 	}
 	if err != nil {
 		return r, err

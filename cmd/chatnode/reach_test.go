@@ -46,7 +46,7 @@ func TestHTTPSWhereThereIsNone(t *testing.T) {
 	addr := strings.Replace(plain.URL, "http://", "https://", 1)
 	for _, args := range [][]string{{"status"}, {"send", "tea", "hello"}} {
 		_, errs, code := runApp(t, nil, append(args, "--addr", addr, "--token", "x")...)
-		if code == exitOK || !strings.Contains(errs, "write "+plain.URL) {
+		if code == exitOK || !strings.Contains(errs, "use "+plain.URL) {
 			t.Errorf("%s: code %d, %q", args[0], code, errs)
 		}
 	}

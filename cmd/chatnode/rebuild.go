@@ -20,11 +20,11 @@ func rebuildFlags(fs *pflag.FlagSet) {
 	config.Declare(fs, node.Default(), func(key string) bool {
 		return slices.Contains([]string{"data_dir", "node_id", "storage.log", "files.dir", "cluster.groups"}, key)
 	})
-	fs.Lookup("data-dir").Usage = "directory for everything the node keeps: empty, or not there yet"
-	fs.Lookup("node-id").Usage = "name of the node, for ever"
+	fs.Lookup("data-dir").Usage = "data directory of the new node; must be empty or not exist"
+	fs.Lookup("node-id").Usage = "ID of the new node; cannot be changed later"
 	groups := fs.Lookup("groups")
-	groups.Usage, groups.DefValue = "groups of conversations in the new cluster (default: as many as the old one had)", "0"
-	fs.String("config", "", "configuration file, as of chatnode start")
+	groups.Usage, groups.DefValue = "number of Raft groups (shards) in the new cluster (default: same as the old cluster)", "0"
+	fs.String("config", "", "configuration file, in the same format as for chatnode start")
 }
 
 // rebuildOptions reads these settings as a start does. Only the flag changes the number of groups: a file may
@@ -47,11 +47,11 @@ func (a *app) rebuildOptions(cmd *cobra.Command) (rebuild.Options, error) {
 func (a *app) writeRebuilt(r *rebuild.Report) error {
 	fmt.Fprint(a.stdout, filesLine(r.Files))
 	for _, f := range r.LostFiles {
-		fmt.Fprintf(a.stdout, "  missing: a file of message %d in %s\n", f.Seq, oneLine(string(f.Conv)))
+		fmt.Fprintf(a.stdout, "  missing: a file attached to message %d in %s\n", f.Seq, oneLine(string(f.Conv)))
 	}
-	return a.printf(`everybody with an account signs in again, and bots need new keys
-node %s in %s begins cluster %s with it when you start it:
+	return a.printf(`all users must sign in again, and bots need new API keys
+start node %s (data directory %s) to create cluster %s:
   chatnode start --data-dir %s
-it sends no notifications and calls no hooks; unless this is a rehearsal, give every node --push-resume %s
+push notifications and webhooks are paused; unless this is a restore test, start every node with --push-resume %s
 `, r.Node, humanize.Printable(r.DataDir), r.Cluster, quoted(r.DataDir), r.Cluster)
 }

@@ -35,16 +35,25 @@ func (a *app) recoverCommand() *cobra.Command {
 	var r recovery
 	cmd := &cobra.Command{
 		Use:   "recover DIR... --data-dir DATA",
-		Short: "Make the first node of a new cluster from the data directories that are left",
-		Long: `recover is for a cluster that has lost a majority of some group for good. While a majority can be started,
-start it instead: that loses nothing. If no directory is left, use chatnode restore.
+		Short: "Rebuild a cluster that has permanently lost its quorum",
+		Long: `Create the first node of a new cluster from the surviving data directories of a
+cluster in which a Raft group has permanently lost its majority. If you can
+still start a majority of the nodes, do that instead, because it loses no data.
+If no data directory survives, use "chatnode restore".
 
-Stop all nodes that are left, and bring their data directories to one machine. recover takes of each
-group the copy that has the most, with the uploaded files, and fills the empty directory DATA. It says
-what may be missing, and then wants --accept-loss. It changes no content of DIR, so it can be tried again.
-Then chatnode start begins a cluster of its own with DATA, and others join with empty directories.
-It reads data_dir, node_id, storage.log and files.dir as chatnode start does, from its file, too.`,
-		Args: cobra.MinimumNArgs(1),
+Stop all surviving nodes and copy their data directories to one machine. The
+command takes the most complete replica of each Raft group, along with the
+uploaded files, and writes them to the empty directory DATA. If acknowledged
+messages may be missing, it reports that and requires --accept-loss. It does not
+change the data in DIR, so you can safely run it again.
+
+Afterwards, run "chatnode start" on DATA to start the new cluster, and join the
+other nodes with empty data directories.
+
+The settings data_dir, node_id, storage.log and files.dir are read from flags,
+the environment and the configuration file, as for "chatnode start".`,
+		Example: "  chatnode recover /mnt/n1 /mnt/n2 --data-dir /var/lib/chatnode --node-id n1",
+		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o, err := a.rebuildOptions(cmd)
 			if err != nil {
@@ -57,12 +66,12 @@ It reads data_dir, node_id, storage.log and files.dir as chatnode start does, fr
 	fs := cmd.Flags()
 	rebuildFlags(fs)
 	identityFlag(fs)
-	fs.BoolVar(&r.acceptLoss, "accept-loss", false, "go on although acknowledged messages may be missing")
-	fs.BoolVar(&r.RolledBack, "rolled-back", false, "the directories are snapshots or copies of earlier moments, so their nodes must not be started")
-	fs.StringVar(&r.backup, "backup", "", "backups of the cluster, for the groups and files of which the directories have nothing, or less")
-	fs.StringArrayVar(&r.FilesDirs, "old-files-dir", nil, "the files.dir of an old node, if it had one (repeatable)")
-	fs.BoolVar(&r.noProbe, "no-probe", false, "do not look whether old nodes still answer, as for a rehearsal with copies")
-	fs.BoolVar(&r.asJSON, "json", false, "print JSON")
+	fs.BoolVar(&r.acceptLoss, "accept-loss", false, "continue even if acknowledged messages may be lost")
+	fs.BoolVar(&r.RolledBack, "rolled-back", false, "declare that the directories are older snapshots or copies, whose nodes must not be restarted")
+	fs.StringVar(&r.backup, "backup", "", "backup destination to use for Raft groups and files that are missing or older in the directories")
+	fs.StringArrayVar(&r.FilesDirs, "old-files-dir", nil, "uploaded-files directory (files.dir) of an old node, if it was set (repeatable)")
+	fs.BoolVar(&r.noProbe, "no-probe", false, "skip the check that the old nodes are down, for example when testing recovery on copies")
+	fs.BoolVar(&r.asJSON, "json", false, "print the result as JSON")
 	return cmd
 }
 
@@ -105,12 +114,12 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 	case err != nil:
 		return err
 	case left.Complete():
-		fmt.Fprintf(a.stdout, "cluster %s is recovered, with every message that was acknowledged\n", out.Of)
+		fmt.Fprintf(a.stdout, "cluster %s was recovered with all acknowledged messages\n", out.Of)
 	default:
-		fmt.Fprintf(a.stdout, "cluster %s is recovered, as far as the table says\n", out.Of)
+		fmt.Fprintf(a.stdout, "cluster %s was recovered; the table above shows what may be missing\n", out.Of)
 	}
 	if out.FilesInBucket > 0 {
-		fmt.Fprintf(a.stdout, "%d files are only in the old cluster's bucket: give the nodes the same files.s3\n", out.FilesInBucket)
+		fmt.Fprintf(a.stdout, "%d files exist only in the old cluster's S3 bucket: configure the new nodes with the same files.s3\n", out.FilesInBucket)
 	}
 	return a.writeRebuilt(out.Report)
 }
@@ -119,24 +128,25 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 func (r *recovery) refusal(ctx context.Context, left *rebuild.Survivors) error {
 	refuse := func(text string) error { return chat.Plain("recover", chat.Conflict, text, nil) }
 	if left.Startable() {
-		return refuse("these nodes are a majority of every group: start them instead, and nothing is lost.\n" +
-			"If the directories are snapshots or copies of earlier moments, never start them: give --rolled-back")
+		return refuse("these nodes form a majority of every Raft group: start them instead, which loses no data.\n" +
+			"If the directories are older snapshots or copies, do not start them: use --rolled-back")
 	}
 	if !r.noProbe {
 		if running := answering(ctx, left.Map); len(running) > 0 {
-			return refuse("something still answers at the address of " + strings.Join(running, ", ") + ".\n" +
-				"If that is a node of the old cluster, start the others if they make a majority with it; else stop it, and give its directory, too.\n" +
-				"If it is something else, or this is a rehearsal, give --no-probe")
+			return refuse("a process is still listening at the peer address of " + strings.Join(running, ", ") + ".\n" +
+				"If it is a node of the old cluster, start the other nodes if together they form a majority. Otherwise stop it and pass its directory too.\n" +
+				"If it is an unrelated process, or this is a recovery test, use --no-probe")
 		}
 	}
 	if left.Complete() || r.acceptLoss {
 		return nil
 	}
-	more := "Give the directories of more nodes, if there are any"
+	more := "Pass the data directories of more nodes if you have any"
 	if r.Backup == nil && len(left.Origin().Lost) > 0 {
-		more += ", and --backup for the groups of which nothing is left"
+		more += ", and use --backup for the Raft groups that have no surviving replica"
 	}
-	return refuse("acknowledged messages may be missing, as the table says; nothing was written.\n" + more + ". To go on with what there is, give --accept-loss")
+	return refuse("acknowledged messages may be missing (see the table); nothing was written.\n" + more +
+		". To continue with the available data, use --accept-loss")
 }
 
 // probeWait is how long an old node may take to accept a connection.
@@ -174,7 +184,7 @@ func (a *app) writeFindings(left *rebuild.Survivors) error {
 		}
 		rows = append(rows, []string{name, fmt.Sprintf("%d of %d", f.Copies, f.Voters), dash(from), dash(last), missingText(&f)})
 		for _, d := range f.Damage {
-			damage = append(damage, fmt.Sprintf("group %d is damaged in %s\n", f.Group, oneLine(d)))
+			damage = append(damage, fmt.Sprintf("Raft group %d is corrupt in %s\n", f.Group, oneLine(d)))
 		}
 	}
 	if err := table(a.stdout, rows...); err != nil {
@@ -192,5 +202,5 @@ func missingText(f *rebuild.Finding) string {
 	case f.Complete:
 		return "nothing"
 	}
-	return "what came after its last entry"
+	return "writes after its last entry"
 }

@@ -15,11 +15,11 @@ import (
 // versions take every key of the sessions' file for a session.
 const addressFile = "address"
 
-const addrUsage = "client address of a node (default: CHATNODE_ADDR, else that of the last login, else http://127.0.0.1:7400)"
+const addrUsage = "address of a node (default: $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)"
 
 func (a *app) rememberAddress(base string) error {
 	if err := os.WriteFile(filepath.Join(a.configDir(), addressFile), []byte(base+"\n"), 0o600); err != nil {
-		return fmt.Errorf("you are signed in, and have to give --addr: %w", err)
+		return fmt.Errorf("signed in, but could not save the server's address, so other commands will need --addr: %w", err)
 	}
 	return nil
 }

@@ -12,18 +12,22 @@ import (
 func (a *app) removeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove NODE",
-		Short: "Take a node out of the cluster, dead or alive",
-		Long: `remove asks the cluster to move every replica away from a node, as far as there are other nodes
-to take them, and then ends its membership. It returns at once; chatnode members shows the node as
-leaving until it is gone. A node that was removed never comes back under its id: join again with an
-empty data directory and a new one.`,
-		Args: cobra.ExactArgs(1),
+		Short: "Remove a running or failed node from the cluster",
+		Long: `Remove a node from the cluster. The cluster first moves the node's replicas to
+other nodes, if enough nodes remain to hold them. The command returns
+immediately, and "chatnode nodes" shows the node as leaving until the removal is
+complete.
+
+The ID of a removed node cannot be reused. To add the machine again, join with
+an empty data directory and a new node ID.`,
+		Example: "  chatnode remove n3",
+		Args:    cobra.ExactArgs(1),
 	}
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {
 		req := admin.RemoveRequest{Node: shard.NodeID(args[0])}
 		if err := order(ctx, c, "/v1/admin/remove", req); err != nil {
 			return err
 		}
-		return a.printf("%s is leaving; chatnode members shows when it is gone\n", req.Node)
+		return a.printf("%s is leaving the cluster; run chatnode nodes to see when it is gone\n", req.Node)
 	})
 }

@@ -21,23 +21,33 @@ func (a *app) restoreCommand() *cobra.Command {
 	var f restoreFlags
 	cmd := &cobra.Command{
 		Use:   "restore DEST --data-dir DATA",
-		Short: "Make the first node of a new cluster from a backup",
-		Long: `restore fills the empty data directory DATA from the backups in DEST, which chatnode backup has made: with
-the newest state that they have, or with that of the moment --at. It needs no running node. Then chatnode start
-begins a cluster of its own with DATA, prints its join token, and others join with empty directories
-(chatnode join). A restore that fails leaves nothing.
-Messages, conversations and users that were deleted after --at stay deleted, unless --undo-deletions is given.
-It reads data_dir, node_id, storage.log and files.dir as chatnode start does, from its file, too.
-Uploaded files that the backup lacks or has damaged are counted, and their messages are restored without them.`,
+		Short: "Restore a backup as the first node of a new cluster",
+		Long: `Restore the backups in DEST into the empty data directory DATA. No node needs to
+be running. By default, the command restores the latest state; use --at for
+point-in-time recovery. A failed restore leaves no partial data behind.
+
+Afterwards, run "chatnode start" on DATA. This starts a new cluster and prints
+its join token. Add the other nodes with "chatnode join" and empty data
+directories.
+
+Messages, conversations and users that were deleted after the --at time stay
+deleted, unless you use --undo-deletions. If uploaded files are missing or
+corrupt in the backup, the command reports how many, and restores their messages
+without them.
+
+The settings data_dir, node_id, storage.log and files.dir are read from flags,
+the environment and the configuration file, as for "chatnode start".`,
+		Example: `  chatnode restore /var/backups/chatnode --data-dir /var/lib/chatnode --node-id n1
+  chatnode restore /var/backups/chatnode --at 2026-12-20T08:30:00Z --dry-run`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.restore(cmd, args[0], &f) },
 	}
 	fs := cmd.Flags()
-	fs.BoolVar(&f.asJSON, "json", false, "print JSON")
-	fs.StringVar(&f.at, "at", "", "the moment to restore, such as 2026-12-20T08:30:00Z (default: the newest)")
-	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "with --at: also bring back what was deleted after that moment")
-	fs.BoolVar(&f.dryRun, "dry-run", false, "say what would be restored, and write nothing")
-	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "do not put the files on the node that the old cluster had moved to its bucket")
+	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
+	fs.StringVar(&f.at, "at", "", "point in time to restore, such as 2026-12-20T08:30:00Z (default: the latest state)")
+	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "with --at, also restore messages, conversations and users that were deleted after that time")
+	fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be restored without writing anything")
+	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "do not copy files that the old cluster stored in its S3 bucket to the new node")
 	identityFlag(fs)
 	rebuildFlags(fs)
 	return cmd
@@ -46,11 +56,11 @@ Uploaded files that the backup lacks or has damaged are counted, and their messa
 // moment reads --at. It wants a zone: the machine of a restore is often not in the operator's.
 func (f *restoreFlags) moment() (time.Time, error) {
 	if f.at == "" && f.undoDeletions {
-		return time.Time{}, usageError("--undo-deletions goes with --at")
+		return time.Time{}, usageError("--undo-deletions requires --at")
 	}
 	at, err := time.Parse(time.RFC3339, strings.Replace(f.at, " ", "T", 1))
 	if f.at != "" && (err != nil || at.IsZero()) {
-		return at, usageError("--at is a time with its zone, such as 2026-12-20T08:30:00Z or 2026-12-20T09:30:00+01:00")
+		return at, usageError("--at must be a time with a time zone, such as 2026-12-20T08:30:00Z or 2026-12-20T09:30:00+01:00")
 	}
 	return at, nil
 }
@@ -76,10 +86,10 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 		return err
 	}
 	if len(point.Cut) > 0 {
-		a.noteBackup(point.Base.Name + " is restored, for newer ones were interrupted and are not whole: " + strings.Join(point.Cut, ", "))
+		a.noteBackup(point.Base.Name + " is used, because these newer backups are incomplete: " + strings.Join(point.Cut, ", "))
 	}
 	if point.Until.Before(at) {
-		a.noteBackup("the backups do not have that moment: the last one before it that they have is " + backup.Moment(point.Until))
+		a.noteBackup("the backups do not cover the requested time; using the closest earlier time, " + backup.Moment(point.Until))
 	}
 	var later *backup.Deletions
 	if !at.IsZero() && !f.undoDeletions {
@@ -107,15 +117,16 @@ type restored struct {
 
 func (a *app) writeRestored(r restored, asJSON bool) error {
 	if r.FilesInBucket > 0 {
-		a.noteBackup(fmt.Sprintf("%d files are only in the old cluster's bucket: give the nodes the same files.s3", r.FilesInBucket))
+		a.noteBackup(fmt.Sprintf("%d files exist only in the old cluster's S3 bucket: configure the new nodes with the same files.s3", r.FilesInBucket))
 	}
 	if asJSON {
 		return writeJSON(a.stdout, r)
 	}
-	fmt.Fprintf(a.stdout, "backup %s of cluster %s is restored%s: all that was acknowledged before %s\n",
+	fmt.Fprintf(a.stdout, "restored backup %s of cluster %s%s: it contains all writes acknowledged before %s\n",
 		r.Backup, r.Of, withIncrements(r.Increments), backup.Moment(r.Started))
 	if d := r.DeletedAgain; d != nil {
-		fmt.Fprintf(a.stdout, "deleted after that moment, and so here: %d messages, %d conversations, %d users\n", d.Messages, d.Conversations, d.Users)
+		fmt.Fprintf(a.stdout, "not restored because they were deleted after that time: %d messages, %d conversations, %d users\n",
+			d.Messages, d.Conversations, d.Users)
 	}
 	return a.writeRebuilt(&r.Report)
 }
@@ -124,7 +135,7 @@ func withIncrements(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" with %d increments", n)
+	return fmt.Sprintf(" with %d incremental backups", n)
 }
 
 func (a *app) writePoint(p *backup.Point, asJSON bool) error {
@@ -134,6 +145,7 @@ func (a *app) writePoint(p *backup.Point, asJSON bool) error {
 			"groups": p.Groups(), "bytes": p.Bytes, "files": p.Files,
 		})
 	}
-	return a.printf("backup %s of cluster %s would be restored%s: all that was acknowledged before %s\n%d groups, about %s\n%snothing was written\n",
+	return a.printf("backup %s of cluster %s would be restored%s: it contains all writes acknowledged before %s\n"+
+		"%d Raft groups, about %s\n%snothing was written\n",
 		p.Base.Name, p.Base.Cluster, withIncrements(p.Increments), backup.Moment(p.Until), p.Groups(), bytesText(int64(p.Bytes)), filesLine(p.Files))
 }

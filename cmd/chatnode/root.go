@@ -12,7 +12,6 @@ import (
 
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 	"github.com/chatnode/chatnode/internal/humanize"
-	"github.com/chatnode/chatnode/node/admin"
 )
 
 // Exit codes. status and check answer with degraded and down as well.
@@ -65,10 +64,15 @@ func (a *app) run(ctx context.Context, args []string) int {
 	case errors.As(err, &code):
 		return int(code)
 	}
+	if cmd == root && len(args) > 0 && args[0] != "" {
+		if similar := root.SuggestionsFor(args[0]); len(similar) > 0 {
+			err = fmt.Errorf("%w: did you mean %s?", err, strings.Join(similar, " or "))
+		}
+	}
 	a.complain(err)
 	var wrongLine usageError
 	if !started || errors.As(err, &wrongLine) { // the command line itself was refused
-		fmt.Fprintf(a.stderr, "Run %s --help.\n", cmd.CommandPath())
+		fmt.Fprintf(a.stderr, "Run '%s --help' for usage.\n", cmd.CommandPath())
 		return exitUsage
 	}
 	if _, again := errors.AsType[passing](err); again {
@@ -80,33 +84,64 @@ func (a *app) run(ctx context.Context, args []string) int {
 // complain says what went wrong. What others answered may be part of it.
 func (a *app) complain(err error) {
 	text := humanize.Printable(humanize.Of(tui.Advise(err)))
-	if wrong, similar, ok := strings.Cut(text, "\n\nDid you mean this?"); ok {
-		text = wrong + ": did you mean " + strings.Join(strings.Fields(similar), " or ") + "?"
-	}
 	fmt.Fprintln(a.stderr, "chatnode: "+strings.ReplaceAll(text, "\n", "\nchatnode: "))
 }
 
+const rootHelp = `chatnode is a self-hosted chat server that replicates messages with Raft. This
+binary contains the server, the administration commands and a terminal client.`
+
+const rootExample = `  chatnode dev                   # try it out on this machine
+  chatnode start --peer A,B,C    # run on every machine of a new cluster
+  chatnode init                  # then run once to create the cluster
+  chatnode status                # check the cluster's health`
+
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
-		Use:   "chatnode",
-		Short: "A strictly ordered, durable chat log on Raft",
-		Long: `chatnode keeps conversations in replicated logs and serves them over WebSocket and HTTP.
-
-Try it:     chatnode dev
-A cluster:  chatnode start --peer A,B,C on every machine, then chatnode init once
-Look at it: chatnode status, members, groups`,
+		Use:           "chatnode",
+		Short:         "A self-hosted chat server replicated with Raft",
+		Long:          rootHelp,
+		Example:       rootExample,
 		SilenceUsage:  true,
 		SilenceErrors: true,
+
+		DisableSuggestions:         true, // run prints them on the same line as the error
+		SuggestionsMinimumDistance: 2,
 	}
-	root.AddCommand(a.nodeCommands()...)
-	root.AddCommand(a.operatorCommands()...)
-	root.AddCommand(a.clientCommands()...)
-	root.AddCommand(a.accountCommands()...)
-	root.AddCommand(a.manualCommand())
+	addGroup(root, "Server", a.devCommand(), a.startCommand(), a.joinCommand(), a.frontendCommand(), a.configCommand(), a.checkCommand())
+	addGroup(root, "Cluster", a.initCommand(), a.statusCommand(), a.nodesCommand(), a.groupsCommand(), a.transferCommand(), a.drainCommand(),
+		a.removeCommand(), a.upgradeCommand(), a.joinTokenCommand(), a.certsCommand(), a.auditCommand(), a.debugCommand())
+	addGroup(root, "Backup", a.backupCommand(), a.restoreCommand(), a.recoverCommand(), a.exportCommand())
+	addGroup(root, "Users", a.userCommand(), a.tokenCommand(), a.registerCommand(), a.loginCommand(), a.logoutCommand(), a.whoamiCommand(),
+		a.passwordCommand(), a.sessionsCommand(), a.addressCommand(), a.deviceCommand(), a.unregisterCommand())
+	addGroup(root, "Chat", a.chatCommand(), a.sendCommand(), a.tailCommand(), a.filesCommand(), a.searchCommand(), a.peopleCommand(),
+		a.createCommand(), a.renameCommand(), a.alterCommand(), a.inviteCommand(), a.acceptCommand(), a.handoverCommand(), a.deleteCommand(),
+		a.hookCommand(), a.pageCommand())
+	root.AddCommand(a.versionCommand(), a.manualCommand())
 	for _, cmd := range root.Commands() {
 		cmd.Args = showUse(cmd.Args)
 	}
+	hideAliases(root)
 	return root
+}
+
+// addGroup adds commands to root and lists them under one heading in the help.
+func addGroup(root *cobra.Command, name string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: name, Title: name + " Commands:"})
+	for _, cmd := range commands {
+		cmd.GroupID = name
+	}
+	root.AddCommand(commands...)
+}
+
+// hideAliases omits command aliases from the help. Aliases exist only so that names from earlier releases keep working.
+func hideAliases(root *cobra.Command) {
+	usage := root.UsageFunc()
+	root.SetUsageFunc(func(cmd *cobra.Command) error {
+		aliases := cmd.Aliases
+		cmd.Aliases = nil
+		defer func() { cmd.Aliases = aliases }()
+		return usage(cmd)
+	})
 }
 
 // showUse answers a wrong number of arguments with those that there are.
@@ -118,28 +153,10 @@ func showUse(check cobra.PositionalArgs) cobra.PositionalArgs {
 		case err == nil:
 			return nil
 		case len(args) == 0:
-			return usageError(fmt.Sprintf("want %s, and got 0 arguments", use))
+			return usageError(fmt.Sprintf("missing arguments; usage: %s", use))
 		default:
-			return usageError(fmt.Sprintf("want %s, and got %s", use, strings.Join(args, " ")))
+			return usageError(fmt.Sprintf("wrong number of arguments (%[2]s); usage: %[1]s", use, strings.Join(args, " ")))
 		}
-	}
-}
-
-// nodeCommands run a node or look at its data.
-func (a *app) nodeCommands() []*cobra.Command {
-	return []*cobra.Command{
-		a.devCommand(), a.startCommand(), a.joinCommand(), a.frontendCommand(), a.configCommand(),
-		a.checkCommand(), a.restoreCommand(), a.recoverCommand(),
-	}
-}
-
-// operatorCommands ask and steer a running cluster.
-func (a *app) operatorCommands() []*cobra.Command {
-	return []*cobra.Command{
-		a.listCommand("members", "List the nodes", writeMembers, func(r admin.ClusterReport) any { return r.Nodes }),
-		a.groupsCommand(), a.initCommand(), a.statusCommand(), a.transferCommand(), a.removeCommand(), a.drainCommand(),
-		a.joinTokenCommand(), a.certsCommand(), a.auditCommand(), a.upgradeCommand(), a.backupCommand(),
-		a.userCommand(), a.exportCommand(), a.tokenCommand(), a.debugCommand(), a.versionCommand(),
 	}
 }
 

@@ -31,22 +31,23 @@ func TestExitCodes(t *testing.T) {
 		{[]string{"version"}, exitOK, "chatnode "},
 		{[]string{"--help"}, exitOK, "chatnode dev"},
 		{[]string{"nonsense"}, exitUsage, "unknown command"},
+		{[]string{"whoamy"}, exitUsage, "did you mean whoami?"},
 		{[]string{"status", "--nonsense"}, exitUsage, "unknown flag"},
 		{[]string{"token"}, exitUsage, "arg"},
-		{[]string{"dev", "now"}, exitUsage, "want chatnode dev, and got now"},
-		{[]string{"send", "tea", "-1"}, exitUsage, "behind --"},
+		{[]string{"dev", "now"}, exitUsage, "wrong number of arguments (now); usage: chatnode dev"},
+		{[]string{"send", "tea", "-1"}, exitUsage, "after --"},
 		{[]string{"join"}, exitUsage, "--peer"},
 		{[]string{"token", "ann"}, exitFailure, "who are you"},
 		{[]string{"status", "--addr", "ftp://x", "--token", "x"}, 2, "--addr"},
-		{[]string{"status", "--data-dir", filepath.Join(t.TempDir(), "none"), "--token", "x"}, 2, "no node runs"},
+		{[]string{"status", "--data-dir", filepath.Join(t.TempDir(), "none"), "--token", "x"}, 2, "no node is running"},
 		{[]string{"status"}, 2, "who are you"},
 		{[]string{"status", "--auth-secret-file", filepath.Join(t.TempDir(), "none")}, 2, "secret"},
-		{[]string{"status", "--addr", "127.0.0.1:1", "--token", "x"}, 2, "does not answer"},
-		{[]string{"transfer", "many", "n1", "--token", "x"}, exitUsage, "number of a group"},
+		{[]string{"status", "--addr", "127.0.0.1:1", "--token", "x"}, 2, "cannot reach the node"},
+		{[]string{"transfer", "many", "n1", "--token", "x"}, exitUsage, "valid Raft group number"},
 		{[]string{"groups", "add", "0"}, exitUsage, "from 1 to 256"},
-		{[]string{"groups", "isolate", "town", "--slot", "7"}, exitUsage, "want chatnode groups isolate CONV"},
+		{[]string{"groups", "isolate", "town", "--slot", "7"}, exitUsage, "usage: chatnode groups isolate CONV"},
 		{[]string{"groups", "move", "--slot", "4096", "2"}, exitUsage, "0 to 4095"},
-		{[]string{"members", "--data-dir", filepath.Join(t.TempDir(), "none"), "--token", "x"}, exitFailure, "no node runs"},
+		{[]string{"members", "--data-dir", filepath.Join(t.TempDir(), "none"), "--token", "x"}, exitFailure, "no node is running"},
 	}
 	for _, tt := range tests {
 		out, errs, code := runApp(t, nil, tt.args...)
@@ -105,7 +106,7 @@ func TestTables(t *testing.T) {
 	if err := writeStatus(&out, r); err != nil {
 		t.Fatal(err)
 	}
-	want := `cluster c is degraded: 1 of 2 nodes answer, 1 of 1 groups have a leader (map epoch 3, asked a)
+	want := `cluster c is degraded: 1 of 2 nodes answer, 1 of 1 groups have a leader (placement map epoch 3, reported by a)
   node b does not answer
   hint: drink tea
 

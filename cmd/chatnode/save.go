@@ -50,9 +50,9 @@ func saveFile(ctx context.Context, c *client.Client, m *meter, dir string, conv 
 	}
 	switch err = errors.Join(err, f.Close()); {
 	case errors.Is(ctx.Err(), context.Canceled) && err != nil:
-		return "", errors.New("interrupted; the same command goes on from here")
+		return "", errors.New("interrupted; run the same command again to resume")
 	case uncertain(err):
-		return "", fmt.Errorf("%s: %w\nthe same command goes on from here", oneLine(a.Name), err)
+		return "", fmt.Errorf("%s: %w\nrun the same command again to resume", oneLine(a.Name), err)
 	case err != nil:
 		return "", errors.Join(fmt.Errorf("%s: %w", oneLine(a.Name), err), root.Remove(part))
 	}
@@ -104,7 +104,7 @@ func reserveName(root *os.Root, wanted string) (string, error) {
 			return "", err
 		}
 	}
-	return "", fmt.Errorf("%s has %d files named %s: give another directory", root.Name(), namesakesMax, localName(wanted, 1))
+	return "", fmt.Errorf("%s already has %d files named %s: choose another directory", root.Name(), namesakesMax, localName(wanted, 1))
 }
 
 // localName is the nth choice of a name for a file that somebody else has named. It is no path, no hidden file

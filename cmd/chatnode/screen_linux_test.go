@@ -128,7 +128,7 @@ func TestScreen(t *testing.T) {
 			t.Errorf("%s sees %q, want %q", user, out, want)
 		}
 	}
-	if out, _, _ := talk(t, c, "bob", "/mentions\n", "chat", "tea-round", "-n", "0"); strings.Contains(out, "nobody has") {
+	if out, _, _ := talk(t, c, "bob", "/mentions\n", "chat", "tea-round", "-n", "0"); strings.Contains(out, "no messages mention you") {
 		t.Errorf("bob was not mentioned: %q", out)
 	}
 	if out, _, _ := talk(t, c, "ann", "", "chat"); !strings.Contains(out, "tea-round") {

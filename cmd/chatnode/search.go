@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -28,11 +29,13 @@ func (a *app) searchCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "search WORDS…",
-		Short: "Find messages in the user's conversations",
-		Long: `Find messages that have all the words, the newest first, in all conversations of the user.
+		Short: "Search the messages in your conversations",
+		Long: `List the messages that contain all the words, newest first. An argument that
+contains spaces is matched as a phrase. You can also use these filters:
 
-An argument with spaces is a phrase. from:USER finds what somebody wrote, before:2026-03-01 what is older
-than that day, after:2026-03-01 what was written since.`,
+  from:USER          messages sent by USER
+  before:2026-03-01  messages sent before that day
+  after:2026-03-01   messages sent on or after that day`,
 		Example: `  chatnode search kettle from:bob after:2026-03
   chatnode search "hot water" --conv tea
   chatnode search --prefix wat kett`,
@@ -50,12 +53,12 @@ than that day, after:2026-03-01 what was written since.`,
 		if name := flagText(cmd, "zone"); name != "" {
 			zone, err := search.ParseZone(name)
 			if err != nil {
-				return usageError("--zone is a name such as Europe/Berlin, or an offset such as +02:00")
+				return usageError("--zone must be a time zone name such as Europe/Berlin, or an offset such as +02:00")
 			}
 			q.Zone = zone
 		}
 		if count < 1 {
-			return usageError("--lines: how many messages? 1 or more")
+			return usageError("--lines must be at least 1")
 		}
 		c, err := a.person(cmd)
 		if err != nil {
@@ -70,11 +73,11 @@ than that day, after:2026-03-01 what was written since.`,
 		return p.all(cmd, c, q, count)
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&conv, "conv", "", "search this conversation only")
-	fs.String("zone", "", "time zone of the dates, such as Europe/Berlin (default: that of this machine)")
-	fs.IntVarP(&count, "lines", "n", 20, "print at most so many messages")
-	fs.BoolVar(&prefix, "prefix", false, "a word may be the beginning of one: kett finds kettle")
-	fs.BoolVar(&asJSON, "json", false, "print one JSON object a line")
+	fs.StringVar(&conv, "conv", "", "search only this conversation")
+	fs.String("zone", "", "time zone for dates, such as Europe/Berlin (default: the local time zone)")
+	fs.IntVarP(&count, "lines", "n", 20, "maximum number of messages to print")
+	fs.BoolVar(&prefix, "prefix", false, "also match the start of words, so that \"kett\" finds \"kettle\"")
+	fs.BoolVar(&asJSON, "json", false, "print one JSON object per line")
 	a.personFlags(cmd)
 	return cmd
 }
@@ -126,7 +129,7 @@ func (p *hitPrinter) all(cmd *cobra.Command, c *client.Client, q client.SearchQu
 		fmt.Fprintln(cmd.ErrOrStderr(), "chatnode: nothing found")
 	}
 	if partial {
-		fmt.Fprintln(cmd.ErrOrStderr(), "chatnode: a part of the cluster did not answer, so that messages may be missing: try again")
+		fmt.Fprintln(cmd.ErrOrStderr(), "chatnode: part of the cluster is unavailable, so the results may be incomplete; try again")
 	}
 	return nil
 }
@@ -161,7 +164,7 @@ const hitsInChat = 10
 // search gives the newest messages that have the words, or words that begin with them.
 func (c *commands) search(ctx context.Context, conv chat.ConvID, text string) (string, error) {
 	if text == "" {
-		return "", fmt.Errorf("say what to look for")
+		return "", errors.New("missing search words: use /search WORDS")
 	}
 	q := client.SearchQuery{Text: text, Prefix: true, Limit: hitsInChat}
 	if chat.IsPrivate(conv) { // a search of all would tell the service the words

@@ -20,20 +20,22 @@ func (a *app) sendCommand() *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "send CONVERSATION [TEXT]",
-		Short: "Append messages, for scripts",
-		Long: `send appends TEXT, or without it every line of standard input as one message, in order. Each
-acknowledged message prints its seq. With --to the first argument is left out: the message
-goes to the direct conversation with that user. @USER in a text mentions a member.
+		Short: "Send a message or files to a conversation",
+		Long: `Send TEXT as a message. Without TEXT, send each line of standard input as a
+separate message, in order. The command prints the sequence number of each
+acknowledged message. Write @USER in the text to mention a member. With --to
+USER, omit CONVERSATION to send a direct message.
 
-When it is not known whether a message was appended, send says so and prints an id. The same
-command with --id ID repeats it safely: what is there already is not appended again.
+If the command cannot tell whether a message was stored, for example after a
+timeout, it prints a message ID. Run the same command with --id ID to retry
+without creating duplicates.
 
-With --file it sends one message with these files, and does not read standard input. Pictures get
-a preview, and JPEG photos lose the location where they were taken. After Ctrl-C the same command
-goes on where it stopped.`,
+With --file, the command sends one message with the files attached and does not
+read standard input. Images get a thumbnail, and location metadata is removed
+from JPEG photos. Run the same command again to resume an interrupted upload.`,
 		Example: `  chatnode send tea "Is there tea?" --create --member bob
-  chatnode send --to bob "only you"
-  chatnode send --private --to bob "and not the service"
+  chatnode send --to bob "A direct message"
+  chatnode send --private --to bob "An end-to-end encrypted message"
   chatnode send tea "The new pot" --file pot.jpg --file manual.pdf
   make 2>&1 | chatnode send builds`,
 		Args: cobra.ArbitraryArgs, // more than one text is said below
@@ -42,7 +44,7 @@ goes on where it stopped.`,
 		s := sending{app: a, m: client.Message{To: chat.UserID(to), ContentType: contentType}, create: create, members: members, files: files}
 		if to == "" {
 			if len(args) == 0 {
-				return usageError("say which conversation, or --to USER")
+				return usageError("specify a conversation or --to USER")
 			}
 			var err error
 			if s.m.Conv, err = namedConv(cmd, args[0]); err != nil {
@@ -51,7 +53,7 @@ goes on where it stopped.`,
 			args = args[1:]
 		}
 		if len(args) > 1 {
-			return usageError("one text at most; put it into quotes")
+			return usageError("too many arguments: put the message text in quotes")
 		}
 		if id != "" {
 			parsed, err := chat.ParseClientID(id)
@@ -64,19 +66,19 @@ goes on where it stopped.`,
 	}
 	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error {
 		if _, ok := errors.AsType[*pflag.NotExistError](err); ok {
-			return fmt.Errorf(`%w (a text that begins with - comes last, behind --: chatnode send tea -- "-1")`, err)
+			return fmt.Errorf(`%w (to send text that starts with -, put it after --, as in: chatnode send tea -- "-1")`, err)
 		}
 		return err
 	})
 	fs := cmd.Flags()
-	fs.StringVar(&to, "to", "", "a user: the direct conversation with this one")
-	fs.StringVar(&id, "id", "", "UUID of the message, version 7 at best; without TEXT, of the first line")
-	fs.StringVar(&contentType, "content-type", "", "what the text is (default text/plain)")
-	fs.BoolVar(&create, "create", false, "create the conversation when there is none of that id")
-	fs.StringSliceVar(&members, "member", nil, "further members; they are added where they are none")
-	fs.StringArrayVar(&files.paths, "file", nil, "a file to send; up to 10 times")
-	fs.BoolVar(&files.shrink, "shrink", false, "with --file: send JPEG photos at 2,048 pixels at most")
-	fs.BoolVar(&files.keepLocation, "keep-location", false, "with --file: leave the location in photos that are not shrunk")
+	fs.StringVar(&to, "to", "", toUsage)
+	fs.StringVar(&id, "id", "", "message ID for safe retries: a UUID, preferably version 7 (with standard input, the ID of the first line)")
+	fs.StringVar(&contentType, "content-type", "", "media type of the message text, such as text/markdown (default text/plain)")
+	fs.BoolVar(&create, "create", false, "create the conversation if it does not exist")
+	fs.StringSliceVar(&members, "member", nil, memberUsage)
+	fs.StringArrayVar(&files.paths, "file", nil, "file to attach (repeatable, up to 10 files)")
+	fs.BoolVar(&files.shrink, "shrink", false, "scale attached JPEG photos down to at most 2,048 pixels per side")
+	fs.BoolVar(&files.keepLocation, "keep-location", false, "keep the location metadata in attached photos, unless --shrink scales them down")
 	privateFlag(cmd)
 	a.personFlags(cmd)
 	return cmd

@@ -92,9 +92,9 @@ func (a *app) warnUnknown(cmd *cobra.Command, of *client.Client, u chat.UserID) 
 		Unknown bool `json:"unknown"`
 	}
 	if err := c.get(ctx, "/v1/users/"+url.PathEscape(string(u)), &who); err == nil && who.Unknown {
-		fmt.Fprintf(a.stderr, "chatnode: nobody has signed in as %s yet: is the name right?\n", u)
+		fmt.Fprintf(a.stderr, "chatnode: no user named %s has signed in yet: check the spelling\n", u)
 		if hasFeature(of, "people") {
-			fmt.Fprintln(a.stderr, "chatnode: whoever registers it does not see what is written before")
+			fmt.Fprintln(a.stderr, "chatnode: a user who registers that name later will not see earlier messages")
 		}
 	}
 }
@@ -107,7 +107,7 @@ func (s *sending) open(cmd *cobra.Command) (err error) {
 	case s.m.To == "":
 		_, left, err = open(cmd, s.c, s.m.Conv, s.create, s.members)
 	case len(s.members) > 0:
-		left = fmt.Errorf("%s not added: a direct conversation keeps its two members", strings.Join(s.members, ", "))
+		left = fmt.Errorf("%s not added: a direct conversation always has exactly two members", strings.Join(s.members, ", "))
 	}
 	if left != nil {
 		return fmt.Errorf("%w; nothing was sent", left)
@@ -126,9 +126,9 @@ func (s *sending) text(cmd *cobra.Command, text string) error {
 	err := s.app.patiently(func() (err error) {
 		ack, err = s.c.Send(ctx, s.mention.fill(ctx, s.m))
 		return err
-	}, "no answer yet; still trying")
+	}, "no response yet; still trying")
 	if uncertain(err) {
-		return fmt.Errorf("%w\nto repeat it safely, add --id %s", err, s.m.ID)
+		return fmt.Errorf("%w\nto retry without creating a duplicate, add --id %s", err, s.m.ID)
 	}
 	if err != nil {
 		return s.explain(err)
@@ -148,9 +148,9 @@ func (s *sending) explain(err error) error {
 		return err
 	}
 	if s.create {
-		return strange(s.c, s.m.Conv, "the id is taken, so a member of it has to add you; if it was deleted, choose another id", err)
+		return strange(s.c, s.m.Conv, adviceIDTaken, err)
 	}
-	return strange(s.c, s.m.Conv, "--create makes one", err)
+	return strange(s.c, s.m.Conv, "use --create to create it", err)
 }
 
 // stopSends is how long a run that is stopped waits for the answers to what it has sent.
@@ -182,7 +182,7 @@ func (s *sending) lines(parent context.Context) error {
 		err = errors.New("stopped before the end of the input")
 	}
 	if s.unsure {
-		return fmt.Errorf("%w\nto repeat it safely, give the same input%s with --id %s", err, s.from(), s.m.ID)
+		return fmt.Errorf("%w\nto retry without creating duplicates, send the same input%s with --id %s", err, s.from(), s.m.ID)
 	}
 	return err
 }
@@ -278,5 +278,5 @@ func (s *sending) from() string {
 	if s.first == 1 {
 		return ""
 	}
-	return fmt.Sprintf(" from line %d on", s.first)
+	return fmt.Sprintf(" starting at line %d", s.first)
 }

@@ -130,7 +130,7 @@ func TestMembersAreNotPassedOver(t *testing.T) {
 		{user: "bob", args: []string{"send", "room", "5", "--create", "--member", "cas"}, code: exitFailure, stderr: "cas not added"},
 		{user: "ann", args: []string{"send", "room", "6", "--member", "cas"}, stdout: "8\n"},
 		{user: "ann", args: []string{"send", "--to", "bob", "7", "--member", "cas"}, code: exitFailure, stderr: "cas not added"},
-		{user: "eve", args: []string{"send", "room", "8", "--create", "--member", "cas"}, code: exitFailure, stderr: "a member of it has to add you"},
+		{user: "eve", args: []string{"send", "room", "8", "--create", "--member", "cas"}, code: exitFailure, stderr: "ask a member to add you"},
 		{user: "eve", args: []string{"send", "none", "9"}, code: exitFailure, stderr: "--create"},
 	}
 	for _, s := range steps { // in order: each builds on those before

@@ -22,7 +22,7 @@ func (a *app) sessionFile() (string, error) {
 	if dir := a.configDir(); dir != "" {
 		return filepath.Join(dir, "sessions.json"), nil
 	}
-	return "", errors.New("there is no place to keep a session: set HOME or XDG_CONFIG_HOME, or give --token")
+	return "", errors.New("cannot determine where to store the session: set HOME or XDG_CONFIG_HOME, or use --token")
 }
 
 func (a *app) readSessions() (sessions, error) {
@@ -39,7 +39,7 @@ func (a *app) readSessions() (sessions, error) {
 		err = json.Unmarshal(b, &all)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the sessions in %s cannot be read (remove the file to sign in anew): %w", file, err)
+		return nil, fmt.Errorf("cannot read the saved sessions in %s (delete the file and sign in again): %w", file, err)
 	}
 	return all, nil
 }
@@ -63,18 +63,18 @@ func (a *app) keepSession(base string, s client.Grant) error {
 		return err
 	}
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
-		return fmt.Errorf("keep the session: %w", err)
+		return fmt.Errorf("cannot save the session: %w", err)
 	}
 	f, err := os.CreateTemp(filepath.Dir(file), "sessions-*") // with mode 0600
 	if err != nil {
-		return fmt.Errorf("keep the session: %w", err)
+		return fmt.Errorf("cannot save the session: %w", err)
 	}
 	_, err = f.Write(append(b, '\n'))
 	if err = errors.Join(err, f.Close()); err == nil {
 		err = os.Rename(f.Name(), file)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the session: %w", errors.Join(err, os.Remove(f.Name())))
+		return fmt.Errorf("cannot save the session: %w", errors.Join(err, os.Remove(f.Name())))
 	}
 	return nil
 }
@@ -89,9 +89,9 @@ func (a *app) sessionToken(ctx context.Context, base, user string) (string, erro
 	s, ok := all[base]
 	switch {
 	case !ok:
-		return "", fmt.Errorf("%w; or sign in: chatnode login USER --addr %s", errNoToken, base)
+		return "", fmt.Errorf("%w; or sign in with: chatnode login USER --addr %s", errNoToken, base)
 	case user != "" && user != string(s.User):
-		return "", fmt.Errorf("you are signed in as %s and not as %s: chatnode login %s --addr %s", s.User, user, user, base)
+		return "", fmt.Errorf("you are signed in as %s, not %s; to switch, run: chatnode login %s --addr %s", s.User, user, user, base)
 	}
 	// Another command may have renewed it since the last call.
 	me := client.Account{Addresses: []string{base}, Grant: s, Keep: func(next client.Grant) error {
@@ -100,7 +100,8 @@ func (a *app) sessionToken(ctx context.Context, base, user string) (string, erro
 	}}
 	token, err := me.Token(ctx)
 	if chat.CodeOf(err) == chat.Unauthenticated {
-		err = humanize.New("sign in", chat.Unauthenticated, fmt.Sprintf("your session has ended: chatnode login %s --addr %s", s.User, base), err)
+		err = humanize.New("sign in", chat.Unauthenticated,
+			fmt.Sprintf("your session has expired or was revoked; sign in again with: chatnode login %s --addr %s", s.User, base), err)
 	}
 	return token, err
 }

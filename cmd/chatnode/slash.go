@@ -14,33 +14,6 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-const chatHelp = `A line is a message. Commands:
-  /who             members, who of them is there, and the head of the conversation
-  /members WORDS   find members by parts of their names   /whois USER       who that is, and what you share
-  /people WORDS    find people by parts of their names, ids and addresses
-  /add USER…       add members        /remove USER…   remove members
-  /reply TEXT      answer the newest message of others
-  /answer TEXT     the same, but in its thread only
-  /react EMOJI     react to it, or without an emoji take that back
-  /edit TEXT       change your newest message             /delete   delete it
-  /pin             pin it for all          /unpin #17       take the pin away
-  /attach FILE TEXT  send a file, or the web address of one
-  /save [DIR]      save the newest file   /open             show it in the browser
-  /forward TO…     forward it to up to five conversations or @users       /keep    copy it into your saved messages
-  /reactions       who has reacted to it   /nopreview       take the preview of a link away from your newest message
-  /thread          what was answered to it, and to the answers
-                   (begin with the number of another message: /react #17 👍)
-  /follow          hear of new answers in its thread      /unfollow end that
-  /answers         what is unread in the threads that you follow here
-  /notify WHAT     all, mentions, none or default; or mute for a time, as 1h
-  /pins            what is pinned         /mentions         where you are mentioned, in all conversations
-  /search WORDS    find messages, in all conversations    (also "a phrase", from:USER, before:DATE, after:DATE)
-                   (in a private conversation it searches only that, on this device)
-  /private         who can read this      /letin USER       let in who has started anew, or was added by none of you
-  /verify          check that nothing of the history was changed since the start
-  /help            this text          /quit           leave (or Ctrl-D)
-`
-
 // commands are the lines that begin with a slash.
 type commands struct {
 	app     *app
@@ -52,7 +25,7 @@ type commands struct {
 	roots map[chat.ConvID]client.Root // what histories were when they were first seen
 }
 
-var errNobody = errors.New("say whom")
+var errNobody = errors.New("specify a user ID after the command")
 
 // do does a command and gives the answer for the user.
 func (c *commands) do(ctx context.Context, conv chat.ConvID, line string) (string, error) {
@@ -60,7 +33,7 @@ func (c *commands) do(ctx context.Context, conv chat.ConvID, line string) (strin
 	users := strings.Fields(rest)
 	switch name {
 	case "/help":
-		return strings.TrimSpace(chatHelp), nil
+		return slashHelp(strings.TrimSpace(rest))
 	case "/who":
 		return c.who(ctx, conv)
 	case "/members":
@@ -112,7 +85,7 @@ func (c *commands) do(ctx context.Context, conv chat.ConvID, line string) (strin
 	case "/verify":
 		return c.verify(ctx, conv)
 	}
-	return "", fmt.Errorf("%s is no command; begin with // to send it as it is", name)
+	return "", fmt.Errorf("unknown command %s: type /help for a list, or start with // to send a message that begins with a slash", name)
 }
 
 func (c *commands) who(ctx context.Context, conv chat.ConvID) (string, error) {
@@ -188,11 +161,11 @@ func (c *commands) verify(ctx context.Context, conv chat.ConvID) (string, error)
 	root := c.roots[conv]
 	c.mu.Unlock()
 	if root.Size == 0 {
-		return "", errors.New("the history at the start is not known")
+		return "", errors.New("cannot verify the history, because it could not be read when you opened the conversation")
 	}
 	now, err := c.c.VerifyGrowth(ctx, conv, root)
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("the first %d entries are unchanged within the present %d; root %x…", root.Size, now.Size, now.Hash[:8]), nil
+	return fmt.Sprintf("the first %d entries are unchanged; the conversation now has %d entries and Merkle root %x…", root.Size, now.Size, now.Hash[:8]), nil
 }

@@ -23,7 +23,7 @@ func movesFiles(line string) bool {
 func (c *commands) attachFile(ctx context.Context, conv chat.ConvID, rest string) (string, error) {
 	path, text := c.app.cutPath(rest)
 	if path == "" {
-		return "", errors.New("say which file: /attach tea.png TEXT, or /attach https://example.org/tea.png TEXT")
+		return "", errors.New("specify a file or URL, as in /attach tea.png TEXT or /attach https://example.org/tea.png TEXT")
 	}
 	s := fileSender{app: c.app, c: c.c, meter: &c.meter, paths: []string{path}}
 	if _, err := s.send(ctx, c.mention.fill(ctx, client.Message{Conv: conv, Text: text})); err != nil {
@@ -87,7 +87,7 @@ func (c *commands) save(ctx context.Context, conv chat.ConvID, line string) (str
 	}
 	dir, more := c.app.cutPath(rest)
 	if more != "" {
-		return "", errors.New(`put a directory with spaces into quotes: /save 17 "My files"`)
+		return "", errors.New(`put a directory name that contains spaces in quotes, as in /save 17 "My files"`)
 	}
 	var said []string
 	for i := range files {
@@ -105,7 +105,7 @@ func (c *commands) save(ctx context.Context, conv chat.ConvID, line string) (str
 func (c *commands) openFiles(ctx context.Context, conv chat.ConvID, line string) (string, error) {
 	files, rest, err := c.namedFiles(ctx, conv, line)
 	if rest != "" {
-		return "", errors.New("/open takes the number of a message, as 17, or nothing for the newest file")
+		return "", errors.New("/open accepts only a message number, such as 17; without a number, it opens the latest file")
 	}
 	if err != nil {
 		return "", err
@@ -116,7 +116,7 @@ func (c *commands) openFiles(ctx context.Context, conv chat.ConvID, line string)
 		if err != nil {
 			return strings.Join(said, "\n"), err
 		}
-		said = append(said, oneLine(files[i].Name)+", for whoever has this link until "+expires.Format("15:04")+":", oneLine(link))
+		said = append(said, oneLine(files[i].Name)+", available to anyone with this link until "+expires.Format("15:04")+":", oneLine(link))
 		if err := c.app.browse(link); err != nil {
 			return strings.Join(said, "\n"), err
 		}

@@ -27,18 +27,21 @@ func (a *app) startCommand() *cobra.Command {
 	var bootstrap bool
 	cmd := &cobra.Command{
 		Use:   "start",
-		Short: "Run a node",
-		Long: `start runs a node on its data directory. A directory that belongs to a cluster is started as it
-is. With an empty one:
+		Short: "Run a cluster node",
+		Long: `Run a node. If the data directory already belongs to a cluster, the node rejoins
+that cluster. If the directory is empty, use one of these flags:
 
-  --peer A,B,C   joins the cluster of these nodes, and waits while they have none: chatnode init
-                 makes it. All nodes get the same list and the same join token. This line is
-                 right for every start, also after a disk was lost.
-  --bootstrap    makes a new cluster of one node, and prints the join token for the others. Give
-                 it once, by hand: in a service's file it would turn a lost or unmounted disk
-                 into a second, empty cluster.
+  --peer A,B,C  Join the cluster that these nodes belong to. If they have no
+                cluster yet, wait for "chatnode init". Give all nodes the same
+                peer list and join token. The same command line works for every
+                restart, even after the loss of a disk.
+  --bootstrap   Create a new single-node cluster and print its join token. Use
+                this flag only once, by hand. In a service definition, it would
+                turn a lost or unmounted disk into a second, empty cluster.
 
---peer also says where members are reached when all have new addresses.`,
+If the addresses of all nodes have changed, use --peer to give the new ones.`,
+		Example: `  chatnode start --config /etc/chatnode/chatnode.yaml --peer n1:7401,n2:7401,n3:7401
+  chatnode start --bootstrap --data-dir ./n1 --auth-secret-file auth.secret`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.serveNode(cmd, func(peers []string) (node.Options, error) {
@@ -46,7 +49,7 @@ is. With an empty one:
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "make a new cluster when the data directory is empty")
+	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "create a new cluster if the data directory is empty")
 	nodeFlags(cmd.Flags(), node.Default())
 	return cmd
 }
@@ -54,15 +57,18 @@ is. With an empty one:
 func (a *app) joinCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join --peer HOST:PORT",
-		Short: "Run a node that joins a cluster",
-		Long: `join makes this node a member of the cluster that a peer belongs to, and runs it. It needs
-the cluster's join token (printed by chatnode start --bootstrap) in a file or in
-CHATNODE_CLUSTER_JOIN_TOKEN. A directory that has joined already is started as it is.`,
-		Args: cobra.NoArgs,
+		Short: "Run a node that joins an existing cluster",
+		Long: `Join the cluster that the peer belongs to, and run as one of its nodes. If the
+data directory has already joined the cluster, the node simply restarts.
+
+Joining requires the cluster's join token, which is printed when the cluster is
+created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.`,
+		Example: "  chatnode join --config /etc/chatnode/chatnode.yaml --peer n1:7401 --join-token-file join.token",
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.serveNode(cmd, func(peers []string) (node.Options, error) {
 				if len(peers) == 0 {
-					return node.Options{}, usageError("join: say whom to join: --peer HOST:PORT")
+					return node.Options{}, usageError("--peer is required: specify the peer address (HOST:PORT) of a node in the cluster")
 				}
 				return node.Options{JoinPeers: peers}, nil
 			})
@@ -84,7 +90,7 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 	}
 	if how.Dev && cfg.DataDir == "" {
 		if cfg.DataDir, err = os.MkdirTemp("", "chatnode-dev-"); err != nil {
-			return fmt.Errorf("data directory: %w", err)
+			return fmt.Errorf("cannot create a temporary data directory: %w", err)
 		}
 		defer func() { _ = os.RemoveAll(cfg.DataDir) }()
 	}
@@ -121,11 +127,11 @@ func warnOfGroups(log *slog.Logger, asked, has int) {
 	switch {
 	case has == 0:
 	case asked > has:
-		log.Warn("cluster.groups (--groups) counts for a new cluster only", "asked", asked, "groups", has,
+		log.Warn("cluster.groups (--groups) is ignored, because it applies only to a new cluster", "asked", asked, "groups", has,
 			"instead", fmt.Sprintf("chatnode groups add %d", asked-has))
 	case asked < has:
-		log.Warn("cluster.groups (--groups) counts for a new cluster only", "asked", asked, "groups", has,
-			"instead", fmt.Sprintf("leave it out; for fewer groups restore a backup with chatnode restore --groups %d", asked))
+		log.Warn("cluster.groups (--groups) is ignored, because it applies only to a new cluster", "asked", asked, "groups", has,
+			"instead", fmt.Sprintf("remove the setting; to reduce the number of Raft groups, restore a backup with chatnode restore --groups %d", asked))
 	}
 }
 
@@ -158,7 +164,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	defer a.watchdog(ctx, log, &running)()
 	s, err := begin(ctx, log)
 	if s == nil && errors.Is(err, context.Canceled) && ctx.Err() != nil {
-		log.Info("stopped before it had started", "err", err)
+		log.Info("stopped during startup", "err", err)
 		return nil // it was asked to
 	}
 	if s != nil {
@@ -187,7 +193,7 @@ func stopNode(ctx context.Context, n stoppable, failed error, limit time.Duratio
 	if failed == nil {
 		log.Info("stopping", "limit_ms", limit.Milliseconds())
 	} else {
-		log.Error("the node cannot go on", "err", failed)
+		log.Error("stopping the node because of a fatal error", "err", failed)
 		limit = min(limit, stopFailed)
 	}
 	err := stopWithin(ctx, n, limit)
@@ -196,12 +202,12 @@ func stopNode(ctx context.Context, n stoppable, failed error, limit time.Duratio
 	}
 	select {
 	case failed = <-n.Failed():
-		log.Error("the node failed while it stopped", "err", failed)
+		log.Error("the node failed during shutdown", "err", failed)
 		return failed
 	default:
 	}
 	if err != nil {
-		return fmt.Errorf("stop: %w", err)
+		return fmt.Errorf("shutdown failed: %w", err)
 	}
 	return nil
 }
@@ -222,14 +228,14 @@ func stopWithin(ctx context.Context, n stoppable, limit time.Duration) error {
 	case err := <-stopped:
 		return err
 	case <-time.After(limit + stopGrace):
-		return fmt.Errorf("not within %v; ended all the same", limit+stopGrace)
+		return fmt.Errorf("the node did not stop within %v; exiting anyway", limit+stopGrace)
 	}
 }
 
 func applyMemory(log *slog.Logger, m node.Memory) {
 	if m.HugePages {
 		if err := hugepage.Heap(); err != nil {
-			log.Debug("the heap has pages of the usual size", "err", err)
+			log.Debug("cannot use huge pages for the heap", "err", err)
 		}
 	}
 	debug.SetGCPercent(m.GCPercent)
@@ -244,7 +250,7 @@ func applyMemory(log *slog.Logger, m node.Memory) {
 func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) error {
 	if token := n.JoinToken(); token != "" && !how.Dev {
 		if err := a.printf("join token (shown once; other nodes need it): %s\n", token); err != nil {
-			return fmt.Errorf("the join token cannot be printed (the next start tries again): %w", err)
+			return fmt.Errorf("cannot print the join token (it will be printed at the next start): %w", err)
 		}
 		if err := n.TokenShown(); err != nil {
 			return err
@@ -253,7 +259,7 @@ func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) erro
 	if how.Dev {
 		links, err := welcome(ctx, n)
 		if err != nil && ctx.Err() == nil {
-			a.complain(fmt.Errorf("there are no links to sign in by: %w", err))
+			a.complain(fmt.Errorf("cannot create the sign-in links: %w", err))
 		}
 		a.announceDev(n, links)
 	}

@@ -21,12 +21,26 @@ import (
 // exit codes of status.
 var healthExit = map[admin.Health]int{admin.Healthy: 0, admin.Degraded: 1, admin.Down: 2}
 
+const statusHelp = `Show the health of the cluster. The node that you connect to collects the status
+of all other nodes. The exit status reports the result:
+
+  0  Healthy. Every Raft group has a leader and all its replicas.
+  1  Degraded. Replicas are missing, a disk is full, or the nodes have
+     different token secrets.
+  2  Down. A Raft group has no leader, or the status could not be read, for
+     example because the address, secret or token is wrong.`
+
+func (a *app) nodesCommand() *cobra.Command {
+	cmd := a.listCommand("nodes", "List the nodes of the cluster", writeMembers, func(r admin.ClusterReport) any { return r.Nodes })
+	cmd.Aliases = []string{"members"}
+	cmd.Example = "  chatnode nodes"
+	return cmd
+}
+
 func (a *app) statusCommand() *cobra.Command {
-	cmd, asJSON := a.reportCommand("status", "Say how the cluster is",
-		`status asks one node, which asks all others. It ends with 0 when everything has a leader and all
-its replicas, with 1 when there are fewer replicas than wanted, a disk is full or the nodes' token
-secrets differ, and with 2 when a group has no leader or there is no answer, also for a wrong
-address, secret or token.`)
+	cmd, asJSON := a.reportCommand("status", "Show the health of the cluster, its nodes and Raft groups",
+		statusHelp)
+	cmd.Example = "  chatnode status --addr https://n1:7400 --auth-secret-file auth.secret\n  chatnode status --json"
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		r, err := a.report(cmd)
 		if err != nil {
@@ -66,7 +80,7 @@ func (a *app) listCommand(use, short string, write func(io.Writer, admin.Cluster
 
 func (a *app) reportCommand(use, short, long string) (cmd *cobra.Command, asJSON *bool) {
 	cmd = &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs}
-	asJSON = cmd.Flags().Bool("json", false, "print JSON")
+	asJSON = cmd.Flags().Bool("json", false, "print the result as JSON")
 	a.callerFlags(cmd.Flags())
 	return cmd, asJSON
 }
@@ -161,7 +175,7 @@ func writeStatus(w io.Writer, r admin.ClusterReport) error {
 			reached++
 		}
 	}
-	fmt.Fprintf(w, "cluster %s is %s: %d of %d nodes answer, %d of %d groups have a leader (map epoch %d, asked %s)\n",
+	fmt.Fprintf(w, "cluster %s is %s: %d of %d nodes answer, %d of %d groups have a leader (placement map epoch %d, reported by %s)\n",
 		oneLine(r.Cluster), r.Health, reached, len(r.Nodes), leaders, len(r.Groups), r.Epoch, oneLine(string(r.From)))
 	for _, reason := range r.Reasons {
 		fmt.Fprintln(w, "  "+oneLine(reason))
@@ -194,7 +208,7 @@ func writeErasures(w io.Writer, r admin.ClusterReport) {
 		waiting, oldest = max(waiting, n.Erasures), max(oldest, n.ErasureMS)
 	}
 	if waiting > 0 {
-		fmt.Fprintf(w, "  erasures waiting: %d, oldest %v\n", waiting, (time.Duration(oldest) * time.Millisecond).Round(time.Second))
+		fmt.Fprintf(w, "  deleted messages waiting to be purged from disk: %d, oldest %v\n", waiting, (time.Duration(oldest) * time.Millisecond).Round(time.Second))
 	}
 }
 
@@ -209,7 +223,7 @@ func writeFiles(w io.Writer, r admin.ClusterReport) {
 	}
 	for _, n := range r.Nodes {
 		if n.FilesMissing > 0 {
-			fmt.Fprintf(w, "  files that %s has yet to fetch: %d\n", n.Node, n.FilesMissing)
+			fmt.Fprintf(w, "  files that %s still has to download from other replicas: %d\n", n.Node, n.FilesMissing)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func (a *app) watchdog(ctx context.Context, log *slog.Logger, running *atomic.Po
 			if pulse == nil || pulse() {
 				a.notify("WATCHDOG=1")
 			} else {
-				log.Warn("the disk takes no entries: if it stays so, the watchdog ends this node")
+				log.Warn("Raft log writes are stalled; if this continues, the systemd watchdog will kill this node")
 			}
 		}
 	}()

@@ -26,11 +26,13 @@ func (a *app) tailCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "tail CONVERSATION",
 		Aliases: []string{"history"},
-		Short:   "Print the newest entries, and with --follow those to come",
-		Args:    cobra.ExactArgs(1),
+		Short:   "Print or follow the latest messages of a conversation",
+		Example: `  chatnode tail tea -n 50
+  chatnode tail tea --follow --json`,
+		Args: cobra.ExactArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return a.inConversation(cmd, args[0], "is that its id, and are you this user?", func(c *client.Client, conv chat.ConvID) error {
+		return a.inConversation(cmd, args[0], "check the conversation ID and the user", func(c *client.Client, conv chat.ConvID) error {
 			if err := a.unlocked(cmd, c, conv); err != nil {
 				return err
 			}
@@ -50,10 +52,10 @@ func (a *app) tailCommand() *cobra.Command {
 		})
 	}
 	fs := cmd.Flags()
-	fs.Uint64Var(&from, "from", 0, "start at this seq instead of near the end")
-	fs.IntVarP(&count, "lines", "n", 10, "newest entries to start with")
-	fs.BoolVarP(&follow, "follow", "f", false, "go on with what is appended")
-	fs.BoolVar(&asJSON, "json", false, "print entries as JSON lines")
+	fs.Uint64Var(&from, "from", 0, "start at this sequence number instead of near the end")
+	fs.IntVarP(&count, "lines", "n", 10, "number of recent entries to print")
+	fs.BoolVarP(&follow, "follow", "f", false, "keep running and print new entries as they arrive")
+	fs.BoolVar(&asJSON, "json", false, "print one JSON object per entry")
 	privateFlag(cmd)
 	a.personFlags(cmd)
 	return cmd
@@ -67,7 +69,7 @@ type newest struct{ start, head chat.Seq }
 // number and by bytes, so it takes as many pages as it takes. They are not kept.
 func lookBack(cmd *cobra.Command, c *client.Client, conv chat.ConvID, count int) (n newest, err error) {
 	if count < 0 {
-		return n, usageError("--lines: how many entries? 0 or more")
+		return n, usageError("--lines must not be negative")
 	}
 	for q := (client.Query{Conv: conv}); ; q.Page, q.At = wire.Before, n.start {
 		q.Limit = max(1, min(count, chat.PageEntriesMax)) // of none there is the head
@@ -114,7 +116,7 @@ func (p *printer) follow(ctx context.Context, c *client.Client, conv chat.ConvID
 			return nil // Ctrl-C is how one leaves
 		}
 		if r, ok := errors.AsType[*client.RewoundError](err); ok { // a script would take repeated numbers for the same entries
-			return fmt.Errorf("%w\ngo on with --from %d", err, r.Common+1)
+			return fmt.Errorf("%w\nto continue, run the command again with --from %d", err, r.Common+1)
 		}
 		if err == nil {
 			err = p.entry(&e)

@@ -37,19 +37,19 @@ func (c *commands) follow(ctx context.Context, conv chat.ConvID, rest string, on
 		return "", err
 	}
 	if on {
-		return "you hear of new answers in that thread", c.c.Follow(ctx, conv, seq)
+		return "you will be notified of new replies in that thread", c.c.Follow(ctx, conv, seq)
 	}
-	return "you hear of that thread again when you write or are mentioned there", c.c.Unfollow(ctx, conv, seq)
+	return "you no longer follow that thread; you will follow it again if you reply or are mentioned in it", c.c.Unfollow(ctx, conv, seq)
 }
 
 // notify chooses what notifies the user, or mutes the conversation for a time.
 func (c *commands) notify(ctx context.Context, conv chat.ConvID, word string) (string, error) {
 	if notify, ok := chat.ParseNotify(word); ok {
-		return "notifications here: " + word, c.c.SetNotify(ctx, conv, notify)
+		return "notifications for this conversation: " + word, c.c.SetNotify(ctx, conv, notify)
 	}
 	span, err := time.ParseDuration(word)
 	if err != nil || span <= 0 {
-		return "", errors.New("say all, mentions, none or default, or for how long to mute, as 1h")
+		return "", errors.New("/notify requires all, mentions, none, default, or a mute duration such as 1h")
 	}
 	until := time.Now().Add(span)
 	return "muted until " + until.Format("Mon 15:04"), c.c.Mute(ctx, conv, until)

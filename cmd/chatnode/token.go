@@ -14,8 +14,12 @@ func (a *app) tokenCommand() *cobra.Command {
 	var ttl time.Duration
 	cmd := &cobra.Command{
 		Use:   "token USER",
-		Short: "Make a bearer token for a user",
-		Args:  cobra.ExactArgs(1),
+		Short: "Create a bearer token (JWT) for a user",
+		Long: `Sign a bearer token for USER with the cluster's token secret, and print it. The
+command does not contact the cluster.`,
+		Example: `  chatnode token ann --auth-secret-file auth.secret
+  chatnode token nightly --role backup --ttl 8760h --auth-secret-file auth.secret`,
+		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roles, err := givenRoles(cmd, "admin")
 			if err != nil {
@@ -33,16 +37,16 @@ func (a *app) tokenCommand() *cobra.Command {
 			return a.printf("%v\n", token)
 		},
 	}
-	cmd.Flags().String("auth-secret-file", "", "file with the secret that signs tokens (or CHATNODE_AUTH_SECRET)")
-	cmd.Flags().String("data-dir", "", "data directory of a dev node: its own secret is used")
-	cmd.Flags().String("device", "", "fix the device")
-	cmd.Flags().BoolVar(&admin, "admin", false, "allow the control routes")
+	cmd.Flags().String("auth-secret-file", "", "file containing the token secret (or set $CHATNODE_AUTH_SECRET)")
+	cmd.Flags().String("data-dir", "", "data directory of a dev node, to use its generated token secret")
+	cmd.Flags().String("device", "", "restrict the token to this device ID")
+	cmd.Flags().BoolVar(&admin, "admin", false, "grant full administrator rights")
 	cmd.Flags().StringSlice("role", nil, roleUsage)
-	cmd.Flags().DurationVar(&ttl, "ttl", 24*time.Hour, "how long the token holds")
+	cmd.Flags().DurationVar(&ttl, "ttl", 24*time.Hour, "how long the token stays valid")
 	return cmd
 }
 
-const roleUsage = "allow only a part of the control routes: read, operate, backup; separate several by commas"
+const roleUsage = "grant only these operator roles: read, operate or backup (comma-separated)"
 
 // givenRoles reads the flag --role, which does not go with the flag rival.
 func givenRoles(cmd *cobra.Command, rival string) (auth.Roles, error) {
@@ -52,9 +56,9 @@ func givenRoles(cmd *cobra.Command, rival string) (auth.Roles, error) {
 	case err != nil:
 		return 0, usageError("--role: " + err.Error())
 	case cmd.Flags().Changed("role") && roles == 0:
-		return 0, usageError("--role is empty: give read, operate or backup")
+		return 0, usageError("--role is empty: specify read, operate or backup")
 	case roles != 0 && cmd.Flags().Changed(rival):
-		return 0, usageError("give either --role or --" + rival)
+		return 0, usageError("--role cannot be used with --" + rival)
 	}
 	return roles, nil
 }

@@ -12,15 +12,18 @@ import (
 
 func (a *app) transferCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "transfer GROUP NODE",
-		Short: "Let another node lead a group",
-		Long: `transfer hands the leadership of a group to a node that votes in it. The placement loop spreads
-leaders evenly and may hand it on after a while.`,
-		Args: cobra.ExactArgs(2),
+		Use:     "transfer-leadership GROUP NODE",
+		Aliases: []string{"transfer"},
+		Short:   "Make another node the leader of a Raft group",
+		Long: `Transfer the leadership of a Raft group to NODE, which must be a voter in that
+group. The cluster balances leaders across nodes automatically, so it may move
+the leadership again later.`,
+		Example: "  chatnode transfer-leadership 1 n2",
+		Args:    cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			group, err := strconv.ParseUint(args[0], 10, 32)
 			if err != nil || group > shard.GroupsMax {
-				return usageError(fmt.Sprintf("%q is not the number of a group", args[0]))
+				return usageError(fmt.Sprintf("%q is not a valid Raft group number", args[0]))
 			}
 			c, err := a.caller(cmd)
 			if err != nil {
@@ -30,7 +33,7 @@ leaders evenly and may hand it on after a while.`,
 			if err := order(cmd.Context(), c, "/v1/admin/transfer", req); err != nil {
 				return err
 			}
-			return a.printf("%s leads group %d\n", req.To, req.Group)
+			return a.printf("%s now leads group %d\n", req.To, req.Group)
 		},
 	}
 	a.callerFlags(cmd.Flags())

@@ -48,7 +48,7 @@ func (a *app) typed(ctx context.Context) <-chan typed {
 
 func lineError(n int, err error) error {
 	if errors.Is(err, bufio.ErrTooLong) {
-		return fmt.Errorf("line %d: a message holds at most %d bytes", n, chat.TextBytesMax)
+		return fmt.Errorf("line %d is too long: a message can have at most %d bytes", n, chat.TextBytesMax)
 	}
 	return err
 }

@@ -11,21 +11,26 @@ import (
 )
 
 func (a *app) upgradeCommand() *cobra.Command {
-	cmd, asJSON := a.reportCommand("upgrade", "List versions and levels, and put a newer level to use",
-		`After a new version was started on every node, one by one, the cluster still works as the old one
-does, and each node can go back to it. What the new version brings comes with a level. upgrade
-lists what each node runs and reads, what the next level brings, and what it waits for.
+	cmd, asJSON := a.reportCommand("upgrade", "Show the progress of a rolling upgrade, or finalize it",
+		`Show each node's version and the highest feature level that it supports, what
+the next feature level adds, and what prevents the cluster from using it. The
+feature level determines which data formats the cluster may write.
 
-With --finalize the cluster uses that level from now on. Older versions refuse to start in it then:
-no node can go back. A node that is away has to come back with the new version first, or be removed.`)
-	finalize := cmd.Flags().Bool("finalize", false, "use the newest level that all nodes read, for good")
+In a rolling upgrade, you restart the nodes one at a time with the new version.
+The cluster keeps its old feature level, so you can still roll back any node.
+
+With --finalize, the cluster switches to the new feature level. You cannot roll
+back afterwards, because older versions refuse to start. Before you finalize,
+upgrade and restart any node that is down, or remove it.`)
+	cmd.Example = "  chatnode upgrade\n  chatnode upgrade --finalize"
+	finalize := cmd.Flags().Bool("finalize", false, "permanently switch to the highest feature level that all nodes support")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		r, err := a.report(cmd)
 		if err != nil {
 			return err
 		}
 		if r.Level == 0 {
-			return errors.New("the node that was asked runs a version that does not know levels: ask one that is updated already (--addr)")
+			return errors.New("this node runs an older version that does not support feature levels: use --addr to select an upgraded node")
 		}
 		if *finalize && r.Upgrade.To != 0 {
 			return a.finalize(cmd, r.Upgrade.To, *asJSON)
@@ -57,30 +62,31 @@ func (a *app) finalize(cmd *cobra.Command, level uint32, asJSON bool) error {
 	if asJSON {
 		return writeJSON(a.stdout, req)
 	}
-	return a.printf("the cluster uses level %d now, and older versions do not start in it any more\n", level)
+	return a.printf("the cluster uses feature level %d now; older versions can no longer start in this cluster\n", level)
 }
 
 func writeUpgrade(w io.Writer, r admin.ClusterReport) error {
 	u := r.Upgrade
 	switch {
 	case u.To == 0:
-		fmt.Fprintf(w, "the cluster uses level %d, the newest that its nodes read\n", r.Level)
+		fmt.Fprintf(w, "the cluster uses feature level %d, the highest that its nodes support\n", r.Level)
 	case len(u.Missing) == 0:
-		fmt.Fprintf(w, "the cluster uses level %d, and every node can read level %d: chatnode upgrade --finalize puts it to use, for good\n", r.Level, u.To)
+		fmt.Fprintf(w, "the cluster uses feature level %d, and every node supports level %d: run chatnode upgrade --finalize to switch to it permanently\n",
+			r.Level, u.To)
 	default:
-		fmt.Fprintf(w, "the cluster uses level %d, and cannot use level %d yet:\n", r.Level, u.To)
+		fmt.Fprintf(w, "the cluster uses feature level %d and cannot switch to level %d yet:\n", r.Level, u.To)
 	}
 	for _, line := range u.Missing {
 		fmt.Fprintln(w, "  "+oneLine(line))
 	}
 	if len(u.Brings) > 0 {
-		fmt.Fprintln(w, "\nIt brings")
+		fmt.Fprintln(w, "\nThe upgrade adds:")
 		for _, line := range u.Brings {
 			fmt.Fprintln(w, "  "+oneLine(line))
 		}
 	}
 	if u.To != 0 && len(u.Brings) == 0 {
-		fmt.Fprintf(w, "\nWhat it brings a node of the newer version knows: name one by --addr (%s was asked)\n", oneLine(string(r.From)))
+		fmt.Fprintf(w, "\nNode %s runs the older version. To see what the upgrade adds, use --addr to select an upgraded node.\n", oneLine(string(r.From)))
 	}
 	fmt.Fprintln(w)
 	rows := [][]string{{"NODE", "STATE", "LEVEL", "VERSION"}}

@@ -57,18 +57,18 @@ func (s *fileSender) send(ctx context.Context, m client.Message) (ack chat.Ack, 
 		}
 		return ack, err
 	case record == "":
-		return ack, fmt.Errorf("%w\nto go on safely, give the same command with --id %s", err, m.ID)
+		return ack, fmt.Errorf("%w\nto resume without creating a duplicate, run the same command with --id %s", err, m.ID)
 	case errors.Is(ctx.Err(), context.Canceled):
-		return ack, errors.New("interrupted; the same command goes on from here")
+		return ack, errors.New("interrupted; run the same command again to resume")
 	}
-	return ack, fmt.Errorf("%w\nthe same command goes on from here", err)
+	return ack, fmt.Errorf("%w\nrun the same command again to resume", err)
 }
 
 // fingerprint tells this command from others, and from itself after a file has changed. It also refuses what
 // cannot be sent, before the first byte goes out.
 func (s *fileSender) fingerprint(m *client.Message) (string, error) {
 	if len(s.paths) > chat.AttachmentsMax {
-		return "", fmt.Errorf("a message has at most %d files, and these are %d", chat.AttachmentsMax, len(s.paths))
+		return "", fmt.Errorf("too many files: a message can have at most %d, but %d were given", chat.AttachmentsMax, len(s.paths))
 	}
 	sum := sha256.New()
 	fmt.Fprintf(sum, "%q %q %q %q %v %v", s.c.Welcome().User, m.Conv, m.To, m.Text, s.shrink, s.keepLocation)
@@ -76,11 +76,11 @@ func (s *fileSender) fingerprint(m *client.Message) (string, error) {
 		info, err := os.Stat(path)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			return "", fmt.Errorf("there is no file %s", path)
+			return "", fmt.Errorf("file %s does not exist", path)
 		case err != nil:
 			return "", err
 		case !info.Mode().IsRegular():
-			return "", fmt.Errorf("%s is no regular file: pack a directory, and write what a pipe gives to a file first", path)
+			return "", fmt.Errorf("%s is not a regular file: archive a directory, or save the output of a pipe to a file, before you send it", path)
 		}
 		absolute, err := filepath.Abs(path)
 		if err != nil {
@@ -182,7 +182,7 @@ func (s *fileSender) preparePicture(u *client.Upload) (look chat.Attachment, err
 		return look, err
 	}
 	if !s.keepLocation && preview.RemoveLocation(data) {
-		s.notes = append(s.notes, oneLine(u.Name)+" is sent without the location where it was taken")
+		s.notes = append(s.notes, oneLine(u.Name)+" was sent without its location metadata")
 	}
 	if p, err := preview.Decode(data); err == nil {
 		u.Preview, look = p.Preview(), chat.Attachment{Blur: p.Blur(), Width: uint64(p.Width), Height: uint64(p.Height)}
@@ -207,7 +207,7 @@ func (s *sending) withFiles(ctx context.Context, args []string) error {
 		return s.explain(err)
 	}
 	for _, note := range s.files.notes {
-		fmt.Fprintf(s.app.stderr, "chatnode: %s; --keep-location keeps it\n", note)
+		fmt.Fprintf(s.app.stderr, "chatnode: %s; use --keep-location to keep it\n", note)
 	}
 	return s.app.printf("%v\n", ack.Seq)
 }

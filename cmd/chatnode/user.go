@@ -24,21 +24,34 @@ const usersPath = "/v1/admin/users"
 func (a *app) userCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "user",
-		Short: "Add people and bots, and end their access",
-		Args:  cobra.NoArgs,
+		Short: "Manage user accounts and bots (administrators only)",
+		Example: `  chatnode user add ann
+  chatnode user list`,
+		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return usageError("user: say what to do: add, list, reset, disable, enable, admin, sessions, delete or invite")
+			return usageError("missing subcommand: use add, list, reset, disable, enable, admin, sessions, delete or invite")
 		},
 	}
 	cmd.AddCommand(
 		a.userAddCommand(), a.userListCommand(), a.userResetCommand(), a.userAdminCommand(), a.userSessionsCommand(), a.userInviteCommand(),
-		a.changeUser(&cobra.Command{Use: "disable USER", Short: "End the sessions of a user, and let him sign in no more"},
-			"/disable", &admin.UserRequest{Disabled: true}),
-		a.changeUser(&cobra.Command{Use: "enable USER", Short: "Let a disabled user sign in again"}, "/disable", &admin.UserRequest{}),
 		a.changeUser(&cobra.Command{
-			Use: "delete USER", Short: "Delete a user, for good",
-			Long: `delete ends the sessions of a user and takes him out of all conversations. What he wrote stays there, and nobody
-gets his name.`,
+			Use:     "disable USER",
+			Short:   "Revoke a user's sessions and block them from signing in",
+			Example: "  chatnode user disable bob",
+		},
+			"/disable", &admin.UserRequest{Disabled: true}),
+		a.changeUser(&cobra.Command{
+			Use:     "enable USER",
+			Short:   "Allow a disabled user to sign in again",
+			Example: "  chatnode user enable bob",
+		}, "/disable", &admin.UserRequest{}),
+		a.changeUser(&cobra.Command{
+			Use:   "delete USER",
+			Short: "Permanently delete a user",
+			Long: `Permanently delete a user. This revokes the user's sessions and removes the user
+from all conversations. Their messages remain, and no one else can register
+their username.`,
+			Example: "  chatnode user delete bob",
 		}, "/delete", &admin.UserRequest{}),
 	)
 	return cmd
@@ -48,32 +61,37 @@ func (a *app) userAddCommand() *cobra.Command {
 	var req admin.UserRequest
 	cmd := &cobra.Command{
 		Use:   "add USER",
-		Short: "Make an account, or a key of a bot; prints the password or the key",
-		Long: `add makes an account and prints a password for it, which its owner should change; or takes the one
-in --password-file. The first whom an operator adds is an administrator. Somebody who has had his
-name by tokens keeps it, and can sign in by the password from then on.
+		Short: "Create a user account, or an API key for a bot",
+		Long: `Create an account and print a generated password, which the user should change.
+Use --password-file to set the password yourself, or --link to let the user
+choose it. The first user that you add becomes an administrator. If USER has so
+far authenticated only with tokens, the command adds a password to that existing
+user.
 
-With --bot it prints a key, which a program uses as its bearer token. Each call makes another key.`,
+With --bot, print an API key instead. The bot sends the key as its bearer token.
+Each run of the command creates an additional key.`,
+		Example: `  chatnode user add ann --link
+  chatnode user add deploy-bot --bot --scopes send`,
 		Args: cobra.ExactArgs(1),
 	}
-	cmd.Flags().BoolVar(&req.Admin, "admin", false, "allow the control routes")
-	cmd.Flags().BoolVar(&req.Bot, "bot", false, "a program, which signs in by a key")
-	cmd.Flags().StringVar(&req.Key, "key-name", "", "for the key of a bot, to know it by")
-	cmd.Flags().StringSliceVar(&req.Scopes, "scopes", nil, "what the key of a bot is for: read, send, manage (default: all)")
+	cmd.Flags().BoolVar(&req.Admin, "admin", false, "grant full administrator rights")
+	cmd.Flags().BoolVar(&req.Bot, "bot", false, "create a bot, which authenticates with an API key")
+	cmd.Flags().StringVar(&req.Key, "key-name", "", "label for the bot's API key")
+	cmd.Flags().StringSliceVar(&req.Scopes, "scopes", nil, "permissions of the bot's API key: read, send or manage, comma-separated (default: all)")
 	return a.granting(cmd, usersPath, &req)
 }
 
 // granting completes a command that gives a user a way to sign in, and prints it: a password, a link or a key.
 func (a *app) granting(cmd *cobra.Command, path string, req *admin.UserRequest) *cobra.Command {
-	cmd.Flags().String("password-file", "", "file with the password (default: one is drawn and printed)")
-	cmd.Flags().BoolVar(&req.Ticket, "link", false, "print a link instead, where the user chooses a password; it holds once, for a day")
+	cmd.Flags().String("password-file", "", "file containing the password (default: generate and print a random password)")
+	cmd.Flags().BoolVar(&req.Ticket, "link", false, "print a single-use link, valid for one day, at which the user chooses a password")
 	var drawn string
 	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
 		switch {
 		case !req.Bot && (len(req.Scopes) > 0 || req.Key != ""):
-			return usageError("--scopes and --key-name are for the key of a bot: add --bot")
+			return usageError("--scopes and --key-name require --bot")
 		case req.Bot && req.Ticket:
-			return usageError("a bot signs in by a key: leave out --link")
+			return usageError("--link cannot be used with --bot, because a bot authenticates with an API key")
 		case !req.Bot:
 			req.Password, drawn, err = newPassword(cmd, req.Ticket)
 		}
@@ -100,7 +118,7 @@ func newPassword(cmd *cobra.Command, link bool) (password, drawn string, err err
 	file := flagText(cmd, "password-file")
 	switch {
 	case link && file != "":
-		return "", "", usageError("give either --link or --password-file")
+		return "", "", usageError("--link and --password-file cannot be used together")
 	case link:
 		return "", "", nil
 	case file == "":
@@ -109,10 +127,10 @@ func newPassword(cmd *cobra.Command, link bool) (password, drawn string, err err
 	}
 	b, err := textfile.ReadFile(file)
 	if err != nil {
-		return "", "", fmt.Errorf("password: %w", err)
+		return "", "", fmt.Errorf("cannot read the password file: %w", err)
 	}
 	if password = textfile.Word(b); password == "" {
-		return "", "", fmt.Errorf("password: %s is empty", file)
+		return "", "", fmt.Errorf("password file %s is empty", file)
 	}
 	return password, "", nil
 }
@@ -123,7 +141,7 @@ func (a *app) reveal(secret string) error {
 		return nil
 	}
 	if _, err := fmt.Fprintln(a.stdout, secret); err != nil {
-		return errors.Join(errors.New("it was made and cannot be printed: make another one"), err)
+		return errors.Join(errors.New("the password, key or link was created but could not be printed: create a new one"), err)
 	}
 	return nil
 }
@@ -136,7 +154,7 @@ func (a *app) changeUser(cmd *cobra.Command, route string, req *admin.UserReques
 		var changed admin.UserAnswer
 		err := c.post(ctx, usersPath+route, req, &changed)
 		if changed.New {
-			fmt.Fprintf(a.stderr, "chatnode: %s has never been here, and is refused from now on; if you meant somebody else, see chatnode user list\n", req.User)
+			fmt.Fprintf(a.stderr, "chatnode: %s has never signed in, and that name is now blocked; if you meant another user, see chatnode user list\n", req.User)
 		}
 		return err
 	})
@@ -145,11 +163,12 @@ func (a *app) changeUser(cmd *cobra.Command, route string, req *admin.UserReques
 func (a *app) userListCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:   "list",
-		Short: "List accounts, bots and those who sign in by tokens",
-		Args:  cobra.NoArgs,
+		Use:     "list",
+		Short:   "List all users and bots",
+		Example: "  chatnode user list",
+		Args:    cobra.NoArgs,
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		var all admin.UsersAnswer
 		if err := c.get(ctx, usersPath, &all); err != nil {
@@ -181,18 +200,27 @@ func (a *app) userListCommand() *cobra.Command {
 func (a *app) userResetCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reset USER",
-		Short: "Give a user another password, and end his sessions",
-		Long: `reset prints another password for a user, and ends all his sessions. With --link it prints a link instead:
-whoever opens it chooses the password, and until then nothing changes.`,
-		Args: cobra.ExactArgs(1),
+		Short: "Reset a user's password and revoke their sessions",
+		Long: `Generate a new password for a user, print it, and revoke all the user's
+sessions.
+
+With --link, print a password reset link instead. Anyone who opens the link can
+choose the new password. Nothing changes until the link is used.`,
+		Example: "  chatnode user reset bob --link",
+		Args:    cobra.ExactArgs(1),
 	}
 	return a.granting(cmd, usersPath+"/reset", &admin.UserRequest{})
 }
 
 func (a *app) userInviteCommand() *cobra.Command {
 	var ttl time.Duration
-	cmd := &cobra.Command{Use: "invite", Short: "Make an invitation, by which one user can register", Args: cobra.NoArgs}
-	cmd.Flags().DurationVar(&ttl, "ttl", 72*time.Hour, "how long it holds, at most 720h")
+	cmd := &cobra.Command{
+		Use:     "invite",
+		Short:   "Create a single-use invitation link to register an account",
+		Example: "  chatnode user invite --ttl 24h",
+		Args:    cobra.NoArgs,
+	}
+	cmd.Flags().DurationVar(&ttl, "ttl", 72*time.Hour, "how long the invitation stays valid, at most 720h")
 	return a.calling(cmd, func(ctx context.Context, c *caller, _ []string) error {
 		var made admin.InvitationAnswer
 		err := c.post(ctx, "/v1/admin/invitations", admin.InvitationRequest{TTLSeconds: int64(ttl / time.Second)}, &made)
@@ -207,10 +235,13 @@ func (a *app) userAdminCommand() *cobra.Command {
 	var off bool
 	cmd := &cobra.Command{
 		Use:   "admin USER",
-		Short: "Make a user an administrator, in full or with roles, or take that back",
-		Args:  cobra.ExactArgs(1),
+		Short: "Grant or revoke administrator rights or operator roles",
+		Example: `  chatnode user admin bob
+  chatnode user admin bob --role operate,backup
+  chatnode user admin bob --off`,
+		Args: cobra.ExactArgs(1),
 	}
-	cmd.Flags().BoolVar(&off, "off", false, "he is none any more, and has to sign in again")
+	cmd.Flags().BoolVar(&off, "off", false, "revoke administrator rights and sign the user out")
 	cmd.Flags().StringSlice("role", nil, roleUsage)
 	var roles auth.Roles
 	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
@@ -221,7 +252,7 @@ func (a *app) userAdminCommand() *cobra.Command {
 		var got admin.UserAnswer
 		err := c.post(ctx, usersPath+"/admin", admin.UserRequest{User: chat.UserID(args[0]), Admin: !off && roles == 0, Roles: roles.Names()}, &got)
 		if err == nil && roles != 0 && len(got.Roles) == 0 {
-			return fmt.Errorf("the node is of a version without roles, and %s is no administrator now: upgrade the cluster first", args[0])
+			return fmt.Errorf("the node runs an older version that does not support roles, and %s now has no administrator rights: upgrade the cluster first", args[0])
 		}
 		return err
 	})
@@ -231,10 +262,13 @@ func (a *app) userSessionsCommand() *cobra.Command {
 	var end string
 	cmd := &cobra.Command{
 		Use:   "sessions USER",
-		Short: "List where a user is signed in, or the keys of a bot, or end one",
-		Args:  cobra.ExactArgs(1),
+		Short: "List or revoke a user's sessions or a bot's API keys",
+		Example: `  chatnode user sessions bob
+  chatnode user sessions bob --revoke DEVICE`,
+		Args: cobra.ExactArgs(1),
 	}
-	cmd.Flags().StringVar(&end, "end", "", "the device whose session ends, or the key")
+	aliasFlags(cmd.Flags(), map[string]string{"end": "revoke"})
+	cmd.Flags().StringVar(&end, "revoke", "", "revoke the session or API key with this ID (the DEVICE column of the list)")
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {
 		if end != "" {
 			req := admin.UserRequest{User: chat.UserID(args[0]), Device: end}

@@ -47,9 +47,10 @@ func buildOf() build {
 func (a *app) versionCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:   "version",
-		Short: "Say which version this is",
-		Args:  cobra.NoArgs,
+		Use:     "version",
+		Short:   "Print the version of this binary",
+		Example: "  chatnode version",
+		Args:    cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			b := buildOf()
 			if asJSON {
@@ -58,6 +59,6 @@ func (a *app) versionCommand() *cobra.Command {
 			return a.printf("chatnode %s (commit %.12s, %s, %s)\n", b.Version, b.Commit, b.Go, b.Platform)
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	return cmd
 }

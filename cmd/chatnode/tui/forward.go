@@ -39,8 +39,8 @@ func previewChange(e *chat.Entry) string {
 	case !s.AsSent || s.Preview == nil:
 		return ""
 	case s.Preview.URL == "":
-		return fmt.Sprintf("took the preview of #%d away", e.Target)
+		return fmt.Sprintf("removed the link preview from #%d", e.Target)
 	default:
-		return fmt.Sprintf("linked in #%d: %s", e.Target, previewLines(s.Preview)[0])
+		return fmt.Sprintf("added a link preview to #%d: %s", e.Target, previewLines(s.Preview)[0])
 	}
 }

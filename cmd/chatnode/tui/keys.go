@@ -99,11 +99,11 @@ func (m *model) choose() tea.Cmd {
 	name := m.list.filter
 	switch {
 	case name == "":
-		m.notice = "Type the name of a user to write to"
+		m.notice = "Type a username to start a conversation"
 	case name == string(m.me):
 		return m.show(m.direct(m.me), m.me, savedTitle)
 	case !chat.ValidUserID(name):
-		m.notice = "There is no conversation and no user of that name"
+		m.notice = "No conversation or user has that name"
 	default:
 		to := chat.UserID(name)
 		return m.show(m.direct(to), to, name)

@@ -229,7 +229,7 @@ func (m *model) page(msg pageMsg) tea.Cmd {
 	t.loading = false
 	switch {
 	case chat.CodeOf(msg.err) == chat.NotFound && t.to != "":
-		t.note(fmt.Sprintf("Nothing was written yet. Say hello to %s.", m.names.Of(t.to)))
+		t.note(fmt.Sprintf("No messages yet. Say hello to %s.", m.names.Of(t.to)))
 		return nil
 	case msg.err != nil:
 		t.note(told(msg.err))

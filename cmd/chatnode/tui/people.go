@@ -68,9 +68,9 @@ func (p *people) describe(direct bool, now time.Time) string {
 	slices.Sort(writing)
 	switch {
 	case len(writing) == 1:
-		return writing[0] + " is writing…"
+		return writing[0] + " is typing…"
 	case len(writing) > 1:
-		return strings.Join(writing, ", ") + " are writing…"
+		return strings.Join(writing, ", ") + " are typing…"
 	case !direct:
 		if n := p.online(); n > 0 {
 			return fmt.Sprintf("%d online", n)

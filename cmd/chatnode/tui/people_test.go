@@ -26,10 +26,10 @@ func TestPeople(t *testing.T) {
 			{client.Presence{Users: []wire.Presence{{User: "bob", State: wire.StateOffline}}}, true, now, "offline"},
 			{client.Presence{Users: []wire.Presence{{User: "bob", State: wire.StateOffline, SeenMS: evening.UnixMilli()}}}, true, evening, "last seen 22:05"},
 			{client.Presence{Users: []wire.Presence{{User: "bob", State: wire.StateOnline}}}, true, now, "online"},
-			{client.Presence{Typing: []chat.UserID{"bob"}}, true, now, "bob is writing…"},
+			{client.Presence{Typing: []chat.UserID{"bob"}}, true, now, "bob is typing…"},
 			{client.Presence{}, true, now.Add(client.TypingLife + time.Second), "online"},
 			{client.Presence{Users: []wire.Presence{{User: "cas", State: wire.StateIdle}}}, false, now.Add(client.TypingLife + time.Second), "2 online"},
-			{client.Presence{Typing: []chat.UserID{"cas\x1b[2J"}}, false, now, "bob, cas␛[2J are writing…"},
+			{client.Presence{Typing: []chat.UserID{"cas\x1b[2J"}}, false, now, "bob, cas␛[2J are typing…"},
 		} {
 			p.learn(tt.news)
 			if got := p.describe(tt.direct, tt.at); got != tt.want {

@@ -12,7 +12,7 @@ import (
 
 const (
 	lock       = "🔒 "
-	unreadable = "this message can't be read here"
+	unreadable = "this message cannot be decrypted on this device"
 )
 
 // Advice is an error that says all there is to say, whatever it is wrapped in.
@@ -21,7 +21,7 @@ type Advice string
 func (a Advice) Error() string { return string(a) }
 
 // ErrLocked tells the user of a device that is not let in what to do.
-var ErrLocked = errors.New("this device does not read your private conversations yet: run chatnode device join, or chatnode device recover")
+var ErrLocked = errors.New("this device is not yet approved to read your private conversations: run chatnode device join or chatnode device recover")
 
 // Advise words an error of a private conversation for people, with the command that helps. Others stay as they are.
 func Advise(err error) error {
@@ -32,12 +32,12 @@ func Advise(err error) error {
 	case errors.Is(err, client.ErrLocked):
 		return ErrLocked
 	case errors.Is(err, client.ErrOutside):
-		return errors.New("another member has to let you in first, by /letin")
+		return errors.New("another member must first readmit you to this conversation with /letin")
 	case errors.Is(err, client.ErrRolledBack):
-		return errors.New("the service has forgotten changes of members or devices that this device has seen. " +
-			"If its operator confirms that it was restored from a backup: chatnode device accept-restore")
+		return errors.New("the server is missing member or device changes that this device has already seen. " +
+			"If the operator confirms that it was restored from a backup, run chatnode device accept-restore")
 	case chat.CodeOf(err) == chat.StaleLogin:
-		return errors.New("this takes a fresh sign-in: run chatnode login, and then this again within 10 minutes")
+		return errors.New("this action requires a recent sign-in: run chatnode login, then try again within 10 minutes")
 	}
 	if e, ok := errors.AsType[*chat.Error](err); ok && (e.Op == "key" || e.Op == "keys") { // which are no words for people
 		return errors.New(humanize.Of(err))
@@ -55,7 +55,7 @@ func describeUnreadable(e *chat.Entry) string {
 	if e.Type == chat.Message {
 		return fmt.Sprintf("* %s: %s", e.Sender, unreadable)
 	}
-	return fmt.Sprintf("* %s: a change of #%d that can't be read here", e.Sender, e.Target)
+	return fmt.Sprintf("* %s: a change to #%d that cannot be decrypted on this device", e.Sender, e.Target)
 }
 
 // marked puts a lock before the title of a private conversation. Open ones lose it, so that no name can pretend.

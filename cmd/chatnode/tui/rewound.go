@@ -24,7 +24,7 @@ func (m *model) watchRewinds() {
 // rewound forgets what a restored service has lost: the list, or the end of a conversation. The user's own lost messages
 // become its draft.
 func (m *model) rewound(r *client.RewoundError) tea.Cmd {
-	const restored = "the service was restored to an earlier state"
+	const restored = "the server was restored to an earlier state"
 	if r.Conv == "" {
 		m.list.rows, m.notice = nil, cmp.Or(m.notice, restored)
 		return nil
@@ -38,9 +38,9 @@ func (m *model) rewound(r *client.RewoundError) tea.Cmd {
 		draft = append(draft, pasted.Replace(lost.Text))
 	}
 	m.drafts[r.Conv] = strings.TrimSpace(strings.Join(append(draft, m.drafts[r.Conv]), "\n"))
-	m.notice = fmt.Sprintf("%s: the end of %s is gone", restored, Name(cmp.Or(m.titles[r.Conv], string(r.Conv))))
+	m.notice = fmt.Sprintf("%s: the latest messages in %s were lost", restored, Name(cmp.Or(m.titles[r.Conv], string(r.Conv))))
 	if len(r.Lost) > 0 {
-		m.notice = "restored: your lost messages are in the input of " + Name(cmp.Or(m.titles[r.Conv], string(r.Conv)))
+		m.notice = "server restored: your lost messages are now a draft in " + Name(cmp.Or(m.titles[r.Conv], string(r.Conv)))
 	}
 	if !isOpen {
 		return nil

@@ -92,7 +92,7 @@ func (m *model) emptyList() []string {
 	if m.list.filter != "" {
 		return []string{"Enter: write to", "  " + humanize.Printable(m.list.filter)}
 	}
-	return []string{"No conversation yet.", "Type a name to write", "to somebody."}
+	return []string{"No conversations yet.", "Type a username to", "start one."}
 }
 
 func (m *model) connection() string {

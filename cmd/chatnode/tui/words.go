@@ -51,7 +51,7 @@ func Describe(e *chat.Entry) string {
 		return fmt.Sprintf("* %s deleted #%d", e.Sender, e.Target)
 	case chat.React:
 		if e.Body.Text == "" {
-			return fmt.Sprintf("* %s took back the reaction to #%d", e.Sender, e.Target)
+			return fmt.Sprintf("* %s removed their reaction to #%d", e.Sender, e.Target)
 		}
 		return fmt.Sprintf("* %s reacted to #%d: %s", e.Sender, e.Target, humanize.Printable(e.Body.Text))
 	case chat.Edit:
@@ -71,7 +71,7 @@ func Describe(e *chat.Entry) string {
 		}
 		return fmt.Sprintf("* %s %s %s", e.Sender, what, strings.Join(who, ", "))
 	default:
-		return fmt.Sprintf("* %s: an entry of a type that this program does not know", e.Sender)
+		return fmt.Sprintf("* %s: an entry type that this version of chatnode cannot display", e.Sender)
 	}
 }
 
@@ -79,7 +79,7 @@ func Describe(e *chat.Entry) string {
 func ownChange(e *chat.Entry) string {
 	switch added := e.Type == chat.MemberAdded; {
 	case e.Device == "" && added:
-		return "has registered, and can read from here on"
+		return "has registered and can read messages from this point on"
 	case e.Device == "":
 		return "has registered, and needs an invitation link to join"
 	case added:
@@ -127,17 +127,17 @@ func describeSetting(name string, to any) string {
 	ms, _ := to.(float64)
 	switch d := time.Duration(ms) * time.Millisecond; {
 	case name == "open" && to == true:
-		return "opened the channel to everybody"
+		return "made the channel public"
 	case name == "open":
-		return "closed the channel to others than members"
+		return "restricted the channel to members"
 	case name == "retention" && d == 0:
-		return "set messages to be kept for good"
+		return "set messages to be kept forever"
 	case name == "retention":
 		return "set messages to be kept for " + d.String()
 	case name == "slow" && d == 0:
-		return "ended the slow mode"
+		return "turned off slow mode"
 	case name == "slow":
-		return "lets writers send one message every " + d.String()
+		return "turned on slow mode: one message every " + d.String()
 	}
 	return fmt.Sprintf(`set the %s to "%s"`, name, Name(fmt.Sprint(to)))
 }

@@ -76,7 +76,7 @@ func TestUpgrade(t *testing.T) {
 	says(n1, 0, fmt.Sprintf("hint: every node supports feature level %d: run chatnode upgrade --finalize", newLevel), "status")
 	says(n1, 0, fmt.Sprintf("level %d: a probe", newLevel), "upgrade")
 	for range 2 {
-		says(n2, 0, fmt.Sprintf("the cluster uses level %d", newLevel), "upgrade", "--finalize")
+		says(n2, 0, fmt.Sprintf("the cluster uses feature level %d", newLevel), "upgrade", "--finalize")
 	}
 	for i, n := range c.Nodes {
 		if got, want := probe(t, c, n), fmt.Sprintf("200 %d\n", i+1); got != want {

@@ -181,7 +181,7 @@ func TestCompany(t *testing.T) {
 
 	homes := map[string]string{"device": t.TempDir(), "browser": t.TempDir()}
 	for via, answer := range map[string]func(string){
-		"device": func(line string) { f.idp.Confirm(t, strings.TrimPrefix(line, "and type the code "), "bob", true) },
+		"device": func(line string) { f.idp.Confirm(t, strings.TrimPrefix(line, "and enter the code "), "bob", true) },
 		"browser": func(link string) {
 			b := ssotest.NewBrowser(t, nil)
 			b.Get(b.Follow(b.LogIn(b.Follow(link), "bob").String()).String())
@@ -231,7 +231,7 @@ func TestCompanyAfterACrash(t *testing.T) {
 	}
 	t.Parallel()
 	f, home := newFirm(t, 3, true), t.TempDir()
-	confirm := func(line string) { f.idp.Confirm(t, strings.TrimPrefix(line, "and type the code "), "bob", true) }
+	confirm := func(line string) { f.idp.Confirm(t, strings.TrimPrefix(line, "and enter the code "), "bob", true) }
 	if out, err := f.terminal(t, home, confirm, "login", "--company"); err != nil {
 		t.Fatalf("%s: %v", out, err)
 	}
