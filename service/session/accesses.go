@@ -13,25 +13,25 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Accesses asks for many users at once whether they may read a conversation. After a crash all
-// that had it open come back together: while one request is on its way, the next one gathers.
+// Accesses batches the checks of whether users may read a conversation. After a node crashes, all subscribers of a conversation
+// reconnect together. While one query is in flight, further checks are collected into the next one.
 type Accesses struct {
 	backend Backend
-	ctx     context.Context // of requests that are not of one session
+	ctx     context.Context // for queries that serve several sessions
 	cancel  context.CancelFunc
-	all     sync.WaitGroup // of them
+	all     sync.WaitGroup // waits for those queries
 
 	mu     sync.Mutex // guards asking
 	asking map[chat.ConvID]*asking
 }
 
-// asking is a conversation with a request on its way, and who waits for the next one.
+// asking represents a conversation with a query in flight. It lists the callers that wait for the next query.
 type asking struct{ next []*asker }
 
 type asker struct {
 	user   chat.UserID
-	answer chan access // has room for the one answer
-	gone   atomic.Bool // has given up waiting
+	answer chan access // buffered for the single result
+	gone   atomic.Bool // the caller has stopped waiting
 }
 
 type access struct {
@@ -39,20 +39,20 @@ type access struct {
 	err         error
 }
 
-// NewAccesses makes those of a node.
+// NewAccesses returns an Accesses. All sessions of a node share one.
 func NewAccesses(b Backend) *Accesses {
 	a := &Accesses{backend: b, asking: make(map[chat.ConvID]*asking)}
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	return a
 }
 
-// Close ends what is under way, when no session is left.
+// Close cancels pending queries and waits for them. Call it after all sessions are closed.
 func (a *Accesses) Close() {
 	a.cancel()
 	a.all.Wait()
 }
 
-// page tells of the newest entry and the access of a user, as a page without entries does.
+// page returns the conversation's head and the range that the user may read, as a page without entries.
 func (a *Accesses) page(ctx context.Context, id chat.ConvID, user chat.UserID, from chat.Seq) (page reads.Page, err error) {
 	got := a.ask(ctx, id, user)
 	if got.since != 0 {
@@ -62,7 +62,7 @@ func (a *Accesses) page(ctx context.Context, id chat.ConvID, user chat.UserID, f
 	return page, got.err
 }
 
-// ask joins the request that comes next, or makes one, when none is on its way.
+// ask checks a user's access. It sends a query immediately if none is in flight, and otherwise joins the next batch.
 func (a *Accesses) ask(ctx context.Context, id chat.ConvID, user chat.UserID) access {
 	one := &asker{user: user, answer: make(chan access, 1)}
 	a.mu.Lock()
@@ -85,7 +85,7 @@ func (a *Accesses) ask(ctx context.Context, id chat.ConvID, user chat.UserID) ac
 	}
 }
 
-// finish asks for those who have gathered, until there are none. It does not wait.
+// finish sends the collected checks in the background, and repeats until no more are waiting.
 func (a *Accesses) finish(id chat.ConvID) {
 	a.mu.Lock()
 	on := a.asking[id]
@@ -100,7 +100,7 @@ func (a *Accesses) finish(id chat.ConvID) {
 	a.all.Go(func() {
 		for part := range slices.Chunk(all, reads.AccessesMax) {
 			if waiting := slices.DeleteFunc(part, func(one *asker) bool { return one.gone.Load() }); len(waiting) > 0 {
-				a.request(a.ctx, id, waiting) // the backend has a deadline
+				a.request(a.ctx, id, waiting) // the backend applies its own deadline
 			}
 		}
 		a.finish(id)
@@ -122,11 +122,11 @@ func (a *Accesses) request(ctx context.Context, id chat.ConvID, all []*asker) {
 	}
 }
 
-// followsOn reports whether the tail has what a subscription begins with, so that the log has only
-// to say whether its user may read.
+// followsOn reports whether the tail contains the first entries of a subscription. If so, the log is needed only to check the
+// user's access.
 func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	if s.deps.Accesses == nil || s.deps.Backend.Level() < fsm.Level2 {
-		return false // an older node may be asked
+		return false // the query could reach a node of an older release
 	}
 	if from == 0 || b.live {
 		return true
@@ -139,8 +139,8 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	return ok
 }
 
-// readAccess asks whether the user of a live subscription may still read. When somebody is removed a whole audience
-// has to, so they ask together. Only those whose access has changed need a read of their own, which says where it ended.
+// readAccess checks whether the user of a live subscription may still read. When a member is removed, every subscriber must
+// check, so the checks are batched. Only a user whose access has changed needs a separate read, to find where it ended.
 func (s *Session) readAccess(ctx context.Context, b *subscription) (reads.Page, error) {
 	if s.followsOn(b, 0) {
 		page, err := s.deps.Accesses.page(ctx, b.conv, s.who.User, 0)

@@ -11,66 +11,60 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Backend is the replicated log as a front-end sees it: any node's router.
-// Every method may be called from many goroutines.
+// Backend gives a session access to the replicated log. A node's router implements it. All methods are safe for concurrent use.
 type Backend interface {
-	// Propose hands an encoded command of the conversation to its group's
-	// leader and retries the same bytes over leader changes until the deadline.
-	// It never blocks. done is called exactly once, perhaps before Propose
-	// returns, on a goroutine that it must not hold up. cmd belongs to the
-	// backend from then on.
+	// Propose sends an encoded command to the leader of the conversation's Raft group, and retries the same bytes across leader
+	// changes until the deadline. It never blocks, and takes ownership of cmd. It calls done exactly once, possibly before
+	// returning. done must not block.
 	Propose(key chat.ConvID, cmd []byte, deadline time.Time, done func(fsm.Result, error))
 
-	// Read brings an encoded request to who can answer it: see [router.Ask].
+	// Read routes an encoded query to a replica that can serve it; see [router.Ask].
 	router.Reader
-	// ReadEach asks several groups at once, as [router.Router.ReadEach].
+	// ReadEach queries several Raft groups concurrently; see [router.Router.ReadEach].
 	ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error
-	// Map says which groups there are, nil while this node does not know.
+	// Map returns the placement map, or nil if this node has not loaded it yet.
 	Map() *shard.Map
-	// Level is what the whole cluster can read: what came later is refused.
+	// Level returns the cluster's feature level. Requests that need a higher level are rejected.
 	Level() fsm.Level
 }
 
-// Tail is the live end of one conversation, shared by all that have it open.
-// Its methods take no lock that is held while entries are read.
+// Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never
+// wait for a lock that is held during a read of the log.
 type Tail interface {
-	// HeadFor is the newest seq known, 0 while none is, but not beyond the entry
-	// above after and since that removes user.
+	// HeadFor returns the latest known sequence number, or 0 if none is known. If an entry beyond both after and since removes user
+	// from the conversation, the result does not go past that entry.
 	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq
-	// Append appends the JSON of the entries above after, with commas between,
-	// up to about bytesMax. It stops behind an entry above since that removes
-	// user (removed). ok is false when the entry after+1 has left the tail, or is
-	// not in it yet while newer ones are known to exist: then the log has it.
+	// Append appends the entries that follow the sequence number after as comma-separated JSON, up to about bytesMax. It stops and
+	// sets removed after an entry beyond since that removes user. ok is false if entry after+1 has been evicted, or is missing
+	// although later entries exist. The caller must then read from the log.
 	Append(dst []byte, after, since chat.Seq, user chat.UserID, bytesMax int) (out []byte, last chat.Seq, removed, ok bool)
-	// Marks gives how far members have read since the place after, and the next place.
-	// ok is false when some are missing here: then the log has them.
+	// Marks returns the read positions that changed since the cursor after, and the next cursor. ok is false if some changes are no
+	// longer buffered. The caller must then read them from the log.
 	Marks(after uint64) (list []reads.Mark, next uint64, ok bool)
-	// Frame gives a whole frame with the entries above after, up to last, which others
-	// write, too; more says that there are others behind it. It gives none when the
-	// session has to make its own.
+	// Frame returns a pre-encoded frame, shared with other sessions, that contains the entries from after+1 to last. more reports
+	// whether further entries follow. text is nil if the session must encode its own frame.
 	Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool)
-	// Skip is up to where a live subscription leaves out what comes after after. ok is
-	// false when the log has to say whether the user may still read.
+	// Skip returns the sequence number up to which a live subscription at the position after should skip. ok is false if the caller
+	// must first check in the log that the user may still read.
 	Skip(after, since chat.Seq) (to chat.Seq, ok bool)
-	// HearTyping calls fn, which must not block, for who writes in the conversation.
+	// HearTyping registers fn to be called when a user is typing in the conversation. fn must not block.
 	HearTyping(fn func(user chat.UserID))
-	// Close ends the interest. The function given at Open may be called once
-	// more, by a round that has begun.
+	// Close releases the tail. A notification that is already in progress may call the moved function once more.
 	Close()
 }
 
-// Tails opens tails, live for the newest entries only. moved is called whenever the head has
-// moved; it must not block and not call the tail.
+// Tails opens the [Tail] of a conversation. live requests a tail that may skip entries. moved is called whenever the head
+// advances; it must not block or call the tail.
 type Tails func(id chat.ConvID, live bool, moved func()) Tail
 
 var errNoMap = chat.E("route", chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
 
-// RetryAfter refuses a request that the client may repeat after wait.
+// RetryAfter returns an error that tells the client to retry after the duration wait.
 func RetryAfter(code chat.Code, msg string, wait time.Duration) error {
 	return &chat.Error{Code: code, Msg: msg, RetryAfter: wait}
 }
 
-// ClusterOf is the id of the cluster, "" while the node does not know it.
+// ClusterOf returns the cluster ID, or "" if the node does not know it yet.
 func ClusterOf(b Backend) string {
 	if m := b.Map(); m != nil {
 		return m.Cluster

@@ -12,9 +12,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A block is stored in the direct conversation of the two users, which may be in another Raft group than the conversation
-// that somebody is added to. So it is checked here, before the command is proposed. A block that is set in the same moment,
-// or whose group has no leader, does not stop the request: the blocker can still leave.
+// A block between two users is stored in their direct conversation. That may be in a different Raft group than the conversation
+// to which a user is being added, so blocks are checked here, before the command is proposed. The check misses a block that is
+// set concurrently or whose Raft group has no leader. The blocking user can still leave in that case.
 
 // blockingNewcomer returns a user whom a request would add to a group, channel or private conversation and who has blocked the caller, or "".
 func blockingNewcomer(b Backend, req wire.Request, caller chat.UserID) chat.UserID {
@@ -31,7 +31,7 @@ func blockingNewcomer(b Backend, req wire.Request, caller chat.UserID) chat.User
 		}
 	}
 	blockers := outsiders(b, directs)
-	if len(blockers) > 0 && !creates { // a block does not protect a member from getting another role
+	if len(blockers) > 0 && !creates { // a block does not prevent changing the role of an existing member
 		blockers = outsiders(b, []reads.Shared{{User: caller, Conv: conv, Users: blockers}})
 	}
 	if len(blockers) == 0 {
@@ -40,8 +40,8 @@ func blockingNewcomer(b Backend, req wire.Request, caller chat.UserID) chat.User
 	return blockers[0]
 }
 
-// outsiders returns the users who do not share the conversation that they are asked about. It leaves out the conversations
-// that the asking user is not in, and those whose group does not answer in time.
+// outsiders returns the users who do not share the queried conversation with the querying user. It ignores conversations of
+// which the querying user is not a member, and conversations whose Raft group does not respond in time.
 func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	if len(questions) == 0 {
 		return nil
@@ -52,9 +52,9 @@ func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 		batch := make([]router.GroupRead, len(questions))
 		for i, q := range questions {
 			batch[i].Group = m.GroupOfKey(string(q.Conv))
-			batch[i].Request, _ = reads.SharingQuery{In: questions[i : i+1]}.Request() // the ids are valid
+			batch[i].Request, _ = reads.SharingQuery{In: questions[i : i+1]}.Request() // cannot fail: the IDs are valid
 		}
-		_ = b.ReadEach(ctx, batch, accountWait) // each part says whether it was answered
+		_ = b.ReadEach(ctx, batch, accountWait) // failures are reported per query, in Answered
 		return batch, nil
 	})
 	if err != nil {
@@ -74,7 +74,8 @@ func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	return users
 }
 
-// blameBlock gives the real reason why a command that could only pass as a retry was refused.
+// blameBlock replaces the rejection of a command from [retryOnly] with the real reason, which is that blocker has blocked the
+// caller.
 func blameBlock(r fsm.Result, blocker chat.UserID) fsm.Result {
 	if blocker == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r

@@ -32,15 +32,15 @@ func (s *Session) change(req wire.Request, now time.Time) {
 	})
 }
 
-// Changes carries out the requests that write and are not messages or marks, for the WebSocket and for HTTP.
+// Changes executes all write requests except sends and read position updates. The WebSocket and HTTP APIs both use it.
 type Changes struct {
 	Backend  Backend
 	Presence *presence.Tracker
-	Wait     time.Duration // for a quorum
+	Wait     time.Duration // how long to wait for a quorum
 }
 
-// Propose proposes the command of a checked request and calls done with the answer. It may wait up to a
-// second each for the accounts and the blocks of new members.
+// Propose proposes the command for a validated request, and calls done with the response. If the request adds members, Propose
+// may block for up to one second to check their accounts, and for another second to check their blocks.
 func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
 	deleted, err := deletedMember(c.Backend, req, user)
 	if err != nil {
@@ -107,7 +107,7 @@ func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceI
 	})
 }
 
-// command makes the command of a request that a plain ack answers.
+// command builds the command for a request whose response is a plain ack. It returns nil for other requests.
 func command(req wire.Request, user chat.UserID, device chat.DeviceID, level fsm.Level) fsm.Command {
 	c, id := req.Head().Conv, req.Head().ID
 	act := func(t chat.EntryType, target chat.Seq, text string) conv.Act {
@@ -159,10 +159,11 @@ func createCommand(req *wire.CreateRequest, user chat.UserID, device chat.Device
 	return c
 }
 
-// invitationLife is how long an invitation holds that does not say it.
+// invitationLife is the default lifetime of an invitation.
 const invitationLife = 7 * 24 * time.Hour
 
-// inviteCommand also returns what the inviter gets. It draws a code if the request has none.
+// inviteCommand builds the command for an invite request, and the invitation to return to the caller. It generates a random
+// code if the request has none.
 func inviteCommand(req *wire.InviteRequest, user chat.UserID, now time.Time) (conv.Invite, wire.Invitation) {
 	code, ends := cmp.Or(req.Code, rand.Text()), cmp.Or(req.ExpiresMS, now.Add(invitationLife).UnixMilli())
 	c := conv.Invite{Conv: req.Conv, Actor: user, Hash: sha256.Sum256([]byte(code)), Role: req.Role, ExpiresMS: ends, Uses: uint32(*req.Uses)}

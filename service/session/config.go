@@ -11,28 +11,28 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Config bounds one session. Start from [DefaultConfig].
+// Config contains the limits and timeouts of a session. Start from [DefaultConfig].
 type Config struct {
-	HelloWait        time.Duration // from the connection to hello
-	ProposeWait      time.Duration // for a quorum, leader changes included
-	ReadWait         time.Duration // for one read, from its arrival
-	TryWait          time.Duration // of a subscription's first try to read; each further one has twice the time
-	SlotWait         time.Duration // after which a read is taken to wait for another node, and releases its slot
-	RetryWait        time.Duration // before a failed catch-up read is tried again
-	StallMax         time.Duration // something waits and nothing is taken: slow_reader
-	QueueBytesMax    int           // waiting to be taken
-	FrameBytes       int           // outgoing frames are closed near this size
-	UnackedMax       int           // sends of one conversation without an answer
-	SendsMax         int           // of all conversations
+	HelloWait        time.Duration // how long a new connection has to send hello
+	ProposeWait      time.Duration // how long a write waits for a quorum, including leader changes
+	ReadWait         time.Duration // the timeout of a read, measured from its arrival
+	TryWait          time.Duration // the timeout of a subscription's first read attempt; it doubles with each retry
+	SlotWait         time.Duration // a read that takes longer is assumed to be waiting for another node, and releases its slot
+	RetryWait        time.Duration // the delay before a failed catch-up read is retried
+	StallMax         time.Duration // how long a client may leave output unread before it is closed with slow_reader
+	QueueBytesMax    int           // the size limit of the output queue
+	FrameBytes       int           // the approximate maximum size of an outgoing frame
+	UnackedMax       int           // the maximum number of unacknowledged sends per conversation
+	SendsMax         int           // the maximum number of unacknowledged writes across all conversations
 	SubscriptionsMax int
-	RequestsMax      int // reads asked for and not answered
-	ReadersMax       int // reads of one queue at once, without those that wait for another node
-	CatchUpBytes     int // of one catch-up read
-	BadFramesMax     int // frames that are not JSON before the end
+	RequestsMax      int // the maximum number of pending reads
+	ReadersMax       int // concurrent reads per queue, not counting reads that have released their slot
+	CatchUpBytes     int // the size limit of one catch-up read
+	BadFramesMax     int // the number of malformed frames after which the session is closed
 	ObjectsPerSecMax int
 }
 
-// DefaultConfig gives the limits that docs/protocol.md names.
+// DefaultConfig returns the limits that are documented in docs/reference/limits.md.
 func DefaultConfig() Config {
 	return Config{
 		HelloWait: 10 * time.Second, ProposeWait: 10 * time.Second, ReadWait: 10 * time.Second,
@@ -43,29 +43,29 @@ func DefaultConfig() Config {
 	}
 }
 
-// Deps is what sessions stand on.
+// Deps contains the dependencies of a session.
 type Deps struct {
-	Marks *Marks // of the whole node
-	// Follow calls moved, which must not block, now and when the feed of a user may have
-	// changed in a group, or with [shard.Meta] in any, until stop is called.
+	Marks *Marks // shared by all sessions of the node
+	// Follow watches a user's conversation list until stop is called. It calls moved once immediately, and again whenever the list
+	// may have changed in a Raft group. The argument [shard.Meta] means any group. moved must not block.
 	Follow   func(user chat.UserID, moved func(shard.GroupID)) (stop func())
 	Presence *presence.Tracker
-	// Typing tells the others in a conversation that a user writes, if he may. It must not block.
+	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
 	Typing   func(conv chat.ConvID, user chat.UserID)
 	Backend  Backend
 	Tails    Tails
 	Verify   func(token string) (auth.Principal, error)
 	Registry *Registry
-	Accesses *Accesses       // of the whole node
-	Sharing  *Sharing        // likewise
-	Writes   *ratelimit.Rate // of each user; nil for any
+	Accesses *Accesses       // shared by all sessions of the node
+	Sharing  *Sharing        // shared by all sessions of the node
+	Writes   *ratelimit.Rate // the rate limit for each user's writes; nil means unlimited
 	Node     string
 	Logger   *slog.Logger
 }
 
 // Transport carries a session's frames.
 type Transport interface {
-	// Wake says that NextFrame has a frame. It must not block and is not
-	// called again before NextFrame has returned none.
+	// Wake signals that NextFrame has a frame to return. It must not block. It is not called again until NextFrame has returned
+	// nil.
 	Wake()
 }

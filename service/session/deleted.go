@@ -17,21 +17,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Whether a user was deleted is asked here, before a command is proposed: the account may be in another group than the
-// conversation, and a group cannot ask another one while it applies its log.
+// This file checks for deleted users before a command is proposed. The account may be in a different Raft group than the
+// conversation, and a group cannot query another group while it applies its log.
 
 const (
-	accountWait  = time.Second            // for any replica
-	accountsWait = 200 * time.Millisecond // for the leaders, when there are many users
-	accountsFew  = 4                      // are read one by one
+	accountWait  = time.Second            // the timeout for reading accounts from any replica
+	accountsWait = 200 * time.Millisecond // the timeout for the batched read from leaders
+	accountsFew  = 4                      // up to this many accounts are read individually instead of in a batch
 
 	directsMax = 1 << 16
-	// From level 3 on, deleting a user blocks his direct conversations. The next look only catches one that began meanwhile.
+	// At feature level 3 or later, deleting a user blocks their direct conversations, so a check can be cached for long. A later
+	// check is needed only for a conversation that was created during the deletion.
 	directTrust      = 10 * time.Minute
-	directTrustBrief = 5 * time.Second // below level 3, or after a look that failed
+	directTrustBrief = 5 * time.Second // used below feature level 3, or after a failed check
 )
 
-// blameDeleted gives the real reason why a command that could only pass as a retry was refused.
+// blameDeleted replaces the rejection of a retry-only command with the real reason, which is that the user u has been deleted.
 func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
 	if u == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r
@@ -39,7 +40,8 @@ func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
 	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted")
 }
 
-// firstDeleted returns one of the users who was deleted, or "". The error says that not all could be looked up.
+// firstDeleted returns the first of users whose account has been deleted, or "". An error means that some accounts could not be
+// read.
 func firstDeleted(b Backend, users ...chat.UserID) (deleted chat.UserID, failed error) {
 	m := b.Map()
 	if len(users) == 0 || m == nil || b.Level() < fsm.LevelOf(fsm.TagDeleteUser) {
@@ -51,14 +53,14 @@ func firstDeleted(b Backend, users ...chat.UserID) (deleted chat.UserID, failed 
 	if len(users) > accountsFew {
 		for i, u := range users {
 			batch[i].Group = m.GroupOfKey(string(u))
-			batch[i].Request, _ = user.AccountQuery{User: u, Level: wire.Leader}.Request() // the id is valid
+			batch[i].Request, _ = user.AccountQuery{User: u, Level: wire.Leader}.Request() // cannot fail: the ID is valid
 		}
 		brief, cancel := context.WithTimeout(ctx, accountsWait)
-		_ = b.ReadEach(brief, batch, accountsWait) // what is missing is read below
+		_ = b.ReadEach(brief, batch, accountsWait) // missing accounts are read individually below
 		cancel()
 	}
 	for i, u := range users {
-		q := user.AccountQuery{User: u, Level: wire.Stale} // which needs no leader
+		q := user.AccountQuery{User: u, Level: wire.Stale} // a stale read needs no leader
 		known, err := q.Decode(batch[i].Answer)
 		if !batch[i].Answered {
 			known, err = router.Ask(ctx, b, q)
@@ -71,12 +73,12 @@ func firstDeleted(b Backend, users ...chat.UserID) (deleted chat.UserID, failed 
 	return "", failed
 }
 
-// deletedMember returns a deleted user to whom a request would give a role, or "". While an account cannot be read, only
-// making an owner has to wait: a wrong member can be removed later, a wrong owner cannot.
+// deletedMember returns a deleted user to whom a request would give a role, or "". If an account cannot be read, the request
+// fails only if it appoints an owner. An ordinary member who was added by mistake can be removed later, but an owner cannot.
 func deletedMember(b Backend, req wire.Request, caller chat.UserID) (chat.UserID, error) {
 	var users []chat.UserID
 	if t := req.Type(); t == wire.Create || t == wire.Accept {
-		users = append(users, caller) // whose connection outlives the account by a moment
+		users = append(users, caller) // a connection stays open briefly after its account is deleted
 	}
 	owner := false
 	for _, c := range rolesGiven(req) {
@@ -91,8 +93,9 @@ func deletedMember(b Backend, req wire.Request, caller chat.UserID) (chat.UserID
 	return deleted, nil
 }
 
-// retryOnly changes a command so that the log acknowledges it if it was accepted before, and refuses it otherwise. Every
-// release looks for the first attempt before it checks the field that is cleared here, so this works at any level.
+// retryOnly modifies a command so that the state machine acknowledges it if it duplicates an accepted command, and rejects it
+// otherwise. Every release checks for a duplicate before it validates the field that is cleared here, so this works at any
+// feature level.
 func retryOnly(cmd fsm.Command) fsm.Command {
 	switch c := cmd.(type) {
 	case conv.Create:
@@ -114,10 +117,11 @@ func retryOnly(cmd fsm.Command) fsm.Command {
 	return cmd
 }
 
-// peerCache remembers the direct conversations whose users were there at the last look, so that their messages need none.
+// peerCache records the direct conversations whose recipient was recently found not to be deleted, so that messages to them
+// need no account lookup.
 type peerCache struct {
-	mu    sync.RWMutex          // guards until; taken alone
-	until map[chat.ConvID]int64 // as mono.Now
+	mu    sync.RWMutex          // guards until; never held together with another lock
+	until map[chat.ConvID]int64 // expiry times on the mono.Now clock
 }
 
 func (d *peerCache) trusted(id chat.ConvID) bool {
@@ -136,7 +140,7 @@ func (d *peerCache) trust(id chat.ConvID, span time.Duration) {
 	d.until[chat.ConvID(strings.Clone(string(id)))] = mono.Now() + int64(span)
 }
 
-// screen keeps a message to a deleted user out of the log. It returns the function that takes the result instead of done.
+// screen prevents a direct message to a deleted user from being appended. It returns the callback to use instead of done.
 func (d *peerCache) screen(b Backend, a *conv.Append, done func(fsm.Result, error)) func(fsm.Result, error) {
 	id := a.Conv
 	if !rows.IsDirect(id) || d.trusted(id) {
@@ -148,8 +152,8 @@ func (d *peerCache) screen(b Backend, a *conv.Append, done func(fsm.Result, erro
 	}
 	deleted, err := firstDeleted(b, peer)
 	if deleted != "" {
-		// A retry of a message from before the deletion still has to get its ack. The log gives exactly that to a message
-		// that names itself as its predecessor, and refuses a new one.
+		// A retry of a message that was accepted before the deletion must still get its ack. If a message references itself as its
+		// predecessor, the state machine acknowledges it only if it is a duplicate.
 		a.After = a.ClientID
 		return func(r fsm.Result, err error) { done(blameDeleted(r, deleted), err) }
 	}
@@ -159,7 +163,7 @@ func (d *peerCache) screen(b Backend, a *conv.Append, done func(fsm.Result, erro
 	}
 	d.trust(id, directTrust)
 	return func(r fsm.Result, err error) {
-		if err != nil || r.Code != chat.OK { // the conversation may not exist, and then no deletion would block it
+		if err != nil || r.Code != chat.OK { // the conversation may not exist, so a deletion would not block it
 			d.trust(id, 0)
 		}
 		done(r, err)

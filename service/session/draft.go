@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// draftsPause gathers changes of drafts into one frame.
+// draftsPause is how long draft changes are collected into one drafts_changed frame.
 const draftsPause = 100 * time.Millisecond
 
 func checkDraftsLevel(b Backend) error {
@@ -23,7 +23,7 @@ func checkDraftsLevel(b Backend) error {
 	return chat.E("draft", chat.Invalid, "drafts require feature level 3; an operator can enable it with chatnode upgrade --finalize", nil)
 }
 
-// saveDraft proposes a draft to the group of its user, and tells the user's other devices.
+// saveDraft proposes a draft to the user's Raft group, and notifies the user's other devices.
 func (c Changes) saveDraft(req *wire.DraftRequest, u chat.UserID, now time.Time, done func(*wire.Reply, error)) {
 	if err := checkDraftsLevel(c.Backend); err != nil {
 		done(nil, err)
@@ -31,7 +31,7 @@ func (c Changes) saveDraft(req *wire.DraftRequest, u chat.UserID, now time.Time,
 	}
 	cmd := user.SaveDraft{User: u, Conv: req.Conv, Thread: req.Thread, Text: req.Text, Reply: req.Reply, Base: req.Base}
 	c.Backend.Propose(chat.ConvID(u), fsm.Encode(nil, cmd), now.Add(c.Wait), func(r fsm.Result, err error) {
-		if err != nil || !r.Refused() { // after an error it may have been stored
+		if err != nil || !r.Refused() { // the draft may have been stored despite an error
 			c.Presence.Nudge(u)
 		}
 		if err = cmp.Or(err, r.Err("draft")); err != nil {
@@ -50,7 +50,7 @@ func readDrafts(ctx context.Context, b Backend, u chat.UserID, req *wire.DraftsR
 	return router.Ask(ctx, b, user.DraftsQuery{User: u, Since: req.Since})
 }
 
-// drafts serves a drafts frame. It listens before it reads, so that no change falls between the two.
+// drafts handles a drafts request. It starts to watch for changes before it reads, so that no change is missed.
 func (s *Session) drafts(req *wire.DraftsRequest) {
 	if req.Follow && checkDraftsLevel(s.deps.Backend) == nil {
 		s.followDrafts()
@@ -58,7 +58,7 @@ func (s *Session) drafts(req *wire.DraftsRequest) {
 	s.read(req, wire.Linearizable)
 }
 
-// followDrafts tells the client whenever its user's drafts may have changed, until the session ends.
+// followDrafts notifies the client whenever the user's drafts may have changed, until the session closes.
 func (s *Session) followDrafts() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -16,22 +16,22 @@ import (
 )
 
 const (
-	feedWait    = 300 * time.Millisecond // for the slowest group
-	feedRows    = 50                     // of a page, where the client says nothing
-	feedEntries = 15                     // of a conversation of the first screen, likewise
+	feedWait    = 300 * time.Millisecond // how long to wait for the slowest Raft group
+	feedRows    = 50                     // the default number of conversations per page
+	feedEntries = 15                     // the default number of entries included per conversation
 )
 
-// unread is the number of messages in each group that a user has not read.
+// unread is a user's number of unread messages in each Raft group.
 type unread map[shard.GroupID]uint64
 
-// unreadSums are those that were read while the slots were where a map has them. The zero value has none.
+// unreadSums holds unread counts together with the placement map under which they were read. The zero value is empty.
 type unreadSums struct {
 	by *shard.Map
 	unread
 }
 
-// readFeed reads some groups, or all where none is named, and notes what is unread in them: the
-// answer tells the sum of all that are known.
+// readFeed reads a user's conversation list from the given Raft groups, or from all groups if none is given. It updates their
+// unread counts in left, and returns the total over all groups in left.
 func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRequest, groups []shard.GroupID, left *unreadSums) (wire.Feed, error) {
 	place, err := parsePlace(req.Place)
 	if err != nil {
@@ -39,11 +39,11 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	}
 	q := reads.FeedQuery{User: user, Limit: cmp.Or(int(req.Limit), feedRows), Before: place, OpenOnly: !req.Sealed && b.Level() >= fsm.Level3}
 	scope := ""
-	if req.Sealed { // who knew the feed without private conversations does not know it
+	if req.Sealed { // a sync token for the list without encrypted conversations must not match
 		scope = " sealed"
 	}
 	out, err := router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
-		if !m.SameSlots(left.by) { // a conversation that has moved would count in both groups
+		if !m.SameSlots(left.by) { // a conversation that has moved would be counted in both groups
 			*left, groups = unreadSums{m, make(unread)}, nil
 		}
 		known, all := parseFeedToken(req.Token, m.Cluster+scope), m.Holders()
@@ -68,7 +68,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	return out, nil
 }
 
-// feedRow is a row as it goes to clients.
+// feedRow converts a row of the conversation list to its protocol form.
 func feedRow(r *reads.FeedRow) wire.FeedRow {
 	row := wire.FeedRow{
 		Conv: r.Conv, Version: r.Version, Head: r.Head, MsgNo: r.MsgNo, TimeMS: r.TimeMS, Role: r.Role,
@@ -88,8 +88,8 @@ func feedRow(r *reads.FeedRow) wire.FeedRow {
 	return row
 }
 
-// firstPages reads the newest entries of the first conversations. One that cannot be read
-// now is left out: the client reads it when it is opened.
+// firstPages reads the latest entries of the first conversations in the list. It omits any conversation that cannot be read in
+// time; the client loads that one when the user opens it.
 func firstPages(ctx context.Context, b Backend, user chat.UserID, listed []wire.FeedRow, req *wire.FeedRequest) []wire.FeedPage {
 	limit := cmp.Or(int(req.Entries), feedEntries)
 	parts := make([]router.GroupRead, min(int(req.First), len(listed)))
@@ -103,7 +103,7 @@ func firstPages(ctx context.Context, b Backend, user chat.UserID, listed []wire.
 	}
 	ctx, cancel := context.WithTimeout(ctx, feedWait)
 	defer cancel()
-	_ = b.ReadEach(ctx, parts, feedWait) // what has come is there
+	_ = b.ReadEach(ctx, parts, feedWait) // use whichever responses arrived in time
 	var pages []wire.FeedPage
 	for i := range parts {
 		if p, err := (reads.Query{}).Decode(parts[i].Answer); err == nil {

@@ -12,10 +12,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// groupFeeds are the answers from which one page of a feed is merged.
+// groupFeeds holds the responses of the Raft groups, which are merged into one page of the conversation list.
 type groupFeeds map[shard.GroupID]reads.Feed
 
-// gatherFeed asks each group for its likely share of a page, and again for a whole page where that was too little.
+// gatherFeed queries each Raft group for its expected share of a page. If that share was too small for a group, it queries that
+// group again for a full page.
 func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) (groupFeeds, error) {
 	answers := make(groupFeeds, len(groups))
 	first := q
@@ -32,19 +33,19 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 	if len(short) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, feedWait)
 		defer cancel()
-		_ = answers.ask(ctx, b, short, known, q) // without it the page is shorter, and the next one has the rest
+		_ = answers.ask(ctx, b, short, known, q) // on failure this page is shorter, and the next page has the rest
 	}
 	return answers, nil
 }
 
-// shareOf is how many rows of a page one group hardly ever exceeds. A hash spreads conversations over the groups, so
-// four standard deviations above the mean are enough.
+// shareOf returns a number of rows that one Raft group's share of a page rarely exceeds. Conversations are distributed by hash,
+// so four standard deviations above the mean are enough.
 func shareOf(limit, groups int) int {
 	mean := float64(limit) / float64(max(groups, 1))
 	return min(limit, int(mean+4*math.Sqrt(mean))+3)
 }
 
-// ask adds or replaces the answers of some groups.
+// ask queries the given Raft groups, and adds or replaces their responses.
 func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, known feedPosition, q reads.FeedQuery) error {
 	parts := make([]router.GroupRead, len(groups))
 	for i, g := range groups {
@@ -66,7 +67,7 @@ func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, 
 		if err != nil {
 			return chat.E("feed", chat.Internal, "cannot decode the response from a Raft group", err)
 		}
-		if f.Index >= known[p.Group] { // or it is from a leader that has been replaced and does not know it yet
+		if f.Index >= known[p.Group] { // an older index comes from a deposed leader
 			a[p.Group] = f
 		}
 	}
@@ -90,9 +91,9 @@ func (a groupFeeds) countUpTo(end reads.FeedPlace) (n int) {
 	return n
 }
 
-// merge puts the newest rows of all groups together, and moves known on to what they show.
+// merge combines the most recent rows of all Raft groups into one page. It advances known to the log indexes of the responses.
 func (a groupFeeds) merge(known feedPosition, limit int, left unread) (out wire.Feed) {
-	// The page ends with the first answer that has more, or the next page would skip the rest of that.
+	// End the page at the earliest point where a group has more rows. Otherwise the next page would skip those rows.
 	end, more := reads.FeedPlace{TimeMS: math.MinInt64}, false
 	for g, f := range a {
 		known[g], left[g] = f.Index, f.Unread

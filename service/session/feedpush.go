@@ -10,28 +10,28 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// The least time between two looks at a feed that moves all the time, and until the next one
-// when some groups have not answered, which doubles.
+// feedPause is the minimum interval between two reads of a conversation list that keeps changing. If a Raft group does not
+// respond, the read is retried with exponential backoff from feedRetry to feedRetryMax.
 const (
 	feedPause    = 100 * time.Millisecond
 	feedRetry    = time.Second
 	feedRetryMax = 30 * time.Second
 )
 
-// feedPush keeps the feed of a client up to date that has asked for it once.
+// feedPush is the state for pushing changes of the conversation list to a client that has requested the list once.
 type feedPush struct {
 	following bool
-	stop      func()          // nil until it has begun
-	token     string          // of what the client has
-	reading   bool            // or the pause after it
-	moved     []shard.GroupID // since the last read began; [shard.Meta] stands for all
-	unread    unreadSums      // of the goroutine that reads
+	stop      func()          // stops watching; nil until watching has started
+	token     string          // the sync token of the state that the client has
+	reading   bool            // a read, or the pause after it, is in progress
+	moved     []shard.GroupID // the groups that changed since the last read started; [shard.Meta] means all
+	unread    unreadSums      // accessed only by the goroutine that reads
 	retry     time.Duration
-	timer     *time.Timer // of the next retry
+	timer     *time.Timer // fires the next retry
 }
 
-// followFeed begins to push what changes behind an answer with token. Later answers do not move the token: they may
-// be a single page, or go to another part of the client than the pushes.
+// followFeed starts to push the changes made after the response with the given sync token. Later responses do not advance the
+// token, because they may cover only one page, or go to a different part of the client than the pushes.
 func (s *Session) followFeed(token string) {
 	s.mu.Lock()
 	first := !s.feed.following && s.state == live
@@ -53,7 +53,7 @@ func (s *Session) followFeed(token string) {
 	}
 }
 
-// feedMoved looks at what has changed of the feed, now or after the pause.
+// feedMoved schedules a read of the conversation list's changes in a Raft group, either now or after the current pause.
 func (s *Session) feedMoved(g shard.GroupID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,7 +83,7 @@ func (s *Session) pushFeed() {
 		s.feed.timer.Stop()
 	}
 	if err != nil || f.Partial {
-		s.feed.unread = unreadSums{} // the next read is of all groups, whichever moves first
+		s.feed.unread = unreadSums{} // makes the next read cover all groups, whichever one triggers it
 		s.feed.retry = min(max(2*s.feed.retry, feedRetry), feedRetryMax)
 		s.feed.timer = time.AfterFunc(s.feed.retry, func() { s.feedMoved(shard.Meta) })
 	} else {

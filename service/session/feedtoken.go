@@ -11,13 +11,13 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// feedPosition is up to which index of its log each group is known. Clients keep it as a
-// token: base64url of 1 ‖ 4 bytes of the cluster id's hash ‖ n × { group uvarint ‖ index
-// uvarint }.
+// feedPosition holds the Raft log index of each group up to which a client knows its conversation list. Clients store it as a
+// sync token: the base64url of 1 ‖ 4 bytes of the cluster ID's hash ‖ n × { group uvarint ‖ index uvarint }.
 type feedPosition map[shard.GroupID]uint64
 
-// after is the index behind which a group has news. Who knows some groups may have had conversations that have since moved to
-// another one, and has to hear there of those that were deleted. So that is asked behind its first entry, which holds no command.
+// after returns the log index after which a Raft group must report changes. It is at least 1 for a client that has a token.
+// That client's conversations may have moved to a group that is not in the token, and only an incremental read reports deleted
+// ones. Index 1 never contains a command, so nothing is skipped.
 func (p feedPosition) after(g shard.GroupID) uint64 {
 	if len(p) == 0 {
 		return 0
@@ -40,8 +40,8 @@ func (p feedPosition) token(cluster string) string {
 	return base64.RawURLEncoding.EncodeToString(b)
 }
 
-// parseFeedToken reads a token. One that is malformed or of another cluster is as good as
-// none: everything is read.
+// parseFeedToken parses a sync token. A token that is malformed or from another cluster is treated as empty, so the whole list
+// is read.
 func parseFeedToken(token, cluster string) feedPosition {
 	b, err := base64.RawURLEncoding.DecodeString(token)
 	head := feedTokenHead(cluster)
@@ -63,7 +63,7 @@ func parseFeedToken(token, cluster string) feedPosition {
 	return p
 }
 
-// placeText is the place behind which the next page of a feed begins, as clients keep it.
+// placeText encodes a position in the conversation list as a pagination cursor.
 func placeText(p reads.FeedPlace) string {
 	return base64.RawURLEncoding.EncodeToString(append(binary.AppendUvarint(nil, uint64(p.TimeMS)), p.Conv...))
 }

@@ -11,14 +11,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Files is the service of uploaded files, as package files/front describes it.
+// Files gives access to uploaded files. Package service/files/gateway implements it.
 type Files interface {
 	Describe(ctx context.Context, user chat.UserID, conv chat.ConvID, list []chat.Attachment) (_ []chat.Attachment, refusal, err error)
 	Forward(ctx context.Context, user chat.UserID, from chat.ConvID, file chat.ClientID, to chat.ConvID, newFile chat.ClientID) error
 	MaxBytes() int64
 }
 
-// filesWait is how long a message waits for the replicas of its files.
+// filesWait is how long a send waits for the replicas of its attachments.
 const filesWait = 10 * time.Second
 
 var errNoFiles = chat.E("send", chat.Invalid, "file uploads are not enabled on this node", nil)
@@ -27,7 +27,7 @@ func hasUploads(list []chat.Attachment) bool {
 	return slices.ContainsFunc(list, func(a chat.Attachment) bool { return a.File != "" })
 }
 
-// usesFiles reports whether a request needs what came with uploaded files.
+// usesFiles reports whether a request uses a field or view that was introduced with file uploads.
 func usesFiles(req wire.Request) bool {
 	switch req := req.(type) {
 	case *wire.SendRequest:
@@ -38,7 +38,7 @@ func usesFiles(req wire.Request) bool {
 	return false
 }
 
-// fileBytes is the limit of one upload, 0 where there are none.
+// fileBytes returns the maximum size of an upload, or 0 if uploads are unavailable.
 func (s *Session) fileBytes() uint64 {
 	if files := s.deps.Registry.Files; files != nil && s.deps.Backend.Level() >= fsm.Level3 {
 		return uint64(files.MaxBytes())
@@ -46,8 +46,8 @@ func (s *Session) fileBytes() uint64 {
 	return 0
 }
 
-// WithFiles fills in what the service knows of the uploads that a message names, once a majority of their replicas has
-// promised to keep them. It returns the function that takes the result instead of done.
+// WithFiles fills in the metadata of the uploads that a message references, after a majority of their replicas has agreed to
+// retain them. It returns the callback to use instead of done.
 func (r *Registry) WithFiles(ctx context.Context, a *conv.Append, done func(fsm.Result, error)) (func(fsm.Result, error), error) {
 	if !hasUploads(a.Attachments) {
 		return done, nil
@@ -70,8 +70,8 @@ func (r *Registry) WithFiles(ctx context.Context, a *conv.Append, done func(fsm.
 	return onlyAsRetry(a, refusal, done), nil
 }
 
-// onlyAsRetry refuses a message unless it is a retry, which has to get its ack even if its files are gone by now. The log gives
-// exactly that to a message that names itself as its predecessor, and refuses a new one.
+// onlyAsRetry makes a message fail with refusal unless it is a retry, which must get its ack even if its files no longer exist.
+// If a message references itself as its predecessor, the state machine acknowledges it only if it is a duplicate.
 func onlyAsRetry(a *conv.Append, refusal error, done func(fsm.Result, error)) func(fsm.Result, error) {
 	a.After = a.ClientID
 	return func(res fsm.Result, err error) {
@@ -82,11 +82,11 @@ func onlyAsRetry(a *conv.Append, refusal error, done func(fsm.Result, error)) fu
 	}
 }
 
-// copyFiles gives a forwarded message its own copies of the uploads, so that they outlive the original.
+// copyFiles copies the uploads of a forwarded message, so that they remain when the original is deleted.
 func (r *Registry) copyFiles(ctx context.Context, from chat.ConvID, a *conv.Append) error {
 	for i := range a.Attachments {
 		file, err := chat.ParseClientID(a.Attachments[i].File)
-		if err != nil { // it is an address
+		if err != nil { // the attachment is external, not an upload
 			continue
 		}
 		if r.Files == nil {

@@ -14,10 +14,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-const sourceWait = 10 * time.Second // for the group of a message that is forwarded
+const sourceWait = 10 * time.Second // the timeout for reading the message to forward
 
-// Forward fills the command of a forward with the message that it copies, and copies its files. It returns the function that
-// takes the result instead of done.
+// Forward fills in the command a with the content of the message to forward, and copies that message's files. It returns the
+// callback to use instead of done.
 func (r *Registry) Forward(
 	ctx context.Context, b Backend, who *auth.Principal, from wire.Source, a *conv.Append, done func(fsm.Result, error),
 ) (func(fsm.Result, error), error) {
@@ -28,15 +28,15 @@ func (r *Registry) Forward(
 	if err == nil || wire.FaultOf(chat.CodeOf(err)).Retry {
 		return done, err
 	}
-	a.Attachments = nil // the log knows a retry by its origin
+	a.Attachments = nil // the state machine recognizes a retry by its origin, not by its attachments
 	return onlyAsRetry(a, err, done), nil
 }
 
-// readSource fills a command with a message as the sender can read it now.
+// readSource copies the source message, as the sender can currently read it, into the command a.
 //
-// A source that is gone is no error here. An earlier attempt may have copied it, and only the log knows that.
+// A missing source is not an error here. An earlier attempt may already have forwarded it, which only the state machine knows.
 func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.Source, a *conv.Append) error {
-	if err := Authorize(who, auth.Read, nil); err != nil { // a key that only sends could otherwise read by its copies
+	if err := Authorize(who, auth.Read, nil); err != nil { // otherwise a send-only API key could read messages by forwarding them
 		return err
 	}
 	reading, cancel := context.WithTimeout(ctx, sourceWait)
@@ -51,7 +51,7 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	content := src.Content()
 	a.Text, a.ContentType, a.Attachments, a.Preview = src.Text, src.ContentType, content.Attachments, content.Preview
 	a.Forward = &chat.Origin{Sender: src.Sender, TimeMS: src.TimeMS}
-	if first := content.Forward; first != nil { // its place is left out: it was meant for other readers
+	if first := content.Forward; first != nil { // keep the original author, but not the location, which these readers may not see
 		a.Forward.Sender, a.Forward.TimeMS = first.Sender, first.TimeMS
 	}
 	if src.Shared || from.Conv == a.Conv {
@@ -60,15 +60,15 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	return nil
 }
 
-// derivedID makes the id of something that the node does on behalf of a message, the same for every retry of it. It keeps the
-// time, version and variant of the message's id.
+// derivedID returns a deterministic ID for an action that the node performs on behalf of a message, so that every retry uses
+// the same ID. It keeps the timestamp, version and variant of the message's UUID.
 func derivedID(id chat.ClientID, purpose string) chat.ClientID {
 	sum := sha256.Sum256(append(id[:], purpose...))
 	copy(id[9:], sum[:])
 	return id
 }
 
-// reactors answers the request reactions.
+// reactors handles a reactions request.
 func reactors(ctx context.Context, b Backend, user chat.UserID, req *wire.ReactionsRequest) (*wire.Reply, error) {
 	page, err := router.Ask(ctx, b, reads.ReactorsQuery{
 		Conv: req.Conv, Seq: req.Target, User: user, Text: req.Text, After: chat.UserID(req.Place), Limit: int(req.Limit),

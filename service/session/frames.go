@@ -8,9 +8,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// NextFrame gives the next frame to write; the caller releases it when it is written.
-// Without a frame the transport sleeps until the next Wake, or, when end is given, closes
-// the connection.
+// NextFrame returns the next frame to write. The caller must pass it to [Session.Release] after writing it. If frame is nil,
+// the transport waits for the next Wake, or closes the connection if end is not nil.
 func (s *Session) NextFrame() (frame *Frame, end *Ending) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -41,8 +40,8 @@ func (s *Session) NextFrame() (frame *Frame, end *Ending) {
 	return frame, nil
 }
 
-// sharedFrame gives a frame that other sessions write, too, if this one has nothing else to
-// write. The lock is held.
+// sharedFrame returns a pre-encoded frame that is shared with other sessions, if this session has nothing else to write. The
+// caller holds s.mu.
 func (s *Session) sharedFrame() *Frame {
 	if s.state != live || len(s.subs.ready) != 1 || !s.out.empty() {
 		return nil
@@ -57,13 +56,12 @@ func (s *Session) sharedFrame() *Frame {
 	}
 	b.cursor = last
 	if !more {
-		s.subs.ready, b.listed = s.subs.ready[:0], false // the next entry has its place
+		s.subs.ready, b.listed = s.subs.ready[:0], false // keep the capacity for the next entry
 	}
 	return s.out.share(text)
 }
 
-// fillFrame adds entries of the subscriptions that have some to the frame that is
-// being filled, in turn. The lock is held.
+// fillFrame adds pending entries to the current frame, taking the ready subscriptions in turn. The caller holds s.mu.
 func (s *Session) fillFrame() {
 	for n := len(s.subs.ready); n > 0 && s.out.filled() < s.cfg.FrameBytes && len(s.out.full) == 0; n-- {
 		b := s.subs.ready[0]
@@ -79,8 +77,8 @@ func (s *Session) fillFrame() {
 	}
 }
 
-// appendNew writes the entries after the cursor of a subscription into the frame that is
-// being filled. What the tail does not have any more is read from the log. The lock is held.
+// appendNew adds the entries after a subscription's cursor to the current frame. If the tail no longer has them, it schedules a
+// read of the log. The caller holds s.mu.
 func (s *Session) appendNew(b *subscription) {
 	if b.cursor+1 >= b.visibleFrom && s.skip(b) {
 		start := s.out.begin()
@@ -89,7 +87,7 @@ func (s *Session) appendNew(b *subscription) {
 		bare := len(buf)
 		out, last, removed, ok := b.tail.Append(buf, b.cursor, b.memberAt, s.who.User, bare+s.cfg.FrameBytes)
 		if ok {
-			if last > max(head, b.cursor) { // more has come since the head was asked for
+			if last > max(head, b.cursor) { // more entries arrived after head was read
 				entries := slices.Clone(out[bare:])
 				out = append(wire.OpenEntries(start, b.conv, last), entries...)
 			}
@@ -112,8 +110,8 @@ func (s *Session) appendNew(b *subscription) {
 	s.enqueueRead(&s.reading().subscribe, func() { s.catchUp(b) })
 }
 
-// skip moves the cursor of a live subscription over what it leaves out, and reports whether
-// the tail has the rest. The lock is held.
+// skip advances the cursor of a live subscription past the entries that it omits, and reports whether the tail can supply the
+// rest. The caller holds s.mu.
 func (s *Session) skip(b *subscription) bool {
 	if !b.live {
 		return true
@@ -132,7 +130,7 @@ func (s *Session) skipTo(b *subscription, to chat.Seq) {
 	b.cursor = max(b.cursor, to)
 }
 
-// bye queues the last frame. The lock is held.
+// bye queues the final frame of the session. The caller holds s.mu.
 func (s *Session) bye() {
 	r := &wire.Reply{
 		Type: wire.Bye, Code: s.end.Code, Message: s.end.Message, RetryAfterMS: uint64(s.end.RetryAfter.Milliseconds()),
@@ -146,7 +144,7 @@ func (s *Session) bye() {
 	s.out.byeSent = true
 }
 
-// Waiting reports how many bytes wait to be taken.
+// Waiting returns the number of bytes in the output queue.
 func (s *Session) Waiting() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

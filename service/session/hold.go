@@ -9,26 +9,27 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// A send that needs something from elsewhere before it can be proposed, as a forward does, must not hold up the other requests
-// of its connection, and must not be overtaken by the sends behind it. So these wait in their pipeline, in order.
+// Some sends, such as forwards, must fetch data before they can be proposed. Such a send must not block the connection's other
+// requests, and later sends to the same conversation must not overtake it. These sends are therefore held in their pipeline, in
+// order.
 
-// heldBytesMax bounds the frames that held sends keep in memory. The router's limit counts only what has been proposed.
+// heldBytesMax limits the memory of the frames that held sends retain. The router's own limit covers only proposed commands.
 const heldBytesMax = 8 << 20
 
-// holds counts what the held sends of a session cost.
+// holds tracks the resources that a session's held sends use.
 type holds struct {
-	pipelines  int // that have any; each may be reading a whole message, as a request does
-	bytes      int // of their frames, since there were none
-	frameBytes int // of the present frame, until it is counted; only the goroutine that receives uses it
+	pipelines  int // pipelines with held sends; each may be reading a whole message
+	bytes      int // the total size of the held frames since the last time that none was held
+	frameBytes int // the size of the current frame until it is added to bytes; only Receive uses it
 }
 
 // heldSend is a send that waits in its pipeline.
 type heldSend struct {
 	pending *pending
-	prepare func(context.Context) error // nil for one that only waits for its turn
+	prepare func(context.Context) error // nil if the send only waits for earlier sends
 }
 
-// hold queues a send behind the held ones of its conversation.
+// hold queues a send after the held sends of its conversation.
 func (s *Session) hold(p *pending, prepare func(context.Context) error) {
 	s.mu.Lock()
 	line, all := p.pipeline, &s.writes.holds
@@ -47,10 +48,10 @@ func (s *Session) hold(p *pending, prepare func(context.Context) error) {
 	}
 }
 
-// mayHold refuses one more held send for which there is no room. The lock is held.
+// mayHold returns an error if the session cannot hold another send. The caller holds s.mu.
 func (s *Session) mayHold(line *pipeline) error {
 	switch all := &s.writes.holds; {
-	case s.state >= ending: // Close may be waiting for the goroutines already
+	case s.state >= ending: // Close may already be waiting for the goroutines
 		return chat.E("send", chat.Canceled, "the connection is closing", nil)
 	case len(line.held) == 0 && all.pipelines >= s.cfg.RequestsMax:
 		return busy(s.cfg.RequestsMax, "conversations with forwarded messages or attachments")
@@ -60,14 +61,14 @@ func (s *Session) mayHold(line *pipeline) error {
 	return nil
 }
 
-// fail answers a send that was not proposed.
+// fail responds with an error to a send that was not proposed.
 func (p *pending) fail(err error) {
-	p.cmd = conv.Append{} // the pool must not keep the text
+	p.cmd = conv.Append{} // keeps the pool from retaining the text
 	p.complete(fsm.Result{}, err)
 }
 
-// release proposes the held sends of a pipeline until none is left. A send stays in the list until it has been proposed, so that
-// the next one queues behind it.
+// release proposes the held sends of a pipeline until none is left. A send stays in the list until it has been proposed, so
+// that a new send queues after it.
 func (s *Session) release(ctx context.Context, line *pipeline) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,23 +13,22 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// inDoubt holds the messages whose outcome nobody knows: the sender was told that they may
-// have been appended. A node that is slow may still append one later, and what the same
-// device sends next must not get ahead of it. So such a message is proposed once more, and
-// the next one names it as its predecessor.
+// inDoubt tracks messages whose outcome is unknown: the sender was told that they may have been appended. A slow node can still
+// append such a message later, and the device's next message must not overtake it. The message is therefore proposed again, and
+// the next message references it as its predecessor.
 //
-// This works for devices that leave `after` to the node and stay connected to it.
+// This works only for devices that let the node set `after` and stay connected to the same node.
 type inDoubt struct {
-	count atomic.Int64 // of messages: nobody takes the lock while there are none
+	count atomic.Int64 // the number of messages; lets callers skip the lock when there are none
 
-	mu      sync.Mutex // guards what follows; nothing is locked under it
+	mu      sync.Mutex // guards the following fields; no other lock is acquired while it is held
 	of      map[sender][]*message
-	order   list.List // of all of them, the oldest first
+	order   list.List // all messages, oldest first
 	bytes   int
 	expired time.Time
 }
 
-// sender is a device in one conversation.
+// sender identifies a device in one conversation.
 type sender struct {
 	user   chat.UserID
 	device chat.DeviceID
@@ -41,19 +40,19 @@ type message struct {
 	id     chat.ClientID
 	cmd    []byte
 	since  time.Time
-	place  *list.Element // in the order
+	place  *list.Element // the message's element in inDoubt.order
 }
 
-// Limits of what a node remembers of that. Over them the oldest is forgotten.
+// Limits on the messages in doubt that a node tracks. When a limit is exceeded, the oldest message is dropped.
 const (
 	inDoubtMax      = 4096
 	inDoubtBytesMax = 16 << 20
-	inDoubtLife     = 5 * time.Minute // longer than an attempt is on its way
-	inDoubtTries    = 3               // of a message behind others
+	inDoubtLife     = 5 * time.Minute // longer than any proposal stays in flight
+	inDoubtTries    = 3               // the number of attempts for a message that follows messages in doubt
 )
 
-// Append proposes a message for a caller without a connection, who calls left when he
-// goes away before done is called.
+// Append proposes a message for a caller that has no session, such as an HTTP request. If the caller stops waiting before done
+// is called, it must call left, which marks the message as in doubt.
 func (r *Registry) Append(b Backend, a *conv.Append, capitals chat.Capitals, deadline time.Time, done func(fsm.Result, error)) (left func()) {
 	done = r.directs.screen(b, a, done)
 	u, key := &r.inDoubt, sender{a.Sender, a.Device, a.Conv}
@@ -68,7 +67,7 @@ func (r *Registry) Append(b Backend, a *conv.Append, capitals chat.Capitals, dea
 	return func() { u.add(key, a.ClientID, cmd) }
 }
 
-// proposeAfter proposes a behind the messages of its sender that are in doubt.
+// proposeAfter proposes the sender's messages that are in doubt again, followed by a.
 func (u *inDoubt) proposeAfter(b Backend, a *conv.Append, capitals chat.Capitals, deadline time.Time, done func(fsm.Result, error)) (left func()) {
 	key := sender{a.Sender, a.Device, a.Conv}
 	var newest atomic.Pointer[[]byte]
@@ -80,7 +79,7 @@ func (u *inDoubt) proposeAfter(b Backend, a *conv.Append, capitals chat.Capitals
 		newest.Store(&cmd)
 		b.Propose(a.Conv, cmd, deadline, func(r fsm.Result, err error) {
 			if err == nil && r.Code == chat.PredecessorAbsent && !next.After.IsZero() {
-				if tries < inDoubtTries { // the one before may have been refused for good
+				if tries < inDoubtTries { // the predecessor may have been rejected permanently
 					try(tries + 1)
 					return
 				}
@@ -101,7 +100,7 @@ func errPredecessorInDoubt() error {
 	return e
 }
 
-// has reports whether a message of a sender is in doubt.
+// has reports whether a sender has a message in doubt.
 func (u *inDoubt) has(key sender) bool {
 	if u.count.Load() == 0 {
 		return false
@@ -115,8 +114,8 @@ func (u *inDoubt) has(key sender) bool {
 	return len(u.of[key]) > 0
 }
 
-// repeat proposes once more what is in doubt of a sender, in its order, up to the
-// message id itself, and gives the last of them.
+// repeat proposes a sender's messages in doubt again, in order, stopping before the message id. It returns the ID of the last
+// one that it proposed.
 func (u *inDoubt) repeat(b Backend, key sender, id chat.ClientID, deadline time.Time) (last chat.ClientID) {
 	u.mu.Lock()
 	before := slices.Clone(u.of[key])
@@ -131,8 +130,8 @@ func (u *inDoubt) repeat(b Backend, key sender, id chat.ClientID, deadline time.
 	return last
 }
 
-// resolve takes the outcome of one attempt. One that was refused for the moment,
-// or for lack of a predecessor that is in doubt, stays in doubt.
+// resolve records the outcome of one attempt. A message stays in doubt if it was rejected temporarily, or because its
+// predecessor is missing and is itself in doubt.
 func (u *inDoubt) resolve(key sender, id chat.ClientID, cmd []byte, r fsm.Result, err error) {
 	switch {
 	case chat.MayBeDone(err):
@@ -165,20 +164,20 @@ func (u *inDoubt) add(key sender, id chat.ClientID, cmd []byte) {
 	u.bytes += len(cmd)
 }
 
-// expire forgets what has been in doubt since then or before. The lock is held.
+// expire drops the messages that have been in doubt since the time then or earlier. The caller holds u.mu.
 func (u *inDoubt) expire(then time.Time) {
 	for e := u.order.Front(); e != nil && !e.Value.(*message).since.After(then); e = u.order.Front() {
 		u.forget(e)
 	}
 }
 
-// forget takes out one message. The lock is held.
+// forget removes one message. The caller holds u.mu.
 func (u *inDoubt) forget(e *list.Element) {
 	gone := e.Value.(*message)
 	u.drop(gone.sender, func(m *message) bool { return m == gone })
 }
 
-// drop takes out the messages of a sender that gone chooses. The lock is held.
+// drop removes the messages of a sender for which gone returns true. The caller holds u.mu.
 func (u *inDoubt) drop(key sender, gone func(*message) bool) {
 	left := slices.DeleteFunc(u.of[key], func(m *message) bool {
 		if !gone(m) {

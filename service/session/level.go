@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// CheckUser refuses a user whose id the cluster's level does not have yet.
+// CheckUser returns an error if the user's ID is not valid at the cluster's feature level.
 func CheckUser(level fsm.Level, user chat.UserID) error {
 	if level.ValidUserID(string(user)) {
 		return nil
@@ -18,8 +18,8 @@ func CheckUser(level fsm.Level, user chat.UserID) error {
 	return chat.E("authenticate", chat.Forbidden, "user "+needsLevel2(string(user)), nil)
 }
 
-// CheckLevel refuses a request, or an id in it, that the cluster's level does not have yet. Nodes
-// of an older version may be among the others, and could not read what it leads to.
+// CheckLevel returns an error if a request, or an ID in it, needs a higher feature level than the cluster has. The cluster may
+// still contain nodes of an older release, which could not read the resulting command.
 func CheckLevel(level fsm.Level, req wire.Request) error {
 	if level >= fsm.Level3 {
 		return nil
@@ -45,7 +45,7 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	return nil
 }
 
-// CheckPeer refuses a direct conversation of a user with themselves while the cluster's level has no saved messages.
+// CheckPeer rejects a direct conversation of a user with themselves (saved messages) below feature level 3.
 func CheckPeer(b Backend, user, to chat.UserID) error {
 	if to != user || b.Level() >= fsm.Level3 {
 		return nil
@@ -80,7 +80,7 @@ func isOfLevel2(req wire.Request) bool {
 	return slices.Contains(types, req.Type())
 }
 
-// rolesGiven lists the users whose membership a request may change. A user is "" where the request has no "to".
+// rolesGiven returns the membership changes that a request may cause. An item's User is "" if the request has no "to" field.
 func rolesGiven(req wire.Request) []chat.Change {
 	switch req := req.(type) {
 	case *wire.SendRequest:
@@ -103,7 +103,8 @@ const (
 
 func needsLevel2(id string) string { return fmt.Sprintf("ID %.160q requires %s", id, level2) }
 
-// withCapitals makes an encoded command keep the capitals of its client id, if it has any and the level can store them.
+// withCapitals wraps an encoded command so that the uppercase letters of its client ID are preserved. It returns cmd unchanged
+// if there are none, or if the feature level cannot store them.
 func withCapitals(b Backend, id chat.ConvID, capitals chat.Capitals, cmd []byte) []byte {
 	if capitals == 0 || b.Level() < fsm.LevelOf(fsm.TagCapitals) {
 		return cmd

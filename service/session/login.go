@@ -11,10 +11,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// sessionMax is longer than any connection.
+// sessionMax is a duration longer than any connection lasts.
 const sessionMax = 100 * 365 * 24 * time.Hour
 
-// hello logs in.
+// hello authenticates the connection, or renews its token if it is already authenticated.
 func (s *Session) hello(req *wire.HelloRequest, st state, now time.Time) {
 	if st != fresh {
 		s.renew(req, now)
@@ -47,10 +47,10 @@ func (s *Session) hello(req *wire.HelloRequest, st state, now time.Time) {
 	}
 }
 
-// enter makes the session that of a device of a user.
+// enter binds the session to a user and device, and registers it. It returns false if the session is already closing.
 func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time) bool {
 	switch {
-	case who.Epoch != 0: // it ends with its session, see [Registry.SignOut], and its token may be renewed elsewhere
+	case who.Epoch != 0: // lasts until [Registry.SignOut], regardless of the token's expiry
 		s.login, who.Expires = user.SessionID{User: who.User, Device: who.Device, Epoch: who.Epoch}, now.Add(sessionMax)
 	case !who.Admin || !who.Secret:
 		s.login.User = who.User
@@ -71,8 +71,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 	return true
 }
 
-// renew takes a fresh token for the one that the session lives on, so that the connection need
-// not break when that ends.
+// renew replaces the session's token with a new one, so that the connection stays open when the old token expires.
 func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 	if req.Token == "" {
 		s.refuse(req.Ref, chat.E("hello", chat.Invalid, "a repeated hello frame must contain a new token", nil))
@@ -86,7 +85,7 @@ func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 		s.refuse(req.Ref, err)
 		return
 	}
-	if who.Epoch == 0 { // a session of an account has no other end
+	if who.Epoch == 0 { // a connection with an account session does not expire with its token
 		s.mu.Lock()
 		s.who.Expires = who.Expires
 		s.mu.Unlock()
@@ -104,7 +103,7 @@ func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {
 	}}
 }
 
-// expiresMS is when the token ends, as a number that every client can hold.
+// expiresMS returns the token's expiry time in Unix milliseconds, capped at the largest integer that all clients can represent.
 func (s *Session) expiresMS() int64 {
 	if s.who.Expires.After(time.UnixMilli(wire.RefMax)) {
 		return wire.RefMax

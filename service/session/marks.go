@@ -17,29 +17,29 @@ import (
 )
 
 const (
-	marksEvery   = time.Second      // between two commands of one group
-	marksWait    = 10 * time.Second // for the answer of one
-	markItemsMax = 2000             // that wait for one group
+	marksEvery   = time.Second      // the minimum interval between two batches for one Raft group
+	marksWait    = 10 * time.Second // the timeout for proposing a batch
+	markItemsMax = 2000             // the maximum number of pending updates per Raft group
 )
 
-// Marks gathers how far the users of this node have read, and writes it with one command
-// for each group and second, however many they are.
+// Marks batches the read position updates of all users on a node. It proposes at most one batch per Raft group per second.
 type Marks struct {
-	// Presence says whose deliveries others may hear of; nil means everybody's. It is set before the first Write.
+	// Presence determines whose delivery receipts other users may see. If it is nil, all are visible. Set it before the first call
+	// to Write.
 	Presence *presence.Tracker
 
 	backend Backend
 
-	mu     sync.Mutex // guards groups and what is in them
+	mu     sync.Mutex // guards groups and their batches
 	groups map[shard.GroupID]*markBatch
 }
 
-// markBatch is what the next command of a group says.
+// markBatch collects the updates for the next command to one Raft group.
 type markBatch struct {
 	items   map[markKey]conv.MarkItem
 	done    []func(error)
-	sent    time.Time // of the last command
-	planned bool      // the next one
+	sent    time.Time // when the last batch was proposed
+	planned bool      // whether the next batch is scheduled
 }
 
 type markKey struct {
@@ -47,18 +47,18 @@ type markKey struct {
 	user chat.UserID
 }
 
-// NewMarks makes the marks of a node.
+// NewMarks returns a Marks. All sessions of a node share one.
 func NewMarks(b Backend) *Marks {
 	return &Marks{backend: b, groups: make(map[shard.GroupID]*markBatch)}
 }
 
-// Write calls done, from any goroutine, when all marks of a user are in the log. It may change marks.
+// Write stores a user's read positions, and calls done from any goroutine when all of them are committed. It may modify marks.
 func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	if !slices.ContainsFunc(marks, tellsDelivery) || w.Presence.Public(user) {
 		w.write(user, marks, done)
 		return
 	}
-	go func() { // the caller counts the request until done, which bounds these
+	go func() { // bounded, because the caller counts the request until done is called
 		ctx, cancel := context.WithTimeout(context.Background(), marksEvery)
 		defer cancel()
 		for i, k := range marks {
@@ -70,7 +70,8 @@ func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	}()
 }
 
-// tellsDelivery reports whether a mark says that a device is online, beyond what its user has chosen to read.
+// tellsDelivery reports whether a mark acknowledges delivery beyond the read position, which would reveal that the device is
+// online.
 func tellsDelivery(k wire.Mark) bool { return k.Delivered > k.Read }
 
 func (w *Marks) write(user chat.UserID, marks []wire.Mark, done func(error)) {
@@ -92,7 +93,7 @@ func (w *Marks) write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	}
 }
 
-// afterAll calls done when it has been called n times, with the first error.
+// afterAll returns a function that, on its nth call, calls done with the first error that it received.
 func afterAll(n int, done func(error)) func(error) {
 	var mu sync.Mutex
 	var first error
@@ -124,7 +125,7 @@ func (w *Marks) add(g shard.GroupID, user chat.UserID, marks []wire.Mark, done f
 	for _, k := range marks {
 		key := markKey{k.Conv, user}
 		was := b.items[key]
-		if k.Read < was.Read { // whether reading is private goes with the furthest read
+		if k.Read < was.Read { // the highest read position determines whether the mark is private
 			k.Private = was.Private
 		}
 		b.items[key] = conv.MarkItem{
@@ -139,7 +140,7 @@ func (w *Marks) add(g shard.GroupID, user chat.UserID, marks []wire.Mark, done f
 	return true
 }
 
-// send proposes what a group's batch has gathered.
+// send proposes the updates that a batch has collected.
 func (w *Marks) send(b *markBatch) {
 	w.mu.Lock()
 	items := slices.Collect(maps.Values(b.items))
@@ -161,13 +162,13 @@ func (w *Marks) send(b *markBatch) {
 	}
 }
 
-// mark serves a mark frame.
+// mark handles a mark request.
 func (s *Session) mark(req *wire.MarkRequest) {
 	if !s.reserve(&s.in.requests, s.cfg.RequestsMax) {
 		s.refuse(req.Ref, s.tooManyRequests())
 		return
 	}
-	if s.presence.member.Hidden() { // receipts would show that the device is there
+	if s.presence.member.Hidden() { // receipts would reveal that the invisible device is online
 		for i := range req.Marks {
 			req.Marks[i].Delivered, req.Marks[i].Private = 0, true
 		}

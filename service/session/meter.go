@@ -8,11 +8,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Meter counts the requests of clients. It is called for each, so it must be cheap.
+// Meter records metrics about client requests. It is called for every request, so it must be cheap.
 type Meter interface {
 	Received()
 	Failed(chat.Code)
-	// Read and Wrote are told how long a client waited for an answer, or for an error.
+	// Read and Wrote record how long a client waited for the response to a read or a write, including error responses.
 	Read(took time.Duration)
 	Wrote(took time.Duration)
 }
@@ -24,7 +24,8 @@ func (noMeter) Failed(chat.Code)    {}
 func (noMeter) Read(time.Duration)  {}
 func (noMeter) Wrote(time.Duration) {}
 
-// measured traces some reads, and tells the meter how long each took, without the time in which its client took nothing.
+// measured wraps fetch to trace the read if it is sampled, and to record its duration. Time during which the client was not
+// reading its output is excluded.
 func (s *Session) measured(t wire.Type, fetch fetcher, at readStart) fetcher {
 	return func(ctx context.Context) (*wire.Reply, error) {
 		span := s.beginSpan(t)

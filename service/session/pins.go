@@ -15,7 +15,8 @@ const (
 	logsPerRead    = 100
 )
 
-// logStates are the states that a user's log of keys has had up to an entry. Finding them takes a signature check for each statement.
+// logStates holds the state hashes of a user's key log up to the entry seen. They are cached because computing them requires
+// one signature check per statement.
 type logStates struct {
 	seen   chat.Seq
 	states []chat.Hash
@@ -28,9 +29,12 @@ func (l logStates) has(p sealed.Pin) bool {
 	return int(p.Number) <= len(l.states) && l.states[p.Number-1] == p.State
 }
 
-// checkPins refuses a statement that names a state which a user's log does not have. Clients cannot tell that from a service that holds
-// the log back, so they would wait for it: one member could stop a conversation for good. The log cannot decide it, since the users'
-// logs are in other groups; it need not, since they only grow.
+// checkPins rejects a key statement that references a state that is not in a user's key log. Clients cannot distinguish such a
+// statement from a server that withholds part of the log, so they would wait forever. One member could thus block a
+// conversation permanently.
+//
+// The state machine cannot check this, because the key logs are in other Raft groups. Checking here is safe because key logs
+// only grow.
 func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) error {
 	var pins []sealed.Pin
 	switch req := req.(type) {
@@ -70,7 +74,7 @@ func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) err
 	return nil
 }
 
-// statesOf reads a user's log on from its first page.
+// statesOf returns the states of a user's key log. page is the first page of the log; the rest is read as needed.
 func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.UserID, page wire.KeyLog) (logStates, error) {
 	if l, ok := p.states.Get(user); ok && l.seen == page.Head {
 		return l, nil
@@ -82,7 +86,7 @@ func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.Use
 				Msg: "the key log of the user " + string(user) + " is unavailable; try again", NoEffect: true}
 		}
 		for i := range page.Entries {
-			_ = log.Add(&page.Entries[i], nil) // what does not count has no state
+			_ = log.Add(&page.Entries[i], nil) // an invalid statement adds no state
 		}
 		if !page.More {
 			break

@@ -13,21 +13,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// presenceState is what a session tells others of its device, and hears of theirs.
+// presenceState is the part of a session that publishes its device's presence and receives that of other users.
 type presenceState struct {
-	member      *presence.Member // by which others see that the device is there; nil before the login
-	viewer      *presence.Viewer // nil until the client has asked whom it sees
-	typedAt     int64            // when the client told last that its user writes
-	hearsTyping bool             // it has asked for such things
-	left        bool             // it has closed the connection, as a page does that is closed
+	member      *presence.Member // publishes this device's status; nil before authentication
+	viewer      *presence.Viewer // nil until the client sends its first watch request
+	typedAt     int64            // when the last typing indicator was forwarded
+	hearsTyping bool             // the client receives typing indicators
+	left        bool             // the client closed the connection deliberately, as when a browser tab is closed
 
-	followsDrafts bool // it is told when its user's drafts change
+	followsDrafts bool // the client receives drafts_changed frames
 }
 
-// presenceLife is that of an answer in a conversation with so many members that changes are not told.
+// presenceLife is how long a presence response is valid in a conversation that is too large for live updates.
 const presenceLife = 30 * time.Second
 
-// features names what a client may use here that not every node and level has.
+// features returns the optional features to announce in the welcome frame. They depend on the feature level and on the node's
+// settings.
 func (s *Session) features() []string {
 	all := []string{"presence"}
 	if s.deps.Backend.Level() >= fsm.Level2 {
@@ -47,7 +48,7 @@ func (s *Session) features() []string {
 	return all
 }
 
-// Heard says when anything came from the client last, as mono.Now.
+// Heard records the time, on the mono.Now clock, at which data last arrived from the client.
 func (s *Session) Heard(at int64) {
 	s.mu.Lock()
 	member := s.presence.member
@@ -55,14 +56,14 @@ func (s *Session) Heard(at int64) {
 	member.Heard(at)
 }
 
-// Left says that the client closes the connection by itself, as a page does that is closed.
+// Left records that the client closed the connection deliberately, as when a browser tab is closed.
 func (s *Session) Left() {
 	s.mu.Lock()
 	s.presence.left = true
 	s.mu.Unlock()
 }
 
-// watch looks up whom the client shows, and tells it of changes from then on.
+// watch handles a watch request. It returns the presence of the listed users, and then pushes changes.
 func (s *Session) watch(req *wire.WatchRequest) {
 	s.hearTyping()
 	s.mu.Lock()
@@ -72,7 +73,7 @@ func (s *Session) watch(req *wire.WatchRequest) {
 	v := s.presence.viewer
 	s.mu.Unlock()
 	if v == nil {
-		return // it has ended
+		return // the session is closing
 	}
 	turn := v.Turn(req.Conv)
 	queued := s.enqueueRequest(req, wire.Linearizable, func(ctx context.Context) (*wire.Reply, error) {
@@ -95,11 +96,11 @@ func (s *Session) watch(req *wire.WatchRequest) {
 	}
 }
 
-// typingEvery is the least time between two notes that a user writes. A client that repeats them a
-// little sooner is not to lose every other one.
+// typingEvery is the minimum interval between two typing indicators of a session. It is shorter than the interval that clients
+// use, so that an indicator that arrives slightly early is not dropped.
 const typingEvery = 2500 * time.Millisecond
 
-// typing tells others that the user writes.
+// typing forwards the user's typing indicator to the other members.
 func (s *Session) typing(req *wire.TypingRequest) {
 	s.hearTyping()
 	s.mu.Lock()
@@ -117,7 +118,7 @@ func (s *Session) typing(req *wire.TypingRequest) {
 	}
 }
 
-// hearTyping has the client told of who writes, from its first frame about such things on.
+// hearTyping enables the delivery of typing indicators. It is called for each watch, presence or typing request.
 func (s *Session) hearTyping() {
 	s.mu.Lock()
 	var open []*subscription
@@ -144,19 +145,19 @@ func (b *subscription) hearTyping() {
 	})
 }
 
-// admitted reports whether the log has said that the user may read: the tail is open before that.
+// admitted reports whether the user's access to the conversation has been confirmed. The tail is opened before that check.
 func (b *subscription) admitted() bool {
 	b.s.mu.Lock()
 	defer b.s.mu.Unlock()
 	return b.open && !b.closed
 }
 
-// pushPresence tells the client what has changed.
+// pushPresence sends presence changes to the client.
 func (s *Session) pushPresence(users []wire.Presence) bool {
 	return s.pushSoft(&wire.Reply{Type: wire.PresenceType, Presence: wire.PresenceBody{Users: users}})
 }
 
-// pushSoft tells the client something, unless more urgent things wait for it.
+// pushSoft queues a low-priority frame, and reports whether it did. It drops the frame if the output queue is backed up.
 func (s *Session) pushSoft(r *wire.Reply) bool {
 	s.mu.Lock()
 	if s.out.size() >= s.cfg.FrameBytes || s.state != live {
@@ -168,7 +169,8 @@ func (s *Session) pushSoft(r *wire.Reply) bool {
 	return true
 }
 
-// Knows asks whether a user has another one among his contacts. Who cannot be asked has not.
+// Knows returns a function that reports whether a user has another user as a contact. The function returns false if the lookup
+// fails.
 func Knows(b Backend) presence.Knows {
 	return func(ctx context.Context, u, contact chat.UserID) bool {
 		is, err := router.Ask(ctx, b, user.ContactQuery{User: u, Contact: contact})
@@ -176,8 +178,7 @@ func Knows(b Backend) presence.Knows {
 	}
 }
 
-// peer is what is known of the other user of a direct conversation, for the ack of a message. The
-// session's lock is held.
+// peer returns the presence of the other user of a direct conversation, for the ack of a message. The caller holds s.mu.
 func (s *Session) peer(c chat.ConvID) wire.PresenceState {
 	if s.presence.viewer == nil {
 		return wire.StateUnknown

@@ -10,17 +10,17 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Previews makes the previews of links. The zero preview stands for a link that has none.
+// Previews fetches link previews. A zero [chat.LinkPreview] means that the link has no preview.
 type Previews interface {
-	// Lookup returns a preview that was fetched for the user a short while ago.
+	// Lookup returns a preview that was recently fetched for the user.
 	Lookup(user chat.UserID, link string) (p chat.LinkPreview, known bool)
-	// Fetch calls done once, unless it returns an error. Neither of the two blocks.
+	// Fetch starts to fetch a preview, and calls done exactly once unless it returns an error. Neither Fetch nor done may block.
 	Fetch(user chat.UserID, link string, done func(chat.LinkPreview)) error
 }
 
-const latePreviewWait = 10 * time.Second // for a quorum
+const latePreviewWait = 10 * time.Second // the timeout for proposing a late preview
 
-// Preview answers the request preview.
+// Preview handles a preview request.
 func (r *Registry) Preview(ctx context.Context, user chat.UserID, link string) (*wire.Reply, error) {
 	const op = "preview"
 	if r.Previews == nil {
@@ -38,8 +38,9 @@ func (r *Registry) Preview(ctx context.Context, user chat.UserID, link string) (
 	}
 }
 
-// WithPreview gives a message the preview of a link, if it names one. The message never waits for it and is never refused
-// for it: a preview that is not ready follows in an entry of its own. The returned function takes the message's result in place of done.
+// WithPreview adds the preview of link to a message, if link is set. The message never waits for the preview and never fails
+// because of it. A preview that is not ready is appended later as a separate entry. WithPreview returns the callback to use
+// instead of done.
 func (r *Registry) WithPreview(b Backend, a *conv.Append, link string, done func(fsm.Result, error)) func(fsm.Result, error) {
 	if link == "" || r.Previews == nil || !chat.ValidPreviewURL(link) || !chat.HasLink(a.Text, link) {
 		return done
@@ -51,10 +52,10 @@ func (r *Registry) WithPreview(b Backend, a *conv.Append, link string, done func
 	late := conv.SetPreview{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: derivedID(a.ClientID, "preview")}
 	return func(res fsm.Result, err error) {
 		done(res, err)
-		if err != nil || res.Refused() || known && !res.Ack.Dup { // the first attempt of a retry may have gone without it
+		if err != nil || res.Refused() || known && !res.Ack.Dup { // for a retry, the first attempt may have had no preview
 			return
 		}
-		// Whatever fails from here on, the message only goes without a preview.
+		// If anything fails from here on, the message simply has no preview.
 		_ = r.Previews.Fetch(late.Sender, link, func(p chat.LinkPreview) {
 			if p.URL != "" {
 				late.Target, late.Preview = res.Ack.Seq, p

@@ -19,12 +19,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Privacy is what the operator has decided about private conversations. Those that exist go on whatever it says: nobody
-// could make them open.
+// Privacy holds the operator's settings for private (end-to-end encrypted) conversations. Existing private conversations keep
+// working regardless of these settings, because they cannot be converted to plaintext.
 type Privacy struct {
-	Allowed bool        // new ones, and a user's first keys
-	Only    bool        // no new open groups, and no texts in open direct conversations
-	Member  chat.UserID // of every new one; "" for nobody
+	Allowed bool        // allows new private conversations and new key logs
+	Only    bool        // forbids new unencrypted groups, and unencrypted direct messages
+	Member  chat.UserID // a user who must be in every new private conversation, or ""
 
 	once   sync.Once
 	states *lru.Cache[chat.UserID, logStates]
@@ -32,15 +32,16 @@ type Privacy struct {
 
 const (
 	freshLogin = 10 * time.Minute
-	keysWait   = 2 * time.Second // for the slowest group
+	keysWait   = 2 * time.Second // how long to wait for the slowest Raft group
 )
 
 func forbidden(req wire.Request, why string) error {
 	return chat.E(req.Type().String(), chat.Forbidden, why, nil)
 }
 
-// Check refuses a checked request that is against the operator's settings, or would bring clear text of a private conversation
-// into a Raft log, which keeps even what it refuses. It may wait some seconds for the user's account, or for logs of keys.
+// Check rejects a validated request that violates the operator's settings, or that would put plaintext from a private
+// conversation into a Raft log. The log retains even the commands that the state machine rejects. Check may block for a few
+// seconds to read the user's account or key logs.
 func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now time.Time) error {
 	id := req.Head().Conv
 	if send, ok := req.(*wire.SendRequest); ok && chat.IsPrivate(send.Forward.Conv) {
@@ -103,7 +104,8 @@ func (p *Privacy) checkPrivate(req wire.Request, caller chat.UserID) error {
 	return nil
 }
 
-// opensTalk reports whether a request makes an open group, or writes to another user in the open.
+// opensTalk reports whether a request creates an unencrypted group or direct conversation, or sends an unencrypted direct
+// message.
 func opensTalk(req wire.Request, caller chat.UserID) bool {
 	switch req := req.(type) {
 	case *wire.CreateRequest:
@@ -115,7 +117,8 @@ func opensTalk(req wire.Request, caller chat.UserID) bool {
 	return false
 }
 
-// checkLogin keeps whoever finds a device unlocked from shutting its owner out. Only sessions of accounts have a known age.
+// checkLogin requires a recent sign-in for resetting keys or removing a device. Otherwise anyone with access to an unlocked
+// device could lock its owner out. The check applies only to account sessions, because other tokens have no known sign-in time.
 func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.Time) error {
 	if p := chat.PurposeOf(req.Text); p != chat.TakingOut && p != chat.StartAnew || who.Epoch == 0 || who.Key {
 		return nil
@@ -132,7 +135,7 @@ func checkLogin(b Backend, who *auth.Principal, req *wire.KeyRequest, now time.T
 	return chat.E("key", chat.StaleLogin, "this action requires a recent sign-in; sign in again", nil)
 }
 
-// features are those of a welcome at level 3.
+// features returns the encryption features to announce in the welcome frame at feature level 3 or later.
 func (p *Privacy) features() []string {
 	switch {
 	case p.Only:
@@ -143,7 +146,8 @@ func (p *Privacy) features() []string {
 	return []string{"sealed"}
 }
 
-// twinBlock is the command that makes a block hold in the other direct conversation of the two users, nil if none is needed.
+// twinBlock returns the command that copies a block to the two users' other direct conversation (encrypted or unencrypted). It
+// returns nil if the request does not change a block.
 func twinBlock(b Backend, req wire.Request, user chat.UserID, device chat.DeviceID) (chat.ConvID, fsm.Command) {
 	set, ok := req.(*wire.SetRequest)
 	if !ok || set.Blocked == nil || b.Level() < fsm.Level3 {
@@ -160,7 +164,7 @@ func twinBlock(b Backend, req wire.Request, user chat.UserID, device chat.Device
 	return twin, setCommand(&wire.SetRequest{Header: wire.Header{Conv: twin}, Blocked: set.Blocked}, user, device)
 }
 
-// creation makes the command of a request create, and gives its conversation.
+// creation returns the command for a create request, and the ID of the new conversation.
 func creation(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) (fsm.Command, chat.ConvID) {
 	c := createCommand(req, user, device)
 	if !chat.IsPrivate(req.Conv) {
@@ -170,7 +174,7 @@ func creation(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) (
 	return conv.CreatePrivate{Create: c, Statement: conv.Statement{Text: req.Text, Boxes: req.Boxes}}, c.Conv
 }
 
-// readKeys answers the request keys. Each log gets an equal share of the page.
+// readKeys handles a keys request. Each log gets an equal share of the response size.
 func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRequest) ([]wire.KeyLog, error) {
 	m := b.Map()
 	if m == nil {
@@ -179,7 +183,7 @@ func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRe
 	parts, q := make([]router.GroupRead, len(req.Of)), reads.KeysQuery{User: user, Bytes: chat.PageBytesMax / 2 / len(req.Of)}
 	for i, of := range req.Of {
 		q.Conv, q.After, parts[i].Group = of.Conv, of.After, m.GroupOfKey(string(of.Conv))
-		parts[i].Request, _ = q.Request() // the ids are valid
+		parts[i].Request, _ = q.Request() // cannot fail: the IDs are valid
 	}
 	if err := readCurrent(ctx, b, parts); err != nil {
 		return nil, err
@@ -204,8 +208,9 @@ func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRe
 	return logs, nil
 }
 
-// readCurrent is ReadEach at leaders that have applied all that is committed. Clients take a log of keys for a lie if it lacks what a
-// faster replica has shown them. So the first part of each group is read linearizably, and the others behind it.
+// readCurrent is like ReadEach, but guarantees that each leader has applied all committed entries. A client treats a key log as
+// tampered with if it lacks entries that a faster replica has already delivered. The first query to each Raft group is
+// therefore linearizable, and the remaining queries run after it.
 func readCurrent(ctx context.Context, b Backend, parts []router.GroupRead) error {
 	first := make(map[shard.GroupID]int)
 	for i, part := range slices.Backward(parts) {

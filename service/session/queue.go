@@ -7,8 +7,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Frame is what goes out at once. Its text is read-only, and the frame goes back by
-// [Session.Release] once it is written.
+// Frame is one outgoing WebSocket frame. Its text is read-only. Pass the frame to [Session.Release] after writing it.
 type Frame struct {
 	Text    []byte // one JSON object, or an array of them
 	objects wire.Frames
@@ -16,10 +15,10 @@ type Frame struct {
 
 func newFrame() any { return new(Frame) }
 
-// frameBytesKept is the largest buffer that is used for another frame.
+// frameBytesKept is the size of the largest buffer that is reused for another frame.
 const frameBytesKept = 64 << 10
 
-// Release takes back what NextFrame gave.
+// Release returns a frame from [Session.NextFrame] to the pool.
 func (s *Session) Release(f *Frame) { releaseFrame(s.out.pool, f) }
 
 func releaseFrame(pool *sync.Pool, f *Frame) {
@@ -28,23 +27,23 @@ func releaseFrame(pool *sync.Pool, f *Frame) {
 	pool.Put(f)
 }
 
-// queue holds what goes out: frames that are full, and the one being filled.
+// queue holds the outgoing data: the complete frames, and the frame that is being filled.
 type queue struct {
-	pool  *sync.Pool // of *Frame, for all sessions: one that is idle has none
+	pool  *sync.Pool // a pool of *Frame for all sessions, so that an idle session holds no buffer
 	full  []*Frame
-	bytes int    // of full
-	cur   *Frame // nil while there is nothing in it
-	limit int    // bytes near which a frame is full
+	bytes int    // the total size of the frames in full
+	cur   *Frame // the frame that is being filled, or nil
+	limit int    // the approximate size at which a frame is complete
 	taken uint64
 }
 
-// number is that of the frame that is being filled: as many are taken when it is.
+// number returns the ordinal of the frame that is being filled. That frame has been taken once q.taken reaches this value.
 func (q *queue) number() uint64 { return q.taken + uint64(len(q.full)) + 1 }
 
-// size is the number of bytes that wait.
+// size returns the number of queued bytes.
 func (q *queue) size() int { return q.bytes + q.filled() }
 
-// filled is the number of bytes in the frame that is being filled.
+// filled returns the number of bytes in the frame that is being filled.
 func (q *queue) filled() int {
 	if q.cur == nil {
 		return 0
@@ -54,7 +53,7 @@ func (q *queue) filled() int {
 
 func (q *queue) empty() bool { return len(q.full) == 0 && (q.cur == nil || q.cur.objects.Count() == 0) }
 
-// begin gives the buffer to append the next object to; commit takes it back.
+// begin returns the buffer to which the caller appends the next object. Pass the result to commit.
 func (q *queue) begin() []byte {
 	if q.cur != nil && (q.cur.objects.Count() >= wire.FrameObjectsMax || q.cur.objects.Len() >= q.limit) {
 		q.full = append(q.full, q.cur)
@@ -71,7 +70,7 @@ func (q *queue) commit(buf []byte) { q.cur.objects.Commit(buf) }
 
 func (q *queue) add(r *wire.Reply) { q.commit(wire.AppendReply(q.begin(), r)) }
 
-// share gives a frame with a text that others write, too, while nothing waits.
+// share returns a frame for text that is shared with other sessions. The queue must be empty.
 func (q *queue) share(text []byte) *Frame {
 	f := q.cur
 	if f == nil {
@@ -83,7 +82,7 @@ func (q *queue) share(text []byte) *Frame {
 	return f
 }
 
-// take gives the oldest frame, nil when nothing waits.
+// take removes and returns the oldest frame, or nil if the queue is empty.
 func (q *queue) take() *Frame {
 	f := q.cur
 	switch {
@@ -108,17 +107,17 @@ func (q *queue) take() *Frame {
 	return f
 }
 
-// output is the queue to the client, and what is known of how the client takes from it.
+// output is the queue of frames for the client, with the state that detects a slow reader.
 type output struct {
 	queue
-	room    sync.Cond // the queue has become shorter, or the session has ended
-	awake   bool      // the transport was woken and has not found the queue empty since
-	byeSent bool      // the bye is queued
+	room    sync.Cond // signaled when the queue shrinks or the session ends
+	awake   bool      // the transport was woken and has not yet drained the queue
+	byeSent bool      // the bye frame has been queued
 
-	progress     uint64    // calls of NextFrame and Progress
-	seenProgress uint64    // progress at the last tick that saw some
-	seenAt       time.Time // and its time
+	progress     uint64    // counts the calls of NextFrame and Progress
+	seenProgress uint64    // the value of progress at the last tick that saw progress
+	seenAt       time.Time // the time of that tick
 
-	paused    time.Duration // for which no read ran because the queue was full
-	fullSince time.Time     // zero while it is not
+	paused    time.Duration // the total time for which reads were paused because the queue was full
+	fullSince time.Time     // when the queue became full, or zero if it is not full
 }

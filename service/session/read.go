@@ -11,25 +11,25 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// read serves a request away from the goroutine that receives.
+// read queues a read request, so that it does not block the goroutine that receives frames.
 func (s *Session) read(req wire.Request, level wire.Level) {
 	s.enqueueRequest(req, level, func(ctx context.Context) (*wire.Reply, error) {
-		if err := ctx.Err(); err != nil { // its time has passed before its turn came
+		if err := ctx.Err(); err != nil { // the request timed out while it was queued
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
 		return Fetch(ctx, s.deps.Backend, s.who.User, req)
 	})
 }
 
-// fetcher reads what a request asks for, and may be called again when its answer had no room.
+// fetcher performs the read for a request. It is called again if the output queue had no space for its result.
 type fetcher func(context.Context) (*wire.Reply, error)
 
 func (s *Session) tooManyRequests() error {
 	return busy(s.cfg.RequestsMax, "requests per connection")
 }
 
-// enqueueRequest queues a read that the client requested, or refuses it. Stale reads wait for nobody, and
-// so have a queue of their own.
+// enqueueRequest queues a read that the client requested, or rejects it if too many are pending. Stale reads never wait for a
+// quorum, so they have their own queue.
 func (s *Session) enqueueRequest(req wire.Request, level wire.Level, fetch fetcher) bool {
 	ref := req.Head().Ref
 	s.mu.Lock()
@@ -45,7 +45,7 @@ func (s *Session) enqueueRequest(req wire.Request, level wire.Level, fetch fetch
 		l = &s.reads.stale
 	}
 	at := s.startRead()
-	if req.Type() != wire.Preview { // which waits for somebody else's server
+	if req.Type() != wire.Preview { // a preview's latency depends on an external server
 		fetch = s.measured(req.Type(), fetch, at)
 	}
 	s.enqueueRead(l, func() { s.answer(ref, fetch, l, at) })
@@ -71,7 +71,7 @@ func (s *Session) answer(ref uint64, fetch fetcher, l *readQueue, at readStart) 
 	}
 }
 
-// Fetch answers a checked request of the type feed, history, thread, search, reactions, keys, info or proof.
+// Fetch executes a validated read request: feed, history, thread, search, reactions, keys, drafts, info or proof.
 func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (rep *wire.Reply, err error) {
 	if req, ok := req.(*wire.HistoryRequest); ok {
 		return history(ctx, b, user, req)
@@ -111,7 +111,7 @@ func history(ctx context.Context, b Backend, user chat.UserID, req *wire.History
 		}
 		q.Mode, q.Seq = reads.After, max(seq, 1)-1
 	}
-	if req.View == "" || b.Level() < fsm.Level2 { // where no message can be changed yet
+	if req.View == "" || b.Level() < fsm.Level2 { // below feature level 2, messages cannot change, so there are no notes
 		p, err := router.Ask(ctx, b, q)
 		return PageReply(&q, &p), err
 	}
@@ -126,7 +126,7 @@ func history(ctx context.Context, b Backend, user chat.UserID, req *wire.History
 	return rep, err
 }
 
-// HistoryQuery makes the query of a history request, but for its time and view.
+// HistoryQuery converts a history request to a query. It ignores the request's time and view.
 func HistoryQuery(req *wire.HistoryRequest, user chat.UserID) reads.Query {
 	q := reads.Query{Conv: req.Conv, User: user, Mode: reads.Latest, Limit: int(req.Limit)}
 	q.Level, q.MinSeq = req.Level, req.MinSeq
@@ -141,7 +141,7 @@ func HistoryQuery(req *wire.HistoryRequest, user chat.UserID) reads.Query {
 	return q
 }
 
-// PageReply is the page that answers q as it goes to clients.
+// PageReply converts the result of the query q to a page frame.
 func PageReply(q *reads.Query, p *reads.Page) *wire.Reply {
 	more := p.Before
 	switch q.Mode {

@@ -5,24 +5,24 @@ import (
 	"time"
 )
 
-// readQueue holds reads, of which ReadersMax run at once. Each kind of read has its own
-// queue, so that none waits behind another kind.
+// readQueue holds pending reads, of which at most ReadersMax run concurrently. Each kind of read has its own queue, so that one
+// kind cannot delay another.
 type readQueue struct {
 	jobs    []func()
-	running int // jobs that run and hold a slot
+	running int // the number of running jobs that hold a slot
 }
 
 // readQueues holds the pending reads of a session.
 type readQueues struct {
-	ctx       context.Context // ends with the session
+	ctx       context.Context // canceled when the session closes
 	cancel    context.CancelFunc
-	requests  readQueue // history, info and proof
-	stale     readQueue // those of level stale
-	subscribe readQueue // first tries to read of subscriptions, and small work
-	retry     readQueue // further tries
+	requests  readQueue // the client's read requests
+	stale     readQueue // the client's read requests with the consistency level stale
+	subscribe readQueue // the first read attempts of subscriptions, and other short jobs
+	retry     readQueue // the retried reads of subscriptions
 }
 
-// reading gives the queues of reads. The lock is held.
+// reading returns the session's read queues, creating them on first use. The caller holds s.mu.
 func (s *Session) reading() *readQueues {
 	if s.reads == nil {
 		s.reads = new(readQueues)
@@ -31,7 +31,7 @@ func (s *Session) reading() *readQueues {
 	return s.reads
 }
 
-// end drops what has not begun, and cancels the rest.
+// end discards the queued reads and cancels the running ones.
 func (r *readQueues) end() {
 	for _, q := range [...]*readQueue{&r.requests, &r.stale, &r.subscribe, &r.retry} {
 		q.jobs = nil
@@ -39,30 +39,30 @@ func (r *readQueues) end() {
 	r.cancel()
 }
 
-// readStart is when a read was requested: its deadline counts from here.
+// readStart records when a read was requested. Its timeout is measured from that point.
 type readStart struct {
 	at     time.Time
-	paused time.Duration // of the session at that time
+	paused time.Duration // the value of output.paused at that time
 }
 
-// startRead starts the clock of a read. The lock is held.
+// startRead starts the timeout of a read. The caller holds s.mu.
 func (s *Session) startRead() readStart { return readStart{at: time.Now(), paused: s.out.paused} }
 
-// timeLeft is what remains of ReadWait. The time in which the client took nothing, so
-// that no read could run, does not count.
+// timeLeft returns the remainder of a read's ReadWait. Time during which reads were paused by a full output queue is not
+// counted.
 func (s *Session) timeLeft(a readStart) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cfg.ReadWait + s.out.paused - a.paused - time.Since(a.at)
 }
 
-// enqueueRead runs job when its turn comes. The lock is held.
+// enqueueRead adds a job to a read queue. The caller holds s.mu.
 func (s *Session) enqueueRead(q *readQueue, job func()) {
 	q.jobs = append(q.jobs, job)
 	s.startWorker(q)
 }
 
-// startWorker starts a worker if there is a free slot and a job. The lock is held.
+// startWorker starts a worker if the queue has a job and a free slot. The caller holds s.mu.
 func (s *Session) startWorker(q *readQueue) {
 	if q.running < s.cfg.ReadersMax && len(q.jobs) > 0 && s.state < ending {
 		q.running++
@@ -70,7 +70,7 @@ func (s *Session) startWorker(q *readQueue) {
 	}
 }
 
-// runWorker runs jobs until none is left, each once there is room for its answer.
+// runWorker runs jobs until none is left. Before each job, it waits for space in the output queue.
 func (s *Session) runWorker(q *readQueue) {
 	for {
 		s.mu.Lock()
@@ -90,8 +90,7 @@ func (s *Session) runWorker(q *readQueue) {
 	}
 }
 
-// awaitRoom waits until the queue to the client is below its limit, and reports
-// whether it had to. The lock is held.
+// awaitRoom blocks until the output queue is below its limit, and reports whether it had to wait. The caller holds s.mu.
 func (s *Session) awaitRoom() (waited bool) {
 	for s.out.size() >= s.cfg.QueueBytesMax && s.state < ending {
 		if s.out.fullSince.IsZero() {
@@ -103,7 +102,7 @@ func (s *Session) awaitRoom() (waited bool) {
 	return waited
 }
 
-// wakeWaiting wakes those that wait for room. The lock is held.
+// wakeWaiting wakes the goroutines that are blocked in awaitRoom. The caller holds s.mu.
 func (s *Session) wakeWaiting() {
 	if !s.out.fullSince.IsZero() {
 		s.out.paused += time.Since(s.out.fullSince)
@@ -112,15 +111,14 @@ func (s *Session) wakeWaiting() {
 	s.out.room.Broadcast()
 }
 
-// readSlot is one of the ReadersMax slots of a queue. A read that takes longer than
-// SlotWait is waiting for a quorum or for another node and has no page in memory yet, so
-// it releases its slot to the next read. When it returns it counts again, and others
-// start only once the queue is below its limit.
+// readSlot is one of the ReadersMax slots of a read queue. A read that takes longer than SlotWait is waiting for a quorum or
+// another node and has no page in memory yet, so it releases its slot to the next read. When it returns, it counts against the
+// limit again, and no other read starts until the queue is back below the limit.
 type readSlot struct {
 	s        *Session
 	queue    *readQueue
 	timer    *time.Timer
-	released bool // guarded by the session's lock, as done is
+	released bool // released and done are guarded by the session's lock
 	done     bool
 }
 
@@ -141,10 +139,11 @@ func (p *readSlot) release() {
 	p.s.startWorker(p.queue)
 }
 
-// reacquire ends a read. One that still has its slot waits for room in the queue to the
-// client. Of those that had released it many may return at once with a page each, so they
-// do not wait: without room the page is dropped and read again later. The lock is held,
-// and the page is queued before it is unlocked.
+// reacquire finishes a read, and reports whether its result may be queued for output. A read that kept its slot waits for space
+// in the output queue. Reads that released their slot do not wait, because many could return together and each would hold a
+// page in memory. If there is no space, their page is dropped and read again later.
+//
+// The caller holds s.mu, and must queue the page before unlocking it.
 func (p *readSlot) reacquire() (room bool) {
 	p.timer.Stop()
 	p.done = true

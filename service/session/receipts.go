@@ -10,14 +10,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// receipts tells a client that has asked for it how far the other members have read.
+// receipts is the state for delivering read receipts to a subscription that requested them.
 type receipts struct {
 	wanted bool
-	place  uint64 // of the tail, up to which the client has them
+	place  uint64 // the cursor in the tail's receipts up to which the client is current
 }
 
-// appendMarks writes how far others have read. What comes live waits until the client has the
-// entry. The lock is held.
+// appendMarks queues new read receipts. A receipt is delayed until the client has received the entry that it refers to. The
+// caller holds s.mu.
 func (s *Session) appendMarks(b *subscription) {
 	if !b.receipts.wanted {
 		return
@@ -30,7 +30,7 @@ func (s *Session) appendMarks(b *subscription) {
 	}
 	for _, m := range marks {
 		if m.Read > b.cursor || m.Delivered > b.cursor {
-			return // all of them again, when the entry has come
+			return // the whole batch is retried after that entry has been delivered
 		}
 	}
 	b.receipts.place = next
@@ -49,7 +49,8 @@ func (s *Session) ofOthers(marks []reads.Mark) []wire.MemberMark {
 	return list
 }
 
-// readMarks reads how far all others have read. Where members are not told, nothing comes.
+// readMarks reads the read positions of all other members from the log, and sends them. It sends nothing for a conversation
+// that has no read receipts.
 func (s *Session) readMarks(b *subscription) {
 	ctx, cancel := context.WithTimeout(s.reads.ctx, s.cfg.ReadWait)
 	defer cancel()

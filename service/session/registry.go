@@ -13,28 +13,27 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Registry is what the sessions of a node share: which of them serves a device,
-// so that a newer connection replaces the older one, and what became of messages
-// whose senders were told nothing certain.
+// Registry holds the state that all sessions of a node share. It tracks the session of each device, so that a new connection
+// replaces the old one, and the messages whose outcome is unknown. Set its exported fields before the first session starts.
 type Registry struct {
-	Files Files // set before the first session; nil where none are kept
+	Files Files // nil if file uploads are disabled
 
-	Previews Previews // nil if this node makes none; set before the first session
+	Previews Previews // nil if link previews are disabled
 
-	Privacy Privacy // set before the first session
+	Privacy Privacy // the settings for end-to-end encryption
 
-	Meter  Meter         // of the requests on sockets; replaced before the first session
-	Tracer *trace.Tracer // nil for none; set before the first session
+	Meter  Meter         // records metrics about WebSocket requests
+	Tracer *trace.Tracer // nil if tracing is disabled
 
-	mu       sync.Mutex // guards sessions and returns; taken alone
+	mu       sync.Mutex // guards sessions and returns; never held together with another lock
 	sessions map[deviceKey]*Session
 	returns  returns
 
-	connections atomic.Uint64 // so far
+	connections atomic.Uint64 // the number of connections since the node started
 
-	pool   sync.Pool // of *pending, for all sessions
-	frames sync.Pool // of *Frame
-	sends  sync.Pool // of *wire.SendRequest
+	pool   sync.Pool // a pool of *pending
+	frames sync.Pool // a pool of *Frame
+	sends  sync.Pool // a pool of *wire.SendRequest
 
 	inDoubt inDoubt
 	directs peerCache
@@ -45,7 +44,7 @@ type deviceKey struct {
 	device chat.DeviceID
 }
 
-// NewRegistry makes an empty registry.
+// NewRegistry returns an empty Registry.
 func NewRegistry() *Registry {
 	return &Registry{
 		Meter:    noMeter{},
@@ -55,16 +54,16 @@ func NewRegistry() *Registry {
 	}
 }
 
-// Len counts the sessions that have logged in.
+// Len returns the number of authenticated sessions.
 func (r *Registry) Len() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.sessions)
 }
 
-// register gives the session that has to go, if there are two of a device: the one
-// whose connection is older. That may be s: the hello of a connection that its
-// client has given up long ago, and made another for, may come late.
+// register records s as the session of a device. If the device already has a session, register returns the one with the older
+// connection, which the caller must end. That can be s itself, because the hello of an abandoned connection can arrive after
+// the client has reconnected.
 func (r *Registry) register(k deviceKey, s *Session) (replaced *Session) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -84,7 +83,8 @@ func (r *Registry) unregister(k deviceKey, s *Session) {
 	}
 }
 
-// SignedIn appends the session of an account that each connection lives on. One by a token of others has only a user.
+// SignedIn appends the account session of each connection to dst. For a connection with an externally issued token, only the
+// user is set.
 func (r *Registry) SignedIn(dst []user.SessionID) []user.SessionID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -96,7 +96,7 @@ func (r *Registry) SignedIn(dst []user.SessionID) []user.SessionID {
 	return dst
 }
 
-// SignOut closes the connections of a session that has ended.
+// SignOut closes all connections of an account session that has been revoked.
 func (r *Registry) SignOut(id user.SessionID, now time.Time) {
 	r.mu.Lock()
 	var ended []*Session
@@ -116,13 +116,14 @@ func (r *Registry) SignOut(id user.SessionID, now time.Time) {
 	}
 }
 
-// Clients that are all sent away come back at this pace, so that they do not delay everybody where they go.
+// When all clients are disconnected together, their reconnects are staggered by endAllStep over at most endAllMax, so that they
+// do not overload the other nodes.
 const (
 	endAllStep = 4 * time.Millisecond
 	endAllMax  = 30 * time.Second
 )
 
-// EndAll ends all sessions that have logged in.
+// EndAll ends all authenticated sessions.
 func (r *Registry) EndAll(code chat.Code, msg string, now time.Time) {
 	r.mu.Lock()
 	all := slices.Collect(maps.Values(r.sessions))

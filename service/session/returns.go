@@ -5,35 +5,35 @@ import (
 	"time"
 )
 
-// How fast the clients of a node that is gone come to others, whose own clients would else wait:
-// each costs them a login and the reads behind it.
+// The rate at which the clients of a failed node fail over to other nodes. Each reconnect costs an authentication and several
+// reads, so an unlimited rate would delay the clients that are already on those nodes.
 const (
-	returnsAtOnce    = 200 // too few to be noticed
+	returnsAtOnce    = 200 // this many clients fail over immediately, which has no noticeable effect
 	returnsPerSecond = 250
-	returnsWithin    = 30 * time.Second // however many there are
+	returnsWithin    = 30 * time.Second // the maximum delay, regardless of the number of clients
 )
 
-// returns gives each client its place in the line in which all of them would go elsewhere. Nothing
-// is kept for a client, and all that are connected are spread evenly, whenever they came.
+// returns assigns each client a failover delay. It stores nothing per client, but spreads the delays of all connected clients
+// evenly, regardless of when they connected.
 type returns struct {
-	most int // clients at the same time, until there were only half as many
+	most int // the peak number of clients; reset when the number falls below half of it
 }
 
-// after is when the next client would go; clients are connected, with this one.
+// after returns the failover delay for a client. clients is the number of connected clients, including this one.
 func (r *returns) after(clients int) time.Duration {
 	const places = returnsAtOnce + returnsPerSecond*int(returnsWithin/time.Second)
 	grown := clients > r.most
 	if grown || clients < r.most/2 {
 		r.most = clients
 	}
-	place := clients // behind those who came before
+	place := clients // the position after all earlier clients
 	if !grown || clients > places {
-		place = 1 + rand.N(max(1, min(r.most, places))) // that of somebody who has left
+		place = 1 + rand.N(max(1, min(r.most, places))) // reuse a random position, since some client has left
 	}
 	return time.Duration(max(0, place-returnsAtOnce)) * time.Second / returnsPerSecond
 }
 
-// returnMS tells a client when to go elsewhere if this node is gone, in ms; 0 for at once.
+// returnMS returns how many milliseconds a client should wait before it fails over if this node becomes unreachable.
 func (r *Registry) returnMS() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	searchWait   = time.Second            // for the slowest group
-	searchHits   = 20                     // of a page, where the client says nothing
-	searchRounds = 8                      // for one page: each reads a bounded part of the history
-	searchLong   = 100 * time.Millisecond // then a page ends where it is: its reader goes on from there
+	searchWait   = time.Second            // how long to wait for the slowest Raft group
+	searchHits   = 20                     // the default number of results per page
+	searchRounds = 8                      // the maximum number of rounds per page; each scans a bounded part of the history
+	searchLong   = 100 * time.Millisecond // after this time, a short page is returned with a cursor
 )
 
-// SearchQuery makes the query of a search request. Below level 3 any group may be led by a node that knows only whole
-// words, so all are asked for those: the hits of one page must mean the same in every group.
+// SearchQuery converts a search request to a query. Below feature level 3, prefix matching is disabled. Any Raft group may then
+// be led by a node that matches only whole words, and all groups must apply the same rules to one page.
 func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (search.Query, error) {
 	parse := search.Parse
 	if req.Prefix && level >= fsm.Level3 {
@@ -37,8 +37,8 @@ func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (se
 	return q, err
 }
 
-// Search finds the newest messages that a user may read, in the conversation of the query or in
-// all of them. place is where the page before ended, "" for the first.
+// Search returns the most recent matching messages that the user may read, in the query's conversation or in all conversations.
+// place is the cursor from the previous page, or "" for the first page.
 func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.Found, error) {
 	var out wire.Found
 	if chat.IsPrivate(q.Conv) && !q.Mentions {
@@ -71,15 +71,15 @@ func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.
 	return out, nil
 }
 
-// searched is what [searchRound] gives.
+// searched holds the results of [searchRound].
 type searched struct {
 	hits    []chat.Hit
 	next    search.Place
 	partial bool
 }
 
-// searchRound asks each group once. The hits are all down to the place next, where the next
-// round goes on; it is zero when there are no more.
+// searchRound queries each Raft group once. hits contains all matches down to the position next, where the following round
+// continues. next is zero if there are no more matches.
 func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q search.Query) (hits []chat.Hit, next search.Place, partial bool, err error) {
 	req, err := q.Request()
 	if err != nil {
@@ -104,7 +104,7 @@ func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q searc
 		}
 	}
 	slices.SortFunc(hits, func(a, b chat.Hit) int { return search.PlaceOf(&a).Compare(search.PlaceOf(&b)) })
-	if next != (search.Place{}) { // others may have hits behind it that were not looked for
+	if next != (search.Place{}) { // beyond next, some groups have not been searched yet
 		hits = slices.DeleteFunc(hits, func(h chat.Hit) bool { return search.PlaceOf(&h).Compare(next) > 0 })
 	}
 	if len(hits) > q.Limit {

@@ -13,48 +13,48 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// writes are the commands of a session that have no answer yet.
+// writes tracks the commands of a session that have no response yet.
 type writes struct {
 	pipelines map[chat.ConvID]*pipeline
 	inflight  int
-	failures  []failure // in the order of their frames
+	failures  []failure // ordered by frame number
 	holds     holds
 }
 
-// pipeline holds the order of the unanswered sends to one conversation.
+// pipeline keeps the unacknowledged sends to one conversation in order.
 type pipeline struct {
 	conv     chat.ConvID
-	last     chat.ClientID // of the newest send
-	previous chat.ClientID // what that one was chained to, should it come again
+	last     chat.ClientID // the ID of the latest send
+	previous chat.ClientID // the predecessor of last, which is reused if last is retried
 	unacked  int
-	failed   int // refused, and the client may not have the answer yet
+	failed   int // the number of rejected sends whose error the client may not have received yet
 	held     []heldSend
 }
 
-// failure is a refused send whose answer is in the frame of that number.
+// failure records a rejected send, and the number of the outgoing frame that contains its error.
 type failure struct {
 	pipeline *pipeline
 	frame    uint64
 }
 
-// idlePipelinesMax is how many idle pipelines a session keeps to save their making.
+// idlePipelinesMax is how many idle pipelines a session keeps to avoid allocating them again.
 const idlePipelinesMax = 256
 
-// pending is a message on its way. It is used again: done is bound once.
+// pending is a send in progress. Values are pooled, so that the done callback is allocated only once.
 type pending struct {
 	s        *Session
 	pipeline *pipeline
 	ref      uint64
 	came     time.Time
 	span     *trace.Span
-	conv     chat.ConvID // to name in the ack, "" for none
+	conv     chat.ConvID // the conversation ID to include in the ack, or ""
 	cmd      conv.Append
-	capitals chat.Capitals // of its id
-	link     string        // that is to get a preview
-	id       chat.ClientID // of a message, with its command, while the session still has to remember it
+	capitals chat.Capitals // the uppercase letters of the message ID
+	link     string        // the URL for a link preview
+	id       chat.ClientID // id and sent are the ID and encoded command, kept in case the outcome is unknown
 	sent     []byte
 	done     func(fsm.Result, error)
-	answer   func(fsm.Result, error) // done, or what stands before it
+	answer   func(fsm.Result, error) // done, or a wrapper around it
 }
 
 func newPending() any {
@@ -63,7 +63,7 @@ func newPending() any {
 	return p
 }
 
-// send appends a message.
+// send handles a send request.
 func (s *Session) send(req *wire.SendRequest, now time.Time) {
 	if err := CheckPeer(s.deps.Backend, s.who.User, req.To); err != nil {
 		s.refuse(req.Ref, err)
@@ -102,7 +102,7 @@ func (s *Session) send(req *wire.SendRequest, now time.Time) {
 	}
 }
 
-// propose hands a send to the log.
+// propose submits a send to the Raft log.
 func (s *Session) propose(p *pending, now time.Time) {
 	id := p.cmd.Conv
 	done := s.deps.Registry.WithPreview(s.deps.Backend, &p.cmd, p.link, p.answer)
@@ -116,7 +116,7 @@ func (s *Session) propose(p *pending, now time.Time) {
 	}
 	cmd := fsm.Encode(make([]byte, 0, 144+len(id)+len(p.cmd.Text)), &p.cmd)
 	p.id, p.sent = p.cmd.ClientID, withCapitals(s.deps.Backend, id, p.capitals, cmd)
-	p.cmd = conv.Append{} // it shares the frame's text
+	p.cmd = conv.Append{} // release the reference to the frame's text
 	b.Propose(id, p.sent, deadline, done)
 }
 
@@ -127,7 +127,7 @@ func destination(req *wire.SendRequest, from chat.UserID) chat.ConvID {
 	return req.Conv
 }
 
-// AppendCommand makes the command of a send to the conversation id.
+// AppendCommand builds the command for a send request to the conversation id.
 func AppendCommand(req *wire.SendRequest, id chat.ConvID, user chat.UserID, device chat.DeviceID) conv.Append {
 	return conv.Append{
 		Conv: id, Sender: user, Device: device, ClientID: req.ID, After: req.After, Direct: req.To,
@@ -136,7 +136,8 @@ func AppendCommand(req *wire.SendRequest, id chat.ConvID, user chat.UserID, devi
 	}
 }
 
-// startSend puts a send into its pipeline and gives its predecessor (S4), and whether a send before it is held.
+// startSend adds a send to its pipeline. It returns the send's predecessor (invariant S4), and whether an earlier send is being
+// held.
 func (s *Session) startSend(p *pending, conv chat.ConvID, id, after chat.ClientID) (chat.ClientID, bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -150,12 +151,12 @@ func (s *Session) startSend(p *pending, conv chat.ConvID, id, after chat.ClientI
 	after = line.chain(id, after)
 	line.unacked++
 	s.writes.inflight++
-	s.presence.typedAt = 0 // who writes the next message is told of at once
+	s.presence.typedAt = 0 // do not throttle the typing indicator for the next message
 	p.pipeline = line
 	return after, len(line.held) > 0, nil
 }
 
-// pipeline gives the pipeline of a conversation. The lock is held.
+// pipeline returns the pipeline of a conversation, creating it if necessary. The caller holds s.mu.
 func (s *Session) pipeline(conv chat.ConvID) *pipeline {
 	line := s.writes.pipelines[conv]
 	if line == nil {
@@ -168,7 +169,7 @@ func (s *Session) pipeline(conv chat.ConvID) *pipeline {
 	return line
 }
 
-// chain makes id the newest send and gives its predecessor.
+// chain records id as the latest send, and returns its predecessor.
 func (line *pipeline) chain(id, after chat.ClientID) chat.ClientID {
 	if after.IsZero() && line.unacked+line.failed > 0 {
 		if after = line.last; after == id {
@@ -179,8 +180,8 @@ func (line *pipeline) chain(id, after chat.ClientID) chat.ClientID {
 	return after
 }
 
-// failSend refuses a request. If it is a send that can be named, those behind it
-// are chained to its id, which never comes into the log, and fail as well.
+// failSend rejects a request. If the request is a send with a valid ID and conversation, later sends use it as their
+// predecessor. It never reaches the log, so those sends fail too, which preserves their order.
 func (s *Session) failSend(req wire.Request, err error) {
 	s.mu.Lock()
 	s.refuseLocked(req.Head().Ref, err)
@@ -194,15 +195,15 @@ func (s *Session) failSend(req wire.Request, err error) {
 	s.unlockAndWake()
 }
 
-// addFailure keeps the chain of a pipeline until the error just queued has been handed to the
-// connection, as long as which it counts as unanswered. The lock is held.
+// addFailure keeps a rejected send in its pipeline's chain until the error that was just queued has been passed to the
+// transport. The caller holds s.mu.
 func (s *Session) addFailure(line *pipeline) {
 	line.failed++
 	s.writes.failures = append(s.writes.failures, failure{line, s.out.number()})
 }
 
-// dropDelivered ends the chains whose errors were handed to the connection before the
-// present frame came. The lock is held.
+// dropDelivered removes the rejected sends whose errors were passed to the transport before the current frame arrived. The
+// caller holds s.mu.
 func (s *Session) dropDelivered() {
 	n := 0
 	for ; n < len(s.writes.failures) && s.writes.failures[n].frame <= s.out.taken; n++ {
@@ -215,14 +216,14 @@ func (s *Session) dropDelivered() {
 	}
 }
 
-// dropIdle forgets an idle pipeline unless there is room to keep it.
+// dropIdle deletes an idle pipeline if the session has more than idlePipelinesMax pipelines.
 func (s *Session) dropIdle(line *pipeline) {
 	if line.unacked+line.failed == 0 && len(s.writes.pipelines) > idlePipelinesMax {
 		delete(s.writes.pipelines, line.conv)
 	}
 }
 
-// busy refuses one more of something than may wait at once.
+// busy returns the error for a request that exceeds a limit on pending operations.
 func busy(limit int, what string) error {
 	return RetryAfter(chat.Busy, fmt.Sprintf("too many pending requests: the limit is %d %s; try again shortly", limit, what), 20*time.Millisecond)
 }
@@ -233,8 +234,7 @@ func (p *pending) free() {
 	pool.Put(p)
 }
 
-// complete answers a send. It runs where the result is known and does not
-// wait for anybody.
+// complete queues the response to a send. It runs on the goroutine that delivers the result, and must not block.
 func (p *pending) complete(r fsm.Result, err error) {
 	s := p.s
 	s.deps.Registry.Meter.Wrote(time.Since(p.came))

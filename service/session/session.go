@@ -17,23 +17,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Session is one device's connection. Receive is called from one goroutine at a
-// time, everything else from any.
+// Session is the server side of one client connection. Calls to Receive must not overlap. All other methods are safe for
+// concurrent use.
 type Session struct {
 	cfg   *Config
 	deps  *Deps
 	tr    Transport
 	id    string
-	token string          // came with the connection, for a hello without one
-	ctx   context.Context // bounds the session's life
+	token string          // the token from the handshake, used if hello has none
+	ctx   context.Context // limits the lifetime of the session
 	wg    sync.WaitGroup
 
-	connection uint64         // number of the connection among those of the node, in their order
-	parent     *trace.Parent  // that hello has named; fixed before the session is live
-	sealed     bool           // the client opens private conversations; likewise
-	login      user.SessionID // that it lives on, only the user for a token without one; fixed before it enters the registry
+	connection uint64         // the ordinal of this connection on the node
+	parent     *trace.Parent  // the trace context from hello; immutable once the session is live
+	sealed     bool           // whether the client supports end-to-end encryption; immutable once the session is live
+	login      user.SessionID // the account session, or only the user for other tokens; immutable once registered
 
-	mu     sync.Mutex // guards all that follows; a tail's lock may be taken under it
+	mu     sync.Mutex // guards the following fields; a tail's lock may be acquired while it is held
 	state  state
 	who    auth.Principal
 	device chat.DeviceID
@@ -42,31 +42,31 @@ type Session struct {
 	in       intake
 	out      output
 	writes   writes
-	reads    *readQueues // nil before the first one: many connections only listen or send
+	reads    *readQueues // nil until the first read, because many connections never read
 	subs     subscriptions
 	feed     feedPush
 	presence presenceState
 }
 
-// intake counts what the client sends, against the limits of [Config].
+// intake counts the client's input against the limits in [Config].
 type intake struct {
 	began     time.Time
 	badFrames int
-	second    int64 // in which objects were counted
+	second    int64 // the Unix second for which objects is counted
 	objects   int
-	requests  int // reads and marks without an answer
+	requests  int // the number of pending reads and read position updates
 }
 
 type state uint8
 
 const (
-	fresh  state = iota // before hello
-	live                // logged in
-	ending              // nothing is taken in; what is queued and a bye go out
-	closed              // the transport is gone
+	fresh  state = iota // waiting for hello
+	live                // authenticated
+	ending              // input is ignored; the queued output and a bye frame are still sent
+	closed              // the transport has closed
 )
 
-// Ending says why a session ends.
+// Ending describes why and when a session ended.
 type Ending struct {
 	Code       chat.Code
 	Message    string
@@ -74,8 +74,8 @@ type Ending struct {
 	At         time.Time
 }
 
-// New begins a session on a transport. token is what came with the connection,
-// "" for none; now is the time; ctx bounds the session's life.
+// New starts a session on a transport. token is the bearer token from the handshake, or "". ctx limits the lifetime of the
+// session.
 func New(ctx context.Context, cfg *Config, deps *Deps, tr Transport, token string, now time.Time) *Session {
 	var id [8]byte
 	rand.Read(id[:]) // never fails
@@ -88,11 +88,10 @@ func New(ctx context.Context, cfg *Config, deps *Deps, tr Transport, token strin
 	return s
 }
 
-// ID is a random name of this session.
+// ID returns the random identifier of the session.
 func (s *Session) ID() string { return s.id }
 
-// Close ends the session because its transport is gone, and waits for what it
-// has started.
+// Close releases the session after its transport has closed, and waits for the session's goroutines.
 func (s *Session) Close() {
 	s.mu.Lock()
 	was, key := s.state, deviceKey{s.who.User, s.device}
@@ -130,8 +129,8 @@ func (s *Session) Close() {
 	s.wg.Wait()
 }
 
-// End lets the session finish: what waits goes out, then a bye, then
-// [Session.NextFrame] gives the ending.
+// End shuts the session down gracefully. The queued output is sent, followed by a bye frame, and then [Session.NextFrame]
+// returns the [Ending].
 func (s *Session) End(code chat.Code, msg string, retryAfter time.Duration, now time.Time) {
 	s.mu.Lock()
 	if s.state >= ending {
@@ -144,22 +143,22 @@ func (s *Session) End(code chat.Code, msg string, retryAfter time.Duration, now 
 	s.unlockAndWake()
 }
 
-// User is who has been welcomed, "" before.
+// User returns the authenticated user, or "" before authentication.
 func (s *Session) User() chat.UserID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.who.User
 }
 
-// Ended gives why the session ends, nil while it does not.
+// Ended returns the reason passed to [Session.End], or nil if End has not been called.
 func (s *Session) Ended() *Ending {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.end
 }
 
-// Tick looks at the clock: a login that does not come, a token that has ended,
-// a reader that stands still.
+// Tick enforces the session's timeouts. It ends the session if hello is overdue, the token has expired, or the client has
+// stopped reading.
 func (s *Session) Tick(now time.Time) {
 	s.mu.Lock()
 	code, msg := chat.OK, ""
@@ -180,14 +179,14 @@ func (s *Session) Tick(now time.Time) {
 	}
 }
 
-// Progress says that a part of a frame that was taken has gone out to the client.
+// Progress records that part of a frame has been written to the client, so the client is not stalled.
 func (s *Session) Progress() {
 	s.mu.Lock()
 	s.out.progress++
 	s.mu.Unlock()
 }
 
-// unlockAndWake releases the lock and wakes the transport when it sleeps.
+// unlockAndWake unlocks s.mu, and wakes the transport if it is waiting for output.
 func (s *Session) unlockAndWake() {
 	wake := !s.out.awake && s.state != closed
 	if wake {
@@ -199,15 +198,14 @@ func (s *Session) unlockAndWake() {
 	}
 }
 
-// Receive takes a text frame from the client, which belongs to the session from
-// then on: nobody may write to it again. It blocks while the queue to the client
-// is full, so that a client that does not read is not read from either. now is
-// when the frame came; for what stands behind such a wait it is when that ended.
+// Receive processes a text frame from the client. The session takes ownership of frame, so the caller must not modify it
+// afterwards. Receive blocks while the output queue is full, which applies backpressure to a client that is not reading. now is
+// the arrival time of the frame; requests that had to wait use the time at which the wait ended.
 func (s *Session) Receive(frame []byte, now time.Time) {
-	text := unsafe.String(unsafe.SliceData(frame), len(frame)) // everything decoded shares it
+	text := unsafe.String(unsafe.SliceData(frame), len(frame)) // decoded strings share this memory
 	send := s.deps.Registry.sends.Get().(*wire.SendRequest)
 	defer func() {
-		*send = wire.SendRequest{} // it shares the frame
+		*send = wire.SendRequest{} // release the references to the frame
 		s.deps.Registry.sends.Put(send)
 	}()
 	s.writes.holds.frameBytes = len(frame)
@@ -220,7 +218,7 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 			return
 		}
 		req, err := d.Request(send)
-		if err != nil || req.Type() != wire.Ping { // pings of idle clients would hide a high share of errors
+		if err != nil || req.Type() != wire.Ping { // counting pings from idle clients would hide a high error ratio
 			s.deps.Registry.Meter.Received()
 		}
 		if err == nil {
@@ -233,21 +231,20 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 		case err == nil:
 			s.handle(req, st, now)
 		case d.Broken():
-			s.RefuseFrame(err, now) // nothing is next
+			s.RefuseFrame(err, now) // the rest of the frame cannot be read
 		default:
 			s.failSend(req, err)
 		}
 	}
 }
 
-// admit waits for room in the queue and counts the objects of each second. first
-// is set for the first object of a frame. It gives the time again, which passes
-// while it waits.
+// admit waits for space in the output queue, and applies the per-second rate limit to one object. first is true for the first
+// object of a frame. admit also returns the current time, which advances if it had to wait.
 func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, after time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if first && len(s.writes.failures) > 0 {
-		s.dropDelivered() // before the wait: what is handed over during it was not known when the frame was sent
+		s.dropDelivered() // before waiting: the client sent this frame without seeing errors delivered later
 	}
 	if s.awaitRoom() {
 		now = time.Now()
@@ -259,7 +256,7 @@ func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, afte
 	return s.state, s.in.objects <= s.cfg.ObjectsPerSecMax, now
 }
 
-// Authorize refuses a request that the caller's key has no scope for, or that is one write too many.
+// Authorize returns an error if the caller's API key lacks the scope, or if a write exceeds the user's rate limit.
 func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
 	if !who.Allows(scope) {
 		return chat.E("receive", chat.Forbidden, "this API key does not have the required scope "+scope.Names()[0], nil)
@@ -272,7 +269,7 @@ func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) e
 	return nil
 }
 
-// handle serves one request.
+// handle dispatches one validated request.
 func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	if st == fresh && req.Type() != wire.Hello {
 		s.End(chat.Unauthenticated, "the first frame must be a hello frame", 0, now)
@@ -331,7 +328,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	}
 }
 
-// ScopeOf is what a key has to allow for a request.
+// ScopeOf returns the scope that an API key needs for a request type.
 func ScopeOf(t wire.Type) auth.Scopes {
 	switch t {
 	case wire.Hello, wire.Ping:
@@ -344,8 +341,7 @@ func ScopeOf(t wire.Type) auth.Scopes {
 	return auth.Read
 }
 
-// RefuseFrame answers a frame that cannot be read, and ends the session after too
-// many of them.
+// RefuseFrame responds with an error to a frame that cannot be decoded. It ends the session after BadFramesMax such frames.
 func (s *Session) RefuseFrame(err error, now time.Time) {
 	s.mu.Lock()
 	if s.state >= ending {
@@ -361,7 +357,7 @@ func (s *Session) RefuseFrame(err error, now time.Time) {
 	}
 }
 
-// refuse answers ref with an error.
+// refuse queues an error response to the request ref.
 func (s *Session) refuse(ref uint64, err error) {
 	s.mu.Lock()
 	s.refuseLocked(ref, err)
@@ -386,7 +382,7 @@ func (s *Session) reply(r *wire.Reply) {
 	s.unlockAndWake()
 }
 
-// answerLocked answers ref with err, or else with rep.
+// answerLocked queues the response to the request ref: err if it is not nil, and otherwise rep. The caller holds s.mu.
 func (s *Session) answerLocked(ref uint64, rep *wire.Reply, err error) {
 	if err != nil {
 		s.refuseLocked(ref, err)
@@ -396,7 +392,7 @@ func (s *Session) answerLocked(ref uint64, rep *wire.Reply, err error) {
 	}
 }
 
-// reserve raises a counter of unanswered requests, unless it is at its limit.
+// reserve increments a counter of pending requests, or returns false if the counter is at its limit.
 func (s *Session) reserve(counter *int, limit int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -407,12 +403,12 @@ func (s *Session) reserve(counter *int, limit int) bool {
 	return true
 }
 
-// finished reports whether nothing more goes out: the bye is the last frame. The lock
-// is held.
+// finished reports whether no more frames may be queued, because bye was queued or the transport has closed. The caller holds
+// s.mu.
 func (s *Session) finished() bool { return s.out.byeSent || s.state == closed }
 
-// Listen begins a session that has one subscription, for a user who is known. It is a device
-// of its own, beside all others.
+// Listen starts a session with a single subscription for an authenticated user, as a server-sent event stream needs. The
+// session gets a unique device ID, so it never replaces another connection.
 func Listen(ctx context.Context, cfg *Config, deps *Deps, tr Transport, who auth.Principal, subscribe *wire.SubscribeRequest) *Session {
 	now := time.Now()
 	s := New(ctx, cfg, deps, tr, "", now)

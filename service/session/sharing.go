@@ -16,58 +16,58 @@ import (
 )
 
 const (
-	sharingEvery = 50 * time.Millisecond  // between two requests
-	sharingWait  = 300 * time.Millisecond // for the slowest group
-	contactsWait = time.Second            // for all groups that are asked about contacts
-	followedMax  = 500                    // members of a conversation in which changes are told
+	sharingEvery = 50 * time.Millisecond  // the minimum interval between two batches
+	sharingWait  = 300 * time.Millisecond // how long to wait for the slowest Raft group
+	contactsWait = time.Second            // the timeout for all contact lookups of one request
+	followedMax  = 500                    // the maximum number of members for which presence updates are pushed
 )
 
-// Sharing asks for many clients at once whom they may see: those who come soon after a request
-// have the next one together. The rows cost less than each request would.
+// Sharing determines whose presence a user may see. It batches the queries of all clients that arrive within sharingEvery,
+// because the overhead of a query is greater than the cost of reading its rows.
 type Sharing struct {
 	backend Backend
-	ctx     context.Context // of requests, which are of many clients
+	ctx     context.Context // for batches, which serve several clients
 	cancel  context.CancelFunc
-	all     sync.WaitGroup // of them
+	all     sync.WaitGroup // waits for those batches
 
-	mu   sync.Mutex     // guards what follows
-	next *sharingAnswer // that gathers, nil for none
-	last int64          // when the last request began
+	mu   sync.Mutex     // guards the following fields
+	next *sharingAnswer // the batch that is being collected, or nil
+	last int64          // the start time of the latest batch
 }
 
-// sharingAnswer is a request, then its answer.
+// sharingAnswer is one batch of queries and, once done is closed, their results.
 type sharingAnswer struct {
 	queries map[shard.GroupID]*reads.SharingQuery
 	users   int
 	done    chan struct{}
 
-	// Set when done is closed.
-	of  map[shard.GroupID][]reads.Sharing // without the groups that did not answer
+	// The following fields are valid after done is closed.
+	of  map[shard.GroupID][]reads.Sharing // omits the Raft groups that did not respond
 	err error
 }
 
-// NewSharing makes that of a node.
+// NewSharing returns a Sharing. All sessions of a node share one.
 func NewSharing(b Backend) *Sharing {
 	s := &Sharing{backend: b}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s
 }
 
-// Close ends what is under way, when no session is left.
+// Close cancels pending queries and waits for them. Call it after all sessions are closed.
 func (s *Sharing) Close() {
 	s.cancel()
 	s.all.Wait()
 }
 
-// Seen is whom a user may see of those whom he asked for.
+// Seen lists which of the requested users a viewer may see.
 type Seen struct {
 	Users []chat.UserID
-	Open  []chat.UserID // nobody could say it in time
-	Large bool          // there are too many members to tell of all changes
+	Open  []chat.UserID // the users whose visibility could not be determined in time
+	Large bool          // the conversation has too many members for live presence updates
 }
 
-// Visible gives those of some users who share a conversation with a user, and so may be seen by him;
-// without a conversation, those who share the direct one or have him as a contact.
+// Visible returns which of users the viewer may see, because they are members of the conversation in. If in is "", it returns
+// the users who have a direct conversation with the viewer or have the viewer as a contact.
 func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []chat.UserID) (seen Seen, err error) {
 	var ask []reads.Shared
 	switch {
@@ -94,7 +94,7 @@ func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvI
 			continue
 		case in != "" && a.Members == 0:
 			return Seen{}, chat.E("watch", chat.NotFound, "the conversation does not exist, or you are not a member of it", nil)
-		case a.Members == 0: // so no block either: that would have made the conversation
+		case a.Members == 0: // no direct conversation, so no block either: blocking would have created one
 			strangers = append(strangers, ask[i].Users...)
 		}
 		seen.Large = seen.Large || a.Members > followedMax
@@ -111,17 +111,17 @@ func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvI
 	return seen, nil
 }
 
-// addContacts adds those of some users who have the viewer as a contact. The viewer's own list does not count: anybody
-// can put anybody on it.
+// addContacts adds the users who have the viewer as a contact to seen. The viewer's own contact list is irrelevant, because a
+// user can add anyone to it.
 func (s *Sharing) addContacts(ctx context.Context, seen *Seen, viewer chat.UserID, users []chat.UserID) {
 	ctx, cancel := context.WithTimeout(ctx, contactsWait)
 	defer cancel()
 	m, batch := s.backend.Map(), make([]router.GroupRead, len(users))
 	for i, u := range users {
 		batch[i].Group = m.GroupOfKey(string(u))
-		batch[i].Request, _ = user.ContactQuery{User: u, Contact: viewer}.Request() // the id is valid
+		batch[i].Request, _ = user.ContactQuery{User: u, Contact: viewer}.Request() // cannot fail: the ID is valid
 	}
-	_ = s.backend.ReadEach(ctx, batch, sharingWait) // what is missing stays open
+	_ = s.backend.ReadEach(ctx, batch, sharingWait) // users without a response are added to Open
 	for i, u := range users {
 		switch is, err := (user.ContactQuery{}).Decode(batch[i].Answer); {
 		case !batch[i].Answered || err != nil:
@@ -132,7 +132,7 @@ func (s *Sharing) addContacts(ctx context.Context, seen *Seen, viewer chat.UserI
 	}
 }
 
-// ask gives an answer to each question, nil where the group has none now.
+// ask returns one result per query. A result is nil if its Raft group did not respond.
 func (s *Sharing) ask(ctx context.Context, m *shard.Map, questions []reads.Shared) ([]*reads.Sharing, error) {
 	type place struct {
 		in *sharingAnswer
@@ -168,10 +168,10 @@ func (s *Sharing) ask(ctx context.Context, m *shard.Map, questions []reads.Share
 	return answers, nil
 }
 
-// gather gives the request that has room for so many users, and plans it. The lock is held.
+// gather returns a batch with space for the given number of users, scheduling a new one if necessary. The caller holds s.mu.
 func (s *Sharing) gather(users int) *sharingAnswer {
 	if s.next != nil && s.next.users+users > reads.SharingMax {
-		s.next = nil // it goes when it was to go, without this one
+		s.next = nil // the full batch is still sent at its scheduled time
 	}
 	if s.next == nil {
 		a := &sharingAnswer{queries: make(map[shard.GroupID]*reads.SharingQuery), done: make(chan struct{})}
@@ -221,8 +221,8 @@ func (s *Sharing) request(a *sharingAnswer) {
 	}
 }
 
-// StillVisible gives those whom a user may see by now of those who are on his screen. Where so many are
-// members by now that changes are not told, the client asks again itself.
+// StillVisible checks again which of the watched users the viewer may see. It returns no users if the conversation has become
+// too large for live updates, in which case the client polls.
 func (s *Sharing) StillVisible(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []chat.UserID) (seen, open []chat.UserID, err error) {
 	got, err := s.Visible(ctx, viewer, in, users)
 	if got.Large || chat.CodeOf(err) == chat.NotFound {

@@ -15,31 +15,31 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// subscriptions are those of one session.
+// subscriptions holds the subscriptions of one session.
 type subscriptions struct {
 	all          map[chat.ConvID]*subscription
-	ready        []*subscription // that may have something to write
-	closingTails []Tail          // to be closed without the lock
+	ready        []*subscription // the subscriptions that may have entries to write
+	closingTails []Tail          // the tails to close after s.mu is unlocked
 }
 
-// subscription is one subscription. Its fields are guarded by the session's lock.
+// subscription is a session's subscription to one conversation. Its fields are guarded by the session's lock.
 type subscription struct {
 	s           *Session
 	conv        chat.ConvID
 	tail        Tail
-	cursor      chat.Seq // the newest entry handed out, or known to be hidden
-	visibleFrom chat.Seq // the user may see everything from here on, until removed
-	memberAt    chat.Seq // the user was a member here: only a later removal ends it
-	open        bool     // the first read has answered
-	listed      bool     // in the list of what may have something
-	reading     bool     // a read of the log is on its way
-	tries       int      // of the present read that timed out; used by that read only
+	cursor      chat.Seq // the latest entry that was delivered or is known to be hidden from the user
+	visibleFrom chat.Seq // the user may read all entries from this one on, until they are removed
+	memberAt    chat.Seq // the user was a member at this entry, so only a later removal ends the subscription
+	open        bool     // the first read has completed
+	listed      bool     // the subscription is in the ready list
+	reading     bool     // a read of the log is in progress
+	tries       int      // the number of timeouts of the current read; accessed only by that read
 	closed      bool
 	receipts    receipts
-	live        bool // the newest entries are enough
+	live        bool // the subscription may skip entries
 }
 
-// moved is called by the tail.
+// moved is called by the tail when it has new data.
 func (b *subscription) moved() {
 	s := b.s
 	s.mu.Lock()
@@ -47,7 +47,7 @@ func (b *subscription) moved() {
 	s.unlockAndWake()
 }
 
-// markReady lists a subscription to be looked at by fillFrame. The lock is held.
+// markReady adds a subscription to the list that fillFrame processes. The caller holds s.mu.
 func (s *Session) markReady(b *subscription) {
 	if b.closed || b.listed || b.reading || !b.open || s.state >= ending {
 		return
@@ -56,7 +56,7 @@ func (s *Session) markReady(b *subscription) {
 	s.subs.ready = append(s.subs.ready, b)
 }
 
-// subscribe opens a subscription, or moves the cursor of one.
+// subscribe opens a subscription, replacing any existing subscription to the same conversation.
 func (s *Session) subscribe(req *wire.SubscribeRequest) {
 	ref, from := req.Ref, req.From
 	s.mu.Lock()
@@ -77,7 +77,7 @@ func (s *Session) subscribe(req *wire.SubscribeRequest) {
 	if old != nil {
 		old.tail.Close()
 	}
-	// The tail is open before the log is read, so that nothing falls between.
+	// Open the tail before reading the log, so that no entry is missed.
 	tail := s.deps.Tails(b.conv, b.live, b.moved)
 	s.mu.Lock()
 	b.tail = tail
@@ -97,7 +97,7 @@ func (s *Session) subscribe(req *wire.SubscribeRequest) {
 	}
 }
 
-// removeSubscription takes a subscription out of the lists. The lock is held.
+// removeSubscription marks a subscription as closed and removes it from the session. The caller holds s.mu.
 func (s *Session) removeSubscription(b *subscription) {
 	if b == nil || b.closed {
 		return
@@ -108,7 +108,7 @@ func (s *Session) removeSubscription(b *subscription) {
 	}
 }
 
-// closeSubscription ends a subscription and lets its tail go.
+// closeSubscription removes a subscription and closes its tail.
 func (s *Session) closeSubscription(b *subscription) {
 	s.mu.Lock()
 	was := b.closed
@@ -129,8 +129,8 @@ func (s *Session) unsubscribe(req *wire.UnsubscribeRequest) {
 	s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: req.Ref, Conv: req.Conv})
 }
 
-// enqueueOpen queues the first read of a subscription. A client that comes back
-// makes all its subscriptions at once, so they have a bound of their own.
+// enqueueOpen queues the first read of a subscription. A reconnecting client opens all of its subscriptions together, so these
+// reads have a higher limit than other requests.
 func (s *Session) enqueueOpen(b *subscription, ref uint64, from chat.Seq) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -142,7 +142,7 @@ func (s *Session) enqueueOpen(b *subscription, ref uint64, from chat.Seq) bool {
 	return true
 }
 
-// open makes the first read of a subscription: it checks access and answers.
+// open performs the first read of a subscription, checks the user's access, and responds to the request.
 func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart) {
 	if s.isClosed(b) {
 		s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: ref, Conv: b.conv})
@@ -184,7 +184,7 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 	}
 	s.mu.Lock()
 	defer s.unlockAndWake()
-	s.awaitRoom() // others have read meanwhile
+	s.awaitRoom() // other reads may have filled the queue in the meantime
 	if s.state >= ending {
 		return
 	}
@@ -204,17 +204,16 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 	s.sendPage(b, &page)
 }
 
-// isClosed reports whether a subscription ended before it began.
+// isClosed reports whether a subscription has been closed.
 func (s *Session) isClosed(b *subscription) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return b.closed
 }
 
-// page reads for a subscription, for at most the time that is left. The first try is
-// short, and one that times out is repeated in the queue of retries: a group without a
-// leader may have hundreds of subscriptions, and each holds up the others for a moment
-// only.
+// page performs one read attempt for a subscription, within the time left. The first attempt has a short timeout, and the
+// caller moves a read that times out to the retry queue. Hundreds of subscriptions to a Raft group without a leader thus delay
+// the other subscriptions only briefly.
 func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, error), left time.Duration) (page reads.Page, timedOut bool, err error) {
 	if left <= 0 {
 		return page, false, chat.E("subscribe", chat.Timeout, "the request timed out; try again", nil)
@@ -231,7 +230,7 @@ func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, 
 	return page, false, err
 }
 
-// retryRead queues a read of a subscription that timed out.
+// retryRead queues a subscription's read again after a timeout.
 func (s *Session) retryRead(job func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -240,7 +239,7 @@ func (s *Session) retryRead(job func()) {
 	}
 }
 
-// openInterval gives where a current member's view begins.
+// openInterval returns the first sequence number of the user's current membership, and whether the user is a member.
 func openInterval(visible []rows.Interval) (since chat.Seq, member bool) {
 	if n := len(visible); n > 0 && visible[n-1].To == 0 {
 		return visible[n-1].From, true
@@ -248,15 +247,15 @@ func openInterval(visible []rows.Interval) (since chat.Seq, member bool) {
 	return 0, false
 }
 
-// sendPage queues the entries of a page that was read after the cursor, up to the
-// one that ends the membership. The lock is held.
+// sendPage queues the entries of a page that follows the cursor. It stops at an entry that removes the user. The caller holds
+// s.mu.
 func (s *Session) sendPage(b *subscription, page *reads.Page) {
 	until := b.removal(page)
 	entries := slices.DeleteFunc(page.Entries, func(e chat.Entry) bool { return until != 0 && e.Seq > until })
 	if len(entries) > 0 {
 		head := max(page.Head, entries[len(entries)-1].Seq)
 		if until != 0 {
-			head = min(head, until) // what came behind is not for this user to know
+			head = min(head, until) // do not reveal that later entries exist
 		}
 		s.out.add(&wire.Reply{Type: wire.Entries, Conv: b.conv, Head: head, Entries: entries})
 		b.cursor = max(b.cursor, entries[len(entries)-1].Seq)
@@ -271,9 +270,8 @@ func (s *Session) sendPage(b *subscription, page *reads.Page) {
 	s.markReady(b)
 }
 
-// removal gives the seq of the entry that ends the user's membership, 0 while
-// none is known. An entry in the page decides even if the user was added again
-// since, with a view of all that came between.
+// removal returns the sequence number of the entry that removes the user, or 0 if none is known. A removal in the page applies
+// even if the user has since rejoined and may read the entries in between.
 func (b *subscription) removal(page *reads.Page) chat.Seq {
 	for i := range page.Entries {
 		e := &page.Entries[i]
@@ -294,7 +292,7 @@ func (b *subscription) removal(page *reads.Page) chat.Seq {
 	return 0
 }
 
-// endRemoved ends the subscription of a user who was removed. The lock is held.
+// endRemoved ends the subscription of a user who was removed from the conversation. The caller holds s.mu.
 func (s *Session) endRemoved(b *subscription) {
 	s.removeSubscription(b)
 	s.out.add(&wire.Reply{Type: wire.Unsubscribed, Conv: b.conv, Code: chat.NotFound})
@@ -306,7 +304,7 @@ func (s *Session) endRemoved(b *subscription) {
 	}
 }
 
-// closeTails closes the tails of subscriptions whose user was removed.
+// closeTails closes the tails of the subscriptions that endRemoved has ended.
 func (s *Session) closeTails() {
 	s.mu.Lock()
 	idle := s.subs.closingTails
@@ -317,8 +315,7 @@ func (s *Session) closeTails() {
 	}
 }
 
-// catchUp reads the log from the cursor on, because the tail does not reach
-// back to it.
+// catchUp reads the entries after the cursor from the log, because the tail no longer has them.
 func (s *Session) catchUp(b *subscription) {
 	s.mu.Lock()
 	after := b.cursor
@@ -341,7 +338,7 @@ func (s *Session) catchUp(b *subscription) {
 		return
 	}
 	s.mu.Lock()
-	s.awaitRoom() // others have read meanwhile
+	s.awaitRoom() // other reads may have filled the queue in the meantime
 	b.reading = false
 	switch {
 	case b.closed || s.state >= ending:
@@ -352,7 +349,7 @@ func (s *Session) catchUp(b *subscription) {
 	case err == nil || chat.CodeOf(err) == chat.NotFound:
 		s.endRemoved(b)
 	default:
-		// Later: the log cannot be read now, and the tail will not help.
+		// The log is unavailable and the tail does not have the entries, so retry later.
 		b.reading = true
 		s.mu.Unlock()
 		s.retryLater(b)
@@ -361,8 +358,7 @@ func (s *Session) catchUp(b *subscription) {
 	s.unlockAndWake()
 }
 
-// goOnLive goes on with a live subscription whose user may still read, and else ends it. The
-// lock is held.
+// goOnLive resumes a live subscription if its user may still read, and otherwise ends it. The caller holds s.mu.
 func (s *Session) goOnLive(b *subscription, page *reads.Page) {
 	if until := b.removal(page); until != 0 {
 		s.skipTo(b, until)
@@ -373,7 +369,7 @@ func (s *Session) goOnLive(b *subscription, page *reads.Page) {
 	s.markReady(b)
 }
 
-// retryLater lists a subscription anew after a while.
+// retryLater marks a subscription as ready again after RetryWait.
 func (s *Session) retryLater(b *subscription) {
 	s.wg.Go(func() {
 		if !mono.Sleep(s.reads.ctx, s.cfg.RetryWait) {

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Traced gives the backend for one request: what is proposed through it belongs to the span, which may be nil.
+// Traced wraps a backend for one request, so that its proposals are recorded in span. span may be nil.
 func Traced(b Backend, span *trace.Span) Backend {
 	if span == nil {
 		return b
@@ -31,7 +31,7 @@ func (b traced) Propose(key chat.ConvID, cmd []byte, deadline time.Time, done fu
 	})
 }
 
-// beginSpan gives the span of a request, nil unless it is sampled.
+// beginSpan starts the trace span of a request. It returns nil if the request is not sampled.
 func (s *Session) beginSpan(t wire.Type) *trace.Span {
 	tracer := s.deps.Registry.Tracer
 	if !tracer.Sampled(s.parent) {
