@@ -1,20 +1,16 @@
-// Package api serves the log over plain HTTP: the same operations as the
-// WebSocket, for bots, scripts and clients that poll. It is the only package
-// that knows echo.
+// Package api implements chatnode's HTTP API. It offers the operations of the WebSocket API to bots, scripts and polling
+// clients, and adds routes for accounts, single sign-on and files.
 //
-// It owns the routes, the problem documents and the OpenAPI document. What a
-// request may contain is decided by package wire, what it means by the log.
+// The package owns the routes, the error responses and the OpenAPI document, and is the only package that imports the echo
+// framework. Package wire validates requests, and the replicated state machine decides their effect.
 //
 // Invariants:
 //
-//	H1  Every answer that is not a success is application/problem+json with a
-//	    code of package chat, whatever went wrong and wherever. What net/http
-//	    cannot read as a request does not come here.
-//	H2  A write is proposed once per request, under the client id of its
-//	    Idempotency-Key; repeating the request is safe.
-//	H3  Bodies, requests at once, waiting requests and times are bounded.
-//	H4  What the OpenAPI document says is what is served (tests hold every
-//	    exchange against it).
-//	H5  Whoever waits for a client (for the rest of a body, until an answer has
-//	    been taken, or in a long poll) holds none of the slots for work.
+//	H1  Every error response is application/problem+json with an error code from package chat. The exception is
+//	    malformed HTTP, which net/http rejects before it reaches this package.
+//	H2  Each request proposes its write once, with its Idempotency-Key as the client ID, so retries are safe.
+//	H3  Body sizes, concurrent requests, waiting requests and durations all have limits.
+//	H4  The OpenAPI document matches the served API. Tests validate every request and response against it.
+//	H5  A request does not occupy a work slot while it waits for its client (to send the body or read the response) or
+//	    while it is in a long poll.
 package api

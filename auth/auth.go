@@ -1,19 +1,20 @@
-// Package auth turns a bearer token into who is calling.
+// Package auth issues and verifies chatnode's bearer tokens.
 //
-// Tokens are JWTs: signed with HS256 by a secret from the configuration, or by the keys of
-// an [Issuer]. Callers know only [Verifier].
+// To let the users of your own application connect to chatnode, pass the cluster's token secret to [NewHS256] and issue
+// JSON Web Tokens (JWTs) with [HS256.Mint]. See docs/guides/authentication.md.
+//
+// The server authenticates requests with a [Verifier], which turns a token into a [Principal]. It accepts JWTs signed with
+// the cluster's secret ([HS256]), JWTs from external identity providers ([Issuer]), and API keys. The package also hashes
+// passwords ([Passwords]) and throttles failed sign-in attempts ([Failures]).
 //
 // Invariants:
 //
-//	A1  Every token that does not hold is refused with the same answer,
-//	    whatever is wrong with it; the reason is in the wrapped cause only.
-//	A2  Each key verifies one algorithm, for one issuer and its audience, and
-//	    only tokens with an end.
-//	A3  A verified token is remembered until its end at the longest, and the
-//	    memory is bounded, so that a storm of returning clients costs one
-//	    verification each.
-//	A4  What is wrong with a token is logged, at a bounded rate, and never the
-//	    token.
+//	A1  Every invalid token is rejected with the same message, and the reason is only in the wrapped cause. The
+//	    exception is a correctly signed token whose user ID is invalid.
+//	A2  Each key verifies one algorithm, for one issuer and its audience. A JWT without an expiry time is rejected.
+//	A3  A verified token is cached at most until it expires, and the cache is bounded. When many clients reconnect, each
+//	    token is therefore verified only once.
+//	A4  The reason for a rejection is logged at a limited rate. The token itself is never logged.
 package auth
 
 import (

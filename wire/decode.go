@@ -8,15 +8,14 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Decoder steps through the objects of one frame, which is an object or an
-// array of objects:
+// Decoder iterates over the objects of one frame, which is either a JSON object or an array of objects:
 //
 //	for d := NewDecoder(frame); d.Next(); {
 //		req, err := d.Request(&send)
 //	}
 //
-// After an error for which [Decoder.Broken] is true nothing more can be read;
-// after any other the next object is read as usual.
+// If [Decoder.Broken] reports true after an error, the rest of the frame cannot be read. After any other error, decoding
+// continues with the next object.
 type Decoder struct {
 	p     scanner
 	count int

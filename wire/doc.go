@@ -1,30 +1,29 @@
-// Package wire is the client protocol: the frames of the WebSocket and the
-// bodies of HTTP, their JSON form in both directions, their limits, and the
-// table that says how each error code travels.
+// Package wire encodes and decodes chatnode's client protocol: WebSocket frames, HTTP bodies and errors. It also defines
+// the limits of the protocol. Most applications should use package client instead; use wire to build your own client or
+// proxy.
 //
-// Each field of a frame is one row in internal/wiregen, which generates the files named *_gen.go. The rules of a request
-// are in check.go.
+// A client encodes a [Request] with [AppendRequest], and decodes the server's frames with [NewDecoder] and
+// [Decoder.Reply]. A server uses [Decoder.Request] and [AppendReply]. [FaultOf] maps an error code to its HTTP status and
+// WebSocket close code. The protocol is specified in docs/reference/websocket-api.md, and tests check the examples on that
+// page against this package.
 //
-// The package is pure: it reads and writes bytes that others carry. The frames
-// on the path of every message (send, ack, entries) are written and read without
-// reflection and, escapes in strings aside, without a copy per field.
+// The package performs no I/O. The frames that every message needs (send, ack and entries) are encoded and decoded without
+// reflection, and without copying strings that contain no escapes.
 //
 // Invariants:
 //
-//	W1  Nothing read from outside panics, recurses beyond [DepthMax] or makes
-//	    more memory than a small multiple of the input.
-//	W2  What an Append function writes, the decoder reads back to the same
-//	    value, and encoding/json agrees with both (fuzzed).
-//	W3  Every [chat.Code] has one row in the table of faults, and no two rows
-//	    share a close code.
-//	W4  Unknown fields are skipped, unknown types are told apart from malformed
-//	    ones, and a known field given twice is malformed. A field of a
-//	    request that is null is not given.
-//	W5  An object that is JSON and refused, for whatever reason, is read to its
-//	    end: its ref is known, and what follows in the frame is read.
+//	W1  No input causes a panic, recursion deeper than DepthMax, or allocation of more than a small multiple of its
+//	    size.
+//	W2  The decoder reads the output of every Append function back to the same value, and encoding/json agrees with
+//	    both. Fuzz tests check this.
+//	W3  Every chat.Code has exactly one Fault, and no two faults share a close code.
+//	W4  Unknown fields are skipped, an unknown type is distinguished from a malformed frame, and a duplicate of a known
+//	    field is an error. In a request, null is the same as an omitted field.
+//	W5  An object that is valid JSON is read to its end even if it is rejected. Its ref is therefore known, and the
+//	    following objects in the frame are still decoded.
 //
-// docs/protocol.md and docs/conversations.md describe the same for people; tests hold
-// them together.
+// The files named *_gen.go are generated from the tables in internal/wiregen. The validation rules for requests are in
+// check.go.
 package wire
 
 import "github.com/chatnode/chatnode/chat"

@@ -1,23 +1,22 @@
-// Package ws carries sessions over WebSockets.
+// Package ws is the WebSocket transport for package session.
 //
-// melody upgrades, reads, and closes. Which frames go out, and when, is the session's
-// decision; a link asks it for the next one when the last is written. The goroutine of a
-// shard writes for all its links, and never waits: what a socket does not take at once, and
-// what goes through TLS, is written by a goroutine that ends when nothing waits any more.
+// The melody library upgrades, reads and closes connections. The session decides which frames to send and when; each
+// connection's link requests the next frame after it has written the previous one. Links are divided into shards, and one
+// goroutine per shard writes to all of its links without blocking. Data that a socket does not accept immediately, and all
+// TLS data, is written by a temporary goroutine that exits when nothing is left to write.
 //
 // Invariants:
 //
-//	K1  A frame is written whole before anything else of its connection, be it a
-//	    ping, a pong or the close frame, which is all that melody gets to write.
-//	K2  Broadcast*, and Session.Close on a stuck link, are never called: a link
-//	    that must go is closed by its own net.Conn.
-//	K3  Everything that can be refused is refused before the connection is taken
-//	    from net/http, so that refusals are ordinary HTTP answers.
-//	K4  A connection that the node closes is half closed first and read until
-//	    the client has closed too, or a moment has passed: otherwise unread input
-//	    would make the kernel throw the last frames away. That goes for what
-//	    melody and gorilla close, too.
-//	K5  A client is silent, or stands still, only while it neither sends nor takes
-//	    a byte of what is for it: not while it is slow to take a large frame, nor
-//	    while nobody listens because its queue is full.
+//	K1  A frame is written completely before anything else on its connection. This includes ping, pong and close frames,
+//	    which are the only frames that melody writes.
+//	K2  melody's Broadcast methods are never called, and neither is its Session.Close on a blocked link. Such a link is
+//	    closed through its net.Conn.
+//	K3  A handshake is rejected before the connection is hijacked from net/http, so that rejections are ordinary HTTP
+//	    responses.
+//	K4  When the server closes a connection, it first half-closes it and reads until the client closes too or a short
+//	    timeout expires. Otherwise unread input would make the kernel discard the last frames. This also applies to
+//	    connections that melody and gorilla close.
+//	K5  A client counts as idle or stalled only while it neither sends nor receives a byte. It does not count as idle
+//	    while it slowly receives a large frame, or while the server has stopped reading from it because its output queue
+//	    is full.
 package ws

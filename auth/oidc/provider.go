@@ -1,12 +1,14 @@
-// Package oidc speaks OpenID Connect to one identity provider: it builds the request that a browser takes there, exchanges
-// codes and refresh tokens, and verifies what comes back. It keeps nothing but the provider's discovery document.
+// Package oidc is an OpenID Connect (OIDC) client for one identity provider. It builds authorization requests, exchanges
+// authorization codes and refresh tokens, and verifies the returned tokens. Its only state is the provider's cached
+// discovery document.
 //
 // Invariants:
 //
-//	O1  Every error is a sentence for an administrator, and has no token, code or secret in it.
-//	O2  Requests go only to the endpoints of the configured issuer's discovery document, by TLS unless that is on this
-//	    machine, and those with a secret follow no redirect.
-//	O3  Only [Refusal.Ends] says that a sign-in is over. Any other failure says nothing about the user.
+//	O1  Every error message is written for an administrator, and contains no token, authorization code or secret.
+//	O2  Requests go only to the endpoints in the configured issuer's discovery document, and use TLS unless the host is
+//	    loopback. Requests that contain a secret do not follow redirects.
+//	O3  Only [Refusal.Ends] indicates that the provider has revoked a sign-in. No other failure implies anything about
+//	    the user.
 package oidc
 
 import (

@@ -1,17 +1,18 @@
-// Package account signs people in: it registers accounts, opens and renews their sessions,
-// and knows which have ended. It also finds people and their names. What it decides is in the log of the user's group; it keeps
-// nothing but what it has read a moment ago.
+// Package account manages user accounts: registration, sign-in, sessions, API keys, profiles and user search.
+//
+// All account state is stored in the Raft group that owns the user's ID. This package only caches the results of recent
+// reads.
 //
 // Invariants:
 //
-//	N1  Whether a name is known shows neither in the answer to a login nor in its time.
-//	N2  Five seconds after a session has ended nobody acts by it, on any node; its sockets
-//	    are closed by then. While the user's group has no leader, access tokens hold until
-//	    their end, and the keys of bots do not.
-//	    Tokens of others for who was disabled or deleted are refused from his second request to
-//	    a node on, and their sockets closed within half a minute.
-//	N3  A name that somebody has by a token cannot be registered. One that was only written to
-//	    can be.
-//	N4  An invitation to a conversation makes at most as many accounts as it has uses.
-//	N5  From level 3 on, whoever registers a name can read nothing that it was given before.
+//	N1  Neither the response to a sign-in nor its timing reveals whether a user name exists.
+//	N2  Within five seconds after a session is revoked, all nodes reject its tokens and close its connections. While the
+//	    user's Raft group has no leader, access tokens are accepted until they expire, and API keys are not accepted. An
+//	    externally issued token of a disabled or deleted user is rejected from the user's second request to a node on,
+//	    and its connections are closed within 30 seconds.
+//	N3  A user name that has been used with an externally issued token cannot be registered. A name that has only
+//	    received messages can be.
+//	N4  An invitation to a conversation creates at most as many accounts as it has uses.
+//	N5  At feature level 3 or later, a user who registers a name cannot read anything that was shared with that name
+//	    before.
 package account

@@ -1,4 +1,4 @@
-// Package accounttest has the replicated state of accounts in memory, without Raft.
+// Package accounttest provides an in-memory account store for tests. It runs the account state machine without Raft.
 package accounttest
 
 import (

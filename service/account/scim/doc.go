@@ -1,11 +1,14 @@
-// Package scim lets an identity provider make, rename and disable people by SCIM 2.0 (RFC 7643, RFC 7644). It turns requests
-// into changes of an [account.Roster], and keeps nothing itself, so any node or front-end can answer any request.
+// Package scim implements SCIM 2.0 user provisioning (RFC 7643 and RFC 7644), with which an identity provider creates,
+// renames and disables users. It translates requests into changes to an [account.Roster]. It is stateless, so any node or
+// front-end can serve any request.
 //
 // Invariants:
 //
-//	S1  A person's user id is the issuer's prefix and one attribute, as sign-in forms it from one claim.
-//	S2  An answer of 2xx to a change means that the account has followed it.
-//	S3  What is unknown or read-only in a request is passed over, and a user id is not asked of somebody who is being
-//	    disabled: a provider sends all changes of a person at once, and one refusal would leave a leaver active.
-//	S4  A password is never kept.
+//	S1  A user ID consists of the issuer's prefix and one SCIM attribute, just as single sign-on forms it from one
+//	    claim.
+//	S2  A 2xx response to a change means that the change has been applied to the account.
+//	S3  Unknown and read-only attributes are ignored, and the attribute for the user ID is not required when a user is
+//	    being disabled. A provider sends all changes to a user in one request, so a rejection would leave a departed
+//	    user active.
+//	S4  Passwords in requests are never stored.
 package scim

@@ -1,14 +1,15 @@
-// Package sso signs people in by their account at an identity provider, and signs them out when that provider no longer
-// vouches for them. A sign-in ends in a ticket, so the session is the same as after a password.
+// Package sso implements single sign-on (SSO) with OpenID Connect. It signs users in through an identity provider,
+// revalidates their sessions periodically, and signs them out when the provider revokes their access. A successful sign-in
+// yields a ticket, which the client exchanges for an ordinary session.
 //
 // Invariants:
 //
-//	C1  No node remembers a sign-in that is under way. What its end needs is encrypted, in a cookie of the browser or in the
-//	    hands of the terminal, so any node or front-end finishes what another began.
-//	C2  A provider's refresh token never leaves the cluster, is stored encrypted, and is used by one node at a time.
-//	C3  A session ends when its provider refuses it or logs it out. It outlives a provider that does not answer, or that refuses
-//	    this service, by [user.UnconfirmedMS].
-//	C4  The user learns only a [Reason]. What was wrong is in the log, at a bounded rate.
+//	C1  Nodes keep no state for a sign-in in progress. That state is encrypted and held by the browser (in a cookie) or
+//	    by the CLI, so any node or front-end can finish a sign-in that another one started.
+//	C2  A provider's refresh token is never sent to clients, is stored encrypted, and is used by one node at a time.
+//	C3  A session is revoked when its provider rejects it or sends a logout. If the provider is unreachable or rejects
+//	    chatnode's client credentials, the session remains valid for [user.UnconfirmedMS].
+//	C4  After a failure, the user sees only a [Reason]. The details are logged at a limited rate.
 package sso
 
 import (

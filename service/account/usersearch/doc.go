@@ -1,14 +1,14 @@
-// Package usersearch finds users by parts of their names, ids and addresses.
+// Package usersearch finds users by parts of their display names, user IDs and email addresses.
 //
-// It owns what a text matches, who may find whom, and a directory of each Raft group's users in the memory of the node that
-// is asked. The directory is made from the rows at the first search, and stores nothing.
+// It defines the matching and visibility rules, and keeps an in-memory directory of each Raft group's users on the node
+// that serves the search. The directory is built from the stored rows at the first search, and is not persisted.
 //
 // Invariants:
 //
-//	P1  An answer is that of the rows at the caller's view, or at a later one.
-//	P2  Disabled and deleted users are never found. Outside a common conversation nobody is found against the operator's
-//	    setting or their own, or by somebody whom they have blocked.
-//	P3  An address that nobody has checked is never shown, and matches only as a whole.
+//	P1  A result reflects the state in the caller's read view, or a later state.
+//	P2  Disabled and deleted users are never found. Outside a shared conversation, a user is not found if the operator's
+//	    or the user's own settings forbid it, or if the user has blocked the caller.
+//	P3  An unverified email address is never returned, and matches only if the query is the whole address.
 //
-// It must never be on the way of a command: applying one only notes whose rows have changed.
+// Searching must never delay a Raft command. Applying a command only records which users have changed.
 package usersearch

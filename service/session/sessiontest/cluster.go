@@ -1,6 +1,5 @@
-// Package sessiontest gives tests a log without Raft: the real conversation
-// machine over rows in memory behind the interfaces that sessions, hubs and
-// HTTP handlers stand on, and faults to inject.
+// Package sessiontest provides an in-memory backend for tests of sessions, fan-out hubs and HTTP handlers. It runs the
+// real conversation state machine without Raft, and lets tests inject faults.
 package sessiontest
 
 import (

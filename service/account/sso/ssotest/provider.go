@@ -1,5 +1,5 @@
-// Package ssotest runs a real OpenID provider on loopback, that of github.com/zitadel/oidc. It checks redirect URLs and
-// PKCE, and accepts each refresh token once. Tests change its people and its keys, and switch it off.
+// Package ssotest runs a real OpenID Connect provider (github.com/zitadel/oidc) on loopback for tests. The provider checks
+// redirect URLs and PKCE, and accepts each refresh token once. Tests can change its users and keys, and simulate outages.
 package ssotest
 
 import (
