@@ -164,32 +164,36 @@ func TestMakeTargetsExist(t *testing.T) {
 	}
 }
 
-// TestReadmeNamesWhatCIRuns: whoever follows the README runs what CI runs.
+// TestReadmeNamesWhatCIRuns verifies that CI runs the README's test command.
 func TestReadmeNamesWhatCIRuns(t *testing.T) {
-	if !regexp.MustCompile(`(?m)^\s*exec make .*\btest$`).MatchString(read(t, ".ci/run")) {
+	if !regexp.MustCompile(`(?m)^make test `).MatchString(read(t, ".ci/run")) {
 		t.Error(".ci/run does not call make test, the test command of the README")
 	}
 	readme := read(t, "README.md")
-	for _, want := range []string{"make test", ".ci/run", "make build"} {
+	for _, want := range []string{"```sh\nmake test\n```", ".ci/run"} {
 		if !strings.Contains(readme, want) {
-			t.Errorf("README.md does not name %q", want)
+			t.Errorf("README.md does not contain %q", want)
 		}
 	}
 }
 
-// TestReadmeProgramCompiles: the Go program of the README can be pasted.
-func TestReadmeProgramCompiles(t *testing.T) {
-	program := regexp.MustCompile("(?s)```go\n(package main\n.*?)```").FindStringSubmatch(read(t, "README.md"))
-	if program == nil {
-		t.Fatal("README.md has no Go program")
-	}
-	file := filepath.Join(t.TempDir(), "hello.go")
-	if err := os.WriteFile(file, []byte(program[1]), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	vet := exec.CommandContext(t.Context(), "go", "vet", file)
-	vet.Dir = root
-	if out, err := vet.CombinedOutput(); err != nil {
-		t.Errorf("go vet: %v\n%s", err, out)
+// TestDocumentedProgramsCompile verifies that the complete Go programs in the guides can be pasted.
+func TestDocumentedProgramsCompile(t *testing.T) {
+	for _, page := range []string{"docs/guides/go-sdk.md", "docs/guides/webhooks-and-bots.md"} {
+		programs := regexp.MustCompile("(?s)```go\n(package main\n.*?)```").FindAllStringSubmatch(read(t, page), -1)
+		if programs == nil {
+			t.Errorf("%s has no Go program", page)
+		}
+		for _, program := range programs {
+			file := filepath.Join(t.TempDir(), "main.go")
+			if err := os.WriteFile(file, []byte(program[1]), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			vet := exec.CommandContext(t.Context(), "go", "vet", file)
+			vet.Dir = root
+			if out, err := vet.CombinedOutput(); err != nil {
+				t.Errorf("%s: go vet: %v\n%s", page, err, out)
+			}
+		}
 	}
 }
