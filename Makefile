@@ -1,5 +1,7 @@
-# What there is to do with this tree. `make test` is what CI runs; it prints
-# go test's own lines.
+# Common tasks. `make help` lists them, and docs/internals/testing.md describes the test tiers.
+#
+# No target passes its own compiler flags to the go command, so all targets share one build cache
+# with a plain `go run`, `go build` or `go test`. Only release builds (scripts/dist.sh) differ.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
@@ -7,70 +9,66 @@ SHELL := /bin/bash
 
 GO ?= go
 BIN := bin
-# Packages that are worth the race detector: all but those that look at the tree, or start
-# real processes, whose races happen in the processes.
-RACE_PACKAGES = $(shell $(GO) list ./... | grep -v -e '/test/' -e '/test/arch' -e '/internal/platformtest' -e '/bench/chaos' -e '/bench/lab')
-TEST_TIMEOUT ?= 15m
 
-.PHONY: build test unit race e2e slow lint fmt fuzz bench check tools deps arch vet clean demo sdk generate
+.PHONY: help build test test-integration test-web test-system slow check vet lint fmt fuzz bench deps generate sdk demo clean
 
-# gRPC's unused trace pages bring text/template, which stops the linker from dropping unused methods: 6 MB.
-build: ## the service and its load generator, into bin/
-	$(GO) build -tags grpcnotrace -o $(BIN)/ ./cmd/...
+help: ## list the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "%-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-test: ## everything that a change must pass
-	@scripts/test.sh
+build: ## build the server and the load generator into bin/
+	$(GO) build -o $(BIN)/ ./cmd/...
 
-unit: ## all tests but those of real processes
-	$(GO) test -p 2 -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
+test: ## run the fast tests, which need only Go
+	$(GO) test -short -vet=off ./...
 
-race: ## the same with the race detector
-	$(GO) test -race -p 2 -timeout $(TEST_TIMEOUT) $(RACE_PACKAGES)
+test-integration: ## run the linter, the race detector, clusters of real processes and the compatibility tests
+	@scripts/test.sh integration
 
-e2e: build ## real processes
-	CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -count=1 -p 1 -timeout $(TEST_TIMEOUT) ./test/...
+test-web: ## test the web client in Chromium, and the TypeScript SDK
+	@scripts/test.sh web
 
-slow: build ## with the long variants of tests, which CI leaves out
-	CHATNODE_SLOW=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -count=1 -p 1 -timeout 60m ./...
+test-system: ## test with Firefox, WebKit, nginx and injected network, disk and clock faults (needs root)
+	@scripts/test.sh system
 
-arch: ## the rules of the tree itself
-	$(GO) test -count=1 ./test/arch
+slow: build ## run all Go tests, including the long ones that CI omits
+	CHATNODE_SLOW=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -p 1 -timeout 60m ./...
 
-vet:
-	$(GO) vet ./...
-	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'not formatted:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
+check: test test-integration test-web test-system ## run all test tiers that CI runs
 
-lint: ## golangci-lint as configured
+vet: ## run go vet and check the formatting
+	$(GO) vet -tags e2e ./...
+	@test -z "$$(gofmt -l $$(git ls-files '*.go'))" || { echo 'These files need `make fmt`:'; gofmt -l $$(git ls-files '*.go'); exit 1; }
+
+lint: ## run golangci-lint
 	@scripts/lint.sh
 
-fmt:
+fmt: ## format the Go files
 	gofmt -w $$(git ls-files '*.go')
 
-fuzz: ## every fuzz target for FUZZTIME
+fuzz: ## run each fuzz target for FUZZTIME (default 30s)
 	@scripts/fuzz.sh $${FUZZTIME:-30s}
 
-bench: ## the Go benchmarks of the hot paths
-	$(GO) test -run '^$$' -bench . -benchmem -timeout 30m $(RACE_PACKAGES)
+bench: ## run the Go benchmarks of the hot paths
+	$(GO) test -run '^$$' -bench . -benchmem -timeout 30m ./...
 
-check: vet lint arch test ## what a release must pass
-
-tools: ## build what lint needs, once
-	@scripts/lint.sh --build
-
-deps: ## write down what the service links
+deps: ## update docs/deps.txt, the list of modules that the server links
 	$(GO) list -deps -f '{{with .Module}}{{.Path}}{{end}}' ./cmd/chatnode | sort -u | grep -v '^github.com/chatnode/chatnode$$' > docs/deps.txt
 
-generate: ## write the codecs of frames, their schemas and TypeScript types from the rows in internal/wiregen
-	go run ./internal/wiregen
+generate: ## regenerate the frame codecs, API schemas, TypeScript types and reference pages
+	$(GO) run ./internal/wiregen
+	$(GO) test ./cmd/chatnode -run TestCLIReference -update
 
-sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the pages with it
+sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the web client with it
 	cd client/ts && npm ci --prefer-offline --no-audit --no-fund && rm -rf dist && npm run build
 	$(MAKE) pages
 
-demo: build ## a real run on three nodes, as text
+demo: build ## kill the leader of a three-node cluster under load, and verify that no message is lost
 	scripts/demo.sh
 
-clean:
+clean: ## delete the binaries
 	rm -rf $(BIN)
+
+# The tiers must not run concurrently, because the nodes under test keep their real timeouts.
+.NOTPARALLEL:
 
 -include scripts/mk/*.mk

@@ -10,6 +10,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 func TestPasswords(t *testing.T) {
@@ -32,6 +33,7 @@ func TestPasswords(t *testing.T) {
 
 // TestPasswordsAreBounded: a crowd is told to come back, and nobody is forgotten.
 func TestPasswordsAreBounded(t *testing.T) {
+	require.Long(t)
 	p := auth.NewPasswords()
 	var wg sync.WaitGroup
 	var mu sync.Mutex // guards codes

@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 )
 
 // TestAddressOfAMember: a node that joins may have it when the member is gone, as in
 // a container that got the address of a dead one, and not while the member answers.
 func TestAddressOfAMember(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Cluster.Replicas = 1, 1

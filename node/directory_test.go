@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 )
 
@@ -109,6 +110,7 @@ func TestDirectoriesAreClosedToOthers(t *testing.T) {
 
 // TestFullDiskIsRefused: before the stores are opened, which would hang.
 func TestFullDiskIsRefused(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	broken := errors.New("broken")
 	tests := []struct {

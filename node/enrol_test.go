@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/peer"
@@ -146,6 +147,7 @@ func inTheMiddle(t *testing.T, addr string) string {
 
 // TestEnrolment: a new cluster lets a node in by a token, at any member, and nobody without.
 func TestEnrolment(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Cluster.Replicas = 1, 1
@@ -262,6 +264,7 @@ func endedCertificate(t *testing.T, signer *Node, id shard.NodeID) []byte {
 // TestCertificatesComeBack has four nodes, of which one has no replica of group 0. It sends applicants on, and gets
 // a certificate again when its own is damaged. Then all start with certificates that have ended.
 func TestCertificatesComeBack(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups, first.Cluster.JoinToken = 1, strings.Repeat("j", datadir.JoinTokenMin)

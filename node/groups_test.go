@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/admin"
 )
 
@@ -25,6 +26,7 @@ func awaitSlots(t *testing.T, p *base) (r admin.ClusterReport) {
 
 // An operator's way through the routes. Few slots move: the plan has its own tests, and chatbench grow is the one under load.
 func TestGroupsAreAddedAndReserved(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups = 1

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -104,6 +105,7 @@ func TestStartsWithoutItsMap(t *testing.T) {
 // TestMemberStartsWithoutItsMap does it with one of three nodes, which cannot lead
 // alone and has no address of the others until they speak to it.
 func TestMemberStartsWithoutItsMap(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first := valid(t)
 	first.Cluster.Groups = 1

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/wire"
 )
 
@@ -27,6 +28,7 @@ func pair(t *testing.T) (first, second Config) {
 
 // TestPeopleSeeEachOther: two people at two nodes see each other come, write and go.
 func TestPeopleSeeEachOther(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first, second := pair(t)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -104,6 +106,7 @@ func TestPeopleSeeEachOther(t *testing.T) {
 
 // TestLastSeenSurvives: who comes back after a restart of all nodes sees when others were there.
 func TestLastSeenSurvives(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	c := valid(t)
 	c.Cluster.Groups, c.Cluster.Replicas = 2, 1

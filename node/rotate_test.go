@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/peer"
 )
@@ -87,6 +88,7 @@ func awaitTrust(t *testing.T, all []*base, version uint64) {
 // TestTLSIsEnabledUnderLoad takes a cluster without TLS to it, which includes a rotation of the authority.
 // A busy machine may lose a leader at any time, so that only the slow test demands that no append fails.
 func TestTLSIsEnabledUnderLoad(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	first := valid(t)
 	first.TLS.PeerAuto = false

@@ -16,11 +16,14 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // TestSCIMThroughAFrontend pushes people to a front-end and reads them at the node, while the slots of the roster and of a person
 // move. With CHATNODE_SLOW they are a large company.
 func TestSCIMThroughAFrontend(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	people := 20
 	if os.Getenv("CHATNODE_SLOW") != "" {

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node/admin"
 )
 
@@ -62,6 +63,7 @@ func (r *receiver) paths(traceID string) (all []string) {
 
 // TestTraces follows requests from a front-end to the node. The collector comes late, and nobody waits for it.
 func TestTraces(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	port, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -39,11 +39,11 @@ case ${1:-} in
 esac
 
 "$lint" run ./...
-# Files behind a tag of our own, which is none of a system or a processor: the packages that have them.
+# Also lint the packages that have files behind one of this project's build tags. .golangci.yml already sets e2e.
 own_tags() {
 	git grep -hE '^//go:build ' -- '*.go' | cut -d' ' -f2- | grep -oE '[a-z0-9_]+' | sort -u |
-		grep -vxF -e unix -e cgo -e race -f <(go tool dist list | tr / '\n')
+		grep -vxF -e e2e -e unix -e cgo -e race -f <(go tool dist list | tr / '\n')
 }
 for tag in $(own_tags); do
-	"$lint" run --build-tags "$tag" $(git grep -lwE "^//go:build .*$tag" -- '*.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
+	"$lint" run --build-tags "e2e,$tag" $(git grep -lwE "^//go:build .*$tag" -- '*.go' | xargs -n 1 dirname | sort -u | sed 's|^|./|')
 done

@@ -1,109 +1,133 @@
 #!/usr/bin/env bash
-# Runs everything that a change must pass. Most tests wait for elections, disks or
-# browsers, so steps run side by side, and more tests than there are processors. Each
-# step prints go test's own lines when it is over; the end names every one that failed.
+# Runs one of the test tiers that follow `make test`. See docs/internals/testing.md.
+#
+#   scripts/test.sh integration|web|system
+#
+# The steps run one after another, because the nodes under test keep their real timeouts and miss
+# them on an overloaded machine. All steps run even if one fails; the last line lists the failures.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-# -trimpath lets all clones share what is compiled, and -w links without DWARF.
-GOFLAGS="$(go env GOFLAGS) -trimpath -ldflags=-w"
-export GOFLAGS GORACE=atexit_sleep_ms=0
+export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
+export GORACE=atexit_sleep_ms=0
 
-logs=$(mktemp -d)
-trap 'rm -rf "$logs"' EXIT
-set -m # a process group for each background job, so that an interrupt can end all that it started
-trap 'for job in $(jobs -pr); do kill -INT -- "-$job"; done; wait; exit 130' INT TERM
+# Every package that is in none of these three lists belongs to the integration tier, so a new
+# package cannot be left out.
+web_packages=(./test/e2e/web ./test/e2e/typescript ./test/e2e/clients)
+system_packages=(./test/e2e/filetools ./test/e2e/newcomer)
+fault_packages=(./internal/testkit/fault/{clock,disk,faultfs,netlab}) # also in the system tier
+# The tests of ./test/e2e/web that use Firefox or WebKit belong to the system tier.
+system_browser_tests='Firefox|WebKit|^TestPrivateEverywhere$'
+
+# The race detector finds nothing in these packages. They inspect the source tree, start no
+# goroutines (test/arch enforces that for the state machines), or test separate processes.
+no_race_packages=(./test/... ./bench/... ./fsm/... ./chat ./merkle ./wire ./sealed ./web/bundle ./internal/{wiregen,flat} ./internal/testkit/check)
+# The randomized tests of these packages are slow with the race detector, so they run with it on
+# few seeds (-short), and without it on all seeds.
+seeded_packages=(./shard/{store,mover,placement} ./service/{search,feedcache})
+
+failed=()
 
 step() {
 	local name=$1 begin=$SECONDS result=ok
 	shift
-	echo "=== $name" >"$logs/$name"
-	if ! "$@" >>"$logs/$name" 2>&1 </dev/null; then
+	echo "=== $name"
+	if ! "$@" </dev/null; then
 		result=FAILED
-		echo "$name" >>"$logs/failed"
+		failed+=("$name")
 	fi
-	echo "--- $name: $result ($((SECONDS - begin)) s)" >>"$logs/$name"
-	cat "$logs/$name"
+	echo "--- $name: $result ($((SECONDS - begin)) s)"
 }
 
-# The variant is that of test/e2e/clustertest: tests that waited for it would hold up others.
+# missing reports a tool that is not installed. That is a failure only with CHATNODE_REQUIRE_TOOLS=1.
+missing() {
+	echo "SKIPPED: $1"
+	[[ ${CHATNODE_REQUIRE_TOOLS:-} != 1 ]]
+}
+
+# list prints the sorted import paths of the packages that match the arguments and have tests.
+list() {
+	go list -tags e2e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' "$@" | sort
+}
+
+# except copies the import paths on standard input, except those that match the arguments.
+except() {
+	grep -vxFf <(list "$@")
+}
+
+go_test() {
+	go test -tags e2e -vet=off -count=1 -p 2 -parallel 4 -timeout 30m "$@" # the linter runs go vet
+}
+
+race_test() {
+	if [[ $(go env CGO_ENABLED) == 1 ]]; then
+		go_test -race "$@"
+	else
+		missing "the race detector needs a C compiler, so these tests run without it" && go_test "$@"
+	fi
+}
+
+# beyond_short prints the packages that have tests which `make test` does not run in full.
+beyond_short() {
+	list $(git grep -lE --untracked '^//go:build e2e|testing\.Short\(\)|require\.Long\(' -- '*_test.go' | sed 's|^|./|; s|/[^/]*$||' | sort -u)
+}
+
+# The variant is the second binary of test/e2e/clustertest. Tests that waited for its build would time out.
 build() {
 	go build -o bin/ ./cmd/... && go build -tags nextlevel,chaoscontrol -o bin/chatnode-variant ./cmd/chatnode
 }
 
-# Packages in which the race detector finds nothing: they look at the tree, may not start
-# goroutines (see internal/archtest), or start real processes, whose races happen there.
-# Those of twice run with it and without it, and then on more seeds.
-without_races='/test/|/bench|/fsm|/(chat|merkle|wire|bundle|sealed)$|/internal/(archtest|doctest|platformtest|wiregen|flat|check)$'
-twice=(./store ./search ./feedcache)
-# The detector makes these too slow for the time that CI has on two cores. `make race` runs them with it.
-costly="^$(go list -m)/(account|api|auth|backup|client/preview|cmd/chatbench|cmd/chatnode|export|node/rebuild|push/provider)$"
-
-# The tests of the pages share one browser, whose main process is their bottleneck: more at once only makes each one slower.
-browsers() {
-	go test -vet=off -count=1 -parallel 3 -timeout 30m ./test/e2e/web
-}
-
-processes() {
-	go test -vet=off -count=1 -p 2 -parallel 4 -timeout 30m ./test/compat "${twice[@]}" $(go list ./... | grep -E "$without_races" | grep -v /test/e2e/web)
-}
-
-# unit runs, with the race detector, the packages that grep selects with the arguments. The tests of a package
-# share its process: with more of them at once, the nodes in there miss the deadlines of their requests.
-unit() {
-	local race=-race
-	if ! command -v gcc >/dev/null; then
-		echo "without the race detector, which needs gcc"
-		race=
-	fi
-	go test $race -short -vet=off -count=1 -p 2 -parallel 4 -timeout 30m $(go list ./... | grep -vE -e "$without_races" -e "$costly" | grep "$@")
-}
-
-unit_without_races() {
-	go test -short -vet=off -count=1 -p 2 -parallel 4 -timeout 30m $(go list ./... | grep -E "$costly")
-}
-
 lint() {
-	if ! scripts/lint.sh --build; then
-		[[ -z ${CI:-} ]] || return 1
-		echo "left out: golangci-lint is not built"
-		return 0
-	fi
-	GOGC=400 nice scripts/lint.sh
-}
-
-target() {
-	if command -v make >/dev/null; then
-		make --no-print-directory "$@"
+	if scripts/lint.sh --build; then
+		GOGC=400 scripts/lint.sh
 	else
-		echo "left out: it needs make"
+		missing "golangci-lint could not be built"
 	fi
 }
 
-step build build &
-step web target web-check & # it also installs what the tests of the pages need
-wait
-export CHATNODE_BIN=$PWD/bin/chatnode # one binary for all tests that start processes
+web_check() {
+	if command -v npm >/dev/null; then
+		make --no-print-directory web-check
+	else
+		missing "checking the JavaScript needs Node.js and npm"
+	fi
+}
 
-# The browsers are done first, and leave their share of the processors to these packages.
-storage="^$(go list -m)/(search|session|shard|store)(/|$)"
-{
-	step browsers browsers
-	step unit-storage unit -E "$storage"
-} &
-{
-	step processes processes
-	step chaos-short target --old-file chaos-bin chaos-short
-} &
-{
-	step unit-costly unit_without_races
-	step unit unit -vE "$storage"
-} &
-step lint lint & # with go vet and gofmt
-wait
+integration() {
+	local all with_race
+	all=$(list ./... | except "${web_packages[@]}" "${system_packages[@]}" "${fault_packages[@]}")
+	with_race=$(except "${no_race_packages[@]}" <<<"$all")
+	step lint lint
+	step race race_test $(except "${seeded_packages[@]}" <<<"$with_race")
+	step race-seeded race_test -short "${seeded_packages[@]}"
+	step processes go_test $(except $with_race <<<"$all" | grep -xFf <(beyond_short)) "${seeded_packages[@]}"
+	step chaos-processes make --no-print-directory chaos-processes
+}
 
-if [[ -e $logs/failed ]]; then
-	echo "FAILED: $(xargs <"$logs/failed")"
+web() {
+	step web-check web_check
+	step chromium go_test -parallel 3 -skip "$system_browser_tests" "${web_packages[@]}"
+}
+
+system() {
+	step other-browsers go_test -parallel 2 -run "$system_browser_tests" "${web_packages[@]}"
+	step system go_test "${system_packages[@]}"
+	step faults race_test "${fault_packages[@]}"
+	step chaos-partitions make --no-print-directory chaos-partitions
+}
+
+case ${1:-} in
+integration | web | system) ;;
+*)
+	echo "usage: scripts/test.sh integration|web|system" >&2
+	exit 2
+	;;
+esac
+list "${no_race_packages[@]}" >/dev/null || exit # go test checks the paths in the other lists
+step build build
+((${#failed[@]})) || "$1"
+if ((${#failed[@]})); then
+	echo "FAILED: ${failed[*]}"
 	exit 1
 fi
-echo "all steps passed in $SECONDS s"
+echo "The $1 tier passed in $SECONDS s."

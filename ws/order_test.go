@@ -16,6 +16,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -36,6 +37,7 @@ func (l narrow) Accept() (net.Conn, error) {
 // TestOrderOverFullSockets: whatever a socket takes at once, and whoever else writes to it,
 // each subscriber gets whole frames with all entries in their order.
 func TestOrderOverFullSockets(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	for _, secure := range []bool{false, true} {
 		t.Run(fmt.Sprintf("tls=%v", secure), func(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/origin"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
@@ -356,6 +357,7 @@ func TestConnectionLimit(t *testing.T) {
 }
 
 func TestSlowConsumerIsCaughtUp(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	n := start(t, func(c *ws.Config, s *session.Config) { // on a busy machine it is slow for long
 		c.PongWait, c.WriteWait, s.StallMax = time.Hour, time.Hour, time.Hour
@@ -380,6 +382,7 @@ func TestSlowConsumerIsCaughtUp(t *testing.T) {
 }
 
 func TestStandstillIsCut(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	n := start(t, func(c *ws.Config, s *session.Config) {
 		s.StallMax, c.CloseWait = 2*time.Second, 10*time.Millisecond

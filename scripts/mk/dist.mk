@@ -2,8 +2,8 @@
 
 ARCHS ?= amd64 arm64
 
-dist: ## packages, archives and images of VERSION for ARCHS, into dist/
+dist: ## build the packages, archives and container images of VERSION for ARCHS into dist/
 	@scripts/dist.sh '$(VERSION)' $(ARCHS)
 
-kubernetes-check: ## have a real API server take the manifests
+kubernetes-check: ## validate the Kubernetes manifests with a real API server
 	@scripts/kubernetes-check.sh

@@ -1,4 +1,4 @@
 .PHONY: figures
 
-figures: build ## measure and print the table of docs/performance.md
+figures: build ## measure the first table of docs/reference/performance.md
 	@bench/figures.sh

@@ -1,5 +1,5 @@
 .PHONY: alerts-test
 
-alerts-test: build ## the alerts and the board, by promtool and on a live cluster; needs Debian's package prometheus
+alerts-test: build ## test the alerts and the Grafana dashboard with a real Prometheus
 	promtool test rules deploy/prometheus/rules_test.yaml
-	CHATNODE_SLOW=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -count=1 -v ./test/e2e/alerts
+	CHATNODE_SLOW=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -v ./test/e2e/alerts

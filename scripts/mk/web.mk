@@ -1,13 +1,13 @@
 .PHONY: pages web-check web-times
 
-pages: ## bundle web/static and client/ts/dist into web/dist
+pages: ## bundle the web client and the SDK into web/dist
 	$(GO) run ./web/bundle
 
 web/node_modules: web/package-lock.json
 	cd web && npm ci --prefer-offline --no-audit --no-fund
 	@touch $@
 
-web-check: web/node_modules ## lint, type check, and what the oldest browsers lack
+web-check: web/node_modules ## lint and type-check the JavaScript, and check its browser compatibility
 	@PATH=web/node_modules/.bin:$$PATH failed=0; \
 	oxlint --format unix web client/ts test/e2e/web || failed=1; \
 	tsc -p web || failed=1; \
@@ -15,5 +15,5 @@ web-check: web/node_modules ## lint, type check, and what the oldest browsers la
 	node web/test/compat.js || failed=1; \
 	exit $$failed
 
-web-times: build ## how quick the pages are, in a conversation of 100,000 messages
-	CHATNODE_TIMES=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -count=1 -run TestTimes -v ./test/e2e/web
+web-times: build ## measure the web client in a conversation with 100,000 messages
+	CHATNODE_TIMES=1 CHATNODE_BIN=$(CURDIR)/$(BIN)/chatnode $(GO) test -tags e2e -count=1 -run TestTimes -v ./test/e2e/web

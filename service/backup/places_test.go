@@ -22,6 +22,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/s3/s3test"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/backup/backuptest"
 	"github.com/chatnode/chatnode/shard"
 )
@@ -77,6 +78,7 @@ func TestAllPlaces(t *testing.T) {
 
 // TestEveryByteCounts changes each byte of a small place in turn, and cuts each file at each length.
 func TestEveryByteCounts(t *testing.T) {
+	require.Long(t)
 	for _, name := range []string{"plain", "encrypted", "b.tar"} {
 		t.Run(name, func(t *testing.T) {
 			var writing, reading Options

@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/service/session/sessiontest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -334,6 +335,7 @@ func TestClientThatDoesNotReadIsNotReadFrom(t *testing.T) {
 // TestSubscribeDuringLoad subscribes from random places while messages come,
 // devices stall, leaders change and events are lost, and wants what S1 says.
 func TestSubscribeDuringLoad(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	for range 4 {
 		seed := rand.Uint64()

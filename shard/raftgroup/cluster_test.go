@@ -21,6 +21,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/shard/store/seglog"
@@ -260,6 +261,9 @@ func logger(tb testing.TB) *slog.Logger {
 // newCluster makes n nodes that do not run yet.
 func newCluster(tb testing.TB, n int, cfg Config) *cluster {
 	tb.Helper()
+	if n > 1 {
+		require.Long(tb) // elections take real time
+	}
 	c := &cluster{t: tb, name: rand.Text(), cfg: cfg, wires: newWires(), addrs: map[string]shard.NodeID{}, at: map[shard.NodeID]string{}}
 	for i := range n {
 		c.nodes = append(c.nodes, &member{c: c, id: shard.NodeID(fmt.Sprintf("n%d", i+1)), dir: tb.TempDir()})

@@ -20,6 +20,7 @@ import (
 
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -46,6 +47,7 @@ type cluster struct {
 
 func start(t *testing.T, settings ...func(*node.Config)) *cluster {
 	t.Helper()
+	require.Long(t)
 	cfg := node.Default()
 	cfg.NodeID, cfg.DataDir = "n1", filepath.Join(t.TempDir(), "n1")
 	cfg.Listen = node.Listen{Client: "127.0.0.1:0", Peer: "127.0.0.1:0"}

@@ -5,8 +5,8 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,7 +18,7 @@ import (
 const lineColumnsMax = 160
 
 func TestLineLengths(t *testing.T) {
-	for path, text := range handWritten(t, "*.go", "*.js", "*.mjs", "*.ts", "*.css") {
+	for path, text := range handWritten(t, ".go", ".js", ".mjs", ".ts", ".css") {
 		for i, line := range strings.Split(text, "\n") {
 			if n := utf8.RuneCountInString(line); n > lineColumnsMax {
 				t.Errorf("%s:%d has %d columns, more than %d", path, i+1, n, lineColumnsMax)
@@ -27,25 +27,27 @@ func TestLineLengths(t *testing.T) {
 	}
 }
 
-// handWritten reads the files of the tree that match one of the patterns, except generated ones.
-func handWritten(t *testing.T, patterns ...string) map[string]string {
+// handWritten reads the files of the tree that have one of the extensions, except generated files.
+func handWritten(t *testing.T, extensions ...string) map[string]string {
 	t.Helper()
-	cmd := exec.Command("git", append([]string{"ls-files", "--cached", "--others", "--exclude-standard", "--"}, patterns...)...)
-	cmd.Dir = root()
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("git ls-files: %v", err)
-	}
-	files := make(map[string]string)
-	for line := range strings.Lines(string(out)) {
-		path := strings.TrimSpace(line)
-		b, err := os.ReadFile(filepath.Join(root(), path))
-		if err != nil && !os.IsNotExist(err) { // git lists a deleted file until that is staged
-			t.Fatal(err)
+	files, tree := make(map[string]string), os.DirFS(root())
+	err := fs.WalkDir(tree, ".", func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && slices.Contains([]string{".git", "node_modules", "dist", "bin", "data"}, d.Name()):
+			return fs.SkipDir
+		case d.IsDir() || !slices.Contains(extensions, filepath.Ext(path)):
+			return nil
 		}
-		if text := string(b); !strings.Contains(path, "/dist/") && !strings.HasPrefix(text, "// Code generated") {
+		b, err := fs.ReadFile(tree, path)
+		if text := string(b); !strings.HasPrefix(text, "// Code generated") {
 			files[path] = text
 		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 	return files
 }

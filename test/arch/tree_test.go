@@ -38,7 +38,7 @@ func (p pkg) rel() string {
 
 // tree lists the module's packages once for all tests of this package.
 var tree = sync.OnceValues(func() ([]pkg, error) {
-	cmd := exec.Command("go", "list", "-json=ImportPath,Dir,Name,Imports,GoFiles,TestGoFiles,XTestGoFiles", "./...")
+	cmd := exec.Command("go", "list", "-tags=e2e", "-json=ImportPath,Dir,Name,Imports,GoFiles,TestGoFiles,XTestGoFiles", "./...")
 	cmd.Dir = root()
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
@@ -83,8 +83,14 @@ type source struct {
 
 func (s source) line(p token.Pos) int { return s.fset.Position(p).Line }
 
+// parsed caches the result of sources. The tests of this package do not run in parallel.
+var parsed []source
+
 func sources(t *testing.T) []source {
 	t.Helper()
+	if parsed != nil {
+		return parsed
+	}
 	fset := token.NewFileSet()
 	var all []source
 	for _, p := range packages(t) {
@@ -102,6 +108,7 @@ func sources(t *testing.T) []source {
 		add(p.TestGoFiles, true)
 		add(p.XTestGoFiles, true)
 	}
+	parsed = all
 	return all
 }
 

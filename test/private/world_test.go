@@ -26,6 +26,7 @@ import (
 	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/node"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -72,6 +73,7 @@ func must[T any](v T, err error) T {
 
 func start(t *testing.T) *service {
 	t.Helper()
+	require.Long(t)
 	return new(service).boot(t)
 }
 

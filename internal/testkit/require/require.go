@@ -1,5 +1,5 @@
-// Package require decides what happens to a test when the machine lacks something that the test
-// needs, such as a browser, Node.js or the git history.
+// Package require skips tests whose preconditions are not met: a tool such as a browser or the git
+// history is missing, or the test is too slow for a run with -short.
 package require
 
 import (
@@ -29,4 +29,13 @@ func Program(tb testing.TB, name string) string {
 		Missing(tb, name)
 	}
 	return path
+}
+
+// Long skips the test under -short, which `make test` uses. Call it in tests that take several seconds or that depend on
+// real elections and timeouts. The integration tier runs them.
+func Long(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() {
+		tb.Skip("skipped under -short; make test-integration runs this test")
+	}
 }

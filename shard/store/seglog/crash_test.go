@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/shard/store/seglog"
@@ -177,6 +178,7 @@ func writeSmall(t *testing.T, n int) (*storetest.CrashFS, map[shard.GroupID][]st
 // TestDamage flips every byte of a closed log in turn. Either Open refuses, or
 // everything is as it was written.
 func TestDamage(t *testing.T) {
+	require.Long(t)
 	t.Parallel()
 	fs, want := writeSmall(t, 20)
 	refused, harmless := 0, 0

@@ -38,7 +38,7 @@ func TestKill(t *testing.T) {
 			cfg := chaos.DefaultConfig()
 			cfg.Binary, cfg.Dir = clustertest.Binary(t), filepath.Join(t.TempDir(), "run")
 			cfg.Seed, cfg.Faults = tt.seed, tt.faults
-			cfg.Load, cfg.Calm, cfg.Liveness = 10*time.Second, time.Second, 2*time.Minute
+			cfg.Load, cfg.Calm = 10*time.Second, time.Second
 			cfg.Clients, cfg.Conversations, cfg.Rate = 10, 6, 15
 			cfg.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 			res, err := chaos.Run(t.Context(), cfg)
