@@ -9,46 +9,53 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// Level counts the releases of the log's rules. A group's level rises only by
-// [RaiseLevel], proposed once every replica can read it.
+// Level is a feature level: a version of the rules by which a Raft group applies its log and
+// stores its rows. The level of a Raft group changes only through [RaiseLevel], which is proposed
+// once every replica supports the new level. Until then, a node can be downgraded.
 type Level uint32
 
-// The levels. Add one with the first command or row that it brings, and say in
-// [Level.Brings] what that is.
+// The feature levels. A released level is frozen: its commands, rows and results never change.
+// New commands, rows and peer messages belong to the newest level. Give a new command that level
+// in the table in tags.go, and describe the feature in [Level.Brings].
 const (
-	Level1      Level = 1
-	Level2      Level = 2
-	Level3      Level = 3
-	levelNewest       = Level3
+	Level1      Level = 1 // released in 0.1.0
+	Level2      Level = 2 // released in 0.2.0
+	Level3      Level = 3 // released in 0.3.0
+	Level4      Level = 4 // not released yet
+	levelNewest       = Level4
 
-	// LevelMax is the newest level that this binary reads.
+	// LevelMax is the highest feature level that this binary supports.
 	LevelMax = levelNewest + levelsAhead
 )
 
-// Brings says what a level is good for, to those who decide about an upgrade; "" when
-// this binary does not know it.
+// Brings returns a summary of the features that l enables, for operators who are deciding whether
+// to finalize an upgrade. It returns "" if this binary does not support l.
 func (l Level) Brings() string {
 	switch {
 	case l > LevelMax:
 		return ""
 	case l > levelNewest:
 		return "a probe for tests of upgrades"
+	case l == Level4:
+		return "no new features yet"
 	case l == Level3:
-		return "counts that follow deletions; invitations that end with their maker's rights; no lifetime limits on edits and returns; all emoji; " +
-			"TLS between nodes without set-up, one-use join tokens, an audit"
+		return "file attachments; end-to-end encrypted conversations; drafts; following threads; link previews; single sign-on and SCIM; " +
+			"adding Raft groups and moving slots; automatic TLS between nodes; single-use join tokens; the audit log; " +
+			"unread counts that exclude deleted messages; invitations that end when their creator loses the right to invite; " +
+			"no lifetime limits on edits and on rejoining; reactions with any emoji"
 	case l == Level2:
-		return "user ids of identity providers, up to 120 characters; accounts; feeds of conversations with what is unread"
+		return "user IDs from identity providers, up to 120 characters; accounts; conversation lists with unread counts"
 	case l == Level1:
 		return "conversations"
 	}
 	return ""
 }
 
-// Allow refuses an encoded command that came with a later level than the one that
-// holds. The answer is busy: the level may be on its way here.
+// Allow returns an error if the encoded command requires a higher feature level than l. The error
+// has the retryable code [chat.Busy], because the level may already have been raised on other nodes.
 func (l Level) Allow(cmd []byte) error {
 	if l >= LevelMax {
-		return nil // all that this binary can make
+		return nil // this binary cannot encode a command of a higher level
 	}
 	v, _ := consumeVarint(cmd)
 	if need := LevelOf(Tag(v >> 3)); need > l {
@@ -62,12 +69,12 @@ const levelRetry = time.Second
 func (l Level) tooLow(need Level) error {
 	return &chat.Error{
 		Op: "propose", Code: chat.Busy, RetryAfter: levelRetry,
-		Msg: fmt.Sprintf("this needs level %d and the cluster has level %d: chatnode upgrade says how it gets there", need, l),
+		Msg: fmt.Sprintf("this operation requires feature level %d, but the cluster is at level %d; run \"chatnode upgrade\" for the next step", need, l),
 	}
 }
 
-// levelOrder is the order of the bytes in the row of a group's level: group 0 has had
-// another one since the first release.
+// levelOrder returns the byte order of the row that stores a Raft group's feature level. Raft
+// group 0 has used a different order from the others since the first release.
 func levelOrder(group uint32) binary.ByteOrder {
 	if group == 0 {
 		return binary.LittleEndian
@@ -77,8 +84,8 @@ func levelOrder(group uint32) binary.ByteOrder {
 
 func levelKey(group uint32) []byte { return append(AppendPrefix(nil, group, AreaGroup), 'L') }
 
-// ReadLevel reads a group's level: Level1 until another was written. One that this
-// binary does not know is an error: commands that it does know may mean something else.
+// ReadLevel returns the stored feature level of a Raft group, or Level1 if none is stored. A level
+// above [LevelMax] is an error, because even known commands may behave differently at that level.
 func ReadLevel(r Reader, group uint32) (Level, error) {
 	key := levelKey(group)
 	val, ok, err := r.Get(key)
@@ -90,16 +97,16 @@ func ReadLevel(r Reader, group uint32) (Level, error) {
 		return 0, err
 	}
 	if len(body) != 4 {
-		return 0, chat.E("read level", chat.Corrupt, "the row of the level is malformed", nil)
+		return 0, chat.E("read level", chat.Corrupt, "the stored feature level is malformed", nil)
 	}
 	level := Level(levelOrder(group).Uint32(body))
 	if level < Level1 || level > LevelMax {
-		return 0, invariant.Broken("this version can read the state", "level", level, "known", LevelMax)
+		return 0, invariant.Broken("this version supports the feature level of the stored state", "level", level, "known", LevelMax)
 	}
 	return level, nil
 }
 
-// WriteLevel writes a group's level.
+// WriteLevel stores the feature level of a Raft group.
 func WriteLevel(w Writer, group uint32, level Level) error {
 	key, val := levelKey(group), make([]byte, 4)
 	levelOrder(group).PutUint32(val, uint32(level))

@@ -21,14 +21,14 @@ import (
 func goldenLog(level fsm.Level) string { return fmt.Sprintf("testdata/level%d.log", level) }
 
 func TestGoldenLog(t *testing.T) {
-	for level := fsm.Level1; level <= fsm.Level3; level++ {
+	for level := fsm.Level1; level <= fsm.Level4; level++ {
 		t.Run(fmt.Sprint("level ", level), func(t *testing.T) { testGoldenLog(t, level) })
 	}
 }
 
 func testGoldenLog(t *testing.T, level fsm.Level) {
 	t.Helper()
-	if *update && level > fsm.Level2 { // released logs are never written again
+	if *update && level > fsm.Level3 { // released logs are never written again
 		writeGoldenLog(t, level)
 	}
 	batches, results, want := readGoldenLog(t, level)
