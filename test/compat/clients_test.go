@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -20,6 +21,11 @@ var notForToday = []string{
 	"v0.2.0/TestNewClustersBeginAtTheNewestLevel",
 	"v0.2.0/TestKeptTextIsNoticed",
 	"v0.2.0/TestDevPrintsLinks", // counts the sample messages of chatnode dev; today's test of that name checks the links
+
+	// These build variants of their own version, so they do not test the current binary.
+	"v0.3.0/TestUpgrade",
+	"v0.3.0/TestNewClustersBeginAtTheNewestLevel",
+	"v0.3.0/TestKeptTextIsNoticed",
 }
 
 // TestOldClients runs the released version's own tests of real processes against today's
@@ -28,10 +34,14 @@ func TestOldClients(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if all := releases(t); old.version != all[len(all)-1].version && os.Getenv("CHATNODE_SLOW") == "" {
-			t.Skip("SKIPPED: the newest release has most of these tests, too; set CHATNODE_SLOW=1")
+		packages := []string{"./test/e2e/clients", "./test/e2e/node"}
+		if !old.isLatest(t) && os.Getenv("CHATNODE_SLOW") == "" {
+			if old.level == fsm.Level1 {
+				t.Skip("SKIPPED: later releases have most of these tests too; set CHATNODE_SLOW=1")
+			}
+			packages = packages[:1] // the latest release has the same tests of nodes, but another SDK
 		}
-		for _, pkg := range []string{"./test/e2e/node", "./test/e2e/clients"} {
+		for _, pkg := range packages {
 			binary := old.build(t, filepath.Base(pkg)+".test", "test", "-c", "-vet=off", pkg)
 			tests := func(t *testing.T, flag string) string {
 				t.Helper()

@@ -21,7 +21,9 @@ func TestControls(t *testing.T) {
 	} {
 		t.Run(tt.sabotage, func(t *testing.T) {
 			t.Parallel()
-			cmd := exec.Command(os.Args[0], "-test.run=^TestRollingUpgrade$/"+releases(t)[0].version)
+			oldest := releases(t)[0]
+			oldest.prepare(t) // skips this test, rather than the one in the subprocess, if the git history is missing
+			cmd := exec.Command(os.Args[0], "-test.run=^TestRollingUpgrade$/"+oldest.version)
 			cmd.Env = append(os.Environ(), clustertest.BinEnv+"="+clustertest.Sabotaged(t), "CHATNODE_SABOTAGE="+tt.sabotage)
 			out, err := cmd.CombinedOutput()
 			if err == nil || !strings.Contains(string(out), tt.says) {

@@ -3,12 +3,7 @@
 package compat
 
 import (
-	"bytes"
-	"encoding/hex"
 	"encoding/json"
-	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,72 +12,42 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
-	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/shard"
-	"github.com/chatnode/chatnode/shard/store"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-const (
-	conversation = "tea"
-	owner        = "ann"
-)
-
-// record is what a version says about a directory.
-type record struct {
-	Applied  map[shard.GroupID]uint64
-	Hashes   map[shard.GroupID]string // of the groups' content, by `chatnode check`
-	Replayed string                   // the same of group 1, once the state has all that the log has
-	Entries  []any                    // of the conversation, as `chatnode tail --json` prints them
-}
-
-// stored gives the path of what a released version has in testdata.
-func stored(old release, name string) string { return filepath.Join("testdata", old.version, name) }
-
-// TestReleasedDirectories opens what nodes of released versions left when they were stopped or
-// killed. Today's version finds the same in it, goes on, and leaves what the old one opens,
-// until the newest level is put to use.
+// TestReleasedDirectories alternates between the current and the released binary on each stored
+// data directory. Both must be able to append to it until the upgrade is finalized.
+// [TestStoredDirectories] compares the content of the directories.
 func TestReleasedDirectories(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if _, err := os.Stat(stored(old, "")); err != nil && *write {
-			writeDirectories(t, old)
-		}
-		archives, err := filepath.Glob(stored(old, "*.tgz"))
-		if err != nil || len(archives) == 0 {
-			t.Fatalf("no directories of %s: go test ./test/compat -run TestReleasedDirectories -write", old.version)
-		}
-		for _, archive := range archives {
-			name := strings.TrimSuffix(filepath.Base(archive), ".tgz")
-			t.Run(name, func(t *testing.T) {
-				t.Parallel()
-				kind, _, _ := strings.Cut(name, "-")
-				c, n := single(t, kind, now)
-				unpack(t, archive, n.Dir)
-				want := recorded(t, old, name)
-				got := examine(t, c, n)
-				dropNewFields(got.Entries, want.Entries)
-				if d := cmp.Diff(want, got); d != "" {
-					t.Fatalf("%s and today's version differ about the directory (-%s +today):\n%s", old.version, old.version, d)
+		eachDirectory(t, func(t *testing.T, logKind, name string) {
+			t.Helper()
+			c, n := single(t, logKind, now)
+			unpack(t, stored(old, name+".tgz"), n.Dir)
+			want := recorded(t, old, name)
+			for i, binary := range []string{now, old.binary, now} {
+				n.Binary = binary
+				n.Start(t)
+				ack, err := dial(t, c, owner, n.URL()).Send(t.Context(), client.Message{Conv: conversation, Text: "more"})
+				if want := chat.Seq(len(want.Entries) + i + 1); err != nil || ack.Seq != want {
+					t.Fatalf("start %d: appended at %d, want %d: %v", i+1, ack.Seq, want, err)
 				}
-				for i, binary := range []string{now, old.binary, now} {
-					n.Binary = binary
-					n.Start(t)
-					ack, err := dial(t, c, owner, n.URL()).Send(t.Context(), client.Message{Conv: conversation, Text: "more"})
-					if want := chat.Seq(len(want.Entries) + i + 1); err != nil || ack.Seq != want {
-						t.Errorf("start %d: appended at %d, want %d: %v", i+1, ack.Seq, want, err)
-					}
-					if entries := tail(t, c, n); len(entries) != int(ack.Seq) {
-						t.Errorf("start %d: %d entries, want %d", i+1, len(entries), ack.Seq)
-					}
-					n.Stop(t)
+				entries := tail(t, c, n)
+				if len(entries) != int(ack.Seq) {
+					t.Fatalf("start %d: %d entries, want %d", i+1, len(entries), ack.Seq)
 				}
-				if kind == "segment" { // what comes now is the same for all
-					raisesDirectory(t, c, n, old)
+				dropNewFields(entries, want.Entries)
+				if d := cmp.Diff(want.Entries, entries[:len(want.Entries)]); d != "" {
+					t.Errorf("start %d: tail prints different entries (-recorded +printed):\n%s", i+1, d)
 				}
-			})
-		}
+				n.Stop(t)
+			}
+			if logKind == "segment" { // finalizing does not depend on the kind of log
+				raisesDirectory(t, c, n, old)
+			}
+		})
 	})
 }
 
@@ -133,77 +98,6 @@ func TestWayBack(t *testing.T) {
 	})
 }
 
-func recorded(t *testing.T, old release, name string) record {
-	t.Helper()
-	b, err := os.ReadFile(stored(old, name+".json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var r record
-	if err := json.Unmarshal(b, &r); err != nil {
-		t.Fatal(err)
-	}
-	return r
-}
-
-// TestReleasedSnapshot installs a snapshot stream of a released version, as a follower does. The
-// stream that today's version makes of it has the same bytes, so that the old one can take it.
-func TestReleasedSnapshot(t *testing.T) {
-	t.Parallel()
-	eachRelease(t, func(t *testing.T, old release) {
-		t.Helper()
-		want, err := os.ReadFile(stored(old, "group-1.snapshot"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		state, err := store.OpenState(t.TempDir(), store.StateOptions{Number: rows.EntryNumber})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer state.Close()
-		g, err := state.Group(1)
-		if err != nil {
-			t.Fatal(err)
-		}
-		in, err := g.NewInstall()
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer in.Abort()
-		if _, err := in.Write(want); err != nil {
-			t.Fatal(err)
-		}
-		if err := in.Commit(); err != nil {
-			t.Fatal(err)
-		}
-		if got, want := fingerprint(t, g), recorded(t, old, "segment-stopped").Hashes[1]; got != want {
-			t.Errorf("the installed content has the hash %s, want %s", got, want)
-		}
-		out, err := g.Snapshot()
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer out.Close()
-		if got, err := io.ReadAll(out); err != nil || !bytes.Equal(got, want) {
-			t.Errorf("a snapshot of what was installed has other bytes: %v", err)
-		}
-	})
-}
-
-func fingerprint(t *testing.T, g *store.GroupState) string {
-	t.Helper()
-	v, err := g.View()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer v.Close()
-	hash, err := fsm.Fingerprint(v, uint32(g.ID()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return hex.EncodeToString(hash[:])
-}
-
 // single makes a cluster of one node that is not started yet.
 func single(t *testing.T, kind, binary string) (*clustertest.Cluster, *clustertest.Node) {
 	t.Helper()
@@ -214,23 +108,10 @@ func single(t *testing.T, kind, binary string) (*clustertest.Cluster, *clusterte
 	return c, n
 }
 
-func unpack(t *testing.T, archive, dir string) {
-	t.Helper()
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		t.Fatal(err)
-	}
-	if err := run("", "tar", "-C", dir, "-xzf", archive); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // examine has a stopped node say what is in its directory, before and after a run.
 func examine(t *testing.T, c *clustertest.Cluster, n *clustertest.Node) record {
 	t.Helper()
-	r := record{Applied: map[shard.GroupID]uint64{}, Hashes: map[shard.GroupID]string{}}
-	for _, g := range check(t, n).Groups {
-		r.Applied[g.Group], r.Hashes[g.Group] = g.Applied, g.Hash
-	}
+	r := contentOf(check(t, n))
 	n.Start(t)
 	c.WaitHealthy(t) // the leader has applied its log; a client would add when it was last seen
 	n.Stop(t)

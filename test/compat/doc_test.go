@@ -1,8 +1,13 @@
-//go:build e2e
-
-// Package compat proves that the versions of released.txt keep working with today's: their
-// directories open whole, their nodes run in one cluster with today's, and their own clients
-// and commands talk to it. It builds them from git.
+// Package compat checks that the releases in released.txt keep working with the current code.
+//
+// The tests without a build tag open the data directories, snapshots, backups and exports in
+// testdata, which the released binaries wrote. They run nodes inside the test process and need
+// only Go.
+//
+// The tests with the build tag e2e build each release from the git history. They run its nodes in
+// one cluster with current nodes, and its commands and SDK against the current server.
+//
+// Package stableapi checks the Go and TypeScript API of the releases.
 package compat
 
 import (

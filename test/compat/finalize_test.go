@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -14,29 +13,19 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/google/uuid"
-
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-const (
-	// foreign is a user as an identity provider names him, which the first release refuses.
-	foreign chat.UserID = "auth0|5f7c8e0123456789abcdef0123456789"
-
-	// silent only reads: what he has not read is what others wrote.
-	silent chat.UserID = "silent"
-
-	// operator asks with an administrator's token.
-	operator chat.UserID = "operator"
-)
-
-// quietConvs is how many conversations [fillQuiet] makes.
-func quietConvs() int {
+// quietConvs returns how many conversations [fillQuiet] creates in a cluster at the given level.
+func quietConvs(level fsm.Level) int {
 	if os.Getenv("CHATNODE_SLOW") != "" {
 		return 30_000
+	}
+	if level >= fsm.Level3 {
+		return 100 // finalizing does not rewrite them, so there is no backfill to interrupt
 	}
 	return 2000
 }
@@ -45,7 +34,7 @@ func quiet(i int) chat.ConvID { return chat.ConvID(fmt.Sprintf("quiet-%d", i)) }
 
 // fillQuiet makes conversations with a message each. Nothing happens in them later, so they
 // get their rows for feeds by Backfill only, which takes a second or two for so many.
-func fillQuiet(t *testing.T, c *clustertest.Cluster) {
+func fillQuiet(t *testing.T, c *clustertest.Cluster, level fsm.Level) {
 	t.Helper()
 	sdk := dial(t, c, today, c.Addrs()...)
 	const parts = 50
@@ -53,7 +42,7 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster) {
 	failed := make(chan error, parts)
 	for part := range parts {
 		all.Go(func() {
-			for i := part; i < quietConvs(); i += parts {
+			for i := part; i < quietConvs(level); i += parts {
 				_, err := sdk.Create(t.Context(), client.Conversation{Conv: quiet(i), Members: []chat.Change{{User: silent, Role: chat.Reader}}})
 				if err == nil {
 					_, err = sdk.Send(t.Context(), client.Message{Conv: quiet(i), Text: "old"})
@@ -76,6 +65,9 @@ func fillQuiet(t *testing.T, c *clustertest.Cluster) {
 // is below it. Each answer says what helps, and the older nodes go on.
 func refusesNews(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, level fsm.Level) {
 	t.Helper()
+	if level >= fsm.Level3 {
+		return // level 4 has no features yet
+	}
 	refusesFiles(t, c, n)
 	if level >= fsm.Level2 {
 		return
@@ -137,7 +129,7 @@ func finalize(t *testing.T, c *clustertest.Cluster, talk *talk, from fsm.Level) 
 
 	for _, n := range c.Nodes {
 		rows := feedOf(t, c, n, silent)
-		for i := range quietConvs() {
+		for i := range quietConvs(from) {
 			if row, ok := rows[quiet(i)]; !ok || row.Unread != unread {
 				t.Fatalf("the feed that %s gives has %+v for %s, want %d unread", n.ID, row, quiet(i), unread)
 			}
@@ -216,30 +208,4 @@ func feedOf(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, user chat
 		}
 	})
 	return rows
-}
-
-// ask sends a request of a user, or of nobody.
-func ask(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, user chat.UserID, method, path, body string) (int, string, error) {
-	t.Helper()
-	req, err := http.NewRequestWithContext(t.Context(), method, n.URL()+path, strings.NewReader(body))
-	if err != nil {
-		t.Fatal(err)
-	}
-	req.Close = true
-	req.Header.Set("Content-Type", "application/json")
-	if method != http.MethodGet {
-		req.Header.Set("Idempotency-Key", uuid.NewString())
-	}
-	if user == operator {
-		req.Header.Set("Authorization", "Bearer "+c.AdminToken(t))
-	} else if user != "" {
-		req.Header.Set("Authorization", "Bearer "+c.Token(t, string(user)))
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return 0, "", err
-	}
-	defer resp.Body.Close()
-	b, err := io.ReadAll(resp.Body)
-	return resp.StatusCode, string(b), err
 }

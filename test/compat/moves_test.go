@@ -6,6 +6,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -14,8 +15,8 @@ func TestOldProgramsOverMoves(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if all := releases(t); old.version != all[len(all)-1].version && os.Getenv("CHATNODE_SLOW") == "" {
-			t.Skip("SKIPPED: the newest release speaks the same frames; set CHATNODE_SLOW=1")
+		if old.level == fsm.Level1 && os.Getenv("CHATNODE_SLOW") == "" {
+			t.Skip("SKIPPED: later releases use the same frames; set CHATNODE_SLOW=1")
 		}
 		c := clustertest.Start(t, clustertest.Config{Groups: 1, Replicas: 1})
 		n := c.Nodes[0]

@@ -14,11 +14,34 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/service/push/pushtest"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 var write = flag.Bool("write", false, "write testdata/VERSION for released versions that have none, by their own binaries")
+
+// TestRecord writes the test data that a release does not have yet. It does nothing without -write.
+func TestRecord(t *testing.T) {
+	if !*write {
+		return
+	}
+	eachRelease(t, func(t *testing.T, old release) {
+		t.Helper()
+		if _, err := os.Stat(stored(old, "group-1.snapshot")); err != nil {
+			writeDirectories(t, old)
+		}
+		if _, err := os.Stat(stored(old, "features.json")); err != nil && old.level >= fsm.Level3 {
+			writeFeatures(t, old)
+		}
+	})
+}
+
+// pack writes the content of dir to a .tgz archive, without the names of the local user and group.
+func pack(t *testing.T, dir, archive string) {
+	t.Helper()
+	noError(t, run("", "tar", "-C", dir, "--owner=0", "--group=0", "--numeric-owner", "-czf", archive, "."))
+}
 
 // writeDirectories has a released binary write what testdata keeps of that version.
 func writeDirectories(t *testing.T, old release) {
@@ -40,9 +63,7 @@ func writeDirectories(t *testing.T, old release) {
 				n.Stop(t)
 			}
 			archive := stored(old, kind+"-"+end+".tgz")
-			if err := run("", "tar", "-C", n.Dir, "-czf", archive, "."); err != nil {
-				t.Fatal(err)
-			}
+			pack(t, n.Dir, archive)
 			c, n = single(t, kind, old.binary) // its checks and starts write to the directory
 			unpack(t, archive, n.Dir)
 			said := examine(t, c, n)
@@ -67,7 +88,11 @@ func writeSnapshot(t *testing.T, old release) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := run("", "sh", "-c", `"$0" "$1" > "$2"`, program(t, old, "dump"), filepath.Join(dir, "state"), to); err != nil {
+	dump := "dump"
+	if old.level >= fsm.Level3 {
+		dump = "dump3" // EntryNumber is in another package from 0.3.0 on
+	}
+	if err := run("", "sh", "-c", `"$0" "$1" > "$2"`, program(t, old, dump), filepath.Join(dir, "state"), to); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -3,65 +3,43 @@
 package compat
 
 import (
-	_ "embed"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 
-	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
-
-//go:embed released.txt
-var releasedText string
-
-// release is a version that is out, with its source and the binary built from it.
-type release struct {
-	version string
-	commit  string
-	level   fsm.Level // the newest that it knows
-	tree    string
-	binary  string
-}
-
-// releases reads released.txt.
-func releases(t *testing.T) []release {
-	t.Helper()
-	var all []release
-	for line := range strings.Lines(releasedText) {
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-		var r release
-		if _, err := fmt.Sscanln(line, &r.version, &r.commit, &r.level); err != nil {
-			t.Fatalf("released.txt: %q is not a version, a commit and a level: %v", line, err)
-		}
-		all = append(all, r)
-	}
-	return all
-}
 
 // eachRelease runs a test with all releases side by side. Their sources and binaries are made
 // once, and kept in the user's cache directory for all clones.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
+	eachStoredRelease(t, func(t *testing.T, r release) {
+		t.Helper()
+		r.prepare(t)
+		test(t, r)
+	})
+}
+
+// prepare sets r.tree and r.binary, and builds the release if it is not in the cache.
+func (r *release) prepare(t *testing.T) {
+	t.Helper()
 	cache, err := os.UserCacheDir()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range releases(t) {
-		t.Run(r.version, func(t *testing.T) {
-			t.Parallel()
-			r.tree = filepath.Join(cache, "chatnode", "released-"+r.version+"-"+r.commit[:12])
-			r.binary = r.build(t, "chatnode", "build", "./cmd/chatnode")
-			test(t, r)
-		})
-	}
+	noError(t, err)
+	r.tree = filepath.Join(cache, "chatnode", "released-"+r.version+"-"+r.commit[:12])
+	r.binary = r.build(t, "chatnode", "build", "./cmd/chatnode")
+}
+
+// isLatest reports whether r is the most recent release.
+func (r release) isLatest(t *testing.T) bool {
+	t.Helper()
+	all := releases(t)
+	return r.version == all[len(all)-1].version
 }
 
 var building sync.Mutex
@@ -69,14 +47,20 @@ var building sync.Mutex
 // build gives the path of a program that `go verb args` makes in the release's tree, unless it is there already.
 func (r release) build(t *testing.T, name, verb string, args ...string) string {
 	t.Helper()
+	binary := filepath.Join(r.tree, "bin", name)
+	if _, err := os.Stat(binary); err == nil {
+		return binary // without waiting for the builds of other tests
+	}
 	building.Lock()
 	defer building.Unlock()
-	binary := filepath.Join(r.tree, "bin", name)
 	if _, err := os.Stat(binary); err == nil {
 		return binary
 	}
 	if _, err := os.Stat(r.tree); errors.Is(err, fs.ErrNotExist) {
-		if err := export(r); err != nil {
+		if err := run("", "git", "cat-file", "-e", r.commit+"^{commit}"); err != nil {
+			require.Missing(t, fmt.Sprintf("the git history with release %s (run \"git fetch --unshallow\")", r.version))
+		}
+		if err := exportSource(r); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -91,11 +75,8 @@ func (r release) build(t *testing.T, name, verb string, args ...string) string {
 	return binary
 }
 
-// export writes the source of a release to its place.
-func export(r release) error {
-	if err := run("", "git", "cat-file", "-e", r.commit+"^{commit}"); err != nil {
-		return fmt.Errorf("this clone lacks commit %s, from which %s is built: fetch the whole history (git fetch --unshallow): %w", r.commit, r.version, err)
-	}
+// exportSource extracts the source of a release from git into r.tree.
+func exportSource(r release) error {
 	if err := os.MkdirAll(filepath.Dir(r.tree), 0o755); err != nil {
 		return err
 	}

@@ -14,9 +14,6 @@ import (
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
-// now is today's binary, as a node names it.
-const now = ""
-
 // TestRollingUpgrade takes a cluster of a released version to today's node by node, back, and
 // there again, while people write. A node joins and leaders are killed while both versions
 // run. At the end the newest level is put to use. Nothing gets lost or doubled, the counts
@@ -32,7 +29,7 @@ func TestRollingUpgrade(t *testing.T) {
 			n.Start(t)
 		}
 		c.WaitHealthy(t)
-		fillQuiet(t, c)
+		fillQuiet(t, c, old.level)
 		talk := startTalk(t, c, old, "tea", "work")
 		exchange := func(binary string, nodes ...*clustertest.Node) {
 			t.Helper()

@@ -158,18 +158,6 @@ func lines(entries []chat.Entry) []line {
 	return all
 }
 
-func dial(t *testing.T, c *clustertest.Cluster, user chat.UserID, addrs ...string) *client.Client {
-	t.Helper()
-	cfg := client.DefaultConfig()
-	cfg.SendTimeout = clustertest.Patience
-	got, err := client.Dial(t.Context(), addrs, client.StaticToken(c.Token(t, string(user))), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = got.Close() })
-	return got
-}
-
 // write says numbers until done is closed.
 func (w *writer) write(sdk *client.Client, done <-chan struct{}) error {
 	tick := time.NewTicker(pause)

@@ -1,0 +1,261 @@
+package compat
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"context"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/node"
+	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/node/datadir"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
+)
+
+//go:embed released.txt
+var releasedText string
+
+// release is a released version. Only eachRelease sets tree and binary.
+type release struct {
+	version string
+	commit  string
+	level   fsm.Level // the highest that it supports
+	tree    string
+	binary  string
+}
+
+// releases reads released.txt.
+func releases(t *testing.T) []release {
+	t.Helper()
+	var all []release
+	for line := range strings.Lines(releasedText) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		var r release
+		if _, err := fmt.Sscanln(line, &r.version, &r.commit, &r.level); err != nil {
+			t.Fatalf("released.txt: %q is not a version, a commit and a level: %v", line, err)
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+const (
+	conversation = "tea"
+	owner        = "ann"
+)
+
+const (
+	// foreign is a user as an identity provider names him, which the first release refuses.
+	foreign chat.UserID = "auth0|5f7c8e0123456789abcdef0123456789"
+
+	// silent only reads: what he has not read is what others wrote.
+	silent chat.UserID = "silent"
+
+	// operator asks with an administrator's token.
+	operator chat.UserID = "operator"
+
+	// scimClient sends requests with the SCIM token of an identity provider.
+	scimClient chat.UserID = "scim"
+)
+
+// now is the value of Node.Binary that selects the current binary.
+const now = ""
+
+// record is what a version reports about a data directory.
+type record struct {
+	Applied  map[shard.GroupID]uint64
+	Hashes   map[shard.GroupID]string // of the groups' content, by `chatnode check`
+	Replayed string                   // the same of group 1, once the state has all that the log has
+	Entries  []any                    // of the conversation, as `chatnode tail --json` prints them
+}
+
+// stored returns the path of one of a release's files in testdata.
+func stored(old release, name string) string { return filepath.Join("testdata", old.version, name) }
+
+func recorded(t *testing.T, old release, name string) record {
+	t.Helper()
+	b, err := os.ReadFile(stored(old, name+".json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var r record
+	if err := json.Unmarshal(b, &r); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// ask sends an HTTP request as user, or without a token if user is empty.
+func ask(t *testing.T, c *clustertest.Cluster, n *clustertest.Node, user chat.UserID, method, path, body string) (int, string, error) {
+	t.Helper()
+	req, err := http.NewRequestWithContext(t.Context(), method, n.URL()+path, strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	req.Close = true
+	req.Header.Set("Content-Type", "application/json")
+	if method != http.MethodGet {
+		req.Header.Set("Idempotency-Key", uuid.NewString())
+	}
+	switch user {
+	case "":
+	case operator:
+		req.Header.Set("Authorization", "Bearer "+c.AdminToken(t))
+	case scimClient:
+		req.Header.Set("Authorization", "Bearer "+scimToken)
+	default:
+		req.Header.Set("Authorization", "Bearer "+c.Token(t, string(user)))
+	}
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return 0, "", err
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(b), err
+}
+
+func dial(t *testing.T, c *clustertest.Cluster, user chat.UserID, addrs ...string) *client.Client {
+	t.Helper()
+	cfg := client.DefaultConfig()
+	cfg.SendTimeout = clustertest.Patience
+	got, err := client.Dial(t.Context(), addrs, client.StaticToken(c.Token(t, string(user))), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = got.Close() })
+	return got
+}
+
+// eachStoredRelease runs a test for each release in parallel. It does not build the releases.
+func eachStoredRelease(t *testing.T, test func(*testing.T, release)) {
+	t.Helper()
+	for _, r := range releases(t) {
+		t.Run(r.version, func(t *testing.T) {
+			t.Parallel()
+			test(t, r)
+		})
+	}
+}
+
+// noError stops the test if err is not nil.
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readJSON(t *testing.T, path string, into any) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	noError(t, err)
+	noError(t, json.Unmarshal(text, into))
+}
+
+// unpack extracts a .tgz archive of testdata into dir.
+func unpack(t *testing.T, archive, dir string) {
+	t.Helper()
+	compressed, err := os.ReadFile(archive)
+	noError(t, err)
+	stream, err := gzip.NewReader(bytes.NewReader(compressed))
+	noError(t, err)
+	for files := tar.NewReader(stream); ; {
+		header, err := files.Next()
+		if errors.Is(err, io.EOF) {
+			return
+		}
+		noError(t, err)
+		path := filepath.Join(dir, header.Name)
+		if header.Typeflag == tar.TypeDir {
+			noError(t, os.MkdirAll(path, 0o700))
+			continue
+		}
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, header.FileInfo().Mode())
+		noError(t, err)
+		_, err = io.Copy(file, files)
+		noError(t, errors.Join(err, file.Close()))
+	}
+}
+
+// localNode is a single node of the current code that runs inside the test process. Its cluster
+// and node values start no process; they hold the secret, directory and address for the helpers
+// that these tests share with the end-to-end tests.
+type localNode struct {
+	cluster *clustertest.Cluster
+	*clustertest.Node
+	config node.Config
+}
+
+// newLocalNode returns a node that is not started and whose data directory does not exist yet.
+func newLocalNode(t *testing.T, logKind string) *localNode {
+	t.Helper()
+	c := clustertest.New(t, clustertest.Config{})
+	n := &localNode{cluster: c, Node: &clustertest.Node{ID: "n1", Dir: filepath.Join(t.TempDir(), "n1")}, config: node.Default()}
+	n.config.NodeID, n.config.DataDir, n.config.Auth.Secret = n.ID, n.Dir, clustertest.Secret
+	n.config.Listen = node.Listen{Client: "127.0.0.1:0", Peer: "127.0.0.1:0"}
+	n.config.Storage.Log, n.config.Storage.ReserveBytes = logKind, 1<<20
+	n.config.Previews.Enabled, n.config.Push.Enabled = false, false // push would advance its stored cursors
+	return n
+}
+
+// start starts the node and waits until it is healthy. The returned function stops it.
+func (n *localNode) start(t *testing.T) (stop func()) {
+	t.Helper()
+	running, err := node.New(t.Context(), n.config, node.Options{}, slog.New(slog.DiscardHandler))
+	noError(t, err)
+	stop = sync.OnceFunc(func() {
+		if err := running.Stop(context.WithoutCancel(t.Context())); err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(stop)
+	n.Client = running.Addresses().Client
+	clustertest.Until(t, "the node is healthy", func() error {
+		r, err := n.cluster.Report(t, n.Node)
+		if err == nil && r.Health != admin.Healthy {
+			err = fmt.Errorf("%s: %v", r.Health, r.Reasons)
+		}
+		return err
+	})
+	return stop
+}
+
+// check verifies the data directory of the stopped node, as "chatnode check" does.
+func (n *localNode) check(t *testing.T) datadir.Report {
+	t.Helper()
+	r, err := datadir.Check(t.Context(), n.Dir, "", "")
+	if err != nil || !r.Sound {
+		t.Fatalf("the data directory is damaged: %v\n%+v", err, r)
+	}
+	return r
+}
+
+// contentOf returns the applied index and the content hash of each Raft group in a report.
+func contentOf(report datadir.Report) record {
+	r := record{Applied: map[shard.GroupID]uint64{}, Hashes: map[shard.GroupID]string{}}
+	for _, g := range report.Groups {
+		r.Applied[g.Group], r.Hashes[g.Group] = g.Applied, g.Hash
+	}
+	return r
+}

@@ -1,0 +1,130 @@
+// Package stableapi checks that the public Go packages and the TypeScript SDK still offer
+// everything that a release offered. Additions pass; a removal or a change fails.
+//
+// The directory testdata/VERSION holds the API of each release in test/compat/released.txt, one
+// declaration per line. These listings never change. To create them for a new release, run:
+//
+//	go test ./test/stableapi -run TestWriteListings -release VERSION -tree CHECKOUT_OF_THE_RELEASE
+package stableapi
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const root = "../.."
+
+var (
+	newRelease = flag.String("release", "", "write the listings of this version to testdata")
+	sourceTree = flag.String("tree", root, "source tree from which -release reads the API")
+)
+
+// listing maps each name to its descriptions. A name has several if it is an overloaded
+// TypeScript function or a union type.
+type listing map[string][]string
+
+func (l listing) add(name, description string) {
+	if !slices.Contains(l[name], description) {
+		l[name] = append(l[name], description)
+	}
+}
+
+// separator stands between the name and the description in a line of a listing file.
+const separator = " :: "
+
+func readListing(t *testing.T, version, file string) listing {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", version, file))
+	if err != nil {
+		t.Fatalf("%v; the package comment explains how to create the listings of a release", err)
+	}
+	l := listing{}
+	for line := range strings.Lines(string(text)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		name, description, ok := strings.Cut(strings.TrimSpace(line), separator)
+		if !ok {
+			t.Fatalf("%s of %s has a malformed line: %q", file, version, line)
+		}
+		l.add(name, description)
+	}
+	if len(l) < 100 {
+		t.Fatalf("%s of %s has only %d names", file, version, len(l))
+	}
+	return l
+}
+
+// breakingChanges describes each declaration of released that has no compatible one in current.
+func breakingChanges(released, current listing, compatible func(released, current string) bool) (changes []string) {
+	for _, name := range slices.Sorted(maps.Keys(released)) {
+		for _, was := range released[name] {
+			switch now := current[name]; {
+			case len(now) == 0:
+				changes = append(changes, fmt.Sprintf("%s was removed\n\treleased: %s", name, was))
+			case !slices.ContainsFunc(now, func(is string) bool { return compatible(was, is) }):
+				changes = append(changes, fmt.Sprintf("%s was changed\n\treleased: %s\n\tnow:      %s", name, was, strings.Join(now, "; ")))
+			}
+		}
+	}
+	return changes
+}
+
+// compareWithReleases compares current with the listing file of each release from the given feature level on.
+func compareWithReleases(t *testing.T, file string, fromLevel int, current listing, compatible func(released, current string) bool) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, "test", "compat", "released.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(string(text)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		var version, commit string
+		var level int
+		if _, err := fmt.Sscanln(line, &version, &commit, &level); err != nil {
+			t.Fatalf("released.txt: %q: %v", line, err)
+		}
+		if level < fromLevel {
+			continue
+		}
+		t.Run(version, func(t *testing.T) {
+			if changes := breakingChanges(readListing(t, version, file), current, compatible); len(changes) > 0 {
+				t.Errorf("programs written for %s may break. Restore these declarations, and deprecate them if they have a replacement:\n%s",
+					version, strings.Join(changes, "\n"))
+			}
+		})
+	}
+}
+
+// TestWriteListings creates the listings of a new release. It does nothing without the flag -release.
+func TestWriteListings(t *testing.T) {
+	if *newRelease == "" {
+		return
+	}
+	dir := filepath.Join("testdata", *newRelease)
+	if err := os.Mkdir(dir, 0o755); err != nil { // fails for a release that already has listings
+		t.Fatal(err)
+	}
+	write := func(file string, l listing) {
+		var out strings.Builder
+		fmt.Fprintf(&out, "# The stable API of %s. Do not edit.\n", *newRelease)
+		for _, name := range slices.Sorted(maps.Keys(l)) {
+			for _, description := range l[name] {
+				out.WriteString(name + separator + description + "\n")
+			}
+		}
+		if err := os.WriteFile(filepath.Join(dir, file), []byte(out.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("go.txt", goAPI(t, *sourceTree))
+	write("typescript.txt", typeScriptAPI(t, filepath.Join(*sourceTree, "client", "ts")))
+}
