@@ -3,6 +3,9 @@
 package compat
 
 import (
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -28,6 +32,35 @@ var notForToday = []string{
 	"v0.3.0/TestKeptTextIsNoticed",
 }
 
+// reworded lists pairs of an old and a new wording. Messages for people may change between releases,
+// but the tests of a release compare some of them. Each old text is replaced in the source of those
+// tests before they are built, so that their other checks still run. Never list output that scripts parse.
+var reworded = []string{
+	`"Not for production"`, `"Do not use it in production"`,
+}
+
+// testBinary builds the tests of a package of the release, with the replacements in [reworded].
+func testBinary(t *testing.T, old release, pkg string) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
+	noError(t, err)
+	dir, replace, sum := t.TempDir(), map[string]string{}, crc32.NewIEEE()
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		noError(t, err)
+		if changed := strings.NewReplacer(reworded...).Replace(string(source)); changed != string(source) {
+			replace[file] = filepath.Join(dir, filepath.Base(file))
+			noError(t, os.WriteFile(replace[file], []byte(changed), 0o600))
+			fmt.Fprint(sum, changed)
+		}
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	noError(t, err)
+	overlay := filepath.Join(dir, "overlay.json")
+	noError(t, os.WriteFile(overlay, text, 0o600))
+	return old.build(t, fmt.Sprintf("%s-%08x.test", filepath.Base(pkg), sum.Sum32()), "test", "-c", "-vet=off", "-overlay", overlay, pkg)
+}
+
 // TestOldClients runs the released version's own tests of real processes against today's
 // binary: its SDK, its pages and programs, and what it expects of commands and nodes.
 func TestOldClients(t *testing.T) {
@@ -42,12 +75,14 @@ func TestOldClients(t *testing.T) {
 			packages = packages[:1] // the latest release has the same tests of nodes, but another SDK
 		}
 		for _, pkg := range packages {
-			binary := old.build(t, filepath.Base(pkg)+".test", "test", "-c", "-vet=off", pkg)
+			binary := testBinary(t, old, pkg)
 			tests := func(t *testing.T, flag string) string {
 				t.Helper()
 				cmd := exec.CommandContext(t.Context(), binary, flag)
 				cmd.Dir = filepath.Join(old.tree, pkg)
-				cmd.Env = append(os.Environ(), clustertest.BinEnv+"="+clustertest.Binary(t))
+				// The old tests pass their environment on to nodes, which warn about unknown CHATNODE_ variables.
+				cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, require.Env+"=") })
+				cmd.Env = append(cmd.Env, clustertest.BinEnv+"="+clustertest.Binary(t))
 				out, err := cmd.CombinedOutput()
 				if err != nil {
 					t.Fatalf("%v\n%s", err, out)

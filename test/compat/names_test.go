@@ -3,7 +3,11 @@
 package compat
 
 import (
+	"fmt"
 	"regexp"
+	"slices"
+	"strings"
+	"sync"
 	"testing"
 
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
@@ -15,40 +19,73 @@ var (
 	metricLine  = regexp.MustCompile(`(?m)^# TYPE (.+)$`)
 )
 
-// TestReleasedNames: every command, flag and metric of a released version is there today. Scripts,
-// unit files and dashboards name them.
+// TestReleasedNames checks that every command, flag and metric of a release still exists, because
+// scripts, unit files and dashboards refer to them. A renamed command or flag may be a hidden alias.
 func TestReleasedNames(t *testing.T) {
 	t.Parallel()
+	currentMetrics := metricNames(t, now)
+	var helps sync.Map // the current help text of each command, shared by all releases
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		names := func(binary string) map[string]bool {
-			all := map[string]bool{}
-			c := clustertest.New(t, clustertest.Config{Groups: 1})
-			n := c.Add(t)
-			n.Binary = binary
-			for _, name := range commandLine.FindAllStringSubmatch(command(t, n, "--help"), -1) {
-				for _, flag := range flagLine.FindAllStringSubmatch(command(t, n, name[1], "--help"), -1) {
-					all[name[1]+" --"+flag[1]] = true
+		released, compared := &clustertest.Node{Binary: old.binary}, 0
+		for _, line := range commandLine.FindAllStringSubmatch(command(t, released, "--help"), -1) {
+			name := line[1]
+			help, ok := helps.Load(name)
+			if !ok {
+				help = command(t, &clustertest.Node{Binary: now}, name, "--help") // fails for an unknown command
+				helps.Store(name, help)
+			}
+			current := matches(flagLine, fmt.Sprint(help))
+			for _, option := range matches(flagLine, command(t, released, name, "--help")) {
+				if compared++; !slices.Contains(current, option) && !isHiddenFlag(t, name, option, current) {
+					t.Errorf("%s --%s was removed or has a different type", name, option)
 				}
 			}
-			n.Start(t)
-			metrics, err := c.Get(n.URL()+"/metrics", "")
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, name := range metricLine.FindAllStringSubmatch(string(metrics), -1) {
-				all[name[1]] = true
-			}
-			return all
 		}
-		today, released := names(now), names(old.binary)
-		if len(released) < 100 {
-			t.Errorf("only %d names are compared", len(released))
-		}
-		for name := range released {
-			if !today[name] {
-				t.Errorf("%s is gone", name)
+		for _, metric := range metricNames(t, old.binary) {
+			if compared++; !slices.Contains(currentMetrics, metric) {
+				t.Errorf("the metric %s was removed or has a different type", metric)
 			}
+		}
+		if compared < 100 {
+			t.Errorf("only %d names were compared", compared)
 		}
 	})
+}
+
+// isHiddenFlag reports whether the current binary accepts a flag that its help does not list.
+// option and the elements of listed have the form "NAME" or "NAME TYPE".
+func isHiddenFlag(t *testing.T, commandName, option string, listed []string) bool {
+	t.Helper()
+	name, _, hasValue := strings.Cut(option, " ")
+	if slices.ContainsFunc(listed, func(o string) bool { return strings.Fields(o)[0] == name }) {
+		return false
+	}
+	args := []string{commandName, "--help", "--" + name}
+	if hasValue {
+		args[2] += "=0" // valid as a string, a number and a duration
+	}
+	_, _, code := clustertest.Run(t, args...)
+	return code == 0
+}
+
+// metricNames returns the name and type of each metric that a new node of the binary exports.
+func metricNames(t *testing.T, binary string) []string {
+	t.Helper()
+	c := clustertest.New(t, clustertest.Config{Groups: 1})
+	n := c.Add(t)
+	n.Binary = binary
+	n.Start(t)
+	defer n.Kill(t)
+	metrics, err := c.Get(n.URL()+"/metrics", "")
+	noError(t, err)
+	return matches(metricLine, string(metrics))
+}
+
+// matches returns the first submatch of each match of pattern in text.
+func matches(pattern *regexp.Regexp, text string) (all []string) {
+	for _, match := range pattern.FindAllStringSubmatch(text, -1) {
+		all = append(all, match[1])
+	}
+	return all
 }

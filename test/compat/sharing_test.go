@@ -3,11 +3,13 @@
 package compat
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 	"github.com/chatnode/chatnode/wire"
 )
@@ -39,7 +41,11 @@ func TestReleasedClientsReadForwards(t *testing.T) {
 		for _, args := range [][]string{{"send", "d~ann~ann", "a note by " + old.version}, {"tail", "d~ann~ann", "--from", "1"}} {
 			out = command(t, &clustertest.Node{Binary: old.binary}, append(args, "--addr", url, "--token", token, "--timeout", clustertest.Patience.String())...)
 		}
-		if strings.Count(out, "ann: green tea") != 2 || !strings.Contains(out, "a note by "+old.version) {
+		forward := regexp.MustCompile(`ann: green tea`)
+		if old.level >= fsm.Level3 { // it also shows where the message came from
+			forward = regexp.MustCompile(`ann \(forwarded from ann, \S+ #2\): green tea`)
+		}
+		if len(forward.FindAllString(out, -1)) != 2 || !strings.Contains(out, "a note by "+old.version) {
 			t.Errorf("want both copies and the note in:\n%s", out)
 		}
 	})
