@@ -3,6 +3,9 @@
 package compat
 
 import (
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
@@ -20,6 +25,40 @@ var notForToday = []string{
 	"v0.2.0/TestNewClustersBeginAtTheNewestLevel",
 	"v0.2.0/TestKeptTextIsNoticed",
 	"v0.2.0/TestDevPrintsLinks", // counts the sample messages of chatnode dev; today's test of that name checks the links
+
+	// These build variants of their own version, so they do not test the current binary.
+	"v0.3.0/TestUpgrade",
+	"v0.3.0/TestNewClustersBeginAtTheNewestLevel",
+	"v0.3.0/TestKeptTextIsNoticed",
+}
+
+// reworded lists pairs of an old and a new wording. Messages for people may change between releases,
+// but the tests of a release compare some of them. Each old text is replaced in the source of those
+// tests before they are built, so that their other checks still run. Never list output that scripts parse.
+var reworded = []string{
+	`"Not for production"`, `"Do not use it in production"`,
+}
+
+// testBinary builds the tests of a package of the release, with the replacements in [reworded].
+func testBinary(t *testing.T, old release, pkg string) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(old.tree, pkg, "*_test.go"))
+	noError(t, err)
+	dir, replace, sum := t.TempDir(), map[string]string{}, crc32.NewIEEE()
+	for _, file := range files {
+		source, err := os.ReadFile(file)
+		noError(t, err)
+		if changed := strings.NewReplacer(reworded...).Replace(string(source)); changed != string(source) {
+			replace[file] = filepath.Join(dir, filepath.Base(file))
+			noError(t, os.WriteFile(replace[file], []byte(changed), 0o600))
+			fmt.Fprint(sum, changed)
+		}
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	noError(t, err)
+	overlay := filepath.Join(dir, "overlay.json")
+	noError(t, os.WriteFile(overlay, text, 0o600))
+	return old.build(t, fmt.Sprintf("%s-%08x.test", filepath.Base(pkg), sum.Sum32()), "test", "-c", "-vet=off", "-overlay", overlay, pkg)
 }
 
 // TestOldClients runs the released version's own tests of real processes against today's
@@ -28,16 +67,22 @@ func TestOldClients(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		if all := releases(t); old.version != all[len(all)-1].version && os.Getenv("CHATNODE_SLOW") == "" {
-			t.Skip("SKIPPED: the newest release has most of these tests, too; set CHATNODE_SLOW=1")
+		packages := []string{"./test/e2e/clients", "./test/e2e/node"}
+		if !old.isLatest(t) && os.Getenv("CHATNODE_SLOW") == "" {
+			if old.level == fsm.Level1 {
+				t.Skip("SKIPPED: later releases have most of these tests too; set CHATNODE_SLOW=1")
+			}
+			packages = packages[:1] // the latest release has the same tests of nodes, but another SDK
 		}
-		for _, pkg := range []string{"./test/e2e/node", "./test/e2e/clients"} {
-			binary := old.build(t, filepath.Base(pkg)+".test", "test", "-c", "-vet=off", pkg)
+		for _, pkg := range packages {
+			binary := testBinary(t, old, pkg)
 			tests := func(t *testing.T, flag string) string {
 				t.Helper()
 				cmd := exec.CommandContext(t.Context(), binary, flag)
 				cmd.Dir = filepath.Join(old.tree, pkg)
-				cmd.Env = append(os.Environ(), clustertest.BinEnv+"="+clustertest.Binary(t))
+				// The old tests pass their environment on to nodes, which warn about unknown CHATNODE_ variables.
+				cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, require.Env+"=") })
+				cmd.Env = append(cmd.Env, clustertest.BinEnv+"="+clustertest.Binary(t))
 				out, err := cmd.CombinedOutput()
 				if err != nil {
 					t.Fatalf("%v\n%s", err, out)
