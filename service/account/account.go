@@ -21,23 +21,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Who may register.
+// The values of the auth.registration setting.
 const (
-	Open   = "open"   // everybody
-	Invite = "invite" // who has an invitation
-	Closed = "closed" // nobody; administrators add users
+	Open   = "open"   // anyone may register
+	Invite = "invite" // registration requires an invitation
+	Closed = "closed" // only administrators can create accounts
 )
 
-// Registrations are the values of the setting.
+// Registrations returns the valid values of the auth.registration setting.
 func Registrations() []string { return []string{Open, Invite, Closed} }
 
-// accessTTL is how long an access token holds; its session is looked at all the same.
+// accessTTL is the lifetime of an access token. Its session is still checked on every use.
 const accessTTL = 10 * time.Minute
 
-// proposeWait is how long a change of an account may take, leader changes included.
+// proposeWait is the timeout for changing an account, including leader changes.
 const proposeWait = 10 * time.Second
 
-// Store is the replicated state. The router of a node is one.
+// Store gives access to the replicated state. A node's router implements it.
 type Store interface {
 	router.Reader
 	Propose(key string, cmd []byte, deadline time.Time, done func(fsm.Result, error))
@@ -47,24 +47,24 @@ type Store interface {
 	Level() fsm.Level
 }
 
-// Deps is what the service stands on.
+// Deps contains the dependencies and settings of a [Service].
 type Deps struct {
 	Store        Store
-	Secret       func() *auth.HS256 // it may be replaced
+	Secret       func() *auth.HS256 // returns the current token secret, which can be rotated
 	Cluster      string
 	Registration string
-	Inviters     string           // [Members] when empty
-	Findable     usersearch.Reach // by whom users may be found at most
-	NoPasswords  bool             // people sign in at identity providers, or by an operator's link
-	// First makes a user the first administrator, unless there is one already.
+	Inviters     string           // [Members] or [Admins]; the default is Members
+	Findable     usersearch.Reach // the widest visibility that users can have in user search
+	NoPasswords  bool             // users can sign in only with SSO or with a link from an operator
+	// First makes a user the first administrator of the cluster, and reports false if there already is one.
 	First func(ctx context.Context, u chat.UserID) (bool, error)
-	// SignedOut, unless it is nil, is told when sessions of a user were ended here.
+	// SignedOut, if not nil, is called after this process has revoked sessions of a user.
 	SignedOut func(chat.UserID)
 	Now       func() time.Time
 	Log       *slog.Logger
 }
 
-// Service serves accounts. It may be used from many goroutines.
+// Service manages user accounts. It is safe for concurrent use.
 type Service struct {
 	deps        Deps
 	passwords   *auth.Passwords
@@ -73,10 +73,10 @@ type Service struct {
 	names       nameCache
 	circles     *lru.Cache[reads.CircleQuery, circle]
 	invitations invitationLimits
-	unseen      chan chat.UserID // who come by tokens of others, and are to be looked at
+	unseen      chan chat.UserID // the users of externally issued tokens whose accounts are due to be checked
 }
 
-// New makes the service.
+// New returns a Service.
 func New(deps Deps) *Service {
 	return &Service{
 		deps: deps, passwords: auth.NewPasswords(), invitations: newInvitationLimits(), unseen: make(chan chat.UserID, unseenMax),
@@ -84,29 +84,30 @@ func New(deps Deps) *Service {
 	}
 }
 
-// Device is what signs in.
+// Device describes the device that is signing in.
 type Device struct {
-	ID      chat.DeviceID // "" for a new one
-	Name    string        // for the user to know it by
-	Address string        // where the request came from
+	ID      chat.DeviceID // "" generates a new ID
+	Name    string        // a label by which the user recognizes the device
+	Address string        // the IP address of the request
 }
 
-// Grant is what a device gets that has signed in.
+// Grant contains the tokens that a device receives when it signs in.
 type Grant struct {
 	User    chat.UserID
 	Device  chat.DeviceID
-	Token   string      // for requests
-	EndsMS  int64       // when the token ends
-	Refresh string      // for the next token, once
-	Joined  chat.ConvID // the conversation that a registration has joined
+	Token   string      // the access token
+	EndsMS  int64       // the expiry time of the access token, in Unix milliseconds
+	Refresh string      // the single-use refresh token
+	Joined  chat.ConvID // the conversation that a new user joined during registration
 }
 
-// askAll asks all groups that have users and conversations the same, and has each of these in one answer.
+// askAll sends the same query to every Raft group that owns slots. Each user and conversation appears in exactly one response,
+// even while slots move.
 func (s *Service) askAll(ctx context.Context, op string, request func() ([]byte, error)) ([]router.GroupRead, error) {
 	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) { return s.askGroups(ctx, op, m.Holders(), request) })
 }
 
-// askGroups asks groups the same, which all have to answer.
+// askGroups sends the same query to the given Raft groups, and fails unless all of them respond.
 func (s *Service) askGroups(ctx context.Context, op string, groups []shard.GroupID, request func() ([]byte, error)) ([]router.GroupRead, error) {
 	req, err := request()
 	if err != nil || len(groups) == 0 {
@@ -119,7 +120,7 @@ func (s *Service) askGroups(ctx context.Context, op string, groups []shard.Group
 	return reads, nil
 }
 
-// readAll fills in the answers, and fails if one is missing.
+// readAll executes the reads, and fails unless all of them get a response.
 func (s *Service) readAll(ctx context.Context, op string, reads []router.GroupRead) error {
 	if err := s.deps.Store.ReadEach(ctx, reads, proposeWait); err != nil {
 		return err
@@ -130,7 +131,7 @@ func (s *Service) readAll(ctx context.Context, op string, reads []router.GroupRe
 	return nil
 }
 
-// do proposes a command about a key, and gives its result when it was accepted.
+// do proposes a command to the Raft group that owns key, and waits for the result. A rejection is returned as an error.
 func (s *Service) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.Result, error) {
 	type answer struct {
 		r   fsm.Result
@@ -153,7 +154,7 @@ func (s *Service) account(ctx context.Context, u chat.UserID) (user.Known, error
 	return ask(ctx, s, user.AccountQuery{User: u, Level: wire.Linearizable})
 }
 
-// ask reads, once all nodes know what is asked.
+// ask runs a query. It fails if the cluster's feature level does not support accounts yet.
 func ask[T any](ctx context.Context, s *Service, q router.Query[T]) (answer T, err error) {
 	if err := s.deps.Store.Level().Allow(fsm.Encode(nil, user.EndSession{})); err != nil {
 		return answer, err
@@ -161,7 +162,7 @@ func ask[T any](ctx context.Context, s *Service, q router.Query[T]) (answer T, e
 	return router.Ask(ctx, s.deps.Store, q)
 }
 
-// open begins a session of a device and gives its tokens.
+// open creates a session for a device and returns its tokens.
 func (s *Service) open(ctx context.Context, a *user.Account, d Device) (Grant, error) {
 	opened, err := s.begin(ctx, d, user.OpenSession{User: a.User, Was: a.Password})
 	if err != nil {
@@ -170,7 +171,7 @@ func (s *Service) open(ctx context.Context, a *user.Account, d Device) (Grant, e
 	return s.grant(a, opened)
 }
 
-// begin begins a session of a device.
+// begin validates the device and proposes the command that creates its session.
 func (s *Service) begin(ctx context.Context, d Device, c user.OpenSession) (user.Session, error) {
 	if d.ID == "" {
 		d.ID = chat.DeviceID("d-" + randomHex(8))
@@ -190,7 +191,7 @@ func (s *Service) begin(ctx context.Context, d Device, c user.OpenSession) (user
 	return user.ReadResult(d.ID, r.Data)
 }
 
-// grant gives the tokens of a session.
+// grant issues the access token and refresh token of a session.
 func (s *Service) grant(a *user.Account, opened user.Session) (Grant, error) {
 	own, now := s.deps.Secret(), s.deps.Now()
 	who := auth.Principal{User: a.User, Device: opened.Device, Admin: a.Flags&user.Admin != 0, Roles: RolesOf(a), Epoch: opened.Epoch}
@@ -201,7 +202,7 @@ func (s *Service) grant(a *user.Account, opened user.Session) (Grant, error) {
 	}, err
 }
 
-// Login signs a device in by a password. The name may be an e-mail address of the user.
+// Login signs a device in with a password. name is a user name or one of the user's email addresses.
 func (s *Service) Login(ctx context.Context, name, password string, d Device) (Grant, error) {
 	u, err := s.named(ctx, name, wire.Linearizable)
 	if err != nil {
@@ -214,7 +215,7 @@ func (s *Service) Login(ctx context.Context, name, password string, d Device) (G
 	return s.open(ctx, a, d)
 }
 
-// attempt checks a password, and counts a wrong one against the user and the address.
+// attempt checks a password. A wrong password counts toward the throttling of both the user and the IP address.
 func (s *Service) attempt(ctx context.Context, u chat.UserID, password, address string, level wire.Level) (*user.Account, error) {
 	if s.deps.NoPasswords {
 		return nil, errNoPasswords
@@ -235,16 +236,16 @@ func (s *Service) attempt(ctx context.Context, u chat.UserID, password, address 
 	return a, err
 }
 
-// candidate reads the account of a name that somebody has typed.
+// candidate reads the account for a user name from a sign-in form. The name may be invalid.
 func (s *Service) candidate(ctx context.Context, u chat.UserID, level wire.Level) (user.Known, error) {
 	if !user.ValidName(u) {
-		_, err := ask(ctx, s, user.AccountQuery{User: "nobody", Level: level}) // a read takes time, too
+		_, err := ask(ctx, s, user.AccountQuery{User: "nobody", Level: level}) // take as long as for a valid name
 		return user.Known{}, err
 	}
 	return ask(ctx, s, user.AccountQuery{User: u, Level: level})
 }
 
-// matching gives the account that has the name and the password.
+// matching returns the account of u if password is correct.
 func (s *Service) matching(ctx context.Context, u chat.UserID, password string, level wire.Level) (*user.Account, error) {
 	known, err := s.candidate(ctx, u, level)
 	if err != nil {
@@ -260,7 +261,7 @@ func (s *Service) matching(ctx context.Context, u chat.UserID, password string, 
 	return &known.Account, nil
 }
 
-// Refresh exchanges a refresh token.
+// Refresh exchanges a refresh token for a new access token and refresh token.
 func (s *Service) Refresh(ctx context.Context, token string) (Grant, error) {
 	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, token)
 	if !ok || t.Generation == 0 {
@@ -281,14 +282,15 @@ func (s *Service) Refresh(ctx context.Context, token string) (Grant, error) {
 	return s.grant(&a.Account, renewed)
 }
 
-// End ends the session of a device, or all of a user when the device is "".
+// End revokes the session of a device, or all of the user's sessions if device is "".
 func (s *Service) End(ctx context.Context, u chat.UserID, device chat.DeviceID, epoch uint64) error {
 	_, err := s.do(ctx, "sign out", string(u), user.EndSession{User: u, Device: device, Epoch: epoch})
 	s.ended(u, err)
 	return err
 }
 
-// ended follows an attempt to end sessions of a user, which may have worked even if it gave an error.
+// ended is called after an attempt to revoke sessions of a user. It invalidates the cache even if err is not nil, because the
+// attempt may still have succeeded.
 func (s *Service) ended(u chat.UserID, err error) {
 	s.recent.forget(u)
 	if err == nil && s.deps.SignedOut != nil {
@@ -296,7 +298,7 @@ func (s *Service) ended(u chat.UserID, err error) {
 	}
 }
 
-// EndByToken ends the session of a refresh token.
+// EndByToken revokes the session of a refresh token.
 func (s *Service) EndByToken(ctx context.Context, token string) error {
 	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, token)
 	if !ok {
@@ -305,20 +307,21 @@ func (s *Service) EndByToken(ctx context.Context, token string) error {
 	return s.End(ctx, t.User, t.Device, t.Epoch)
 }
 
-// Sessions lists where a user is signed in.
+// Sessions returns a user's sessions.
 func (s *Service) Sessions(ctx context.Context, u chat.UserID) ([]user.Session, error) {
 	k, err := s.account(ctx, u)
 	return k.Sessions, err
 }
 
-// HasPassword is false for users who have only come by links or by tokens.
+// HasPassword reports whether a user has a password. Users who have used only sign-in links or external tokens have none.
 func (s *Service) HasPassword(ctx context.Context, u chat.UserID) (bool, error) {
 	known, err := s.account(ctx, u)
 	return known.Password != "", err
 }
 
-// ChangePassword sets another password, and ends the sessions of all other devices. A user who was signed in by a link and
-// has no password yet need not give one. A token of another service is not enough for that: the password would outlive it.
+// ChangePassword sets a new password, and revokes the sessions of all other devices. A user who signed in with a link and has
+// no password yet can omit the old one. An externally issued token is not sufficient for that, because the password would
+// outlive the token.
 func (s *Service) ChangePassword(ctx context.Context, who auth.Principal, was, password, address string) error {
 	if may, err := s.MayHavePassword(ctx, who.User); !may {
 		return cmp.Or[error](err, errNoPasswords)
@@ -340,7 +343,7 @@ func (s *Service) ChangePassword(ctx context.Context, who auth.Principal, was, p
 	return err
 }
 
-// confirm checks the password of who is signed in: his device may be in the hands of others.
+// confirm checks the password of a user who is already signed in, in case someone else is using the device.
 func (s *Service) confirm(ctx context.Context, who auth.Principal, password, address string) (*user.Account, error) {
 	a, err := s.attempt(ctx, who.User, password, address, wire.Linearizable)
 	if chat.CodeOf(err) == chat.Unauthenticated {
@@ -349,7 +352,7 @@ func (s *Service) confirm(ctx context.Context, who auth.Principal, password, add
 	return a, err
 }
 
-// randomID returns a UUID of version 4, which tells no age.
+// randomID returns a version 4 UUID. It has no timestamp, so it never expires as a client ID.
 func randomID() (id chat.ClientID) {
 	_, _ = rand.Read(id[:]) // never fails
 	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80

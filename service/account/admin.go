@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Add makes an account for somebody, or gives a password to who has his name by a token. Without
-// a password nobody signs in by one yet.
+// Add creates an account on behalf of an operator. If the name is already in use with external tokens, Add gives that user the
+// password. If password is "", the user cannot sign in with a password yet.
 func (s *Service) Add(ctx context.Context, name, password string, admin bool) (*user.Account, error) {
 	u := chat.UserID(strings.ToLower(name))
 	var flags user.Flags
@@ -37,14 +37,14 @@ func (s *Service) Add(ctx context.Context, name, password string, admin bool) (*
 	return s.add(ctx, u, Registration{Password: password}, flags, true, nil)
 }
 
-// Reset gives a user another password, and ends all his sessions.
+// Reset sets a user's password and revokes all of the user's sessions.
 func (s *Service) Reset(ctx context.Context, u chat.UserID, password string) error {
 	_, err := s.set(ctx, u, password, 0, 0)
 	return err
 }
 
-// Disable ends all sessions of a user and lets him open none; or lets him again. Somebody who has
-// never been here can be disabled, too.
+// Disable revokes all of a user's sessions and prevents new ones, or re-enables the user if disable is false. It also works for
+// a user who has never signed in.
 func (s *Service) Disable(ctx context.Context, u chat.UserID, disable bool) error {
 	err := s.setFlag(ctx, u, user.Disabled, disable)
 	if !disable || chat.CodeOf(err) != chat.NotFound {
@@ -78,7 +78,7 @@ func (s *Service) set(ctx context.Context, u chat.UserID, password string, mask,
 	return &user.Account{User: u, Flags: flags, Password: c.Password}, err
 }
 
-// Known gives an account that there is, with its sessions.
+// Known returns an account and its sessions, or a [chat.NotFound] error.
 func (s *Service) Known(ctx context.Context, u chat.UserID) (user.Known, error) {
 	k, err := s.account(ctx, u)
 	if err == nil && !k.Exists {
@@ -87,7 +87,7 @@ func (s *Service) Known(ctx context.Context, u chat.UserID) (user.Known, error) 
 	return k, err
 }
 
-// EndOne ends the session of a device that has one, or a key of a bot.
+// EndOne revokes one session or API key. It returns a [chat.NotFound] error if there is none for the device.
 func (s *Service) EndOne(ctx context.Context, u chat.UserID, device chat.DeviceID) error {
 	k, err := s.Known(ctx, u)
 	if err != nil {
@@ -99,7 +99,7 @@ func (s *Service) EndOne(ctx context.Context, u chat.UserID, device chat.DeviceI
 	return s.End(ctx, u, device, 0)
 }
 
-// AddKey makes a key of a bot, and the bot when there is none.
+// AddKey creates an API key for a bot. It also creates the bot if it does not exist.
 func (s *Service) AddKey(ctx context.Context, u chat.UserID, name string, scopes auth.Scopes) (key string, err error) {
 	if !user.ValidName(u) {
 		return "", chat.E("add a bot", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil)
@@ -121,7 +121,7 @@ func (s *Service) AddKey(ctx context.Context, u chat.UserID, name string, scopes
 	return s.openKey(ctx, u, name, scopes)
 }
 
-// Accounts lists all accounts, in no order.
+// Accounts returns all accounts, in no particular order.
 func (s *Service) Accounts(ctx context.Context) ([]user.Account, error) {
 	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]user.Account, error) { return s.accountsIn(ctx, m.Holders()) })
 }

@@ -23,13 +23,13 @@ const (
 	opDelete = "delete"
 
 	leaveEvery   = 10 * time.Second
-	leaveAtMost  = time.Minute // one user, before the next one's turn
+	leaveAtMost  = time.Minute // the time limit per user in one round
 	leaveDevice  = conv.DeletedDevice
-	successorAsk = 3 // others may change who is a member meanwhile
+	successorAsk = 3 // the number of attempts to leave, because membership can change concurrently
 )
 
-// Delete ends an account for good, and the memberships of its user. His name is never given
-// again. What he wrote stays, and so do his direct conversations, for the other one to read.
+// Delete permanently deletes an account and removes the user from their conversations. The name can never be registered again.
+// The user's messages remain, and so do their direct conversations, which the other user can still read.
 func (s *Service) Delete(ctx context.Context, u chat.UserID) error {
 	_, err := s.do(ctx, opDelete, string(u), user.DeleteUser{User: u})
 	s.ended(u, err)
@@ -40,10 +40,10 @@ func (s *Service) Delete(ctx context.Context, u chat.UserID) error {
 	if err := s.leave(ctx, u); err != nil {
 		s.deps.Log.Info("failed to remove a deleted user from their conversations; will retry", "user", u, "err", err)
 	}
-	return nil // FinishDeletions goes on with it
+	return nil // FinishDeletions retries after a failure
 }
 
-// DeleteOwn deletes the user who gives his password.
+// DeleteOwn deletes the caller's account after checking their password.
 func (s *Service) DeleteOwn(ctx context.Context, who auth.Principal, password, address string) error {
 	if _, err := s.confirm(ctx, who, password, address); err != nil {
 		return err
@@ -51,8 +51,8 @@ func (s *Service) DeleteOwn(ctx context.Context, who auth.Principal, password, a
 	return s.Delete(ctx, who.User)
 }
 
-// FinishDeletions has deleted users leave their conversations where the node that was at it
-// has failed, until ctx ends. led gives the groups that this node leads.
+// FinishDeletions periodically completes deletions that were interrupted, by removing the deleted users from their
+// conversations. It runs until ctx is canceled. led returns the Raft groups that this node leads.
 func (s *Service) FinishDeletions(ctx context.Context, led func() []shard.GroupID) {
 	for range mono.Ticks(ctx, leaveEvery) {
 		if s.deps.Store.Level() < fsm.LevelOf(fsm.TagDeleteUser) {
@@ -64,7 +64,7 @@ func (s *Service) FinishDeletions(ctx context.Context, led func() []shard.GroupI
 	}
 }
 
-// Finish does so once.
+// Finish performs one round of [Service.FinishDeletions].
 func (s *Service) Finish(ctx context.Context, led []shard.GroupID) error {
 	parts, err := s.askGroups(ctx, opDelete, slices.DeleteFunc(led, func(g shard.GroupID) bool { return g == shard.Meta }), user.LeavingQuery{}.Request)
 	for _, r := range parts {
@@ -79,7 +79,7 @@ func (s *Service) Finish(ctx context.Context, led []shard.GroupID) error {
 	return err
 }
 
-// leave ends the memberships of a deleted user.
+// leave removes a deleted user from all conversations, and releases the user's email addresses.
 func (s *Service) leave(ctx context.Context, u chat.UserID) error {
 	_, failed := router.WithStableMap(s.deps.Store, func(m *shard.Map) (_ struct{}, failed error) {
 		for _, g := range m.Holders() {
@@ -94,8 +94,8 @@ func (s *Service) leave(ctx context.Context, u chat.UserID) error {
 	return err
 }
 
-// leaveGroup ends those in one group. It looks again until there is none, since others may have
-// added the user meanwhile.
+// leaveGroup removes a user from the conversations in one Raft group. It repeats until none is left, because other users may
+// add the user concurrently.
 func (s *Service) leaveGroup(ctx context.Context, u chat.UserID, g shard.GroupID) error {
 	for {
 		all, err := s.memberships(ctx, u, g)
@@ -112,8 +112,9 @@ func (s *Service) leaveGroup(ctx context.Context, u chat.UserID, g shard.GroupID
 	}
 }
 
-// memberships lists the conversations of a user that he has yet to leave. Direct ones cannot be left, so he
-// blocks them; not below level 3, where the other user could then no longer delete messages.
+// memberships returns the conversations in a Raft group that a deleted user still has to leave. A direct conversation cannot be
+// left, so it is blocked instead. Below feature level 3 it is skipped, because a block would prevent the other user from
+// deleting messages.
 func (s *Service) memberships(ctx context.Context, u chat.UserID, g shard.GroupID) (all []chat.ConvID, err error) {
 	for q, more := (reads.FeedQuery{User: u}), true; more; {
 		parts, err := s.askGroups(ctx, opDelete, []shard.GroupID{g}, q.Request)
@@ -137,9 +138,9 @@ func (s *Service) memberships(ctx context.Context, u chat.UserID, g shard.GroupI
 	return all, nil
 }
 
-// leaveOne takes a user out of a conversation. Its last owner makes another one before.
+// leaveOne removes a user from one conversation. If the user is its last owner, another member becomes an owner first.
 func (s *Service) leaveOne(ctx context.Context, u chat.UserID, id chat.ConvID) error {
-	if chat.DirectPeer(id, u) == u { // which nobody else can read
+	if chat.DirectPeer(id, u) == u { // saved messages, which no one else can read
 		_, err := s.do(ctx, "leave", string(id), conv.Delete{Conv: id, Actor: u, ClientID: randomID()})
 		if chat.CodeOf(err) == chat.NotFound {
 			return nil
@@ -170,8 +171,8 @@ func (s *Service) leaveOne(ctx context.Context, u chat.UserID, id chat.ConvID) e
 	return chat.E(opDelete, chat.Conflict, "could not remove the user from a conversation because its members keep changing; try again", nil)
 }
 
-// handOver makes another member an owner: of those with the highest role, who has had it longest. Disabled users come last,
-// and deleted ones are removed instead.
+// handOver makes another member an owner. It chooses the member who has held the highest role for the longest time. A disabled
+// user is chosen only as a last resort, and deleted users are removed instead.
 func (s *Service) handOver(ctx context.Context, u chat.UserID, in *chat.Info) error {
 	others := slices.DeleteFunc(in.Members, func(m chat.Member) bool { return m.User == u })
 	slices.SortStableFunc(others, func(a, b chat.Member) int { return cmp.Or(cmp.Compare(b.Role, a.Role), cmp.Compare(a.Seq, b.Seq)) })
@@ -192,7 +193,7 @@ func (s *Service) handOver(ctx context.Context, u chat.UserID, in *chat.Info) er
 		}
 	}
 	if disabled == "" {
-		return nil // nobody is left
+		return nil // no other member is left
 	}
 	return s.change(ctx, u, in.Conv, chat.Change{User: disabled, Role: chat.Owner})
 }

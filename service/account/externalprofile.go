@@ -12,20 +12,20 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ExternalProfile is what an identity provider says about somebody. An empty field changes nothing.
+// ExternalProfile contains the attributes of a user that an identity provider supplies. An empty field changes nothing.
 type ExternalProfile struct {
 	Name    string
 	Address string
-	Picture []byte // within the limits of [chat.PictureBytesMax]
-	Admin   *bool  // false takes back only what an earlier true has given
+	Picture []byte // at most [chat.PictureBytesMax] bytes
+	Admin   *bool  // false revokes administrator rights only if the provider granted them
 }
 
-// AllowsProviders refuses while the cluster cannot keep what identity providers say.
+// AllowsProviders returns an error if the cluster's feature level cannot store data from identity providers.
 func (s *Service) AllowsProviders() error {
 	return s.deps.Store.Level().Allow(fsm.Encode(nil, user.SetIdentity{}))
 }
 
-// Identity gives what a provider said last about a user.
+// Identity returns the attributes that an identity provider last supplied for a user.
 func (s *Service) Identity(ctx context.Context, u chat.UserID) (user.Identity, error) {
 	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagSetIdentity) {
 		return user.Identity{}, nil
@@ -33,8 +33,8 @@ func (s *Service) Identity(ctx context.Context, u chat.UserID) (user.Identity, e
 	return ask(ctx, s, user.IdentityQuery{User: u})
 }
 
-// Provision brings an account in line with its provider, and makes it if there is none. A name or picture that the user has
-// chosen stays. Repeating it after an error completes it.
+// Provision updates an account from its identity provider, and creates the account if necessary. It keeps a name or avatar that
+// the user has chosen. After an error, calling it again completes the update.
 func (s *Service) Provision(ctx context.Context, u chat.UserID, c ExternalProfile) error {
 	if err := s.AllowsProviders(); err != nil {
 		return err
@@ -52,7 +52,8 @@ func (s *Service) Provision(ctx context.Context, u chat.UserID, c ExternalProfil
 		_, err := s.do(ctx, "provision", string(u), user.SetIdentity{User: u, Identity: id})
 		return err
 	}
-	// A grant is noted before it is made and forgotten after it is taken back, so that no failure leaves one unaccounted for.
+	// Record administrator rights before granting them, and clear the record after revoking them. A failure in between then never
+	// leaves rights that the provider cannot revoke.
 	id.Known, id.Admin = true, id.Admin || c.Admin != nil && *c.Admin
 	if err := save(); err != nil {
 		return err
@@ -72,7 +73,7 @@ func (s *Service) Provision(ctx context.Context, u chat.UserID, c ExternalProfil
 	return save()
 }
 
-// followProfile sets the name and the picture where they are still the provider's.
+// followProfile updates the display name and avatar, unless the user has replaced the provider's values.
 func (s *Service) followProfile(ctx context.Context, u chat.UserID, c ExternalProfile, id *user.Identity) error {
 	if c.Name == "" && c.Picture == nil {
 		return nil
@@ -116,7 +117,7 @@ func (s *Service) followProfile(ctx context.Context, u chat.UserID, c ExternalPr
 	return err
 }
 
-// followAddress replaces the address that the provider gave before.
+// followAddress replaces the email address that the provider supplied earlier.
 func (s *Service) followAddress(ctx context.Context, u chat.UserID, address string, id *user.Identity) error {
 	if address == "" || address == id.Address {
 		return nil
@@ -138,15 +139,15 @@ func (s *Service) followAddress(ctx context.Context, u chat.UserID, address stri
 	return nil
 }
 
-// reserve makes an account for somebody who is to be disabled before their first visit.
+// reserve creates an account for a user who is being disabled before their first sign-in.
 func (s *Service) reserve(ctx context.Context, u chat.UserID) error {
-	// Whoever types an address means its owner, and would believe that person locked out.
+	// An operator who enters an email address means its owner, and would wrongly believe that the owner is locked out.
 	if owner, err := s.named(ctx, string(u), wire.Linearizable); err != nil {
 		return err
 	} else if !strings.EqualFold(string(owner), string(u)) {
 		return chat.E("disable", chat.NotFound, "no account has this ID, but it is an email address of the user "+string(owner)+"; disable that user instead", nil)
 	}
-	// The same goes for a name with capitals, which make no difference when signing in.
+	// The same applies to a name with uppercase letters, because sign-in ignores case.
 	if lower := chat.UserID(strings.ToLower(string(u))); lower != u {
 		if known, err := s.account(ctx, lower); err != nil {
 			return err

@@ -16,22 +16,23 @@ import (
 const (
 	opFind = "find people"
 
-	findWait = 3 * time.Second // for the groups; longer than an election
+	findWait = 3 * time.Second // how long to wait for the Raft groups; longer than an election
 
-	// With whom somebody shares conversations is remembered for a moment, so that only the first letter of a search reads it.
+	// The users who share a conversation with the caller are cached briefly, so that only the first keystroke of a search reads
+	// them.
 	circleLife      = 10 * time.Second
 	circlesBytesMax = 32 << 20
 )
 
-// Search is a search for people.
+// Search contains the parameters of a user search.
 type Search struct {
 	Asker chat.UserID
 	Text  string
-	Conv  chat.ConvID // to search among its members; "" for all whom the asker may find
+	Conv  chat.ConvID // restricts the search to this conversation's members; "" searches all visible users
 	Limit int         // at most [usersearch.FoundMax]
 }
 
-// FindPeople returns the best matches. partial says that a Raft group has not answered, so that some may be missing.
+// FindPeople returns the best matches. partial is true if a Raft group did not respond, so that matches may be missing.
 func (s *Service) FindPeople(ctx context.Context, search Search) (found []usersearch.Person, partial bool, err error) {
 	if err := s.needLevel3(opFind); err != nil {
 		return nil, false, err
@@ -49,8 +50,8 @@ func (s *Service) FindPeople(ctx context.Context, search Search) (found []userse
 	return found, partial || c.partial, err
 }
 
-// Addresses returns the addresses that identity providers have given for some users, of those whom everyone may find.
-// They only help to tell people apart, so what cannot be read now is left out.
+// Addresses returns the email addresses that identity providers supplied for the given users. It includes only users with
+// opaque IDs whom everyone may find. The addresses only help to tell users apart, so read errors are ignored.
 func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.UserID]string {
 	if s.deps.Findable != usersearch.Everyone || s.needLevel3(opFind) != nil {
 		return nil
@@ -72,7 +73,7 @@ func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.U
 	return all
 }
 
-// askDirectories sends each group its own part of the lists of a query, and merges the answers.
+// askDirectories sends each Raft group the part of the query that concerns its users, and merges the results.
 func (s *Service) askDirectories(ctx context.Context, q usersearch.Query) (found []usersearch.Person, partial bool, err error) {
 	partial, err = s.readSome(ctx, func(m *shard.Map) ([]router.GroupRead, error) { return directoryParts(m, q) }, func(answer []byte) error {
 		some, err := q.Decode(answer)
@@ -108,7 +109,7 @@ func byGroup(m *shard.Map, keys []fsm.UserKey) map[shard.GroupID][]fsm.UserKey {
 	return all
 }
 
-// readSome sends the requests that ask makes by the map, and calls take with the answers that come in time.
+// readSome sends the queries that ask builds from the placement map, and calls take for each response that arrives in time.
 func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.GroupRead, error), take func(answer []byte) error) (partial bool, err error) {
 	parts, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) {
 		parts, err := ask(m)
@@ -130,14 +131,14 @@ func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.G
 	return partial, nil
 }
 
-// circle is a [reads.Circle] of all groups, in ascending order.
+// circle is the union of the [reads.Circle] results of all Raft groups, with sorted lists.
 type circle struct {
 	reads.Circle
 	partial bool
 	read    time.Time
 }
 
-// Bytes implements recent.Sized.
+// Bytes implements [lru.Sized].
 func (c circle) Bytes() int { return 512 + 8*(cap(c.Members)+cap(c.Blockers)) }
 
 func (s *Service) circleOf(ctx context.Context, q reads.CircleQuery) (c circle, err error) {
@@ -171,7 +172,7 @@ func (s *Service) readCircle(ctx context.Context, q reads.CircleQuery, c *circle
 	return err
 }
 
-// ascending sorts keys, and keeps each once and no more than a query takes.
+// ascending sorts keys, removes duplicates, and truncates the list to the maximum that a query accepts.
 func ascending(keys []fsm.UserKey) []fsm.UserKey {
 	slices.Sort(keys)
 	keys = slices.Compact(keys)

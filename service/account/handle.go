@@ -10,12 +10,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Handles lists the e-mail addresses by which a user can sign in.
+// Handles returns the email addresses with which a user can sign in.
 func (s *Service) Handles(ctx context.Context, u chat.UserID) ([]string, error) {
 	return ask(ctx, s, user.HandlesQuery{User: u})
 }
 
-// AddHandle lets a user sign in by an e-mail address, too, unless it is another one's.
+// AddHandle adds an email address with which a user can sign in. It fails if the address belongs to another user.
 func (s *Service) AddHandle(ctx context.Context, u chat.UserID, address string) error {
 	handle := strings.ToLower(address)
 	if a, err := mail.ParseAddress(handle); err != nil || a.Address != handle || len(handle) > user.HandleBytesMax {
@@ -26,13 +26,13 @@ func (s *Service) AddHandle(ctx context.Context, u chat.UserID, address string) 
 	}
 	_, err := s.do(ctx, "address", handle, user.ClaimHandle{Handle: handle, User: u})
 	if chat.CodeOf(err) == chat.Exists {
-		_, _ = s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle, Remove: true}) // it does no harm
+		_, _ = s.do(ctx, "address", string(u), user.SetHandle{User: u, Handle: handle, Remove: true}) // a leftover entry is harmless
 		return chat.E("address", chat.Exists, "this email address belongs to another user", nil)
 	}
 	return err
 }
 
-// RemoveHandle takes an address back, which others may have then.
+// RemoveHandle removes one of a user's email addresses, so that another user can claim it.
 func (s *Service) RemoveHandle(ctx context.Context, u chat.UserID, address string) error {
 	handle := strings.ToLower(address)
 	if _, err := s.do(ctx, "address", handle, user.FreeHandle{Handle: handle, User: u}); err != nil {
@@ -42,7 +42,7 @@ func (s *Service) RemoveHandle(ctx context.Context, u chat.UserID, address strin
 	return err
 }
 
-// freeHandles lets others have the addresses of a deleted user.
+// freeHandles releases the email addresses of a deleted user.
 func (s *Service) freeHandles(ctx context.Context, u chat.UserID) error {
 	all, err := s.Handles(ctx, u)
 	for _, handle := range all {
@@ -53,7 +53,7 @@ func (s *Service) freeHandles(ctx context.Context, u chat.UserID) error {
 	return err
 }
 
-// named gives the user whom somebody means who signs in.
+// named resolves the user name or email address from a sign-in form to a user ID.
 func (s *Service) named(ctx context.Context, name string, level wire.Level) (chat.UserID, error) {
 	name = strings.ToLower(name)
 	if !strings.Contains(name, "@") || len(name) > user.HandleBytesMax {
@@ -61,7 +61,7 @@ func (s *Service) named(ctx context.Context, name string, level wire.Level) (cha
 	}
 	u, err := ask(ctx, s, user.HandleQuery{Handle: name, Stale: level == wire.Stale})
 	if u == "" {
-		u = chat.UserID(name) // of nobody
+		u = chat.UserID(name) // matches no account
 	}
 	return u, err
 }

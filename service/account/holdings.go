@@ -14,10 +14,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// HasLevel3 reports whether users can have pictures and drafts.
+// HasLevel3 reports whether the cluster is at feature level 3 or later, which avatars and drafts require.
 func (s *Service) HasLevel3() bool { return s.deps.Store.Level() >= fsm.Level3 }
 
-// Conversations lists, by id, all of which a user is or was a member. It fails unless every group answers.
+// Conversations returns the sorted IDs of all conversations of which a user is or was a member. It fails unless every Raft
+// group responds.
 func (s *Service) Conversations(ctx context.Context, u chat.UserID) ([]chat.ConvID, error) {
 	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]chat.ConvID, error) { return s.conversationsIn(ctx, m.Holders(), u) })
 }
@@ -29,7 +30,7 @@ func (s *Service) conversationsIn(ctx context.Context, groups []shard.GroupID, u
 		err := s.eachFeedPage(ctx, op, g, reads.FeedQuery{User: u}, func(f *reads.Feed) {
 			all, index = appendConvs(all, f), cmp.Or(index, f.Index)
 		})
-		if err == nil { // a new message may have lifted a conversation to a page that was read already
+		if err == nil { // a new message may have moved a conversation to a page that was already read
 			err = s.eachFeedPage(ctx, op, g, reads.FeedQuery{User: u, After: index}, func(f *reads.Feed) { all = appendConvs(all, f) })
 		}
 		if err != nil {
@@ -65,7 +66,7 @@ func (s *Service) eachFeedPage(ctx context.Context, op string, g shard.GroupID, 
 	}
 }
 
-// Drafts lists the texts that a user has typed and not sent.
+// Drafts returns a user's drafts that contain text.
 func (s *Service) Drafts(ctx context.Context, u chat.UserID) (all []wire.SavedDraft, err error) {
 	for q, more := (user.DraftsQuery{User: u}), s.HasLevel3(); more; {
 		page, err := ask(ctx, s, q)

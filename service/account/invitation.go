@@ -16,23 +16,24 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Whose invitations to conversations also make accounts, where registration takes an invitation.
+// The values of the auth.inviters setting. If registration requires an invitation, this setting determines whose conversation
+// invitations can also create accounts.
 const (
-	Members = "members" // of everybody who may invite to a conversation
-	Admins  = "admins"  // of the administrators of the service
+	Members = "members" // any user who may invite others to a conversation
+	Admins  = "admins"  // only the administrators of the cluster
 )
 
 const (
 	opInvitation = "invitation"
 
-	// What one address may ask about invitations. A whole office may open the same link at once.
+	// Rate limits for invitation lookups per IP address. They allow a whole office to open the same link at the same time.
 	previewsPerSecond, previewsAtOnce = 10, 200
 	wrongCodesPerMinute               = 30
 
-	seatTriesMax = 64 // as many password hashes as may wait
+	seatTriesMax = 64 // matches the number of password hashes that may be queued
 )
 
-// invitationLimits bound what callers without a sign-in can make the cluster read.
+// invitationLimits limit the reads that unauthenticated callers can cause.
 type invitationLimits struct{ all, wrong *ratelimit.Rate }
 
 func newInvitationLimits() invitationLimits {
@@ -41,13 +42,13 @@ func newInvitationLimits() invitationLimits {
 	}
 }
 
-// Link names an invitation to a conversation.
+// Link identifies an invitation to a conversation.
 type Link struct {
 	Conv chat.ConvID
 	Code string
 }
 
-// ParseLink reads CONVERSATION/CODE.
+// ParseLink parses a link of the form CONVERSATION/CODE.
 func ParseLink(text string) (Link, error) {
 	id, code, _ := strings.Cut(strings.TrimSpace(text), "/")
 	if !chat.ValidConvID(id) || code == "" {
@@ -58,14 +59,14 @@ func ParseLink(text string) (Link, error) {
 
 func (l Link) hash() chat.Hash { return sha256.Sum256([]byte(l.Code)) }
 
-// Offer is what an invitation offers now.
+// Offer describes an invitation and its current state.
 type Offer struct {
 	reads.Invitation
-	Ended     bool // it has expired, is used up or was taken back
-	Registers bool // somebody without an account can make one with it
+	Ended     bool // the invitation has expired, is used up or was revoked
+	Registers bool // the invitation can also create an account
 }
 
-// Offer looks an invitation up for a caller from an address, who need not be signed in.
+// Offer looks up an invitation. The caller does not have to be signed in, so lookups are rate limited by IP address.
 func (s *Service) Offer(ctx context.Context, link Link, address string) (Offer, error) {
 	if err := s.needLevel3(opInvitation); err != nil {
 		return Offer{}, err
@@ -88,12 +89,12 @@ func (s *Service) Offer(ctx context.Context, link Link, address string) (Offer, 
 	return o, err
 }
 
-// registers reports whether an invitation that holds also makes accounts.
+// registers reports whether a valid invitation can also create accounts.
 func (s *Service) registers(ctx context.Context, i *reads.Invitation) (bool, error) {
 	if s.deps.Registration == Open || s.deps.Registration == Closed {
 		return s.deps.Registration == Open, nil
 	}
-	if i.After == 0 { // made below level 3, when its maker could count on it admitting existing users only
+	if i.After == 0 { // created below feature level 3, when invitations admitted only existing users
 		return false, nil
 	}
 	maker, err := s.account(ctx, i.By)
@@ -103,7 +104,7 @@ func (s *Service) registers(ctx context.Context, i *reads.Invitation) (bool, err
 	return s.deps.Inviters != Admins || maker.Flags&user.Admin != 0, nil
 }
 
-// admitByLink checks that a link lets somebody register and join now.
+// admitByLink checks that a link currently allows a new user to register and join.
 func (s *Service) admitByLink(ctx context.Context, link Link, address string) (admission, error) {
 	refuse := func(code chat.Code, msg string) (admission, error) { return nil, chat.E("register", code, msg, nil) }
 	switch o, err := s.Offer(ctx, link, address); {
@@ -120,14 +121,14 @@ func (s *Service) admitByLink(ctx context.Context, link Link, address string) (a
 	}
 }
 
-// takeSeat reserves one use of a link for a new account, and returns the handle that says so. The conversation counts a use
-// only when the account joins, so without this any number of people could register at once by a link for one. Seats are
-// numbered down from the uses that are left, and each is given once.
+// takeSeat reserves one use of a link for a new account, and returns the handle that records the reservation. The conversation
+// counts a use only when the account joins, so without a reservation many users could register concurrently with a single-use
+// link. Seats are numbered downward from the remaining uses, and each is assigned once.
 func (s *Service) takeSeat(ctx context.Context, link Link, left uint32, u chat.UserID) (string, error) {
 	sum := sha256.Sum256([]byte(string(link.Conv) + "/" + link.Code))
 	for seat := left; left-seat < seatTriesMax; seat-- {
 		handle := fmt.Sprintf("join:%x:%d", sum[:16], seat)
-		if seat == 1 { // the last one is worth taking over from an attempt that has failed
+		if seat == 1 { // the last seat can be taken over from a failed attempt
 			return handle, s.claim(ctx, handle, u)
 		}
 		if _, err := s.do(ctx, "register", handle, user.ClaimHandle{Handle: handle, User: u}); chat.CodeOf(err) != chat.Exists {
@@ -137,7 +138,7 @@ func (s *Service) takeSeat(ctx context.Context, link Link, left uint32, u chat.U
 	return "", &chat.Error{Op: "register", Code: chat.Busy, Msg: "too many people are using this invitation right now; try again", RetryAfter: time.Second}
 }
 
-// join makes a new user a member, and returns the conversation, or "" if that has failed. The account stays in any case.
+// join adds a new user to the link's conversation and returns its ID, or "" on failure. The account is kept in either case.
 func (s *Service) join(ctx context.Context, link Link, u chat.UserID, device chat.DeviceID) chat.ConvID {
 	_, err := s.do(ctx, "join", string(link.Conv), conv.Accept{Conv: link.Conv, User: u, Device: device, ClientID: randomID(), Hash: link.hash()})
 	if err != nil && chat.CodeOf(err) != chat.AlreadyMember {
@@ -147,7 +148,7 @@ func (s *Service) join(ctx context.Context, link Link, u chat.UserID, device cha
 	return link.Conv
 }
 
-// needLevel3 refuses what nodes of older versions could not answer.
+// needLevel3 returns an error below feature level 3, where nodes of older releases could not serve the query.
 func (s *Service) needLevel3(op string) error {
 	if s.deps.Store.Level() >= fsm.Level3 {
 		return nil

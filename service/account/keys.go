@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// The device of a key is "key-" and random bytes in hexadecimal. Their number tells a key of version 0.2.0, which follows
-// from the secret and its session, from a later one, which does not.
+// The device ID of an API key is "key-" followed by random hexadecimal digits. Its length distinguishes keys from release
+// 0.2.0, which can be derived from the secret and the session, from later keys, which cannot.
 const (
 	keyDevice         = "key-"
 	keyDeviceBytes    = 5
@@ -23,10 +23,11 @@ const (
 	keepKeysEvery = 2 * time.Second
 )
 
-// keyHandle names the row that says that a key was given out. Handles exist from level 2 on, as bots do.
+// keyHandle returns the name of the row that records an issued API key. Such rows (handles) exist at feature level 2 or later,
+// like bots.
 func (s *Service) keyHandle(key string) string { return "key:" + auth.KeyDigest(s.deps.Cluster, key) }
 
-// openKey begins a session of a bot, and makes its key.
+// openKey creates a session for a bot and returns its API key.
 func (s *Service) openKey(ctx context.Context, u chat.UserID, name string, scopes auth.Scopes) (string, error) {
 	const op = "add a key"
 	device := chat.DeviceID(keyDevice + randomHex(keyDeviceBytes))
@@ -40,7 +41,7 @@ func (s *Service) openKey(ctx context.Context, u chat.UserID, name string, scope
 	}
 	key := s.deps.Secret().NewKey(s.deps.Cluster, keyOf(u, &opened))
 	if err := s.noteHandle(ctx, op, s.keyHandle(key), u); err != nil {
-		_ = s.End(ctx, u, device, opened.Epoch) // if it stays, nobody has its key
+		_ = s.End(ctx, u, device, opened.Epoch) // if this fails, the session remains but no one has its key
 		return "", err
 	}
 	return key, nil
@@ -55,7 +56,8 @@ func (s *Service) noteHandle(ctx context.Context, op, handle string, u chat.User
 	return err
 }
 
-// KeyKept reports whether this cluster has given a key out, whatever secret sealed it. It is for [auth.Verifier].
+// KeyKept reports whether this cluster has issued an API key, regardless of the secret that signed it. It is the Kept function
+// of [auth.Verifier].
 func (s *Service) KeyKept(key string) (bool, error) {
 	if s.deps.Store.Level() < fsm.Level2 {
 		return false, nil
@@ -69,8 +71,8 @@ func (s *Service) KeyKept(key string) (bool, error) {
 	return u != "", nil
 }
 
-// KeepKeys records the keys that nodes of version 0.2.0 have given out, until ctx ends. It looks for them at the start,
-// when the level rises, and when the secret is replaced: then by the one before, too.
+// KeepKeys records the API keys that nodes of release 0.2.0 have issued, until ctx is canceled. It scans at startup, when the
+// feature level rises, and when the secret is rotated. After a rotation it uses the previous secret too.
 func (s *Service) KeepKeys(ctx context.Context) {
 	secrets, done := []*auth.HS256{s.deps.Secret()}, fsm.Level(0)
 	for ok := true; ok; ok = mono.Sleep(ctx, keepKeysEvery) {
@@ -89,7 +91,7 @@ func (s *Service) KeepKeys(ctx context.Context) {
 	}
 }
 
-// KeepReleasedKeys does so once, for keys that one of the secrets has sealed.
+// KeepReleasedKeys performs one scan for [Service.KeepKeys], for keys signed with any of the given secrets.
 func (s *Service) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) error {
 	all, failed := s.Accounts(ctx)
 	for _, a := range all {
@@ -107,7 +109,8 @@ func (s *Service) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) 
 	return failed
 }
 
-// keepReleased records the key of one session, once: what later secrets would make of it was never given out.
+// keepReleased records the API key of one session. It does so only once, because keys derived from later secrets were never
+// issued.
 func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets []*auth.HS256) error {
 	const op = "keep a key"
 	done := fmt.Sprintf("key-kept:%s:%s:%d", t.User, t.Device, t.Epoch)

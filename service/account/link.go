@@ -14,7 +14,8 @@ import (
 
 const opCheck = "check a session"
 
-// LinkedTicket lets whoever has it sign in once, to a session that is checked with the user's identity provider.
+// LinkedTicket returns a single-use sign-in ticket. The resulting session is revalidated with the user's identity provider at
+// the interval checkEvery.
 func (s *Service) LinkedTicket(ctx context.Context, u chat.UserID, link user.Link, ttl, checkEvery time.Duration) (string, error) {
 	t := auth.Ticket{User: u, Number: randomNumber()}
 	made := user.MakeTicket{User: u, Number: t.Number, EndsMS: s.deps.Now().Add(ttl).UnixMilli()}
@@ -24,7 +25,8 @@ func (s *Service) LinkedTicket(ctx context.Context, u chat.UserID, link user.Lin
 	return s.deps.Secret().SealTicket(s.deps.Cluster, t), nil
 }
 
-// DueChecks yields the users of a group about whom their provider is to be asked. It ends early if the group does not answer.
+// DueChecks yields the users in a Raft group whose SSO sessions are due for revalidation. It stops early if the group does not
+// respond.
 func (s *Service) DueChecks(ctx context.Context, g shard.GroupID) iter.Seq[user.DueCheck] {
 	return func(yield func(user.DueCheck) bool) {
 		q := user.ChecksQuery{UntilMS: s.deps.Now().UnixMilli()}
@@ -47,7 +49,8 @@ func (s *Service) DueChecks(ctx context.Context, g shard.GroupID) iter.Seq[user.
 	}
 }
 
-// BeginCheck takes the link of a user that is to be checked now. ok is false if there is none, or another node has it.
+// BeginCheck claims a user's SSO session that is due for revalidation. ok is false if none is due, or if another node has
+// claimed it.
 func (s *Service) BeginCheck(ctx context.Context, u chat.UserID, every time.Duration) (l user.Link, ok bool, err error) {
 	r, err := s.do(ctx, opCheck, string(u), user.BeginCheck{User: u, EveryMS: every.Milliseconds()})
 	if err != nil {
@@ -56,7 +59,7 @@ func (s *Service) BeginCheck(ctx context.Context, u chat.UserID, every time.Dura
 	return user.ReadBegun(r.Data)
 }
 
-// EndCheck records what came of it.
+// EndCheck records the result of a revalidation.
 func (s *Service) EndCheck(ctx context.Context, c user.EndCheck) error {
 	_, err := s.do(ctx, opCheck, string(c.User), c)
 	if c.Refused {
@@ -65,7 +68,8 @@ func (s *Service) EndCheck(ctx context.Context, c user.EndCheck) error {
 	return err
 }
 
-// EndLinked ends the sessions, of whomever, whose link has a name and is no newer than issuedS. It gives their users.
+// EndLinked revokes all SSO sessions whose link has the given name and was issued no later than issuedS. It returns the
+// affected users.
 func (s *Service) EndLinked(ctx context.Context, name []byte, issuedS int64) (users []chat.UserID, err error) {
 	if err := s.AllowsProviders(); err != nil {
 		return nil, err
@@ -86,10 +90,11 @@ func (s *Service) EndLinked(ctx context.Context, name []byte, issuedS int64) (us
 
 var errNoPasswords = chat.E("sign in", chat.Forbidden, "password sign-in is disabled; use single sign-on (chatnode login --sso)", nil)
 
-// TakesPasswords is false where people sign in at identity providers only.
+// TakesPasswords reports whether password sign-in is enabled.
 func (s *Service) TakesPasswords() bool { return !s.deps.NoPasswords }
 
-// MayHavePassword is false for users who sign in at a provider: a password of their own would outlive their account there.
+// MayHavePassword reports whether a user may set a password. Users of an identity provider may not, because the password would
+// keep working after the provider removed them.
 func (s *Service) MayHavePassword(ctx context.Context, u chat.UserID) (bool, error) {
 	if s.deps.NoPasswords {
 		return false, nil
@@ -98,5 +103,5 @@ func (s *Service) MayHavePassword(ctx context.Context, u chat.UserID) (bool, err
 	if err != nil || !id.Known {
 		return err == nil, err
 	}
-	return s.HasPassword(ctx, u) // an operator may have given one
+	return s.HasPassword(ctx, u) // unless an operator has given the user one
 }

@@ -16,28 +16,28 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// How soon the end of a session is noticed; see N2.
+// These intervals determine how quickly a revoked session is noticed; see invariant N2.
 const (
 	recentFor  = 3 * time.Second
 	watchEvery = 2 * time.Second
 	liveWait   = 2 * time.Second
 	recentMax  = 64 << 10
 
-	strangerFor    = 30 * time.Second // a connection by a token of others stays without another look
+	strangerFor    = 30 * time.Second // the interval between checks of a connection that uses an external token
 	unseenMax      = 16 << 10
 	unseenInFlight = 16
-	unseenAgain    = time.Second // after a failure
+	unseenAgain    = time.Second // the delay after a failed check
 )
 
-// A round of [Service.Watch] pauses. Going through 10,000 connections at once would hold up messages for some milliseconds.
+// [Service.Watch] pauses between batches. Processing 10,000 connections without a pause would delay messages by several
+// milliseconds.
 const (
 	watchAtOnce = 256
 	watchPause  = 5 * time.Millisecond
-	watchSpread = watchEvery / 8 // of all pauses together
+	watchSpread = watchEvery / 8 // the maximum total of the pauses in one round
 )
 
-// recent remembers which sessions were there a moment ago. It has two generations, and the
-// older one goes when the younger one is full.
+// recent caches whether sessions are valid. It has two generations; when the young one is full, the old one is discarded.
 type recent struct {
 	mu         sync.Mutex // guards both maps
 	young, old map[user.SessionID]seen
@@ -50,11 +50,11 @@ type seen struct {
 
 func (r *recent) get(id user.SessionID, now time.Time) (live, known bool) {
 	s, ok := r.last(id)
-	// One that has ended never comes back.
+	// A revoked session never becomes valid again, so that result does not expire.
 	return s.live, ok && (!s.live || now.Sub(s.at) < recentFor)
 }
 
-// last gives what was seen last, however long ago.
+// last returns the cached state of a session, regardless of its age.
 func (r *recent) last(id user.SessionID) (s seen, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -73,7 +73,7 @@ func (r *recent) put(id user.SessionID, s seen) {
 	r.young[id] = s
 }
 
-// forget has the sessions of a user looked at again.
+// forget removes all sessions of a user from the cache.
 func (r *recent) forget(u chat.UserID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,7 +86,7 @@ func (r *recent) forget(u chat.UserID) {
 	}
 }
 
-// Live refuses a token whose session has ended, or whose user was disabled or deleted. It is for
+// Live returns an error if a token's session was revoked, or its user was disabled or deleted. It is the Live function of
 // [auth.Verifier].
 func (s *Service) Live(p auth.Principal) error {
 	if p.Epoch == 0 {
@@ -102,8 +102,8 @@ func (s *Service) Live(p auth.Principal) error {
 			if p.Key {
 				return chat.E("authenticate", chat.Unavailable, "the API key cannot be verified right now; try again", err)
 			}
-			s.recent.put(id, seen{at: now, live: true}) // so that the next request need not wait as long
-			return nil                                  // it ends soon
+			s.recent.put(id, seen{at: now, live: true}) // so that the next request does not wait for the same timeout
+			return nil                                  // accept the access token, which expires soon anyway
 		}
 		live = all[0]
 	}
@@ -113,7 +113,7 @@ func (s *Service) Live(p auth.Principal) error {
 	return nil
 }
 
-// live reads which sessions of one group are there.
+// live reads which of the given sessions, all in one Raft group, are still valid.
 func (s *Service) live(ctx context.Context, ids []user.SessionID) ([]bool, error) {
 	at := s.deps.Now()
 	live, err := ask(ctx, s, user.LiveQuery{Sessions: ids})
@@ -123,18 +123,18 @@ func (s *Service) live(ctx context.Context, ids []user.SessionID) ([]bool, error
 	return live, err
 }
 
-// Sockets are the live connections of a node.
+// Sockets gives access to the open connections of a node.
 type Sockets interface {
-	// SignedIn appends the session that each connection lives on. One by a token of others has only a user.
+	// SignedIn appends the session of each connection to dst. For a connection with an external token, only the user is set.
 	SignedIn(dst []user.SessionID) []user.SessionID
-	// SignOut closes the connection of a session.
+	// SignOut closes the connections of a session.
 	SignOut(id user.SessionID, now time.Time)
 }
 
-// Watch closes the connections of sessions that have ended, until ctx ends.
+// Watch periodically closes the connections of revoked sessions, until ctx is canceled.
 func (s *Service) Watch(ctx context.Context, sockets Sockets) {
-	// The lists are used again: garbage of every round would make a node with many idle connections collect, and that
-	// holds up its busy ones.
+	// The slices are reused. On a node with many idle connections, the garbage from each round would trigger collections that delay
+	// the active connections.
 	var all []user.SessionID
 	groups := make(map[shard.GroupID][]user.SessionID)
 	for range mono.Ticks(ctx, watchEvery) {
@@ -159,8 +159,8 @@ func (s *Service) Watch(ctx context.Context, sockets Sockets) {
 	}
 }
 
-// strangerDue reports whether a user who has come by a token of others is to be checked with the sessions of this round.
-// The first look at a user, which also reserves the name, and all looks below level 3 are reads of their own.
+// strangerDue reports whether a user with an external token should be included in this round's batched check. A user's first
+// check, which also reserves the name, and all checks below feature level 3 use separate reads instead.
 func (s *Service) strangerDue(sockets Sockets, id user.SessionID) bool {
 	now := s.deps.Now()
 	last, known := s.recent.last(id)
@@ -171,19 +171,19 @@ func (s *Service) strangerDue(sockets Sockets, id user.SessionID) bool {
 	case known && s.deps.Store.Level() >= fsm.Level3:
 		return true
 	default:
-		_ = s.admitted(auth.Principal{User: id.User}) // the next round tells
+		_ = s.admitted(auth.Principal{User: id.User}) // the next round acts on the result
 	}
 	return false
 }
 
-// check looks at the sessions of one group.
+// check closes the connections of those sessions, all in one Raft group, that have been revoked.
 func (s *Service) check(ctx context.Context, sockets Sockets, ids []user.SessionID) {
 	ctx, cancel := context.WithTimeout(ctx, liveWait)
 	defer cancel()
 	for some := range slices.Chunk(ids, user.ListMax) {
 		live, err := s.live(ctx, some)
 		if err != nil {
-			return // the next round tells
+			return // the next round tries again
 		}
 		for i := range live {
 			if !live[i] {
@@ -193,9 +193,9 @@ func (s *Service) check(ctx context.Context, sockets Sockets, ids []user.Session
 	}
 }
 
-// admitted refuses a token that others have issued when its user was disabled or deleted. It lets
-// him pass while he is looked at, unless he was disabled when he was here last. Operators
-// come by the secret, whatever has become of the name.
+// admitted rejects an externally issued token if its user was disabled or deleted. It accepts the token while the account is
+// checked in the background, unless the last check found the user disabled. Administrator tokens that are signed with the
+// cluster's secret are always accepted.
 func (s *Service) admitted(p auth.Principal) error {
 	if p.Admin && p.Secret {
 		return nil
@@ -206,7 +206,7 @@ func (s *Service) admitted(p auth.Principal) error {
 		if !known {
 			last.live = true
 		}
-		s.recent.put(id, seen{at: now, live: last.live}) // one look is enough
+		s.recent.put(id, seen{at: now, live: last.live}) // prevents duplicate checks
 		if last.live {
 			s.lookLater(p.User)
 		} else {
@@ -219,7 +219,8 @@ func (s *Service) admitted(p auth.Principal) error {
 	return nil
 }
 
-// enabledAgain looks at once at a user who was disabled: clients forget a token that is refused.
+// enabledAgain checks synchronously whether a disabled user has been re-enabled. A background check would be too late, because
+// clients discard a rejected token.
 func (s *Service) enabledAgain(u chat.UserID) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), liveWait)
 	defer cancel()
@@ -233,11 +234,12 @@ func (s *Service) enabledAgain(u chat.UserID) bool {
 func (s *Service) lookLater(u chat.UserID) {
 	select {
 	case s.unseen <- u:
-	default: // he is looked at when he comes again
+	default: // the queue is full; the user is checked on a later request
 	}
 }
 
-// LookAtUsers checks the users of outside tokens until ctx ends: it learns whether they are disabled, and reserves their names.
+// LookAtUsers checks the accounts of users with external tokens until ctx is canceled. It caches whether they are disabled, and
+// reserves their names.
 func (s *Service) LookAtUsers(ctx context.Context) {
 	var wg sync.WaitGroup
 	for range unseenInFlight {
@@ -246,7 +248,7 @@ func (s *Service) LookAtUsers(ctx context.Context) {
 	wg.Wait()
 }
 
-// lookAtQueued is one worker. After a failure it pauses, and queues the user again.
+// lookAtQueued is one worker of [Service.LookAtUsers]. After a failure, it pauses and queues the user again.
 func (s *Service) lookAtQueued(ctx context.Context) {
 	for {
 		select {
@@ -269,7 +271,7 @@ func (s *Service) look(ctx context.Context, u chat.UserID) error {
 	}
 	s.recent.put(user.SessionID{User: u}, seen{at: s.deps.Now(), live: known.Flags&(user.Disabled|user.Deleted) == 0})
 	if known.Exists || !user.ValidName(u) {
-		return nil // nobody can get the name
+		return nil // the name cannot be registered, so it needs no reservation
 	}
 	_, err = s.do(ctx, "keep a name", string(u), user.Register{User: u})
 	if chat.CodeOf(err) == chat.Exists {

@@ -17,28 +17,28 @@ import (
 )
 
 const (
-	// Names are stored with their users, in all Raft groups. Those of a large channel are remembered for a moment, so that only
-	// the first letter of a search has to read them.
+	// Display names are stored with their users, across all Raft groups. The names in a large channel are cached briefly, so that
+	// only the first keystroke of a search reads them.
 	namesLife = 30 * time.Second
 	namesMax  = 1 << 16
 
-	namesAtOnce    = 4000 // the longest ids still fit into one request to a node
-	memberPagesMax = 25   // the rows of former members count, too
+	namesAtOnce    = 4000 // keeps a request to one node within its size limit, even with the longest IDs
+	memberPagesMax = 25   // pages also contain the rows of former members
 )
 
-// Member is a member of a conversation, with the name of their profile.
+// Member is a member of a conversation, with the display name from their profile.
 type Member struct {
 	User chat.UserID
 	Role chat.Role
 	Name string
-	// Invited says that nobody has the name yet. Whoever registers it does not become a member by that.
+	// Invited is true if no one has registered this user name yet. Registering it does not make that user a member.
 	Invited bool
 
-	key string // what is searched and sorted
+	key string // the normalized text for searching and sorting
 }
 
-// FindMembers returns the members whose name or id contains every word of a text, and how many members there are. Owners
-// and admins come first, then all by name. Case and accents do not matter.
+// FindMembers returns the members whose display name or ID contains every word of text, and the total number of members. Owners
+// and admins come first, and each role is sorted by name. Case and accents are ignored.
 func (s *Service) FindMembers(ctx context.Context, conv chat.ConvID, asker chat.UserID, text string) (found []Member, count int, err error) {
 	if err := s.needLevel3("members"); err != nil {
 		return nil, 0, err
@@ -102,7 +102,7 @@ func (s *Service) fillNames(ctx context.Context, members []Member) error {
 			var profile struct{ Name string }
 			stored, known := profiles[m.User]
 			m.Invited = !known && s.registrable(m.User)
-			_ = json.Unmarshal(stored, &profile) // without a profile the id is the name
+			_ = json.Unmarshal(stored, &profile) // a user without a profile is listed by ID
 			m.Name = chat.CleanName(profile.Name)
 			m.key = search.Fold(strings.TrimSpace(m.Name + " " + string(m.User)))
 		}
@@ -113,9 +113,9 @@ func (s *Service) fillNames(ctx context.Context, members []Member) error {
 	return nil
 }
 
-// nameCache remembers names for up to namesLife. The zero value is ready.
+// nameCache caches display names for up to namesLife. The zero value is ready to use.
 type nameCache struct {
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the following fields
 	known map[chat.UserID]Member
 	since time.Time
 }

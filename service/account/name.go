@@ -13,12 +13,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// cleanName returns a name as it is stored: names that differ only in how they are encoded become equal.
+// cleanName normalizes a name for storage, so that names that differ only in their Unicode encoding become equal.
 func cleanName(name string) string { return norm.NFC.String(chat.CleanName(name)) }
 
 var errBlankName = chat.E("name", chat.Invalid, "the name has no visible characters; enter a name or leave it empty", nil)
 
-// DisplayName cleans the name by which others see a user, and refuses one that is blank, too long or disguised.
+// DisplayName normalizes a display name. It rejects a name that is blank, is too long, or mixes look-alike letters from
+// different alphabets.
 func DisplayName(given string) (string, error) {
 	name := cleanName(given)
 	switch {
@@ -35,8 +36,9 @@ func DisplayName(given string) (string, error) {
 	return name, nil
 }
 
-// FitName makes a display name of one that an identity provider has sent, where nobody could be asked for another: it cleans
-// the name, cuts it to its limit, and leaves out disguised words. The result passes [DisplayName], and is "" if nothing is left.
+// FitName turns a name from an identity provider into a valid display name, since the user cannot be asked for another one. It
+// normalizes and truncates the name, and drops words that mix look-alike letters. The result passes [DisplayName], and is "" if
+// nothing remains.
 func FitName(given string) string {
 	name := []rune(cleanName(strings.ToValidUTF8(given, "")))
 	words := strings.Fields(cleanName(string(name[:min(len(name), chat.NameRunesMax)])))
@@ -46,15 +48,15 @@ func FitName(given string) string {
 	}), " ")
 }
 
-// lookAlikes has, for an alphabet, the letters of the other two that pass for its own. Latin i is missing for
-// Cyrillic, because people type it where their keyboard has no Ukrainian і or Caucasian ӏ.
+// lookAlikes maps each alphabet to the letters of the other two that look like its own. Latin i is not listed for Cyrillic,
+// because users type it when their keyboard has no Ukrainian і or Caucasian ӏ.
 var lookAlikes = map[*unicode.RangeTable]string{
 	unicode.Latin:    "аеорсухіјѕһԁԛԝӏАВЕКМНОРСТХУІЈЅӀ" + "ονιρυαΑΒΕΖΗΙΚΜΝΟΡΤΥΧ",
 	unicode.Cyrillic: "aeopcyxABEKMHOPCTX" + "οΑΒΓΕΗΚΜΟΠΡΤΦΧ",
 	unicode.Greek:    "ovABEZHIKMNOPTYX" + "оАВГЕНКМОПРТФХ",
 }
 
-// disguised reports whether a word seems to be written in one alphabet, and is not.
+// disguised reports whether a word appears to be in one alphabet but contains look-alike letters from another.
 func disguised(word string) bool {
 	for alphabet, alike := range lookAlikes {
 		var own, borrowed, foreign bool
@@ -75,7 +77,7 @@ func disguised(word string) bool {
 	return false
 }
 
-// label cleans the name of a device, a key or a contact. One that is too long is refused with the given code.
+// label normalizes the name of a device, an API key or a contact. It rejects a name that is too long with the code tooLong.
 func (s *Service) label(of, given string, tooLong chat.Code) (string, error) {
 	name := cleanName(given)
 	switch bytesMax := user.NameBytesMax(s.deps.Store.Level()); {

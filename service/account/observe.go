@@ -13,9 +13,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A session cannot be opened or renewed while its user's group has no quorum. An administrator then
-// gets a pass, which is checked against whatever replica still answers. That replica may have missed
-// a change, so a pass is no access token: it only shows the cluster's health (ADR 0031).
+// A session cannot be created or refreshed while its user's Raft group has no quorum. An administrator then gets a pass
+// instead, which is checked against any reachable replica. That replica may be out of date, so a pass only allows viewing the
+// cluster's health (ADR 0031).
 const (
 	passPrefix = "cno_"
 	passTTL    = time.Hour
@@ -25,17 +25,18 @@ const (
 type pass struct {
 	User    chat.UserID
 	Ends    time.Time
-	Hash    string             // a MAC of the password's hash, so that a new password ends the pass
-	Session *auth.SessionToken // that it was given for, if any
+	Hash    string             // a MAC of the password hash, so that changing the password invalidates the pass
+	Session *auth.SessionToken // the session for which the pass was issued, if any
 }
 
-// Trust refuses when the replicas that would answer for a user may be out of date.
+// Trust returns an error if the reachable replicas of a user's account may be too far out of date.
 type Trust func(context.Context, chat.UserID) error
 
-// IsPass reports whether a bearer token claims to be a pass.
+// IsPass reports whether a bearer token has the format of a pass.
 func IsPass(token string) bool { return strings.HasPrefix(token, passPrefix) }
 
-// PassByPassword gives an administrator a pass, or "" when [Service.Login] works. Wrong passwords count as they do there.
+// PassByPassword returns a pass for an administrator, or "" if the quorum is available and [Service.Login] should be used.
+// Wrong passwords are throttled as in Login.
 func (s *Service) PassByPassword(ctx context.Context, name, password, address string, trust Trust) (string, error) {
 	if lost, err := s.quorumLost(ctx, name); !lost {
 		return "", err
@@ -54,7 +55,8 @@ func (s *Service) PassByPassword(ctx context.Context, name, password, address st
 	return s.issue(ctx, pass{User: u, Hash: s.hashMAC(a)})
 }
 
-// PassBySession gives an administrator a pass for a refresh token, or "" when [Service.Refresh] works.
+// PassBySession returns a pass for an administrator's refresh token, or "" if the quorum is available and [Service.Refresh]
+// should be used.
 func (s *Service) PassBySession(ctx context.Context, refresh string, trust Trust) (string, error) {
 	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, refresh)
 	if !ok || t.Generation == 0 {
@@ -69,7 +71,7 @@ func (s *Service) PassBySession(ctx context.Context, refresh string, trust Trust
 	return s.issue(ctx, pass{User: t.User, Session: &t})
 }
 
-// CheckPass refuses a pass that is forged or has ended, or whose account no longer justifies it.
+// CheckPass returns an error if a pass is forged or has expired, or if its account no longer qualifies for it.
 func (s *Service) CheckPass(ctx context.Context, token string) error {
 	var p pass
 	body, ok := s.deps.Secret().Unseal(passPrefix, s.deps.Cluster, token)
@@ -110,7 +112,7 @@ func (s *Service) issue(ctx context.Context, p pass) (string, error) {
 	return token, nil
 }
 
-// quorumLost tries the reads that a sign-in by this name needs.
+// quorumLost reports whether the linearizable reads that a sign-in with this name needs are failing.
 func (s *Service) quorumLost(ctx context.Context, name string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, quorumWait)
 	defer cancel()

@@ -52,8 +52,8 @@ func (s *Service) profiles(ctx context.Context, op string, m *shard.Map, users [
 	return all, nil
 }
 
-// InCommon lists up to [reads.CommonMax] groups and channels of which both users are members. The smallest come first,
-// since they say the most about how two people know each other.
+// InCommon returns up to [reads.CommonMax] group conversations and channels of which both users are members. The smallest come
+// first, because they best show how the users know each other.
 func (s *Service) InCommon(ctx context.Context, u, other chat.UserID) ([]reads.Common, error) {
 	const op = "conversations in common"
 	if err := s.needLevel3(op); err != nil {

@@ -9,14 +9,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Profile gives what others see of a user, nil when there is nothing.
+// Profile returns a user's public profile as JSON, or nil if there is none.
 func (s *Service) Profile(ctx context.Context, u chat.UserID) ([]byte, error) {
 	return ask(ctx, s, user.ProfileQuery{User: u})
 }
 
-// Unknown reports that nobody has signed in under a name yet, to somebody who may have mistyped it.
-// Who asks for many would learn who is here: he is told of a few, and then of none for a time. Users
-// of identity providers may have names of which nothing is known here.
+// Unknown reports whether the user by should be told that no one has signed in with the name u, which may be a typo. To prevent
+// user enumeration, each caller is told about only a few names and is then throttled. The name can still belong to a user of an
+// identity provider who has never connected.
 func (s *Service) Unknown(ctx context.Context, by, u chat.UserID) bool {
 	if !user.ValidName(u) {
 		return false
@@ -25,7 +25,8 @@ func (s *Service) Unknown(ctx context.Context, by, u chat.UserID) bool {
 	return err == nil && !known.Exists && s.MayTellUnknown(by, u)
 }
 
-// MayTellUnknown reports whether a user may learn now that a name has no account, and counts that they have.
+// MayTellUnknown reports whether the user by may be told that the name u has no account. If so, it counts toward that user's
+// throttling.
 func (s *Service) MayTellUnknown(by, u chat.UserID) bool {
 	if !user.ValidName(u) {
 		return false
@@ -38,25 +39,25 @@ func (s *Service) MayTellUnknown(by, u chat.UserID) bool {
 	return true
 }
 
-// SetProfile replaces it.
+// SetProfile replaces a user's profile.
 func (s *Service) SetProfile(ctx context.Context, u chat.UserID, profile []byte) error {
 	_, err := s.do(ctx, "profile", string(u), user.SetProfile{User: u, Profile: profile})
 	s.names.forget(u)
 	return err
 }
 
-// Settings gives what the devices of a user share.
+// Settings returns a user's settings, which all of the user's devices share.
 func (s *Service) Settings(ctx context.Context, u chat.UserID) (map[string][]byte, error) {
 	return ask(ctx, s, user.SettingsQuery{User: u})
 }
 
-// SetSetting replaces one of them, or removes it when there is no value.
+// SetSetting replaces one of a user's settings, or deletes it if value is empty.
 func (s *Service) SetSetting(ctx context.Context, u chat.UserID, name string, value []byte) error {
 	_, err := s.do(ctx, "setting", string(u), user.SetSetting{User: u, Name: name, Value: value})
 	return err
 }
 
-// Contacts lists the contacts of a user behind one, at most [user.ListMax].
+// Contacts returns up to [user.ListMax] of a user's contacts, starting after the ID after.
 func (s *Service) Contacts(ctx context.Context, u, after chat.UserID) ([]user.Contact, error) {
 	return ask(ctx, s, user.ContactsQuery{User: u, After: after})
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/service/push"
 )
 
-// SetPushTarget says where a device is told of messages, or with nil that it is not any more.
+// SetPushTarget stores a device's push subscription or webhook, or deletes it if t is nil.
 func (s *Service) SetPushTarget(ctx context.Context, u chat.UserID, device chat.DeviceID, t *push.Target) error {
 	c := user.SetTarget{User: u, Device: device}
 	if t != nil {
@@ -21,7 +21,7 @@ func (s *Service) SetPushTarget(ctx context.Context, u chat.UserID, device chat.
 	return err
 }
 
-// PushTarget gives where a device is told of messages, nil when it is not.
+// PushTarget returns a device's push subscription or webhook, or nil if it has none.
 func (s *Service) PushTarget(ctx context.Context, u chat.UserID, device chat.DeviceID) (*push.Target, error) {
 	all, err := ask(ctx, s, user.TargetsQuery{User: u})
 	for _, one := range all {

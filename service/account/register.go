@@ -18,24 +18,24 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Registration is what somebody gives who wants an account.
+// Registration is a request to create an account.
 type Registration struct {
 	Name       string
 	Password   string
-	Invitation string        // from an administrator
-	Join       Link          // an invitation to a conversation, in place of that; zero for none
-	Profile    []byte        // to begin with, or nil
-	Request    chat.ClientID // the same for every retry; zero for a new one
+	Invitation string        // an invitation from an administrator
+	Join       Link          // an invitation to a conversation, instead of Invitation
+	Profile    []byte        // the initial profile, or nil
+	Request    chat.ClientID // the idempotency key; if it is zero, one is generated
 }
 
-// Register makes an account for somebody who comes by himself, and signs his device in.
+// Register creates an account through self-service registration, and signs the device in.
 func (s *Service) Register(ctx context.Context, r Registration, d Device) (Grant, error) {
-	if _, err := s.label("device", d.Name, chat.TooLarge); err != nil { // before the account is made
+	if _, err := s.label("device", d.Name, chat.TooLarge); err != nil { // validate before the account is created
 		return Grant{}, err
 	}
 	u := chat.UserID(strings.ToLower(r.Name))
 	admit, err := s.allows(ctx, r, d.Address)
-	if err != nil && !s.isRetry(ctx, u, r.Request) { // the first attempt may have used the invitation up
+	if err != nil && !s.isRetry(ctx, u, r.Request) { // the first attempt may have used up the invitation
 		return Grant{}, err
 	}
 	done, err := s.failures.Begin(s.deps.Now(), "register "+string(u), d.Address)
@@ -46,7 +46,7 @@ func (s *Service) Register(ctx context.Context, r Registration, d Device) (Grant
 	defer func() { done(outcome) }()
 	a, err := s.add(ctx, u, r, 0, false, admit)
 	if chat.CodeOf(err) == chat.Exists {
-		outcome = auth.Wrong // who asks for many names would learn who is here
+		outcome = auth.Wrong // throttle attempts to enumerate user names
 	}
 	if err != nil {
 		return Grant{}, err
@@ -55,7 +55,7 @@ func (s *Service) Register(ctx context.Context, r Registration, d Device) (Grant
 	if err != nil {
 		return Grant{}, err
 	}
-	// The account exists now, so what follows must not keep its user from getting the session.
+	// The account now exists, so the following failures must not keep the user from getting the session.
 	if r.Profile != nil {
 		if err := s.SetProfile(ctx, u, r.Profile); err != nil {
 			s.deps.Log.Info("registered a new user, but failed to store their display name", "user", u, "err", err)
@@ -67,7 +67,7 @@ func (s *Service) Register(ctx context.Context, r Registration, d Device) (Grant
 	return g, nil
 }
 
-// isRetry reports whether a request has made the account already.
+// isRetry reports whether an earlier request with the same idempotency key created the account.
 func (s *Service) isRetry(ctx context.Context, u chat.UserID, request chat.ClientID) bool {
 	if request.IsZero() || !user.ValidName(u) {
 		return false
@@ -76,10 +76,11 @@ func (s *Service) isRetry(ctx context.Context, u chat.UserID, request chat.Clien
 	return err == nil && known.Exists && known.Request == request
 }
 
-// admission uses an invitation up for a name, and returns the handle that records this. It is nil where none is needed.
+// admission consumes an invitation for a user name, and returns the handle that records this. It is nil if no invitation is
+// needed.
 type admission func(ctx context.Context, u chat.UserID) (handle string, err error)
 
-// allows checks that somebody may register, without using anything up yet.
+// allows checks that a registration is permitted, without consuming its invitation yet.
 func (s *Service) allows(ctx context.Context, r Registration, address string) (admission, error) {
 	switch {
 	case s.deps.Registration == Closed:
@@ -102,9 +103,8 @@ func (s *Service) allows(ctx context.Context, r Registration, address string) (a
 	return func(ctx context.Context, u chat.UserID) (string, error) { return handle, s.claim(ctx, handle, u) }, nil
 }
 
-// add makes an account with a password. A retry finds the account that it has made. An
-// operator may give a name to who has it by tokens, and the first whom he adds becomes the
-// administrator.
+// add creates an account. A retry returns the account that the first attempt created. An operator may create an account for a
+// name that is in use with external tokens, and the first account that an operator creates becomes an administrator.
 func (s *Service) add(ctx context.Context, u chat.UserID, r Registration, flags user.Flags, operator bool, admit admission) (*user.Account, error) {
 	if !user.ValidName(u) {
 		return nil, chat.E("register", chat.Invalid, "a user name must be 2 to 30 characters from a-z 0-9 . _ - and start with a letter or digit", nil)
@@ -161,8 +161,8 @@ func (s *Service) add(ctx context.Context, u chat.UserID, r Registration, flags 
 	return &user.Account{User: u, Flags: flags, Password: hash}, err
 }
 
-// useInvitation uses an invitation up, if one is needed, and returns its handle. Two requests for the same name can both
-// hold that handle, so each also leaves one of its own for [Service.giveBack].
+// useInvitation consumes an invitation, if one is needed, and returns its handle. Two concurrent requests for the same name can
+// both hold that handle, so each also records a handle of its own for [Service.giveBack].
 func (s *Service) useInvitation(ctx context.Context, admit admission, u chat.UserID, request chat.ClientID) (string, error) {
 	if admit == nil {
 		return "", nil
@@ -182,8 +182,8 @@ func usedBy(invitation string, request chat.ClientID) string {
 	return invitation + ":" + request.String()
 }
 
-// giveBack frees the invitation of a request that has lost its name to another one, unless that one has made the account with
-// the same invitation. After an error the invitation is lost.
+// giveBack releases the invitation of a request that lost the name to a concurrent request, unless the winner used the same
+// invitation. If this fails, the invitation stays consumed.
 func (s *Service) giveBack(ctx context.Context, invitation string, u chat.UserID) {
 	winner, err := s.account(ctx, u)
 	if err != nil {
@@ -194,8 +194,8 @@ func (s *Service) giveBack(ctx context.Context, invitation string, u chat.UserID
 	}
 }
 
-// claim uses an invitation up for a name. If it was used for another one, and no account came of that, the node
-// or the caller had gone: whoever has the invitation goes on with it, once that attempt cannot succeed any more.
+// claim consumes an invitation for a user name. If the invitation was claimed for another name that never got an account, that
+// attempt was interrupted. claim then waits until the attempt can no longer succeed, and takes the invitation over.
 func (s *Service) claim(ctx context.Context, invitation string, u chat.UserID) error {
 	for waited := chat.UserID(""); ; {
 		_, err := s.do(ctx, "register", invitation, user.ClaimHandle{Handle: invitation, User: u})
@@ -206,7 +206,7 @@ func (s *Service) claim(ctx context.Context, invitation string, u chat.UserID) e
 		if err != nil {
 			return err
 		}
-		if other == "" { // it was given back meanwhile
+		if other == "" { // the invitation was released in the meantime
 			continue
 		}
 		known, err := s.account(ctx, other)
@@ -227,17 +227,17 @@ func (s *Service) claim(ctx context.Context, invitation string, u chat.UserID) e
 	}
 }
 
-// used reports whether somebody without an account has written under a name, or has begun a
-// conversation: he came by a token so lately that [Service.LookAtUsers] has not kept his name yet. Who
-// was only written to has done neither. While a cluster is upgraded the answer is busy, since
-// names of before are kept only when all conversations are listed.
+// used reports whether a name without an account has sent a message or created a conversation. That happens if the user
+// connected with an external token so recently that [Service.LookAtUsers] has not reserved the name yet. Receiving messages
+// does not count. During an upgrade the error is busy, because existing names are protected only once all conversations have
+// been indexed.
 func (s *Service) used(ctx context.Context, u chat.UserID) (bool, error) {
 	q := reads.FeedQuery{User: u}
 	parts, err := s.askAll(ctx, "register", q.Request)
 	if err != nil {
 		return false, err
 	}
-	var passive rows.MarkFlags // what others can do to a mark
+	var passive rows.MarkFlags // the flags that other users' actions can set
 	if s.deps.Store.Level() >= fsm.Level3 {
 		passive = rows.Mentioned
 	}
@@ -255,15 +255,14 @@ func taken() error {
 	return chat.E("register", chat.Exists, "this user name is taken; choose another one", nil)
 }
 
-// Invitation makes one that lets one user register within a time.
+// Invitation returns an invitation with which one user can register within ttl.
 func (s *Service) Invitation(ttl time.Duration) string {
 	return s.deps.Secret().SealInvitation(s.deps.Cluster, auth.Invitation{
 		Number: randomNumber(), EndsMS: s.deps.Now().Add(ttl).UnixMilli(),
 	})
 }
 
-// ConversationCode is the code of an invitation to a conversation: the same for each retry of a
-// request, which has the same id.
+// ConversationCode derives the code for an invitation to a conversation. Retries with the same request ID get the same code.
 func (s *Service) ConversationCode(conv chat.ConvID, by chat.UserID, request chat.ClientID) string {
 	return s.deps.Secret().Derive(s.deps.Cluster, append(request[:], string(conv)+" "+string(by)...))
 }

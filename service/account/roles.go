@@ -11,7 +11,7 @@ import (
 
 var roleFlags = map[auth.Roles]user.Flags{auth.RoleRead: user.MayRead, auth.RoleOperate: user.MayOperate, auth.RoleBackup: user.MayBackUp}
 
-// RolesOf gives the roles of an account.
+// RolesOf returns the operator roles of an account.
 func RolesOf(a *user.Account) (roles auth.Roles) {
 	for role, flag := range roleFlags {
 		if a.Flags&flag != 0 {
@@ -21,7 +21,8 @@ func RolesOf(a *user.Account) (roles auth.Roles) {
 	return roles
 }
 
-// MakeAdmin makes an account that of a full administrator; or it takes that back, with all roles, and ends its sessions.
+// MakeAdmin makes a user a full administrator. If admin is false, it revokes those rights, all operator roles and the user's
+// sessions.
 func (s *Service) MakeAdmin(ctx context.Context, u chat.UserID, admin bool) error {
 	mask, flags := user.Admin, user.Flags(0)
 	if admin {
@@ -33,7 +34,8 @@ func (s *Service) MakeAdmin(ctx context.Context, u chat.UserID, admin bool) erro
 	return err
 }
 
-// SetRoles gives an account these roles in place of all rights that it has. Its sessions end if it loses any.
+// SetRoles replaces all administrative rights of an account with the given roles. If the account loses any rights, its sessions
+// are revoked.
 func (s *Service) SetRoles(ctx context.Context, u chat.UserID, roles auth.Roles) error {
 	if s.deps.Store.Level() < fsm.Level3 {
 		return chat.E("give a role", chat.Conflict, "operator roles for accounts require feature level 3; run chatnode upgrade to see how to enable it", nil)

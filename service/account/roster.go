@@ -18,22 +18,24 @@ const (
 	ordersEvery = 10 * time.Second
 )
 
-// Roster is the people whom one identity provider pushes. Their accounts follow it.
+// Roster is the set of users that one identity provider has provisioned through SCIM. Changes to it are applied to their
+// accounts.
 type Roster struct {
 	s    *Service
 	name string
 }
 
-// Roster gives that of the provider whose users have a prefix.
+// Roster returns the roster of the identity provider whose user IDs have the given prefix.
 func (s *Service) Roster(prefix string) *Roster { return &Roster{s, "roster " + prefix} }
 
-// Read reads records.
+// Read returns a page of the roster's records.
 func (r *Roster) Read(ctx context.Context, q user.RosterQuery) (user.RosterPage, error) {
 	q.Roster = r.name
 	return ask(ctx, r.s, q)
 }
 
-// Set adds a record, or replaces one as it was read, and sets its Stamp. When it returns nil the account has followed.
+// Set adds a record, or replaces one that has not changed since it was read, and updates its Stamp. If Set returns nil, the
+// change has been applied to the account.
 func (r *Roster) Set(ctx context.Context, l *user.Record) error {
 	stamp, err := r.change(ctx, user.SetRecord{Roster: r.name, Record: *l})
 	if err == nil {
@@ -65,7 +67,7 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 	return done.Stamp, nil
 }
 
-// carryOut has an account follow an order. It may be repeated.
+// carryOut applies a pending change (an order) to an account. It is idempotent.
 func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 	_, err := r.s.do(ctx, opRoster, string(o.User), user.SetActive{User: o.User, Active: o.Active, Stamp: o.Stamp})
 	if !o.Active {
@@ -75,11 +77,11 @@ func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 	case err != nil:
 	case o.Gone:
 		err = r.s.releaseAddress(ctx, o.User)
-	case o.Active: // providers scramble the names of those who have left
+	case o.Active: // only active users, because providers scramble the names of deactivated users
 		err = r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address})
 	}
 	switch chat.CodeOf(err) {
-	case chat.OK, chat.Conflict: // which says that a later order has come first
+	case chat.OK, chat.Conflict: // Conflict means that a later order was applied first
 	case chat.NotFound, chat.Forbidden, chat.Exists, chat.Invalid, chat.TooLarge:
 		r.s.deps.Log.Warn("failed to apply a SCIM change to an account", "user", o.User, "reason", err)
 	default:
@@ -89,7 +91,7 @@ func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 	return err
 }
 
-// releaseAddress lets others have the e-mail address that a provider gave to a user.
+// releaseAddress releases the email address that a provider supplied for a user.
 func (s *Service) releaseAddress(ctx context.Context, u chat.UserID) error {
 	id, err := s.Identity(ctx, u)
 	if err != nil || id.Address == "" {
@@ -103,7 +105,8 @@ func (s *Service) releaseAddress(ctx context.Context, u chat.UserID) error {
 	return err
 }
 
-// Run carries out the orders that a failure has left, until ctx ends. led gives the groups that this node leads.
+// Run periodically applies the orders that were left pending by a failure, until ctx is canceled. led returns the Raft groups
+// that this node leads.
 func (r *Roster) Run(ctx context.Context, led func() []shard.GroupID) {
 	for range mono.Ticks(ctx, ordersEvery) {
 		g, err := r.s.deps.Store.GroupOf(r.name)
@@ -116,11 +119,12 @@ func (r *Roster) Run(ctx context.Context, led func() []shard.GroupID) {
 	}
 }
 
-// Finish does so once. A group that does not answer is tried once, and holds up no account of another.
+// Finish performs one round of [Roster.Run]. After a failure in a Raft group it skips that group, so that accounts in other
+// groups are not delayed.
 func (r *Roster) Finish(ctx context.Context) error {
 	orders, failed := ask(ctx, r.s, user.OrdersQuery{Roster: r.name})
 	silent := make(map[shard.GroupID]bool)
-	for _, gone := range []bool{true, false} { // those first, since they give addresses back
+	for _, gone := range []bool{true, false} { // removals first, because they release email addresses
 		for _, o := range orders {
 			g, err := r.s.deps.Store.GroupOf(string(o.User))
 			if err == nil && o.Gone == gone && !silent[g] {

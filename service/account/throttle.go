@@ -16,18 +16,19 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Wrong passwords are counted where all processes can ask: in the memory of the node that leads the group of the name, or of
-// the address. They travel as reads, so a stranger writes nothing to a log (ADR 0060).
+// Failed sign-ins are counted in the memory of the node that leads the Raft group of the user name or IP address, where all
+// processes can query them. The updates are sent as reads, so that unauthenticated callers cannot write to a Raft log (ADR
+// 0060).
 
-// GuessKind is the kind of these reads, as [fsm.ReadHeader] numbers them.
+// GuessKind is the [fsm.ReadHeader] kind of the reads that count failed sign-ins.
 const GuessKind = 23
 
 const (
 	guessWire = 3
-	guessWait = time.Second // for the node that counts; then this process goes by its own counts
+	guessWait = time.Second // the timeout after which this process falls back to its local counts
 )
 
-// guessStep is the method of [auth.Failures] that a request calls.
+// guessStep selects the method of [auth.Failures] that a request calls.
 type guessStep byte
 
 const (
@@ -37,7 +38,7 @@ const (
 	stepEndName
 )
 
-// guess is one step of an attempt. Its answer is how long the attempt has to wait.
+// guess is one step in throttling a sign-in attempt. Its result is how long the attempt must wait.
 type guess struct {
 	step          guessStep
 	outcome       auth.Outcome
@@ -66,16 +67,16 @@ type delay struct{ time.Duration }
 // Walk implements [fsm.Walker].
 func (d *delay) Walk(f *fsm.Codec) { fsm.Uint(f, 1, &d.Duration, math.MaxInt64) }
 
-// digest is a key of bounded length for any text. It is no valid name.
+// digest returns a fixed-length key for any text. The key is never a valid user name.
 func digest(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:16])
 }
 
-// LoginThrottle counts wrong passwords for the groups that a node leads. The zero value is ready.
+// LoginThrottle counts failed sign-ins for the Raft groups that a node leads. The zero value is ready to use.
 type LoginThrottle struct{ failures auth.Failures }
 
-// Answer takes a request of [GuessKind], and appends the answer to dst.
+// Answer handles a request of the kind [GuessKind], and appends the response to dst.
 func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	address, outcome := string(rest), auth.Outcome(h.Options[1])
@@ -98,13 +99,13 @@ func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 	return fsm.Write(dst, d), nil
 }
 
-// beginGuess counts an attempt at a password, or refuses it while its name or address has to wait. done says how it went.
-// This process counts as well, and its counts decide where the cluster's cannot be had: the leader is gone, or of version 0.2.0.
+// beginGuess registers a password attempt, or rejects it while its user name or IP address is throttled. The caller must call
+// done with the outcome. This process also keeps local counts, which apply if the leader is unreachable or runs release 0.2.0.
 func (s *Service) beginGuess(ctx context.Context, u chat.UserID, address string, level wire.Level) (done func(auth.Outcome), err error) {
 	if level == wire.Stale {
 		return s.failures.Begin(s.deps.Now(), string(u), address)
 	}
-	ctx = context.WithoutCancel(ctx) // a caller who hangs up must not choose the counts that decide
+	ctx = context.WithoutCancel(ctx) // a caller must not be able to force the local counts by disconnecting
 	g := guess{name: string(u), address: address}
 	if !user.ValidName(u) {
 		g.name = digest(g.name)
@@ -141,7 +142,7 @@ func (s *Service) beginGuess(ctx context.Context, u chat.UserID, address string,
 	}, nil
 }
 
-// count takes one step at the node that counts.
+// count sends one step to the node that keeps the cluster-wide counts.
 func (s *Service) count(ctx context.Context, g guess, step guessStep) (wait time.Duration, answered bool) {
 	ctx, cancel := context.WithTimeout(ctx, guessWait)
 	defer cancel()

@@ -13,14 +13,14 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// Use is what somebody gives who signs in by a ticket.
+// Use is a request to sign in with a ticket.
 type Use struct {
 	Ticket   string
-	Password string        // the new one, "" for no change
-	Request  chat.ClientID // the same for every retry; zero for a new one
+	Password string        // a new password, or "" to keep the current one
+	Request  chat.ClientID // the idempotency key; if it is zero, one is generated
 }
 
-// Ticket lets whoever has it sign in once as a user who is known here.
+// Ticket returns a single-use sign-in ticket for an existing account.
 func (s *Service) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) (string, error) {
 	if _, err := s.Known(ctx, u); err != nil {
 		return "", err
@@ -30,7 +30,7 @@ func (s *Service) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) 
 	return s.deps.Secret().SealTicket(s.deps.Cluster, t), err
 }
 
-// UseTicket signs a device in by a ticket, which nobody can use again but for a retry.
+// UseTicket signs a device in with a ticket. Afterwards, only a retry of the same request can use the ticket.
 func (s *Service) UseTicket(ctx context.Context, use Use, d Device) (Grant, error) {
 	t, ok := s.deps.Secret().UnsealTicket(s.deps.Cluster, pasted(use.Ticket))
 	if !ok {
@@ -41,7 +41,7 @@ func (s *Service) UseTicket(ctx context.Context, use Use, d Device) (Grant, erro
 	if c.Request.IsZero() {
 		_, _ = rand.Read(c.Request[:]) // never fails
 	}
-	if d.ID == "" { // the same for a retry
+	if d.ID == "" { // derive the ID, so that a retry gets the same one
 		d.ID = chat.DeviceID("d-" + hex.EncodeToString(c.Request[8:]))
 	}
 	var err error
@@ -62,12 +62,12 @@ func (s *Service) UseTicket(ctx context.Context, use Use, d Device) (Grant, erro
 	return s.grant(&a.Account, opened)
 }
 
-// pasted gives a sealed text, of which somebody may have pasted the whole link.
+// pasted extracts a token from text, in case the user pasted the whole link.
 func pasted(text string) string {
 	return strings.TrimSpace(text[strings.LastIndexByte(text, '=')+1:])
 }
 
-// randomNumber is never 0, which stands for none.
+// randomNumber returns a random number other than 0, which means "none".
 func randomNumber() uint64 {
 	var b [8]byte
 	_, _ = rand.Read(b[:]) // never fails

@@ -12,27 +12,28 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// vacateRounds bounds how often a registration looks again because an admin has changed the name's role meanwhile.
+// vacateRounds limits how often a registration repeats vacate because an admin changed the name's role concurrently.
 const vacateRounds = 4
 
-// registrable reports whether anybody could take a name that has no account.
+// registrable reports whether a user name without an account could be claimed through self-service registration.
 func (s *Service) registrable(u chat.UserID) bool {
 	return s.deps.Registration != Closed && user.ValidName(u)
 }
 
-// vacate takes from a name all that it was given while nobody had it (N5). It comes before the account, so that a failure
-// leaves none that could read.
+// vacate revokes all access that was granted to a user name before it was registered (invariant N5). It runs before the account
+// is created, so that a failure never leaves an account with that access.
 func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagVacate) {
 		return nil
 	}
-	done := make(map[chat.ConvID]bool) // direct conversations, which would be listed again after each message
+	done := make(map[chat.ConvID]bool) // direct conversations, which would be listed again after each new message
 	for range vacateRounds {
 		held, err := s.held(ctx, u, done)
 		if err != nil || len(held) == 0 {
 			return err
 		}
-		// What was listed before an account was there is not its user's. Whose account it is, the log decides next.
+		// If the account still does not exist, the listed access cannot belong to its user. Otherwise, the Register command decides who
+		// owns the name.
 		if known, err := s.account(ctx, u); err != nil || known.Exists {
 			return err
 		}
@@ -47,7 +48,7 @@ func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 		Msg: "this user name cannot be registered while other users are adding it to conversations; try again", RetryAfter: time.Second}
 }
 
-// held lists the conversations of which whoever has a name could read something, without some.
+// held returns the conversations in which the owner of a user name could read something, except those in without.
 func (s *Service) held(ctx context.Context, u chat.UserID, without map[chat.ConvID]bool) (all []reads.Held, err error) {
 	q := reads.HeldQuery{User: u}
 	parts, err := s.askAll(ctx, "register", q.Request)
@@ -56,7 +57,7 @@ func (s *Service) held(ctx context.Context, u chat.UserID, without map[chat.Conv
 		if err != nil {
 			return nil, err
 		}
-		if len(some) == reads.HeldMax { // there may be more
+		if len(some) == reads.HeldMax { // the list may be incomplete
 			return nil, taken()
 		}
 		for _, h := range some {
