@@ -23,14 +23,14 @@ func (c *commands) send(ctx context.Context, m client.Message) error {
 	return err
 }
 
-// act does what a command says to a message.
+// act runs a slash command that acts on one message, such as /reply or /delete.
 func (c *commands) act(ctx context.Context, conv chat.ConvID, name, rest string) error {
 	own := name == "/edit" || name == "/delete"
 	seq, text, err := c.message(ctx, conv, rest, own)
 	if err != nil {
 		return err
 	}
-	word := strings.TrimSpace(text) // texts keep their indentation
+	word := strings.TrimSpace(text) // text itself is not trimmed, to preserve its indentation
 	if word == "" && (name == "/reply" || name == "/answer" || name == "/edit") {
 		return errors.New("missing text: use " + name + " TEXT")
 	}
@@ -54,8 +54,8 @@ func (c *commands) act(ctx context.Context, conv chat.ConvID, name, rest string)
 	return err
 }
 
-// message finds what a command is about: the message whose number its text begins with, else
-// the newest of the user, or of others.
+// message returns the message that a slash command refers to, and the remaining text. If rest starts with #N, that is
+// message N. Otherwise it is the user's latest message if own is set, or the latest message from another user.
 func (c *commands) message(ctx context.Context, conv chat.ConvID, rest string, own bool) (seq chat.Seq, text string, err error) {
 	if number, found := strings.CutPrefix(strings.TrimLeft(rest, " "), "#"); found {
 		number, text, _ = strings.Cut(number, " ")
@@ -78,7 +78,7 @@ func (c *commands) message(ctx context.Context, conv chat.ConvID, rest string, o
 	return 0, "", errors.New("no recent message to act on: specify a message number, such as #17")
 }
 
-// list gives some messages of a conversation as they are now, one a line.
+// list returns the entries that match q, one per line, with edits applied.
 func (c *commands) list(ctx context.Context, q client.Query) (string, error) {
 	page, err := c.c.History(ctx, q)
 	if err != nil {
@@ -98,8 +98,8 @@ func (c *commands) list(ctx context.Context, q client.Query) (string, error) {
 	return cmp.Or(strings.Join(lines, "\n"), "no messages found"), nil
 }
 
-// attach sends a file that is somewhere on the web. It is not opened here, so only its name tells
-// what it is.
+// attach sends a message with a link to an external file. The URL is not fetched, so the media type is guessed from the
+// file extension.
 func (c *commands) attach(ctx context.Context, conv chat.ConvID, rest string) error {
 	address, text, _ := strings.Cut(rest, " ")
 	u, err := url.Parse(address)
@@ -116,7 +116,7 @@ func (c *commands) attach(ctx context.Context, conv chat.ConvID, rest string) er
 	return err
 }
 
-// mentions gives the newest messages that mention the user, one a line.
+// mentions returns the latest messages that mention the user, one per line.
 func (c *commands) mentions(ctx context.Context) (string, error) {
 	found, err := c.c.Mentions(ctx, "", 0)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// inConversation connects as the user and runs fn. If the conversation is not found, the error gives the advice, if any.
+// inConversation connects as the user and runs fn. If the conversation is not found, advice is added to the error.
 func (a *app) inConversation(cmd *cobra.Command, id, advice string, fn func(*client.Client, chat.ConvID) error) error {
 	conv, err := namedConv(cmd, id)
 	if err != nil {
@@ -30,7 +30,7 @@ func (a *app) inConversation(cmd *cobra.Command, id, advice string, fn func(*cli
 	return strange(c, conv, advice, fn(c, conv))
 }
 
-// conversationCommand makes a command whose first argument is a conversation. run gets the other arguments.
+// conversationCommand sets up a command whose first argument is a conversation. run receives the remaining arguments.
 func (a *app) conversationCommand(cmd *cobra.Command, run func(context.Context, *client.Client, chat.ConvID, []string) error) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return a.inConversation(cmd, args[0], "ask one of its admins to add or invite you", func(c *client.Client, conv chat.ConvID) error {
@@ -55,10 +55,11 @@ func (a *app) renameCommand() *cobra.Command {
 	})
 }
 
-// settingFlag is how alter takes a setting. Numbers are milliseconds, and are given as durations.
+// settingFlag describes the flag of chatnode update for one conversation setting. Numeric settings are stored in
+// milliseconds, but their flags accept durations.
 type settingFlag struct{ name, help string }
 
-// flagOf gives a setting the name and the help of its row in [chat.SettingFields], unless it has its own here.
+// flagOf returns the flag for a setting. Name and help default to those in [chat.SettingFields].
 func flagOf(s chat.Setting) settingFlag {
 	name := strings.ReplaceAll(strings.TrimSuffix(s.Name, "_ms"), "_", "-")
 	return cmp.Or(map[string]settingFlag{
@@ -78,7 +79,7 @@ func changesOf(fs *pflag.FlagSet) (ch client.Changes, err error) {
 		if !fs.Changed(name) {
 			continue
 		}
-		var value any = fs.Lookup(name).Value // a pointer to a text or a boolean
+		var value any = fs.Lookup(name).Value // a pointer to a string or a bool
 		if d, err := fs.GetDuration(name); err == nil {
 			ms := uint64(d.Milliseconds())
 			switch {

@@ -51,7 +51,7 @@ records.`,
 			switch code := chat.CodeOf(err); {
 			case *follow && ctx.Err() != nil:
 				return nil //nolint:nilerr // an interrupt is how following ends
-			case *follow && begun && (code == chat.Unavailable || code == chat.Timeout || code == chat.NotLeader): // it goes on where it was
+			case *follow && begun && (code == chat.Unavailable || code == chat.Timeout || code == chat.NotLeader): // temporary error: poll again
 			case err != nil:
 				return err
 			}

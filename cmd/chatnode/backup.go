@@ -18,7 +18,7 @@ import (
 	"github.com/chatnode/chatnode/service/backup"
 )
 
-// backupFlags is the command line of chatnode backup.
+// backupFlags holds the flags of chatnode backup.
 type backupFlags struct {
 	asJSON, withoutFiles, follow, incremental, deep bool
 	recipients                                      []string
@@ -26,8 +26,8 @@ type backupFlags struct {
 	every, fullEvery, keep                          longDuration
 }
 
-// backupVerbs has the flags that go with each word before DEST. These are no subcommands, so that a directory of
-// backups can still be called list.
+// backupVerbs maps each verb that may precede DEST to the flags that it accepts. The verbs are not cobra subcommands,
+// so that a backup directory named "list" remains a valid DEST.
 var backupVerbs = map[string][]string{"list": {"json"}, "verify": {"json", "deep", "identity"}, "prune": {"json", "keep"}}
 
 func (a *app) backupCommand() *cobra.Command {
@@ -90,11 +90,11 @@ The following forms do not need a running cluster:
 	return cmd
 }
 
-// check refuses flags that would be ignored.
+// check rejects flag combinations in which a flag would have no effect.
 func (f *backupFlags) check(fs *pflag.FlagSet, args []string) (err error) {
 	fs.Visit(func(flag *pflag.Flag) {
 		switch name := flag.Name; {
-		case len(args) == 2 && slices.Contains([]string{"addr", "token", "auth-secret-file", "data-dir"}, name): // scripts give these to all
+		case len(args) == 2 && slices.Contains([]string{"addr", "token", "auth-secret-file", "data-dir"}, name): // scripts pass the connection flags to every command
 		case len(args) == 2 && !slices.Contains(backupVerbs[args[0]], name):
 			err = usageError(fmt.Sprintf("--%s cannot be used with backup %s", name, args[0]))
 		case len(args) == 1 && (name == "deep" || name == "identity"):
@@ -179,7 +179,7 @@ func (a *app) takeBackup(ctx context.Context, place *backup.Repository, src back
 	if removed.Bytes > 0 {
 		a.noteBackup(prunedText(removed))
 	}
-	if chat.CodeOf(err) == chat.Busy { // the next run does it
+	if chat.CodeOf(err) == chat.Busy { // the destination is in use, so the next run will prune it
 		a.noteBackup(humanize.Of(err))
 		err = nil
 	}
@@ -188,7 +188,7 @@ func (a *app) takeBackup(ctx context.Context, place *backup.Repository, src back
 
 func (a *app) noteBackup(text string) { fmt.Fprintln(a.stderr, "chatnode: "+humanize.Printable(text)) }
 
-// backupReport is what backup prints as JSON.
+// backupReport is the JSON output of chatnode backup.
 type backupReport struct {
 	Backup  string    `json:"backup"`
 	Path    string    `json:"path"`
@@ -196,8 +196,8 @@ type backupReport struct {
 	Started time.Time `json:"started"`
 	Ended   time.Time `json:"ended"`
 	Groups  int       `json:"groups"`
-	Bytes   uint64    `json:"bytes"`        // of what is in it
-	Stored  int64     `json:"stored_bytes"` // on the disk
+	Bytes   uint64    `json:"bytes"`        // logical size of the contents
+	Stored  int64     `json:"stored_bytes"` // size in the destination
 
 	Files backup.FileCount `json:"files"`
 }
@@ -214,7 +214,7 @@ func (a *app) writeTaken(b *backup.Full, asJSON bool) error {
 		b.Name, b.Cluster, humanize.Printable(b.Path), len(b.Groups), bytesText(b.Stored()), filesLine(b.Files))
 }
 
-// filesLine tells of the files of a backup. It is empty where there are none.
+// filesLine returns a line that summarizes the uploaded files in a backup, or "" if there are none.
 func filesLine(n backup.FileCount) string {
 	switch {
 	case n.Missing > 0:
@@ -225,7 +225,7 @@ func filesLine(n backup.FileCount) string {
 	return ""
 }
 
-// longDuration is a flag that also takes days.
+// longDuration is a duration flag that also accepts days, as in 14d.
 type longDuration time.Duration
 
 // Set implements [pflag.Value].
@@ -256,7 +256,8 @@ func (*longDuration) Type() string { return "duration" }
 // byteRate is a flag for bytes per second.
 type byteRate int64
 
-// Set implements [pflag.Value]. A node would take a stream of less than 1 MiB/s for one that stands still.
+// Set implements [pflag.Value]. The smallest unit is a megabyte, because a node would treat a much slower stream as
+// stalled.
 func (r *byteRate) Set(text string) error {
 	text = strings.TrimSuffix(text, "/s")
 	digits := strings.TrimRight(text, "MGiB")

@@ -25,7 +25,7 @@ func identityFlag(fs *pflag.FlagSet) {
 	fs.StringArray("identity", nil, "file containing an age private key that decrypts the backups (repeatable)")
 }
 
-// openPlace opens the backups at dest, with the keys of the command's [identityFlag].
+// openPlace opens the backup repository at dest, using the decryption keys from the --identity flag.
 func (a *app) openPlace(cmd *cobra.Command, dest string, o backup.Options) (*backup.Repository, error) {
 	files, err := cmd.Flags().GetStringArray("identity")
 	if err != nil {
@@ -40,7 +40,7 @@ func (a *app) openPlace(cmd *cobra.Command, dest string, o backup.Options) (*bac
 	return backup.Open(dest, o)
 }
 
-// listedBackup is a full backup, with the increments that were written between it and the next.
+// listedBackup is a full backup plus a summary of the incremental backups written before the next full backup.
 type listedBackup struct {
 	backupReport
 	State          string    `json:"state"` // whole, interrupted or damaged
@@ -50,7 +50,8 @@ type listedBackup struct {
 	Last           time.Time `json:"last_increment,omitzero"`
 }
 
-// listBackups ends a backup's increments before one that is cut off.
+// listBackups assigns each incremental backup to the full backup before it. It stops counting at a truncated
+// incremental backup, because later ones cannot be applied.
 func listBackups(c *backup.Catalog) []listedBackup {
 	list := make([]listedBackup, len(c.Fulls))
 	rest := c.Increments
@@ -112,7 +113,7 @@ func (a *app) listBackups(ctx context.Context, place *backup.Repository, asJSON 
 	return a.printf("\n%s", humanize.Printable(remarks))
 }
 
-// verifiedBackups is what backup verify prints as JSON.
+// verifiedBackups is the JSON output of chatnode backup verify.
 type verifiedBackups struct {
 	backup.Verified
 	Sound    bool              `json:"sound"`
@@ -121,7 +122,7 @@ type verifiedBackups struct {
 }
 
 func (a *app) verifyBackups(ctx context.Context, place *backup.Repository, f *backupFlags) (err error) {
-	if f.deep { // a key that is missing shows now, and not after everything was read
+	if f.deep { // report a missing decryption key before reading all the backups
 		if _, err := place.Point(ctx, time.Time{}); chat.CodeOf(err) == chat.Invalid {
 			return err
 		}
@@ -149,7 +150,7 @@ func (a *app) verifyBackups(ctx context.Context, place *backup.Repository, f *ba
 	return err
 }
 
-// rehearse restores the newest moment into a directory that it removes again, and checks that.
+// rehearse restores the latest state into a temporary directory, checks it, and records the result in v.
 func rehearse(ctx context.Context, place *backup.Repository, v *verifiedBackups) (err error) {
 	point, err := place.Point(ctx, time.Time{})
 	if err != nil {

@@ -20,14 +20,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// backupSource is a running cluster as a backup needs it. It goes to another node when one fails.
+// backupSource implements [backup.Source] over the admin API of a running cluster. It fails over to another node after
+// an error.
 type backupSource struct {
-	named caller // by the command line
+	named caller // the node given on the command line
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	id    string
-	base  string   // that is asked now
-	bases []string // the one that was named, and those of the map
+	base  string   // base URL of the node currently in use
+	bases []string // base URLs of the named node and of all nodes in the placement map
 }
 
 var _ backup.Source = (*backupSource)(nil)
@@ -93,7 +94,8 @@ func (s *backupSource) Report(ctx context.Context, p tail.Progress) error {
 	return s.ask(func(c *caller, _ string) error { return c.post(ctx, admin.BackupProgressPath, p, &struct{}{}) })
 }
 
-// ask makes a request with a token that holds, and turns to the next node when it fails.
+// ask runs request against the current node, with a fresh token if it can sign one. If the request fails, the next call
+// uses the next node.
 func (s *backupSource) ask(request func(c *caller, cluster string) error) (err error) {
 	c := s.named
 	s.mu.Lock()
@@ -110,16 +112,17 @@ func (s *backupSource) ask(request func(c *caller, cluster string) error) (err e
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.base == c.base { // else another request has turned already
+	if s.base == c.base { // otherwise a concurrent request has already switched nodes
 		s.base = s.bases[(slices.Index(s.bases, c.base)+1)%len(s.bases)]
 	}
-	if code := chat.CodeOf(err); code == chat.NotFound || code == chat.Invalid && id != "" { // the path, or the method
+	if code := chat.CodeOf(err); code == chat.NotFound || code == chat.Invalid && id != "" { // the node does not know the path or the method
 		return olderNode(c.base, alone, err)
 	}
 	return err
 }
 
-// olderNode says that a node lacks a route. That is final unless there are others to ask.
+// olderNode returns the error for a node that does not support a route. The error is retryable unless that node is the
+// only one.
 func olderNode(base string, alone bool, err error) error {
 	code := chat.Busy
 	if alone {
@@ -130,7 +133,8 @@ func olderNode(base string, alone bool, err error) error {
 
 var errStoodStill = errors.New("received no data for one minute")
 
-// stream takes what a node gives, for as long as something comes.
+// stream copies the response body of a GET request into the writer. It has no overall deadline, but fails if no data
+// arrives for [admin.BackupStill].
 func (c *caller) stream(ctx context.Context, path string, to io.Writer) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -147,13 +151,13 @@ func (c *caller) stream(ctx context.Context, path string, to io.Writer) error {
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // the status says enough
+		b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // if the body is unreadable, the status code is enough
 		return problem(c.base, resp.StatusCode, b)
 	}
 	buf := make([]byte, 256<<10)
 	for {
 		n, err := resp.Body.Read(buf)
-		still.Stop() // the disk here has its time
+		still.Stop() // time spent writing locally does not count as a stall
 		if _, lost := to.Write(buf[:n]); lost != nil {
 			return lost
 		}
@@ -167,5 +171,5 @@ func (c *caller) stream(ctx context.Context, path string, to io.Writer) error {
 	}
 }
 
-// streams has no deadline.
+// streams is the HTTP client for long downloads. It has no timeout.
 var streams = &http.Client{}

@@ -23,7 +23,7 @@ import (
 	"github.com/chatnode/chatnode/node"
 )
 
-// Limits of a caller of the control routes.
+// Limits and credentials for requests to a node's HTTP API.
 const (
 	callTimeout      = 20 * time.Second
 	answerBytesMax   = 64 << 20
@@ -31,16 +31,16 @@ const (
 	operatorUser     = "operator"
 )
 
-// caller speaks to one node over its client port.
+// caller sends HTTP API requests to the client port of one node.
 type caller struct {
 	base  string // "http://127.0.0.1:7400"
 	token string
-	mint  func() (string, error) // another token; nil when the caller was given one
+	mint  func() (string, error) // signs a fresh token; nil if the token was supplied
 }
 
 var calls = &http.Client{Timeout: callTimeout}
 
-// callerFlags declares how a command finds a node and proves who it is.
+// callerFlags declares the flags that select a node and provide credentials.
 func (a *app) callerFlags(fs *pflag.FlagSet) {
 	fs.String("addr", "", "address of a node (default: the node running in --data-dir, then $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)")
 	fs.String("token", "", "bearer token (prefer $CHATNODE_TOKEN, which does not appear in the process list)")
@@ -48,8 +48,8 @@ func (a *app) callerFlags(fs *pflag.FlagSet) {
 	fs.String("data-dir", "", "data directory of a local running node, to read its address and, for a dev node, its token secret")
 }
 
-// caller gives the node that the flags name, and a token for it: the given
-// one, or an operator's of a few minutes.
+// caller returns a caller for the node that the flags select. It authenticates with the first of these that is
+// available: an explicit token, a short-lived admin token signed with the secret, or the saved login session.
 func (a *app) caller(cmd *cobra.Command) (*caller, error) {
 	base, err := a.address(cmd)
 	if err != nil {
@@ -72,7 +72,7 @@ func (a *app) caller(cmd *cobra.Command) (*caller, error) {
 	}
 	c.base = at.base
 	if scheme != nil {
-		ahead := time.Until(at.now()) // of this machine's clock
+		ahead := time.Until(at.now()) // how far the server's clock is ahead of the local clock
 		c.mint = func() (string, error) {
 			return scheme.Mint(auth.Principal{User: operatorUser, Admin: true}, time.Now().Add(ahead), operatorTokenTTL)
 		}
@@ -81,7 +81,8 @@ func (a *app) caller(cmd *cobra.Command) (*caller, error) {
 	return c, err
 }
 
-// calling completes a command that calls routes of a node. Checks of the command line go into its PreRunE.
+// calling adds the connection flags to cmd and makes it call run with a [caller]. Validate the command line in PreRunE,
+// so that usage errors are reported before connecting.
 func (a *app) calling(cmd *cobra.Command, run func(ctx context.Context, c *caller, args []string) error) *cobra.Command {
 	a.callerFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -94,13 +95,13 @@ func (a *app) calling(cmd *cobra.Command, run func(ctx context.Context, c *calle
 	return cmd
 }
 
-// address is the base URL of the node that the flags of a command name.
+// address returns the base URL of the node that the command's flags select.
 func (a *app) address(cmd *cobra.Command) (string, error) {
 	return a.baseURL(cmp.Or(flagText(cmd, "addr"), a.rememberedAddress(cmd)), flagText(cmd, "data-dir"))
 }
 
-// givenToken is the token that the caller has, "" when one is to be made: a secret
-// named by a flag goes before a token of the environment.
+// givenToken returns the token that the user supplied, or "" if there is none. The --auth-secret-file flag takes
+// precedence over CHATNODE_TOKEN.
 func (a *app) givenToken(token, secretFile string) string {
 	if token != "" || secretFile != "" {
 		return token
@@ -108,7 +109,7 @@ func (a *app) givenToken(token, secretFile string) string {
 	return a.env("CHATNODE_TOKEN")
 }
 
-// baseURL finds the node's address; a flag goes before the environment.
+// baseURL returns the node's base URL. Flags take precedence over the environment.
 func (a *app) baseURL(addr, dataDir string) (string, error) {
 	from := "--addr"
 	switch {
@@ -124,15 +125,15 @@ func (a *app) baseURL(addr, dataDir string) (string, error) {
 	}
 	base, err := client.BaseURL(addr)
 	if err != nil {
-		return "", fmt.Errorf("%s: %w", from, err) // without the address, which may hold a password
+		return "", fmt.Errorf("%s: %w", from, err) // omit the address, which may contain a password
 	}
 	return base, nil
 }
 
-// errNoToken says that nothing tells who the caller is, but perhaps a session.
+// errNoToken means that neither a token nor a secret was supplied. A saved session may still exist.
 var errNoToken = errors.New("no credentials found (who are you?): use --token, --auth-secret-file, or the --data-dir of a dev node")
 
-// scheme makes tokens with the secret that the caller names.
+// scheme returns a token signer that uses the secret from the flags or the environment.
 func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {
 	file, dataDir := flagText(cmd, "auth-secret-file"), flagText(cmd, "data-dir")
 	secret := a.env("CHATNODE_AUTH_SECRET")
@@ -155,7 +156,7 @@ func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {
 	return auth.NewHS256([]byte(secret), a.env("CHATNODE_AUTH_AUDIENCE"))
 }
 
-// get fetches path into the answer.
+// get sends a GET request and decodes the JSON response into the last argument.
 func (c *caller) get(ctx context.Context, path string, into any) error {
 	return c.do(ctx, http.MethodGet, path, nil, into)
 }
@@ -197,8 +198,8 @@ func (c *caller) do(ctx context.Context, method, path string, body, into any) er
 	return nil
 }
 
-// order has something done. A node answers with what it was asked for; whoever
-// does not is no node, and has done nothing.
+// order posts an admin request and checks that the response echoes it. A node always echoes these requests, so any
+// other response comes from a different kind of server, and nothing was done.
 func order[T comparable](ctx context.Context, c *caller, path string, what T) error {
 	var done T
 	err := c.post(ctx, path, what, &done)
@@ -208,12 +209,12 @@ func order[T comparable](ctx context.Context, c *caller, path string, what T) er
 	return err
 }
 
-// stranger says that something else than a node answered.
+// stranger returns the error for a response that did not come from a chatnode node.
 func (c *caller) stranger() error {
 	return fmt.Errorf("the server at %s is not a chatnode node: check that --addr is a node's client address", c.base)
 }
 
-// problem turns a problem+json answer back into the error that it was.
+// problem converts an application/problem+json response into an error with the same code.
 func problem(base string, status int, body []byte) error {
 	var p struct {
 		Code   chat.Code `json:"code"`

@@ -105,7 +105,8 @@ func certsText(c admin.Certificates) string {
 	return oneLine(dash(text))
 }
 
-// poll is get for a command that may outlast the token that it has made.
+// poll is like get, but first signs a fresh token if it can. Use it in commands that may run longer than a token is
+// valid.
 func (c *caller) poll(ctx context.Context, path string, into any) (err error) {
 	if c.mint != nil {
 		if c.token, err = c.mint(); err != nil {

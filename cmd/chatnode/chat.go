@@ -77,7 +77,7 @@ latest message. To choose another message, put its number first, as in
 			cmd: cmd, conv: conv, rewinds: rewinds, commands: commands{app: a, c: c, mention: a.mentioner(cmd, c)},
 			p: printer{w: a.stdout, colour: a.terminal(), days: isTerminal(a.stdout)},
 		}
-		if isTerminal(a.stdout) { // a program that reads the lines wants ids
+		if isTerminal(a.stdout) { // scripts that read the output expect user IDs, not display names
 			s.p.names = tui.NewNames(c)
 		}
 		if fresh && chat.DirectPeer(conv, c.Welcome().User) == "" {
@@ -99,33 +99,33 @@ latest message. To choose another message, put its number first, as in
 	return cmd
 }
 
-// chatting is one person at a terminal.
+// chatting is the state of a line-mode chat session.
 type chatting struct {
 	cmd     *cobra.Command
 	conv    chat.ConvID
 	rewinds <-chan *client.RewoundError
 	commands
 
-	mu sync.Mutex // guards p: entries come while the person types
+	mu sync.Mutex // guards p, because entries arrive while the user types
 	p  printer
 }
 
-// newRewinds queues what a restore has lost, since a client's callback must not wait. It is told once for each conversation
-// that the client has written to of late or has open.
+// newRewinds returns a channel of notifications about data lost in a server restore, and the client callback that feeds
+// it. The channel is buffered because the callback must not block. The client calls it once for each conversation that
+// it has open or recently wrote to.
 func newRewinds() (<-chan *client.RewoundError, func(*client.RewoundError)) {
 	queue := make(chan *client.RewoundError, client.DefaultConfig().InFlightMax+1)
 	return queue, func(r *client.RewoundError) {
 		select {
 		case queue <- r:
-		default: // nobody reads any more
+		default: // the reader has stopped
 		}
 	}
 }
 
 var errQuit = errors.New("quit")
 
-// run shows entries and sends lines until the person leaves or the
-// subscription ends.
+// run prints entries and sends input lines until the user quits or the subscription ends.
 func (s *chatting) run(ctx context.Context, from chat.Seq) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -193,7 +193,7 @@ func (s *chatting) show(ctx context.Context, sub *client.Subscription) error {
 			return err
 		}
 		if names := s.p.names; names != nil {
-			names.Describe(&e) // says whose are needed
+			names.Describe(&e) // queues the display names that Read must fetch
 			names.Read(ctx)
 		}
 		s.mu.Lock()
@@ -206,7 +206,7 @@ func (s *chatting) show(ctx context.Context, sub *client.Subscription) error {
 	return nil
 }
 
-// line does what was typed.
+// line handles one line of input, which is a message or a slash command.
 func (s *chatting) line(line string) error {
 	ctx, cancel := answer(s.cmd)
 	defer cancel()

@@ -27,11 +27,10 @@ const (
 	adviceListConversations = "run chatnode chat to list your conversations"
 )
 
-// personTokenTTL is how long a token holds that a client command made itself; a
-// new one is made at every connect.
+// personTokenTTL is the lifetime of a token that a chat command signs itself. Each connection gets a new token.
 const personTokenTTL = time.Hour
 
-// personFlags declares how a client command finds nodes and says who speaks.
+// personFlags declares the connection flags and the flags that identify the chat user.
 func (a *app) personFlags(cmd *cobra.Command) {
 	a.callerFlags(cmd.Flags())
 	cmd.Flags().String("user", "", "user to act as when signing a token with the secret (default: $CHATNODE_USER, then $USER)")
@@ -39,10 +38,10 @@ func (a *app) personFlags(cmd *cobra.Command) {
 	cmd.Flags().Duration("timeout", 30*time.Second, "timeout for connecting and for each request")
 }
 
-// person connects as the user that the flags name.
+// person returns a client that is connected as the user whom the flags select.
 func (a *app) person(cmd *cobra.Command) (*client.Client, error) { return a.personTold(cmd, nil) }
 
-// personTold is person for a command that stays, and wants to hear what a restore of the service has lost.
+// personTold is like person, but calls rewound when a server restore has lost data. Long-running commands use it.
 func (a *app) personTold(cmd *cobra.Command, rewound func(*client.RewoundError)) (*client.Client, error) {
 	base, err := a.address(cmd)
 	if err != nil {
@@ -77,8 +76,7 @@ func (a *app) personTold(cmd *cobra.Command, rewound func(*client.RewoundError))
 	return c, err
 }
 
-// tokens gives the token that was handed in, or makes one from the secret for the node
-// at hand.
+// tokens returns a token source that uses an explicit token, the token secret or the saved session, in that order.
 func (a *app) tokens(cmd *cobra.Command, base string, at *sight) (client.TokenSource, error) {
 	if token := a.givenToken(flagText(cmd, "token"), flagText(cmd, "auth-secret-file")); token != "" {
 		return client.StaticToken(token), nil
@@ -103,12 +101,12 @@ func (a *app) tokens(cmd *cobra.Command, base string, at *sight) (client.TokenSo
 		return nil, err
 	}
 	return func(ctx context.Context) (string, error) {
-		now := look(ctx, at.base) // anew for each connection: this machine may have slept since
+		now := look(ctx, at.base) // read the server's clock for each connection, because this machine may have been suspended
 		return scheme.Mint(who, now.now(), personTokenTTL)
 	}, nil
 }
 
-// convID takes an argument that names a conversation.
+// convID validates a conversation ID given as an argument.
 func convID(arg string) (chat.ConvID, error) {
 	if !chat.ValidConvID(arg) {
 		return "", fmt.Errorf("invalid conversation ID %q: use 1 to %d characters from A-Z a-z 0-9 - _ . : @ ~ +, "+
@@ -117,7 +115,7 @@ func convID(arg string) (chat.ConvID, error) {
 	return chat.ConvID(arg), nil
 }
 
-// answer bounds the wait for one answer.
+// answer returns a context for one request, limited by --timeout.
 func answer(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	timeout, err := cmd.Flags().GetDuration("timeout")
 	if err != nil {
@@ -126,11 +124,11 @@ func answer(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(cmd.Context(), timeout)
 }
 
-// terminal reports whether standard output is one, so that colours make sense.
+// terminal reports whether to use colors: standard output is a terminal and NO_COLOR is not set.
 func (a *app) terminal() bool { return isTerminal(a.stdout) && a.env("NO_COLOR") == "" }
 
-// strange says of a conversation that is not found who looked for it, since that is what
-// is wrong most often; and what to do.
+// strange replaces a not_found error with one that names the user and includes advice, because acting as the wrong user
+// is the most common cause. It returns other errors unchanged.
 func strange(c *client.Client, conv chat.ConvID, advice string, err error) error {
 	if chat.CodeOf(err) != chat.NotFound || conv == "" || advice == "" {
 		return err

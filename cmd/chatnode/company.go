@@ -26,13 +26,14 @@ import (
 
 const browserWait = 15 * time.Minute
 
-// signInByCompany signs in at the provider with an id, or at the only one.
+// signInByCompany signs in through the OpenID Connect provider with the given ID. The ID may be empty if there is only
+// one provider.
 func (a *app) signInByCompany(cmd *cobra.Command, id, via string) error {
 	base, err := a.address(cmd)
 	if err != nil {
 		return err
 	}
-	if err := a.keepSession("", client.Grant{}); err != nil { // before the user is sent anywhere
+	if err := a.keepSession("", client.Grant{}); err != nil { // check that the session can be saved before starting the sign-in
 		return err
 	}
 	ctx, c := cmd.Context(), &caller{base: base}
@@ -75,7 +76,8 @@ func chooseProvider(ctx context.Context, c *caller, id string) (sso.Button, erro
 	return sso.Button{}, errors.New("choose an identity provider with chatnode login --sso ID: " + strings.Join(choices, ", "))
 }
 
-// ticketByDevice has the user confirm a code in a browser on any machine.
+// ticketByDevice obtains a sign-in ticket with the OAuth device flow, in which the user enters a code in a browser on
+// any machine.
 func (a *app) ticketByDevice(ctx context.Context, c *caller, p sso.Button) (string, error) {
 	var d sso.Device
 	path := sso.Path + url.PathEscape(p.ID)
@@ -101,7 +103,8 @@ func (a *app) ticketByDevice(ctx context.Context, c *caller, p sso.Button) (stri
 	return "", context.Cause(ctx)
 }
 
-// ticketByBrowser sends a browser on this machine to the provider, and waits for it on a port of loopback (RFC 8252, 7.3).
+// ticketByBrowser obtains a sign-in ticket by opening a local browser and receiving the redirect on a loopback port
+// (RFC 8252, section 7.3).
 func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (string, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -118,7 +121,7 @@ func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (str
 	_, port, _ := strings.Cut(l.Addr().String(), ":")
 	link := c.base + path + "?" + url.Values{"port": {port}, "challenge": {oidc.Challenge(verifier)}}.Encode()
 	fmt.Fprintf(a.stderr, "Sign in with %s in your browser. If no browser opens, visit this URL on this machine:\n%s\n", chat.CleanName(p.Name), link)
-	_ = a.browse(link) // the user has been told what to do then
+	_ = a.browse(link) // if this fails, the user can open the printed URL
 	select {
 	case <-ctx.Done():
 		return "", context.Cause(ctx)
@@ -132,7 +135,8 @@ func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (str
 	}
 }
 
-// awaitBrowser passes on the query that ends this sign-in. Any page may send requests to loopback, but none knows the challenge.
+// awaitBrowser returns the handler for the loopback redirect, which sends the query parameters to back. Any web page
+// can send requests to a loopback port, so the handler ignores requests that lack the challenge.
 func awaitBrowser(challenge string, back chan<- url.Values) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		answer, page := r.URL.Query(), "Done. You can close this tab and go back to the terminal.\n"
@@ -145,7 +149,7 @@ func awaitBrowser(challenge string, back chan<- url.Values) http.HandlerFunc {
 		}
 		w.Header().Set("Content-Length", strconv.Itoa(len(page)))
 		fmt.Fprint(w, page)
-		_ = http.NewResponseController(w).Flush() // the server may be closed at once
+		_ = http.NewResponseController(w).Flush() // the server may close as soon as the result is delivered
 		select {
 		case back <- answer:
 		default: // the page was reloaded

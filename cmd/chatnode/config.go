@@ -14,10 +14,10 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 )
 
-// settingReport is one line of the command config.
+// settingReport is one row in the output of chatnode config.
 type settingReport struct {
 	Key   string `json:"key"`
-	Value any    `json:"value"` // a duration is text with a unit, as in a file
+	Value any    `json:"value"` // durations are strings with a unit, as in the configuration file
 	From  string `json:"from"`  // flag, environment, file, directory or default
 	Name  string `json:"name,omitempty"`
 }
@@ -75,7 +75,7 @@ func reportSettings(cfg node.Config, loaded config.Loaded) []settingReport {
 		if kept := datadir.KeptID(cfg.DataDir); v.Key == "node_id" && (r.From == "default" || cfg.NodeID == node.AutoID) && kept != "" {
 			r.Value, r.From, r.Name = kept, "directory", cfg.DataDir
 		}
-		if text, _ := v.Value.(string); text != "" && v.Flag == "" { // a text without a flag is a secret
+		if text, _ := v.Value.(string); text != "" && v.Flag == "" { // string settings that have no flag are secrets
 			r.Value = hidden
 		}
 		if d, ok := v.Value.(time.Duration); ok {

@@ -26,7 +26,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// bundleAsksMax is how many nodes are asked at once.
+// bundleAsksMax is the number of nodes that are queried concurrently.
 const bundleAsksMax = 16
 
 func (a *app) debugCommand() *cobra.Command {
@@ -88,12 +88,12 @@ names, user names, network addresses and file paths.`,
 	})
 }
 
-// bundle is what has been gathered.
+// bundle collects the files of a diagnostic archive.
 type bundle struct {
 	c       *caller
 	profile time.Duration
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	files   map[string][]byte
 	missing []string
 }
@@ -116,7 +116,8 @@ func (b *bundle) keepJSON(name string, v any, err error) {
 	b.keep(name, out.Bytes(), err)
 }
 
-// gather fails only when the caller may not have a bundle, or has gone.
+// gather collects diagnostics from all nodes. It returns an error only if the caller is not authorized or ctx is
+// canceled. Other failures are recorded in b.missing.
 func (b *bundle) gather(ctx context.Context) error {
 	err := b.c.get(ctx, admin.DebugPath+"?part=settings.json", new(admin.DebugAnswer))
 	if code := chat.CodeOf(err); code == chat.Forbidden || code == chat.Unauthenticated {
@@ -131,7 +132,7 @@ func (b *bundle) gather(ctx context.Context) error {
 		err := b.c.get(ctx, "/v1/admin/series?hours="+hours, &series)
 		b.keepJSON("series-"+hours+"h.json", series, err)
 	}
-	nodes := map[shard.NodeID]bool{report.From: true} // "" without a status, which also means the one that is asked
+	nodes := map[shard.NodeID]bool{report.From: true} // From is "" if the status failed, which also selects the connected node
 	for _, n := range report.Nodes {
 		if n.Reachable {
 			nodes[n.Node] = true
@@ -168,7 +169,7 @@ func (b *bundle) gatherNode(ctx context.Context, node shard.NodeID) {
 	}
 }
 
-// bundleDir has a prefix because ".." is a valid name of a node.
+// bundleDir returns a node's directory in the archive. The prefix is needed because ".." is a valid node ID.
 func bundleDir(node shard.NodeID) string { return "node-" + url.PathEscape(string(node)) }
 
 func (b *bundle) write(out io.Writer) error {

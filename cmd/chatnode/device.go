@@ -22,10 +22,10 @@ import (
 	"github.com/chatnode/chatnode/sealed"
 )
 
-// personWait is how long one device waits for somebody to get to the other.
+// personWait is how long a device command waits, which includes the time for the user to reach the other device.
 const personWait = 10 * time.Minute
 
-// devices is one run of a command of chatnode device.
+// devices holds the state of one chatnode device subcommand.
 type devices struct {
 	*app
 	cmd *cobra.Command
@@ -94,7 +94,8 @@ func (a *app) onDevices(cmd *cobra.Command, args []string, do deviceAction) erro
 	return do(&devices{a, cmd, c, c.Devices()}, ctx, args)
 }
 
-// shortID is how people name a device. It is no base64, which may begin like a flag.
+// shortID returns the abbreviated device ID that users see. It uses hex because base64 could start with "-" and be
+// parsed as a flag.
 func shortID(id sealed.DeviceID) string { return hex.EncodeToString(id[:4]) }
 
 func deviceTitle(d sealed.Listed) string {
@@ -141,7 +142,7 @@ func (d *devices) join(ctx context.Context, _ []string) error {
 	return d.printf("This device is approved and can read your private conversations.\n")
 }
 
-// ask reads a line that the user types, or gives up with the context.
+// ask prints a prompt and reads one line of input. It fails if ctx ends first.
 func (d *devices) ask(ctx context.Context, question string) (string, error) {
 	fmt.Fprint(d.stderr, question)
 	select {
@@ -155,7 +156,7 @@ func (d *devices) ask(ctx context.Context, question string) (string, error) {
 	}
 }
 
-// confirm asks before what cannot be undone.
+// confirm prints a warning about an irreversible action, and fails unless the user types "yes".
 func (d *devices) confirm(ctx context.Context, warning string) error {
 	typed, err := d.ask(ctx, warning+"\nType yes to continue: ")
 	if err == nil && !strings.EqualFold(typed, "yes") {
@@ -194,7 +195,7 @@ func (d *devices) remove(ctx context.Context, names []string) error {
 	var ids []sealed.DeviceID
 	for _, name := range names {
 		found := len(ids)
-		for _, l := range st.Devices { // all that fit: a thief could draw an id that looks like another
+		for _, l := range st.Devices { // remove every match, because an attacker could generate a colliding short ID
 			if strings.EqualFold(shortID(l.ID), name) && l.ID != st.Own {
 				ids = append(ids, l.ID)
 			}

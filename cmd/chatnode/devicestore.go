@@ -18,16 +18,17 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 )
 
-// deviceDir is the directory that makes this machine a device of a user. It is a [client.KeyStore], and is named once the
-// service has said who the user is. Nothing is touched before a private conversation needs it.
+// deviceDir is a [client.KeyStore] that keeps a user's device keys in a local directory. Its path is set after the
+// server has identified the user. The directory is not accessed until a private conversation needs it.
 type deviceDir struct {
 	path    string
-	refusal error // why it must not be used
+	refusal error // if set, every operation fails with this error
 }
 
 var unfitForFiles = regexp.MustCompile(`[^a-z0-9.-]+`)
 
-// devicePath goes by the address, as sessions do: the id of a cluster changes with a restore, and is only the service's word.
+// devicePath returns the key directory for a user and server. Like sessions, it is keyed by server address and not by
+// cluster ID, because the cluster ID changes after a restore and a malicious server could claim any ID.
 func (a *app) devicePath(base string, user chat.UserID) string {
 	root, service := a.env("CHATNODE_DEVICE_DIR"), ""
 	if root == "" && a.configDir() == "" {
@@ -38,12 +39,12 @@ func (a *app) devicePath(base string, user chat.UserID) string {
 		_, service, _ = strings.Cut(base, "://")
 	}
 	name := string(user) + " " + service
-	sum := sha256.Sum256([]byte(name)) // ids differ by case and signs, and names of files may not
+	sum := sha256.Sum256([]byte(name)) // user IDs can differ only in case or punctuation, which the readable name loses
 	readable := strings.Trim(unfitForFiles.ReplaceAllString(strings.ToLower(name), "-"), "-.")
 	return filepath.Join(root, fmt.Sprintf("%.60s-%x", readable, sum[:4]))
 }
 
-// store refuses a directory that others can read, as it may be after a copy.
+// store opens the key directory. It fails if other users can access the directory, which can happen after it is copied.
 func (d *deviceDir) store() (client.KeyStore, error) {
 	if d.refusal != nil {
 		return nil, d.refusal
@@ -57,9 +58,9 @@ func (d *deviceDir) store() (client.KeyStore, error) {
 	return client.KeyDir(d.path), nil
 }
 
-// isDevice reports whether the directory has more than what every reader notes.
+// isDevice reports whether the directory contains a device key, and not just cached state.
 func (d *deviceDir) isDevice() bool {
-	names, _ := client.KeyDir(d.path).Names() // what cannot be read is none
+	names, _ := client.KeyDir(d.path).Names() // an unreadable directory counts as empty
 	return slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, ".key") })
 }
 
@@ -99,10 +100,11 @@ func (d *deviceDir) Delete(name string) error {
 	return s.Delete(name)
 }
 
-// asDevice gives a client the place for its keys. The function that it returns is told whom the service has welcomed. That has to
-// be the user who has signed in, if there is one: under another name this machine would be a new device, which believes anything.
+// asDevice configures the client's key store. Call the returned function with the user ID from the server's welcome. If
+// signedIn is set and differs from that ID, the key store is disabled: under another ID, this machine would start as a
+// new device that trusts whatever the server sends.
 func (a *app) asDevice(cfg *client.Config, base string, signedIn chat.UserID) (welcomed func(chat.UserID)) {
-	host, _ := os.Hostname() // it is only shown
+	host, _ := os.Hostname() // the name is only for display
 	dir := new(deviceDir)
 	cfg.Keys, cfg.DeviceName = dir, strings.TrimSuffix("Terminal on "+host, " on ")
 	return func(user chat.UserID) {
@@ -113,7 +115,7 @@ func (a *app) asDevice(cfg *client.Config, base string, signedIn chat.UserID) (w
 	}
 }
 
-// signedIn is the user of the session by which a command speaks, "" if it speaks by a token or the secret.
+// signedIn returns the user of the saved session, or "" if the command authenticates with a token or the secret.
 func (a *app) signedIn(cmd *cobra.Command, base string) chat.UserID {
 	if a.givenToken(flagText(cmd, "token"), flagText(cmd, "auth-secret-file")) != "" {
 		return ""
@@ -121,12 +123,12 @@ func (a *app) signedIn(cmd *cobra.Command, base string) chat.UserID {
 	if _, err := a.scheme(cmd); !errors.Is(err, errNoToken) {
 		return ""
 	}
-	all, _ := a.readSessions() // the token has just come from there
+	all, _ := a.readSessions() // the file was just read successfully to get the token
 	return all[base].User
 }
 
-// ownDir is the directory of a client that [app.person] has connected.
+// ownDir returns the key directory for a client that [app.person] connected.
 func (a *app) ownDir(cmd *cobra.Command, c *client.Client) *deviceDir {
-	base, _ := a.address(cmd) // it has worked before
+	base, _ := a.address(cmd) // already succeeded when the client connected
 	return &deviceDir{path: a.devicePath(base, c.Welcome().User)}
 }

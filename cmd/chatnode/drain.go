@@ -60,7 +60,7 @@ or restart the process.`,
 	return cmd
 }
 
-// turnTo makes the caller speak to a front-end or a node that the present one knows.
+// turnTo points the caller at the node or front-end with the given ID, using the address in the cluster status.
 func (c *caller) turnTo(ctx context.Context, id shard.NodeID) error {
 	var r admin.ClusterReport
 	if err := c.get(ctx, "/v1/admin/status", &r); err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/emoji"
 )
 
-// withEmoji replaces names such as :tada: in a message before complete gets it. Only the full screen does so: the line mode
-// also takes texts from scripts, which have to arrive as they are.
+// withEmoji wraps complete so that shortcodes such as :tada: are expanded first. Only the full-screen client uses it,
+// because line mode also receives text from scripts, which must be sent unchanged.
 func withEmoji(complete func(context.Context, client.Message) client.Message) func(context.Context, client.Message) client.Message {
 	return func(ctx context.Context, m client.Message) client.Message {
 		m.Text = emoji.Expand(m.Text)
@@ -17,7 +17,7 @@ func withEmoji(complete func(context.Context, client.Message) client.Message) fu
 	}
 }
 
-// commandWithEmoji replaces them in the commands that write a text.
+// commandWithEmoji expands emoji shortcodes in the slash commands that send text.
 func commandWithEmoji(line string) string {
 	switch name, _, _ := strings.Cut(line, " "); name {
 	case "/reply", "/react", "/edit":

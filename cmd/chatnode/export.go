@@ -139,7 +139,7 @@ func (a *app) printExport(s *export.Summary, asJSON bool) error {
 	return cmp.Or(err, table(a.stdout, rows...))
 }
 
-// export copies an export to a writer, and verifies it on the way.
+// export streams an export into a writer and verifies it as it arrives.
 func (c *caller) export(ctx context.Context, query url.Values, to io.Writer) (s export.Summary, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base+admin.ExportPath+"?"+query.Encode(), nil)
 	if err != nil {
@@ -152,7 +152,7 @@ func (c *caller) export(ctx context.Context, query url.Values, to io.Writer) (s 
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // the status says enough
+		b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // if the body is unreadable, the status code is enough
 		if resp.StatusCode == http.StatusNotFound && c.lacksExportRoute(ctx) {
 			return s, humanize.New("export", chat.UnsupportedVer,
 				"the node at "+c.base+" runs an older version that does not support exports: use --addr to select an upgraded node", nil)
@@ -172,7 +172,8 @@ func (c *caller) lacksExportRoute(ctx context.Context) bool {
 	return chat.CodeOf(c.post(ctx, admin.ExportPath, nil, &struct{}{})) == chat.NotFound
 }
 
-// createWhole makes a new file that only its owner may read. It gets its name when fill has succeeded.
+// createWhole creates a file with mode 0600 atomically: fill writes to a temporary file, which is renamed to path on
+// success. It fails if path already exists.
 func createWhole(path string, fill func(io.Writer) error) error {
 	if _, err := os.Lstat(path); err == nil {
 		return humanize.New("export", chat.Exists, path+" already exists: choose another file name", nil)
@@ -185,7 +186,7 @@ func createWhole(path string, fill func(io.Writer) error) error {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
-		_ = os.Remove(f.Name()) // the first error is the one to tell
+		_ = os.Remove(f.Name()) // report the original error, not this one
 	}
 	return err
 }

@@ -64,7 +64,7 @@ because a deleted message can no longer be reported.`,
 	}, reported)
 }
 
-// disclosing completes a command that writes the entries which choose gives.
+// disclosing sets up a command that exports the entries selected by choose from a private conversation, in plaintext.
 func (a *app) disclosing(cmd *cobra.Command, choose func(*cobra.Command, *client.Client, chat.ConvID, []string) (entries, error)) *cobra.Command {
 	asJSON := cmd.Flags().Bool("json", false, "print the export summary as JSON")
 	a.personFlags(cmd)
@@ -101,7 +101,8 @@ func (a *app) disclosing(cmd *cobra.Command, choose func(*cobra.Command, *client
 	return cmd
 }
 
-// reported reads the messages of a report. An edit belongs to it, since the first text alone could mislead.
+// reported returns the messages with the given numbers. It includes each message's latest edit, because the original
+// text alone could be misleading.
 func reported(cmd *cobra.Command, c *client.Client, conv chat.ConvID, numbers []string) (entries, error) {
 	chosen := make(map[chat.Seq]chat.Entry)
 	read := func(seq chat.Seq, message bool) (edit chat.Seq, err error) {
@@ -146,8 +147,9 @@ func reported(cmd *cobra.Command, c *client.Client, conv chat.ConvID, numbers []
 	}, nil
 }
 
-// compareRoots holds the trees of an export against those of the service, and says how far that went. Only its members are shown
-// a conversation, but everybody the devices of users: who has invented these must not pass.
+// compareRoots checks the Merkle roots of an export against the server and returns a summary. A conversation that the
+// user cannot access is only counted. A missing key log is an error: key logs are visible to all users, so the file
+// must have forged it.
 func (a *app) compareRoots(cmd *cobra.Command, s *export.Summary) (string, error) {
 	c, err := a.person(cmd)
 	if err != nil {

@@ -17,16 +17,16 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// sharedFile is a file that the service keeps, with the message that has it.
+// sharedFile is an uploaded attachment together with the message that contains it.
 type sharedFile struct {
 	Seq    chat.Seq    `json:"seq"`
 	Sender chat.UserID `json:"sender"`
 	TimeMS int64       `json:"time_ms"`
 	chat.Attachment
-	Path string `json:"path,omitempty"` // once it is saved
+	Path string `json:"path,omitempty"` // set after the file is downloaded
 }
 
-// listingFiles is one run of the command files.
+// listingFiles holds the state of one chatnode files command.
 type listingFiles struct {
 	app    *app
 	cmd    *cobra.Command
@@ -105,7 +105,7 @@ func messageNumber(s string) (chat.Seq, bool) {
 	return chat.Seq(n), err == nil && n > 0
 }
 
-// find returns the files of the given messages, or of all, the oldest first.
+// find returns the attachments of the given messages, or of all messages, oldest first, if seqs is empty.
 func (l *listingFiles) find(seqs []chat.Seq) (all []sharedFile, err error) {
 	for _, seq := range seqs {
 		ctx, cancel := answer(l.cmd)
@@ -143,7 +143,8 @@ func filesOf(e *chat.Entry) (files []sharedFile) {
 	return files
 }
 
-// filesOfMessage returns at least one file: those of a message, or with seq 0 those of the newest that has any.
+// filesOfMessage returns the attachments of message seq. If seq is 0, it uses the latest message that has attachments.
+// It fails if there are none.
 func filesOfMessage(ctx context.Context, c *client.Client, conv chat.ConvID, seq chat.Seq) ([]sharedFile, error) {
 	q := client.Query{Conv: conv, Files: true, Limit: 1}
 	if seq != 0 {
@@ -181,7 +182,8 @@ func (l *listingFiles) print(files []sharedFile) error {
 	return table(l.app.stdout, rows...)
 }
 
-// save goes on after a file that is gone, so that one such does not keep the user from all later ones.
+// save downloads files. It reports and skips a file that is missing, expired or corrupt, so that the remaining files
+// are still saved.
 func (l *listingFiles) save(files []sharedFile) error {
 	var progress meter
 	failed := 0

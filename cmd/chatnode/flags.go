@@ -23,7 +23,7 @@ func nodeFlags(fs *pflag.FlagSet, def node.Config) {
 	fs.Lookup("join-token-file").Usage += "; with --bootstrap, this token is used instead of a generated one"
 }
 
-// nodeOnly matches the keys of the settings that a front-end has no use for.
+// nodeOnly matches the keys of settings that do not apply to a front-end.
 var nodeOnly = regexp.MustCompile(`^(storage|raft|search)\.|^cluster\.(groups|replicas|join_token)|^tls\.peer_(auto|life)$|\.peer$`)
 
 // frontendFlags declares the flags that front-ends share with nodes.
@@ -50,7 +50,7 @@ func flagText(cmd *cobra.Command, name string) string {
 	return ""
 }
 
-// loadNode gathers the configuration of a node from all its sources.
+// loadNode loads a node's configuration from flags, the environment and the configuration file.
 func (a *app) loadNode(cmd *cobra.Command) (node.Config, config.Loaded, error) {
 	cfg := node.Default()
 	loaded, err := config.Load(cmd.Flags(), config.Source{
@@ -72,7 +72,7 @@ func (a *app) configFiles() []string {
 	return append(files, "/etc/chatnode/chatnode.yaml")
 }
 
-// env gives a variable of the environment that the process was given.
+// env returns the value of an environment variable, or "" if it is not set.
 func (a *app) env(name string) string {
 	for _, line := range slices.Backward(a.environ) {
 		if k, v, ok := strings.Cut(line, "="); ok && k == name {
@@ -82,7 +82,7 @@ func (a *app) env(name string) string {
 	return ""
 }
 
-// configDir is where the user's own files are, "" if the environment does not tell.
+// configDir returns the user's chatnode configuration directory, or "" if neither XDG_CONFIG_HOME nor HOME is set.
 func (a *app) configDir() string {
 	if dir := a.env("XDG_CONFIG_HOME"); dir != "" {
 		return filepath.Join(dir, "chatnode")

@@ -15,11 +15,12 @@ import (
 )
 
 const (
-	forwardsMax = 5   // conversations of one /forward
-	reactorsMax = 500 // names that /reactions lists
+	forwardsMax = 5   // maximum number of destinations for one /forward
+	reactorsMax = 500 // maximum number of users that /reactions lists
 )
 
-// typed completes a message that a person has typed. What programs send gets no preview: their links are not to be opened.
+// typed adds mentions and a link preview request to a message that a user typed. Messages from scripts bypass it, so
+// that the server does not fetch their links.
 func (c *commands) typed(ctx context.Context, m client.Message) client.Message {
 	if slices.Contains(c.c.Welcome().Features, "previews") && !chat.IsPrivate(m.Conv) {
 		m.Preview = client.FirstLink(m.Text)
@@ -27,7 +28,7 @@ func (c *commands) typed(ctx context.Context, m client.Message) client.Message {
 	return c.mention.fill(ctx, m)
 }
 
-// share does the commands that copy a message, or are about its reactions or its preview.
+// share runs /forward, /keep, /reactions or /nopreview.
 func (c *commands) share(ctx context.Context, conv chat.ConvID, name, rest string) (string, error) {
 	if !slices.Contains(c.c.Welcome().Features, "forward") {
 		return "", errors.New(name + " is not supported by this cluster: the operator must upgrade it and finalize the upgrade")
@@ -51,7 +52,8 @@ func (c *commands) share(ctx context.Context, conv chat.ConvID, name, rest strin
 	return c.reactors(ctx, conv, seq)
 }
 
-// forward copies a message to conversations and @users. One that refuses it does not keep it from the others.
+// forward copies a message to the given conversations and @users. A failure for one destination does not affect the
+// others.
 func (c *commands) forward(ctx context.Context, from wire.Source, to []string) (string, error) {
 	to = slices.Compact(slices.Sorted(slices.Values(to)))
 	if len(to) == 0 || len(to) > forwardsMax {

@@ -39,10 +39,10 @@ func (a *app) groupsCommand() *cobra.Command {
 type groupsVerb struct {
 	use, short, long string
 	example          string                                               // the arguments and flags of the example
-	slot             bool                                                 // it takes a conversation, or --slot
-	lasts            bool                                                 // it goes on when the command has ended
-	number           func(req *admin.GroupsRequest, n int)                // takes the last argument, if it has one
-	done             func(admin.GroupsRequest, admin.GroupsAnswer) string // says what has begun
+	slot             bool                                                 // accepts a conversation or --slot
+	lasts            bool                                                 // runs in the background, so --wait applies
+	number           func(req *admin.GroupsRequest, n int)                // stores the final numeric argument; nil if there is none
+	done             func(admin.GroupsRequest, admin.GroupsAnswer) string // returns the confirmation message
 }
 
 func groupsVerbs() []groupsVerb {
@@ -163,7 +163,7 @@ func (a *app) groupsChange(v groupsVerb) *cobra.Command {
 	})
 }
 
-// awaitMoves tells the progress on standard error until nothing moves.
+// awaitMoves prints progress to standard error until all slot moves are complete.
 func (a *app) awaitMoves(ctx context.Context, c *caller, epoch uint64) error {
 	told, at := "", time.Now()
 	for {
@@ -184,7 +184,7 @@ func (a *app) awaitMoves(ctx context.Context, c *caller, epoch uint64) error {
 	}
 }
 
-// slotsText says in a line how much is left, and why it waits.
+// slotsText returns one line with the number of slots left to move and any reason for a delay.
 func slotsText(s admin.SlotsReport) string {
 	text := fmt.Sprintf("slots left to move: %d", s.Left)
 	if s.Balancing {
@@ -199,7 +199,7 @@ func slotsText(s admin.SlotsReport) string {
 	return oneLine(text)
 }
 
-// writeSlots says which groups are reserved and what moves; nothing for a cluster at rest, or of a version without moves.
+// writeSlots prints reserved Raft groups and active slot moves. It prints nothing if there are none.
 func writeSlots(w io.Writer, r admin.ClusterReport) {
 	for _, g := range r.Groups {
 		if g.ReservedFor != nil {

@@ -11,21 +11,21 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// runsNode reports whether a command runs a node, which takes SIGHUP for the wish to look
-// at its files again. Any other command ends.
+// runsNode reports whether cmd runs a server. A server reloads its certificates and secrets on SIGHUP; other commands
+// exit.
 func runsNode(cmd *cobra.Command) bool {
 	return slices.Contains([]string{"dev", "start", "join", "frontend"}, cmd.Name())
 }
 
-// terminalPath is the terminal that a process belongs to, whatever it is called.
+// terminalPath refers to the controlling terminal of the process.
 const terminalPath = "/dev/tty"
 
-// terminalGrace is how long after SIGHUP the terminal may go: a shell that ends tells its
-// jobs first.
+// terminalGrace is how long after SIGHUP to check again whether the terminal is gone. An exiting shell signals its jobs
+// before the terminal closes.
 const terminalGrace = time.Second
 
-// onHangup calls reload for every SIGHUP until stop. The context that it gives ends when
-// the signal came because the terminal was closed, unless nobody shall care (nohup).
+// onHangup calls reload on every SIGHUP until stop is called. The returned context is canceled if the signal was caused
+// by the terminal closing, unless the process runs under nohup.
 func (a *app) onHangup(ctx context.Context, reload func()) (_ context.Context, stop func()) {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGHUP)

@@ -15,7 +15,8 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-// initPause is the least time between two attempts. They are spread, or two commands could keep each other out.
+// initPause is the minimum delay between attempts. Jitter is added so that two concurrent init commands do not keep
+// blocking each other.
 const initPause = 200 * time.Millisecond
 
 func (a *app) initCommand() *cobra.Command {
@@ -47,7 +48,7 @@ token is shown only once.`,
 	return cmd
 }
 
-// initCluster tries until the node is a member of a cluster, whoever has made that.
+// initCluster retries until the node belongs to a cluster, whether this command or another one created it.
 func (a *app) initCluster(cmd *cobra.Command, until time.Time) error {
 	ctx, made, said := cmd.Context(), false, ""
 	for {
@@ -69,7 +70,7 @@ func (a *app) initCluster(cmd *cobra.Command, until time.Time) error {
 				continue
 			}
 		}
-		// not_found comes from a node that has become a member between the two requests.
+		// not_found means that the node joined a cluster between the two requests.
 		if code := chat.CodeOf(err); code != chat.Unavailable && code != chat.Timeout && code != chat.NotFound || time.Now().After(until) {
 			return err
 		}

@@ -14,9 +14,8 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// open makes a conversation of that id when create asks for it and there is none, and sees
-// to it that the users named are members. left says who is not, and why: that keeps
-// nobody from talking.
+// open creates the conversation if create is set and it does not exist, and adds users as members. fresh reports
+// whether it was created. left is a non-fatal error that lists the users who could not be added.
 func open(cmd *cobra.Command, c *client.Client, conv chat.ConvID, create bool, users []string) (fresh bool, left, err error) {
 	ctx, cancel := answer(cmd)
 	defer cancel()
@@ -55,12 +54,12 @@ func writers(users []string) []chat.Change {
 	return changes
 }
 
-// invite adds those of the users who are no members: to add one who is would change the
-// role that he has. The error names all who could not be added.
+// invite adds the users who are not yet members. It skips existing members, because adding them again would change
+// their role. The error lists every user who could not be added.
 func invite(ctx context.Context, c *client.Client, conv chat.ConvID, users []string) error {
 	info, err := c.Info(ctx, conv)
 	if chat.CodeOf(err) == chat.NotFound {
-		return nil // whoever asks is no member, and hears so of all that follows
+		return nil // the caller is not a member, which the next request will report
 	}
 	if err != nil {
 		return fmt.Errorf("%s not added: %w", strings.Join(users, ", "), err)
@@ -73,7 +72,7 @@ func invite(ctx context.Context, c *client.Client, conv chat.ConvID, users []str
 		switch {
 		case member:
 			continue
-		case at == len(info.Members) && info.MemberCount > len(info.Members): // the first are listed only
+		case at == len(info.Members) && info.MemberCount > len(info.Members): // the member list is truncated before this user
 			err = humanize.New("members", chat.TooLarge, "the conversation has too many members to check whether this user is already one", nil)
 		default:
 			_, err = c.ChangeMembers(ctx, conv, change)

@@ -11,19 +11,19 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// What a link to the pages brings behind the #, where neither servers nor their logs see it.
+// Kinds of value in a web client link. The value is in the URL fragment, so it does not reach servers or their logs.
 const (
-	linkTicket = "ticket" // signs in
-	linkReset  = "reset"  // a ticket, too: the page asks for a new password first
-	linkInvite = "invite" // to register
-	linkJoin   = "join"   // a conversation
+	linkTicket = "ticket" // signs the user in
+	linkReset  = "reset"  // signs the user in after they choose a new password
+	linkInvite = "invite" // invitation to register an account
+	linkJoin   = "join"   // invitation to join a conversation
 )
 
 func linkTo(base, kind, value string) string {
-	return base + "/#" + kind + "=" + strings.ReplaceAll(value, "+", "%2B") // a + is a space in forms
+	return base + "/#" + kind + "=" + strings.ReplaceAll(value, "+", "%2B") // form decoding would turn + into a space
 }
 
-// hand prints a link that is for somebody else.
+// hand prints a link that is meant to be shared, with a warning if it points to a loopback address.
 func (a *app) hand(base, kind, value string) error {
 	if u, err := url.Parse(base); err == nil && isLoopback(u.Hostname()) {
 		fmt.Fprintln(a.stderr, "chatnode: this link works only on this machine; to share it, set --addr to the server's public address")
@@ -33,7 +33,7 @@ func (a *app) hand(base, kind, value string) error {
 
 func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
 
-// joining gives the invitation to a conversation that a link brings, or what was given without one.
+// joining extracts the CONVERSATION/CODE value from an invitation link. It returns any other input unchanged.
 func joining(given string) string {
 	if _, value, ok := strings.Cut(given, "#"+linkJoin+"="); ok {
 		if value, err := url.PathUnescape(value); err == nil {
@@ -43,7 +43,7 @@ func joining(given string) string {
 	return given
 }
 
-// signInByLink does in a terminal what a page does with a link.
+// signInByLink redeems a sign-in or password reset link, as the web client would.
 func (a *app) signInByLink(cmd *cobra.Command, link string) error {
 	u, err := url.Parse(link)
 	if err != nil {

@@ -92,7 +92,7 @@ func signInFlags(cmd *cobra.Command) {
 	cmd.Flags().String("password-file", "", "file containing the password (default: prompt, or read standard input)")
 }
 
-// signIn asks for a session and keeps it.
+// signIn reads a password, authenticates at path and saves the session.
 func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]string) error {
 	base, err := a.address(cmd)
 	if err != nil {
@@ -107,19 +107,19 @@ func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]stri
 	if err != nil {
 		return err
 	}
-	if before := all[base]; strings.EqualFold(string(before.User), user) { // its place is taken
+	if before := all[base]; strings.EqualFold(string(before.User), user) { // reuse the device ID, so that the new session replaces the old one
 		body["device"] = string(before.Device)
 	}
 	return a.begin(cmd, base, path, body)
 }
 
-// begin begins a session, and keeps it.
+// begin requests a new session and saves it.
 func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]string) error {
-	// A name or a link can be used only once, so find out first whether the session could be kept.
+	// A registration or link can be used only once, so first check that the session can be saved.
 	if err := a.keepSession("", client.Grant{}); err != nil {
 		return err
 	}
-	host, _ := os.Hostname() // it is only shown
+	host, _ := os.Hostname() // the name is only for display
 	body["device_name"] = strings.TrimSpace("chatnode " + host)
 	var s struct {
 		client.Grant
@@ -144,11 +144,10 @@ func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]strin
 	return a.printf("signed in as %s at %s\n", s.User, base)
 }
 
-// lines reads standard input where that is no terminal.
+// lines returns a size-limited reader for standard input.
 func (a *app) lines() *bufio.Reader { return bufio.NewReader(io.LimitReader(a.stdin, 8<<10)) }
 
-// password takes a password from a file, from the terminal without showing it, or as the first
-// line of standard input.
+// password reads a password from --password-file, from the terminal with echo off, or from the next line of stdin.
 func (a *app) password(cmd *cobra.Command, stdin *bufio.Reader, prompt string) (string, error) {
 	if file := flagText(cmd, "password-file"); file != "" {
 		b, err := textfile.ReadFile(file)
@@ -200,7 +199,7 @@ func (a *app) logoutCommand() *cobra.Command {
 		if err := (&caller{base: base}).post(cmd.Context(), "/v1/logout", map[string]string{"refresh_token": s.Refresh}, &struct{}{}); err != nil {
 			return fmt.Errorf("sign-out failed, and the session is still active: %w", err)
 		}
-		if (&deviceDir{path: a.devicePath(base, s.User)}).isDevice() { // it may be the user's only device, so it is never deleted unasked
+		if (&deviceDir{path: a.devicePath(base, s.User)}).isDevice() { // keep the keys, because this may be the user's only device
 			fmt.Fprintln(a.stderr, "chatnode: your encryption keys remain on this machine; to delete them, sign in and run chatnode device forget")
 		}
 		return a.keepSession(base, client.Grant{})

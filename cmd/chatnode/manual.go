@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// manualCommand is for who makes packages. Package cobra/doc would link a Markdown parser into the service,
-// and take the help, which is plain text, for Markdown.
+// manualCommand returns the hidden command that generates man pages for packaging. It does not use cobra/doc, which
+// would link a Markdown parser into the server and treat the plain-text help as Markdown.
 func (a *app) manualCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "manual DIR",
@@ -46,7 +46,7 @@ func manPage(cmd *cobra.Command) string {
 	if cmd.Long != "" {
 		b.WriteString(".SH DESCRIPTION\n")
 		for paragraph := range strings.SplitSeq(cmd.Long, "\n\n") {
-			if strings.Contains(paragraph, "  ") { // columns
+			if strings.Contains(paragraph, "  ") { // preserve aligned columns
 				fmt.Fprintf(&b, ".PP\n.nf\n%s\n.fi\n", roff(paragraph))
 			} else {
 				fmt.Fprintf(&b, ".PP\n%s\n", roff(paragraph))
@@ -95,7 +95,7 @@ func manOption(f *pflag.Flag) string {
 	return fmt.Sprintf(".TP\n\\fB%s\\fR \\fI%s\\fR\n%s\n", roff(name), roff(value), roff(usage))
 }
 
-// roff keeps text from being read as requests, and flags from getting typographic hyphens.
+// roff escapes text so that roff does not interpret it as requests or turn the hyphens of flags into typographic ones.
 func roff(text string) string {
 	var b strings.Builder
 	for i, r := range text {

@@ -17,11 +17,12 @@ import (
 )
 
 const (
-	rosterTimeout = 3 * time.Second // a message waits no longer for the members and their names
+	rosterTimeout = 3 * time.Second // maximum delay of a message while members and names are fetched
 	rosterTTL     = time.Minute
 )
 
-// needsRoster matches what may be a display name or an unusual id. Ordinary ids are found without asking the service.
+// needsRoster matches a mention that may be a display name or an unusual user ID. Plain IDs are recognized without
+// fetching the member list.
 var needsRoster = regexp.MustCompile(`\B@\S*[^\sa-z\d._:@,;!?)-]`)
 
 // mentioner finds the mentions in the messages of one command.
@@ -29,7 +30,7 @@ type mentioner struct {
 	client *client.Client
 	caller func() (*caller, error)
 
-	mu      sync.Mutex // guards the roster of the conversation that was asked for last
+	mu      sync.Mutex // guards the fields below, which cache the members of one conversation
 	conv    chat.ConvID
 	people  []client.Person
 	fetched time.Time
@@ -39,7 +40,8 @@ func (a *app) mentioner(cmd *cobra.Command, c *client.Client) *mentioner {
 	return &mentioner{client: c, caller: func() (*caller, error) { return a.caller(cmd) }}
 }
 
-// fill returns msg with the mentions of its text. A cluster at level 1 would refuse them, and gets none.
+// fill returns msg with the mentions found in its text. It adds none if the cluster is at feature level 1, which would
+// reject them.
 func (m *mentioner) fill(ctx context.Context, msg client.Message) client.Message {
 	if !strings.Contains(msg.Text, "@") || !hasFeature(m.client, "messages") {
 		return msg
@@ -63,7 +65,8 @@ func hasFeature(c *client.Client, name string) bool {
 	return slices.Contains(c.Welcome().Features, name)
 }
 
-// mayAddressEveryone is false where that cannot be found out in time: the words then go as plain text.
+// mayAddressEveryone reports whether the user may use @all or @here. It returns false if the lookup fails, so the
+// mention is sent as plain text.
 func (m *mentioner) mayAddressEveryone(ctx context.Context, conv chat.ConvID) bool {
 	ctx, cancel := context.WithTimeout(ctx, rosterTimeout)
 	defer cancel()
@@ -71,7 +74,8 @@ func (m *mentioner) mayAddressEveryone(ctx context.Context, conv chat.ConvID) bo
 	return err == nil && hasFeature(m.client, "notify") && chat.MayAddressEveryone(info.Kind, info.Role, info.MemberCount)
 }
 
-// roster returns the members and names that can be had in time. A failure must not keep the message from being sent.
+// roster returns the members and display names that it can fetch within rosterTimeout. It ignores errors, which must
+// not prevent a message from being sent.
 func (m *mentioner) roster(ctx context.Context, conv chat.ConvID) []client.Person {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -8,21 +8,21 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// How often progress is shown: on a terminal in one line, else in a line each time.
+// Progress display. On a terminal, one line is redrawn; otherwise each update is a new line.
 const (
 	meterTerminalEvery = 200 * time.Millisecond
 	meterLogEvery      = 5 * time.Second
-	meterNameCells     = 32 // so that the line does not wrap
+	meterNameCells     = 32 // maximum width of a file name, so that the line does not wrap
 )
 
-// meter is how far the newest transfer of a file is.
+// meter tracks the progress of the current file transfer.
 type meter struct {
 	mu          sync.Mutex // guards all below
-	what        string     // "" while nothing runs
+	what        string     // "" if no transfer is active
 	done, total int64
 }
 
-// of returns the function that a transfer reports to.
+// of returns the progress callback for one transfer.
 func (m *meter) of(verb, name string, total int64) func(done int64) {
 	what := verb + " " + ansi.Truncate(oneLine(name), meterNameCells, "…")
 	return func(done int64) {
@@ -38,7 +38,7 @@ func (m *meter) clear() {
 	m.what = ""
 }
 
-// String is one line, empty while nothing runs.
+// String returns a one-line progress report, or "" if no transfer is active.
 func (m *meter) String() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -48,7 +48,7 @@ func (m *meter) String() string {
 	return fmt.Sprintf("%s: %d%%, %s of %s", m.what, 100*m.done/max(m.total, 1), bytesText(m.done), bytesText(m.total))
 }
 
-// showProgress writes what the meter says to standard error, until the function that it returns is called.
+// showProgress periodically writes the meter's progress to standard error until stop is called.
 func (a *app) showProgress(m *meter) (stop func()) {
 	every, format := meterLogEvery, "chatnode: %s\n"
 	terminal := isTerminal(a.stderr)

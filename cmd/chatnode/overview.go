@@ -15,8 +15,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// overview shows the user's conversations: on a terminal as a program to stay in,
-// else as a table.
+// overview runs the full-screen client if standard input and output are terminals. Otherwise it prints a table of the
+// user's conversations.
 func (a *app) overview(cmd *cobra.Command) error {
 	rewinds, tell := newRewinds()
 	c, err := a.personTold(cmd, tell)

@@ -55,7 +55,7 @@ no one else can register your username.`,
 			return err
 		}
 		if all, err := a.readSessions(); err != nil || all[c.base].User != gone.User {
-			return err // it was done by a token
+			return err // the deleted account is not the one in the saved session
 		}
 		return a.keepSession(c.base, client.Grant{})
 	})

@@ -47,7 +47,7 @@ gets its own local port, which stays the same between runs.`,
 		if err != nil {
 			return err
 		}
-		const firstPort, ports = 17400, 10000 // below those that systems hand out
+		const firstPort, ports = 17400, 10000 // stay below the ephemeral port range
 		return a.servePage(cmd.Context(), base, cmp.Or(int(port), firstPort+int(crc32.ChecksumIEEE([]byte(base))%ports)))
 	}
 	cmd.Flags().Uint16Var(&port, "port", 0, "local port on 127.0.0.1 (default: derived from the server's address)")
@@ -87,7 +87,8 @@ func (a *app) servePage(ctx context.Context, base string, port int) error {
 	return nil
 }
 
-// claimPort keeps a port for one service for good: the browser would hand the sign-in at one to the next.
+// claimPort permanently assigns a local port to one server. Browsers store data per origin, so reusing the port would
+// expose one server's session to another server.
 func (a *app) claimPort(port int, base string) error {
 	if a.configDir() == "" {
 		return errors.New("cannot determine where to record which server uses this port: set HOME or XDG_CONFIG_HOME")
@@ -103,7 +104,8 @@ func (a *app) claimPort(port int, base string) error {
 	}
 }
 
-// registrationAt finds out from the service's own page who may register there, and takes nothing else from it.
+// registrationAt reads the registration policy from the server's own web client. Nothing else from that response is
+// used.
 func registrationAt(ctx context.Context, base string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+"/", nil)
 	if err != nil {
@@ -114,7 +116,7 @@ func registrationAt(ctx context.Context, base string) (string, error) {
 		return "", silent(base, err)
 	}
 	defer resp.Body.Close()
-	page, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // without it people can still sign in
+	page, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // on failure, registration appears closed but sign-in still works
 	for _, r := range account.Registrations() {
 		if strings.Contains(string(page), `name="registration" content="`+r+`"`) {
 			return r, nil

@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// named is a user with their name, safe to print.
+// named formats a user as "Name (id)", sanitized for the terminal.
 func named(user chat.UserID, name string) string {
 	if name == "" {
 		return string(user)
@@ -80,9 +80,9 @@ user's own privacy setting.`,
 	return cmd
 }
 
-const peopleMax = 100 // of one search
+const peopleMax = 100 // maximum number of results per search
 
-// findPeople gives a line for each who was found, with the id that other commands take.
+// findPeople searches for users and returns one line per result, including the user ID.
 func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (string, error) {
 	found, err := c.FindPeople(ctx, q)
 	if err != nil {
@@ -105,10 +105,10 @@ func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (st
 	return cmp.Or(strings.Join(lines, "\n"), "no users found"), nil
 }
 
-// add answers /add: it names those who are only invited.
+// add runs /add. Its output lists the users who have no account yet and were therefore only invited.
 func (c *commands) add(ctx context.Context, conv chat.ConvID, users []string) (string, error) {
 	err := invite(ctx, c.c, conv, users)
-	found, _ := c.c.FindMembers(ctx, client.MemberQuery{Conv: conv, Limit: chat.InfoMembersMax}) // they were added all the same
+	found, _ := c.c.FindMembers(ctx, client.MemberQuery{Conv: conv, Limit: chat.InfoMembersMax}) // an error here does not affect the users who were added
 	var invited []string
 	for _, m := range found.Members {
 		if m.Invited && slices.Contains(users, string(m.User)) {
@@ -122,7 +122,7 @@ func (c *commands) add(ctx context.Context, conv chat.ConvID, users []string) (s
 		strings.Join(invited, ", "), conv), err
 }
 
-// findMembers answers /members.
+// findMembers runs /members.
 func (c *commands) findMembers(ctx context.Context, conv chat.ConvID, text string) (string, error) {
 	found, err := c.c.FindMembers(ctx, client.MemberQuery{Conv: conv, Text: text})
 	if err != nil {
@@ -141,7 +141,7 @@ func (c *commands) findMembers(ctx context.Context, conv chat.ConvID, text strin
 	return strings.Join(lines, "\n"), nil
 }
 
-// whois answers /whois.
+// whois runs /whois.
 func (c *commands) whois(ctx context.Context, users []string) (string, error) {
 	if len(users) != 1 {
 		return "", errNobody

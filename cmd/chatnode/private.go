@@ -24,7 +24,7 @@ const (
 	saveCode    = "Create a recovery code with chatnode device recovery. Without one, losing all your devices locks you out of these messages."
 
 	firstDeviceWait = 5 * time.Second
-	toldFile        = "told" // among the device's files: the time of the newest device that the user was told of
+	toldFile        = "told" // key store file with the time of the latest device reported to the user
 )
 
 func privateFlag(cmd *cobra.Command) {
@@ -32,7 +32,7 @@ func privateFlag(cmd *cobra.Command) {
 }
 
 func wantsPrivate(cmd *cobra.Command) bool {
-	on, _ := cmd.Flags().GetBool("private") // a command without the flag does not
+	on, _ := cmd.Flags().GetBool("private") // false if the command has no such flag
 	return on
 }
 
@@ -47,7 +47,8 @@ func namedConv(cmd *cobra.Command, arg string) (chat.ConvID, error) {
 	return "", usageError(fmt.Sprintf("invalid private conversation name %q: use 1 to 61 characters from A-Z a-z 0-9 - _ . : @ +", arg))
 }
 
-// directWith is the direct conversation with a user that the command means.
+// directWith returns the ID of the direct conversation with a user. It is the private one if --private is set or the
+// server allows only private conversations.
 func directWith(cmd *cobra.Command, c *client.Client, to chat.UserID) chat.ConvID {
 	if me := c.Welcome().User; wantsPrivate(cmd) || hasFeature(c, "private_only") && to != me {
 		return chat.PrivateDirectID(me, to)
@@ -105,7 +106,9 @@ as "--private NAME" or by its ID, d~~NAME.`,
 	return cmd
 }
 
-// createAgreed never adds the operator's member unasked, since a false service could name anybody.
+// createAgreed creates a conversation. If the server requires a particular member in private conversations, it returns
+// an error that asks the user to agree. It never adds that member automatically, because a malicious server could name
+// anyone.
 func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) (client.Created, error) {
 	made, err := c.Create(ctx, n)
 	must := c.Welcome().PrivateMember
@@ -117,29 +120,31 @@ func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) 
 	return made, err
 }
 
-// mayCreate reports whether a command that creates a conversation where there is none should try it. Trying a private one is
-// not free of effect: it fails on a device that could still read it, and where new ones are not allowed. And a forgotten
-// --private must not begin an open one beside it.
+// mayCreate reports whether a create-if-missing command should try to create conv. It checks for a private conversation
+// first, because the attempt can fail even though the conversation exists and is readable, for example when new ones
+// are not allowed. It returns an error if conv is unencrypted and a private conversation has the same name, since the
+// user probably forgot --private.
 func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, error) {
 	twin := chat.PrivateID(string(conv))
 	if !hasFeature(c, "sealed") || !chat.IsPrivate(conv) && !chat.IsPrivateGroup(twin) {
 		return true, nil
 	}
 	switch _, err := c.Info(ctx, conv); {
-	case chat.CodeOf(err) == chat.Forbidden && !chat.IsPrivate(conv): // the key of a bot may create and send without reading
+	case chat.CodeOf(err) == chat.Forbidden && !chat.IsPrivate(conv): // a bot's API key may allow creating and sending but not reading
 		return true, nil
 	case chat.CodeOf(err) != chat.NotFound:
 		return false, err
 	}
 	if !chat.IsPrivate(conv) {
-		if info, _ := c.Info(ctx, twin); info.Head > 0 { // also if this device cannot open it
+		if info, _ := c.Info(ctx, twin); info.Head > 0 { // Head is set even if this device cannot decrypt the conversation
 			return false, fmt.Errorf("your conversation %s is private: add --private, or create an unencrypted one with the same name with chatnode create %[1]s", conv)
 		}
 	}
 	return true, nil
 }
 
-// refuseMistaken keeps a text from the service whose writer has forgotten --private. Only those who have a device pay for the look.
+// refuseMistaken prevents sending plaintext when the user probably forgot --private. The extra request is made only if
+// this machine has device keys.
 func (a *app) refuseMistaken(cmd *cobra.Command, c *client.Client, conv chat.ConvID) error {
 	if conv == "" || chat.IsPrivate(conv) || !a.ownDir(cmd, c).isDevice() {
 		return nil
@@ -150,7 +155,8 @@ func (a *app) refuseMistaken(cmd *cobra.Command, c *client.Client, conv chat.Con
 	return err
 }
 
-// unlocked fails for a private conversation that this device cannot read, and tells what is new about the user's devices.
+// unlocked returns an error if conv is private and this device is not approved. Otherwise it prints any warnings about
+// the user's devices.
 func (a *app) unlocked(cmd *cobra.Command, c *client.Client, conv chat.ConvID) error {
 	if !chat.IsPrivate(conv) {
 		return nil
@@ -174,7 +180,8 @@ func (a *app) sayAll(lines []string) {
 	}
 }
 
-// deviceNews tells once of each device that another one has let in, and always that somebody has started anew.
+// deviceNews returns warnings about the user's devices. A device that another device approved is reported once. A key
+// reset is reported every time.
 func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	if st.Replaced {
 		return []string{"Your keys were reset from another device. If that was not you, run chatnode device dispute-reset and change your password."}
@@ -183,7 +190,7 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	if own < 0 {
 		return nil
 	}
-	b, _ := dir.Get(toldFile) // without it all is told once more
+	b, _ := dir.Get(toldFile) // on failure, the devices are reported again
 	toldMS, _ := strconv.ParseInt(textfile.Word(b), 10, 64)
 	newestMS := toldMS
 	for _, d := range st.Devices[own+1:] {
@@ -194,12 +201,13 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 		}
 	}
 	if len(news) > 0 {
-		_ = dir.Put(toldFile, []byte(strconv.FormatInt(newestMS, 10))) // likewise
+		_ = dir.Put(toldFile, []byte(strconv.FormatInt(newestMS, 10))) // on failure, the devices are reported again
 	}
 	return news
 }
 
-// removalOf names a device together with the one that has let it in, which a thief has, too.
+// removalOf returns the IDs to remove if d is not legitimate: d itself and the device that approved it, which the
+// attacker must also control.
 func removalOf(st *client.DeviceStatus, d sealed.Listed) string {
 	if slices.ContainsFunc(st.Devices, func(by sealed.Listed) bool { return by.ID == d.By }) {
 		return shortID(d.ID) + " " + shortID(d.By)
@@ -207,7 +215,8 @@ func removalOf(st *client.DeviceStatus, d sealed.Listed) string {
 	return shortID(d.ID)
 }
 
-// privacyNotes are what somebody has to know who opens a conversation; none for an open one.
+// privacyNotes returns the security notices to show when a private conversation is opened, or nil for an unencrypted
+// one.
 func (a *app) privacyNotes(ctx context.Context, cmd *cobra.Command, c *client.Client, conv chat.ConvID) []string {
 	if !chat.IsPrivate(conv) {
 		return nil
@@ -261,7 +270,7 @@ func describePrivacy(p *client.Privacy, archive, me chat.UserID) []string {
 	return notes
 }
 
-// letIn answers /letin.
+// letIn runs /letin.
 func (c *commands) letIn(ctx context.Context, conv chat.ConvID, users []string) (string, error) {
 	if len(users) != 1 {
 		return "", errNobody
@@ -281,7 +290,7 @@ func (c *commands) letIn(ctx context.Context, conv chat.ConvID, users []string) 
 	return string(user) + " can now read this conversation", nil
 }
 
-// privacy answers /private.
+// privacy runs /private.
 func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error) {
 	if !chat.IsPrivate(conv) {
 		return "This conversation is not end-to-end encrypted, so the server's operator can read it.", nil
@@ -290,7 +299,7 @@ func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error
 	if err != nil {
 		return "", err
 	}
-	readers := make([]string, len(p.Members)) // the list of /who is only the service's word
+	readers := make([]string, len(p.Members)) // verified on this device, unlike the list from /who
 	for i, m := range p.Members {
 		readers[i] = string(m.User)
 	}
@@ -298,8 +307,8 @@ func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error
 	return strings.Join(slices.Insert(notes, 1, "Members who can read it: "+strings.Join(readers, ", ")+"."), "\n"), nil
 }
 
-// becomeFirstDevice lets others write to a user in private from the first sign-in on. If it fails, the first private
-// conversation or chatnode device does it.
+// becomeFirstDevice registers this machine as the user's first device if they have none, so that others can send them
+// private messages. Errors are ignored, because the next command that needs keys tries again.
 func (a *app) becomeFirstDevice(ctx context.Context, base string, s client.Grant) {
 	ctx, cancel := context.WithTimeout(ctx, firstDeviceWait)
 	defer cancel()

@@ -19,21 +19,21 @@ import (
 	"github.com/chatnode/chatnode/node"
 )
 
-// Limits of looking for a node.
+// Timeout and backoff for probing a node.
 const (
-	lookTimeout      = 5 * time.Second // one question
+	lookTimeout      = 5 * time.Second // for one probe
 	lookPauseFirst   = 50 * time.Millisecond
 	lookPauseLongest = time.Second
 )
 
-// sight is what the first question to an address brings.
+// sight is the result of probing an address.
 type sight struct {
-	base string    // as asked, or where it sent us on the same host
-	time time.Time // the service's, zero when nothing answered
-	err  error     // why nothing answered
+	base string    // the probed URL, or its HTTPS redirect on the same host
+	time time.Time // the server's clock; zero if there was no response
+	err  error     // why the probe failed
 }
 
-// reach finds what is at a base URL, and whether it speaks HTTPS there.
+// reach probes a base URL. If the server accepts the connection but plain HTTP fails, it tries HTTPS.
 func reach(ctx context.Context, base string) sight {
 	plain := look(ctx, base)
 	rest, isPlain := strings.CutPrefix(base, "http://")
@@ -47,8 +47,8 @@ func reach(ctx context.Context, base string) sight {
 	return plain
 }
 
-// await is reach for who comes to a node that starts: it asks until something answers, or
-// ctx ends.
+// await is like reach, but retries while the connection cannot be established, until ctx ends. It is for nodes that may
+// still be starting.
 func await(ctx context.Context, base string) (sight, error) {
 	pause := lookPauseFirst
 	for {
@@ -70,7 +70,7 @@ func await(ctx context.Context, base string) (sight, error) {
 	}
 }
 
-// look asks what is at a base URL, without a token.
+// look sends one unauthenticated request to /healthz.
 func look(ctx context.Context, base string) sight {
 	s := sight{base: base}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+"/healthz", nil)
@@ -84,7 +84,7 @@ func look(ctx context.Context, base string) sight {
 		return s
 	}
 	_ = resp.Body.Close()
-	if resp.StatusCode == http.StatusBadRequest { // what a port of HTTPS says to HTTP
+	if resp.StatusCode == http.StatusBadRequest { // an HTTPS port responds to plain HTTP with 400
 		s.err = errors.New(resp.Status)
 		return s
 	}
@@ -100,20 +100,20 @@ var lookClient = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// isDial reports whether nobody took the connection, whatever was to be spoken on it.
+// isDial reports whether err is a failure to establish the TCP connection.
 func isDial(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
 	return ok && op.Op == "dial"
 }
 
-// distrusted reports whether the node showed a certificate that does not hold here.
+// distrusted reports whether err is a failure to verify the server's certificate.
 func distrusted(err error) bool {
 	_, ok := errors.AsType[*tls.CertificateVerificationError](err)
 	return ok
 }
 
-// now is the service's time where it is known: a token that was made by a wrong clock would
-// not hold.
+// now returns the server's time if it is known, or else the local time. The server would reject a token signed with a
+// skewed clock.
 func (s *sight) now() time.Time {
 	if s.time.IsZero() {
 		return time.Now()
@@ -121,7 +121,7 @@ func (s *sight) now() time.Time {
 	return s.time
 }
 
-// silent says that there is no answer, and what to look at.
+// silent converts a connection failure into an error that tells the user what to check.
 func silent(base string, err error) error {
 	msg := "cannot reach the node at " + base + " (check that it is running and that this is its client address)"
 	if rest, ok := strings.CutPrefix(base, "https://"); ok && errors.Is(err, http.ErrSchemeMismatch) {
@@ -133,10 +133,10 @@ func silent(base string, err error) error {
 	return humanize.New("ask", chat.Unavailable, msg, err)
 }
 
-// noteAfter is how long a person sees nothing happen.
+// noteAfter is how long an operation may run before the user is told that it is still in progress.
 const noteAfter = 2 * time.Second
 
-// patiently does what may take long, and says then that it is still at it.
+// patiently calls do, and prints note to standard error if the call takes longer than noteAfter.
 func (a *app) patiently(do func() error, note string) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -149,7 +149,7 @@ func (a *app) patiently(do func() error, note string) error {
 	}
 }
 
-// readRunFile says where the node that runs on a data directory is reached.
+// readRunFile returns the addresses of the node that is running in a data directory.
 func readRunFile(dir string) (node.Running, error) {
 	var r node.Running
 	b, err := os.ReadFile(filepath.Join(dir, node.RunFile))

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// rebuildFlags declares what restore and recover need to know of the new node.
+// rebuildFlags declares the settings of the new node that restore and recover share.
 func rebuildFlags(fs *pflag.FlagSet) {
 	config.Declare(fs, node.Default(), func(key string) bool {
 		return slices.Contains([]string{"data_dir", "node_id", "storage.log", "files.dir", "cluster.groups"}, key)
@@ -27,8 +27,8 @@ func rebuildFlags(fs *pflag.FlagSet) {
 	fs.String("config", "", "configuration file, in the same format as for chatnode start")
 }
 
-// rebuildOptions reads these settings as a start does. Only the flag changes the number of groups: a file may
-// have the setting without anybody meaning it for a cluster that exists.
+// rebuildOptions loads the new node's settings as chatnode start does. Only the --groups flag changes the number of
+// Raft groups, because cluster.groups in a configuration file may be intended only for new clusters.
 func (a *app) rebuildOptions(cmd *cobra.Command) (rebuild.Options, error) {
 	cfg, _, err := a.loadNode(cmd)
 	if err == nil {
@@ -43,7 +43,7 @@ func (a *app) rebuildOptions(cmd *cobra.Command) (rebuild.Options, error) {
 	return o, err
 }
 
-// writeRebuilt says what is missing of the files after a restore or a recovery, and what to do next.
+// writeRebuilt prints the missing files and the next steps after a restore or recovery.
 func (a *app) writeRebuilt(r *rebuild.Report) error {
 	fmt.Fprint(a.stdout, filesLine(r.Files))
 	for _, f := range r.LostFiles {

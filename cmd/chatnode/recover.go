@@ -18,14 +18,14 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// recovery is the command line of chatnode recover.
+// recovery holds the arguments and flags of chatnode recover.
 type recovery struct {
 	rebuild.Left
 	backup                      string
 	acceptLoss, noProbe, asJSON bool
 }
 
-// recovered is what it prints as JSON. The report is missing after a refusal.
+// recovered is the JSON output of chatnode recover. Report is nil if the recovery was rejected or failed.
 type recovered struct {
 	*rebuild.Report
 	Findings []rebuild.Finding `json:"findings"`
@@ -124,7 +124,7 @@ func (a *app) recover(cmd *cobra.Command, r *recovery, o rebuild.Options) (err e
 	return a.writeRebuilt(out.Report)
 }
 
-// refusal says why the operator should take another way, or what he has to confirm.
+// refusal returns an error if recovery is unnecessary, is unsafe, or needs --accept-loss.
 func (r *recovery) refusal(ctx context.Context, left *rebuild.Survivors) error {
 	refuse := func(text string) error { return chat.Plain("recover", chat.Conflict, text, nil) }
 	if left.Startable() {
@@ -152,7 +152,8 @@ func (r *recovery) refusal(ctx context.Context, left *rebuild.Survivors) error {
 // probeWait is how long an old node may take to accept a connection.
 const probeWait = 3 * time.Second
 
-// answering lists the members at whose peer address something listens. People would write to both clusters.
+// answering returns the old nodes whose peer address still accepts connections. Recovering while they run could cause a
+// split brain, with users writing to both clusters.
 func answering(ctx context.Context, m *shard.Map) []string {
 	found := make([]string, len(m.Nodes))
 	var all sync.WaitGroup

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// addressFile, beside the sessions, has the address of the last sign-in. It is a file of its own because released
-// versions take every key of the sessions' file for a session.
+// addressFile stores the server address of the last sign-in. It is separate from sessions.json because earlier releases
+// treat every key in that file as a session.
 const addressFile = "address"
 
 const addrUsage = "address of a node (default: $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)"
@@ -24,8 +24,9 @@ func (a *app) rememberAddress(base string) error {
 	return nil
 }
 
-// rememberedAddress is that of the last sign-in while its session is kept, for a command that would use the session.
-// One with a token or a secret may be meant for a node on this machine, and must not go to another cluster unasked.
+// rememberedAddress returns the address of the last sign-in if its session is still saved. It returns "" if the command
+// has its own token, secret, data directory or CHATNODE_ADDR, because such a command may be meant for a local node and
+// must not silently go to another cluster.
 func (a *app) rememberedAddress(cmd *cobra.Command) string {
 	given := []string{
 		flagText(cmd, "data-dir"), flagText(cmd, "token"), flagText(cmd, "auth-secret-file"),
@@ -35,7 +36,7 @@ func (a *app) rememberedAddress(cmd *cobra.Command) string {
 	if err != nil || slices.ContainsFunc(given, func(s string) bool { return s != "" }) {
 		return ""
 	}
-	b, _ := textfile.ReadFile(filepath.Join(a.configDir(), addressFile)) // without it the default holds
+	b, _ := textfile.ReadFile(filepath.Join(a.configDir(), addressFile)) // if the file is missing, the default address applies
 	if _, signedIn := all[textfile.Word(b)]; !signedIn {
 		return ""
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/service/backup"
 )
 
-// restoreFlags is the command line of chatnode restore, besides the settings of the new node.
+// restoreFlags holds the flags of chatnode restore, other than the settings of the new node.
 type restoreFlags struct {
 	at                                           string
 	asJSON, leaveInBucket, dryRun, undoDeletions bool
@@ -53,7 +53,7 @@ the environment and the configuration file, as for "chatnode start".`,
 	return cmd
 }
 
-// moment reads --at. It wants a zone: the machine of a restore is often not in the operator's.
+// moment parses --at. A time zone is required, because the machine often uses a different zone from the operator.
 func (f *restoreFlags) moment() (time.Time, error) {
 	if f.at == "" && f.undoDeletions {
 		return time.Time{}, usageError("--undo-deletions requires --at")
@@ -108,7 +108,7 @@ func (a *app) restore(cmd *cobra.Command, dest string, f *restoreFlags) error {
 	return a.writeRestored(restored{r, point.Increments, later}, f.asJSON)
 }
 
-// restored is what restore prints as JSON.
+// restored is the JSON output of chatnode restore.
 type restored struct {
 	rebuild.Report
 	Increments   int               `json:"increments"`

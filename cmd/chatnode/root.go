@@ -14,31 +14,30 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// Exit codes. status and check answer with degraded and down as well.
+// Exit statuses. chatnode status uses 1 and 2 to mean degraded and down.
 const (
 	exitOK      = 0
 	exitFailure = 1
 	exitUsage   = 2
-	exitAgain   = 75 // EX_TEMPFAIL: a node that is worth starting again
+	exitAgain   = 75 // EX_TEMPFAIL: restarting the node may succeed
 )
 
-// exitError carries the exit code of a command that has said all it had to
-// say.
+// exitError sets the exit status of a command that has already printed its result or error.
 type exitError int
 
 func (e exitError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
-// usageError says that the command line itself is wrong.
+// usageError is an error in the command line. It results in exit status 2.
 type usageError string
 
 func (e usageError) Error() string { return string(e) }
 
-// passing is why a node ended that may start all the same the next time.
+// passing wraps a temporary node failure. It results in exit status 75, which tells a supervisor to restart the node.
 type passing struct{ error }
 
 func (p passing) Unwrap() error { return p.error }
 
-// run executes one command line and gives the exit code.
+// run executes one command line and returns the exit status.
 func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root()
 	started := false
@@ -71,7 +70,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 	}
 	a.complain(err)
 	var wrongLine usageError
-	if !started || errors.As(err, &wrongLine) { // the command line itself was refused
+	if !started || errors.As(err, &wrongLine) { // the command line is invalid
 		fmt.Fprintf(a.stderr, "Run '%s --help' for usage.\n", cmd.CommandPath())
 		return exitUsage
 	}
@@ -81,7 +80,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 	return exitFailure
 }
 
-// complain says what went wrong. What others answered may be part of it.
+// complain prints err to standard error. It escapes control characters, because the text may come from a remote server.
 func (a *app) complain(err error) {
 	text := humanize.Printable(humanize.Of(tui.Advise(err)))
 	fmt.Fprintln(a.stderr, "chatnode: "+strings.ReplaceAll(text, "\n", "\nchatnode: "))
@@ -144,7 +143,7 @@ func hideAliases(root *cobra.Command) {
 	})
 }
 
-// showUse answers a wrong number of arguments with those that there are.
+// showUse wraps an argument validator so that its error shows the command's usage.
 func showUse(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		err := check(cmd, args)

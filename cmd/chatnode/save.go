@@ -17,15 +17,15 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// Limits of the names that files are saved under.
+// Limits on the names of downloaded files.
 const (
-	stemBytesMax      = 200 // leaves room for a number and the extension within the 255 of file systems
+	stemBytesMax      = 200 // leaves space for a number and the extension within the usual limit of 255 bytes
 	extensionBytesMax = 20
 	namesakesMax      = 10_000
 )
 
-// saveFile downloads an attachment into a directory and returns its path. It never writes over a file. A download
-// that breaks off stays under a hidden name, and the next call goes on with it.
+// saveFile downloads an attachment into dir and returns its path. It never overwrites a file. An interrupted download
+// is kept in a hidden file, and the next call resumes it.
 func saveFile(ctx context.Context, c *client.Client, m *meter, dir string, conv chat.ConvID, a chat.Attachment) (string, error) {
 	defer m.clear()
 	if err := os.MkdirAll(dir, 0o777); err != nil {
@@ -63,7 +63,7 @@ func saveFile(ctx context.Context, c *client.Client, m *meter, dir string, conv 
 	return filepath.Join(dir, name), root.Rename(part, name)
 }
 
-// savedAlready finds the attachment's bytes under one of the names that it would get.
+// savedAlready looks for an existing file with the attachment's content, under the names that saveFile would use.
 func savedAlready(root *os.Root, a chat.Attachment) (name string, ok bool) {
 	for n := 1; n <= namesakesMax; n++ {
 		name = localName(a.Name, n)
@@ -78,7 +78,7 @@ func savedAlready(root *os.Root, a chat.Attachment) (name string, ok bool) {
 	return "", false
 }
 
-// hashOfFile is "" for a file that cannot be read.
+// hashOfFile returns the hex SHA-256 of a file, or "" if the file cannot be read.
 func hashOfFile(root *os.Root, name string) string {
 	f, err := root.Open(name)
 	if err != nil {
@@ -107,8 +107,8 @@ func reserveName(root *os.Root, wanted string) (string, error) {
 	return "", fmt.Errorf("%s already has %d files named %s: choose another directory", root.Name(), namesakesMax, localName(wanted, 1))
 }
 
-// localName is the nth choice of a name for a file that somebody else has named. It is no path, no hidden file
-// such as .profile, nothing that a command takes for a flag, and valid on FAT and NTFS, too.
+// localName returns the nth candidate file name for an untrusted attachment name. The result is never a path, a hidden
+// file such as .profile, or a name that looks like a flag. It is also valid on FAT and NTFS.
 func localName(name string, n int) string {
 	name = strings.Map(func(r rune) rune {
 		if invisible(r) || strings.ContainsRune(`/\<>:"|?*`, r) {
@@ -132,7 +132,7 @@ func localName(name string, n int) string {
 	return stem + extension
 }
 
-// invisible finds what steers a terminal, or makes a name look like another one.
+// invisible reports whether r could control a terminal or disguise a file name.
 func invisible(r rune) bool {
 	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == '\u2028' || r == '\u2029'
 }

@@ -82,7 +82,8 @@ contains spaces is matched as a phrase. You can also use these filters:
 	return cmd
 }
 
-// searchText puts arguments together as one query: the shell has taken the quotes of phrases away.
+// searchText joins the arguments into one query. It quotes arguments that contain spaces, because the shell has removed
+// the original quotes.
 func searchText(args []string) string {
 	parts := make([]string, len(args))
 	for i, arg := range args {
@@ -94,7 +95,7 @@ func searchText(args []string) string {
 	return strings.Join(parts, " ")
 }
 
-// hitPrinter writes what a search has found, for people or as JSON.
+// hitPrinter prints search results as text or JSON.
 type hitPrinter struct {
 	w    io.Writer
 	json bool
@@ -143,7 +144,7 @@ func (p *hitPrinter) hit(h *chat.Hit) error {
 	return err
 }
 
-// describeHit gives a hit in one line.
+// describeHit formats a search result as one line.
 func describeHit(h *chat.Hit, bold bool, zone *time.Location) string {
 	name := cmp.Or(tui.Name(h.Title), string(h.Conv))
 	text := oneLine(h.Text)
@@ -161,13 +162,13 @@ func describeHit(h *chat.Hit, bold bool, zone *time.Location) string {
 
 const hitsInChat = 10
 
-// search gives the newest messages that have the words, or words that begin with them.
+// search runs /search. It returns the latest messages that contain the words or words that start with them.
 func (c *commands) search(ctx context.Context, conv chat.ConvID, text string) (string, error) {
 	if text == "" {
 		return "", errors.New("missing search words: use /search WORDS")
 	}
 	q := client.SearchQuery{Text: text, Prefix: true, Limit: hitsInChat}
-	if chat.IsPrivate(conv) { // a search of all would tell the service the words
+	if chat.IsPrivate(conv) { // a server-side search would reveal the words to the server
 		q.Conv = conv
 	}
 	f, err := c.c.Search(ctx, q)

@@ -38,7 +38,7 @@ from JPEG photos. Run the same command again to resume an interrupted upload.`,
   chatnode send --private --to bob "An end-to-end encrypted message"
   chatnode send tea "The new pot" --file pot.jpg --file manual.pdf
   make 2>&1 | chatnode send builds`,
-		Args: cobra.ArbitraryArgs, // more than one text is said below
+		Args: cobra.ArbitraryArgs, // RunE reports extra arguments with a clearer message
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		s := sending{app: a, m: client.Message{To: chat.UserID(to), ContentType: contentType}, create: create, members: members, files: files}

@@ -17,28 +17,28 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// sending is one run of the command send.
+// sending holds the state of one chatnode send command.
 type sending struct {
 	app     *app
 	c       *client.Client
-	m       client.Message // without a text
+	m       client.Message // template for each message, without the text
 	mention *mentioner
 	create  bool
 	members []string
 	files   fileSender
 
-	// Of the lines of standard input.
-	first int       // the line whose id is m.ID; those behind it count on from there
-	since time.Time // when that id was drawn; zero when the caller gave it
+	// State for sending the lines of standard input.
+	first int       // number of the line whose ID is m.ID; later IDs are derived from it
+	since time.Time // when m.ID was generated; zero if it came from --id
 	out   sync.WaitGroup
 
-	mu        sync.Mutex    // guards what follows, and standard output
-	failed    error         // of the first line that was not appended
-	unsure    bool          // nobody knows of some line whether it was
+	mu        sync.Mutex    // guards the fields below and standard output
+	failed    error         // error of the first line that failed
+	unsure    bool          // at least one line may or may not have been stored
 	unprinted []*lineResult // in the order of the input
 }
 
-// lineResult is what became of one line.
+// lineResult is the outcome of sending one line.
 type lineResult struct {
 	answered bool
 	seq      chat.Seq // 0 when it failed
@@ -80,11 +80,11 @@ func (s *sending) run(cmd *cobra.Command, args []string) (err error) {
 	return s.lines(cmd.Context())
 }
 
-// warnUnknown says when nobody has signed in under a name yet: it may be mistyped.
+// warnUnknown prints a warning if no user has ever signed in as u, because the name may be mistyped.
 func (a *app) warnUnknown(cmd *cobra.Command, of *client.Client, u chat.UserID) {
 	c, err := a.caller(cmd)
 	if err != nil {
-		return // who speaks is known otherwise
+		return // the warning is optional
 	}
 	ctx, cancel := answer(cmd)
 	defer cancel()
@@ -99,8 +99,8 @@ func (a *app) warnUnknown(cmd *cobra.Command, of *client.Client, u chat.UserID) 
 	}
 }
 
-// open prepares the conversation. Where somebody cannot become a member who was to be one,
-// nothing is sent: a command that fails may be given again.
+// open creates the conversation and adds members as requested. If a member cannot be added, it fails before anything is
+// sent, so that the command can safely be run again.
 func (s *sending) open(cmd *cobra.Command) (err error) {
 	var left error
 	switch {
@@ -136,13 +136,13 @@ func (s *sending) text(cmd *cobra.Command, text string) error {
 	return s.app.printf("%v\n", ack.Seq)
 }
 
-// uncertain reports whether a message that failed so may be appended.
+// uncertain reports whether the operation that returned err may have succeeded anyway.
 func uncertain(err error) bool {
-	_, ours := errors.AsType[*chat.Error](err) // and not one of standard output
+	_, ours := errors.AsType[*chat.Error](err) // excludes local errors, such as a failed write to standard output
 	return ours && chat.MayBeDone(err)
 }
 
-// explain says what to do about a conversation that is not there.
+// explain adds advice to an error for a conversation that was not found.
 func (s *sending) explain(err error) error {
 	if errors.Is(err, client.ErrNoKeys) {
 		return err
@@ -153,10 +153,10 @@ func (s *sending) explain(err error) error {
 	return strange(s.c, s.m.Conv, "use --create to create it", err)
 }
 
-// stopSends is how long a run that is stopped waits for the answers to what it has sent.
+// stopSends is how long an interrupted command waits for outstanding acknowledgments.
 const stopSends = 2 * time.Second
 
-// lines pipelines the lines of standard input; it stops at the first that is refused.
+// lines sends each line of standard input without waiting for earlier acknowledgments. It stops at the first failure.
 func (s *sending) lines(parent context.Context) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
@@ -187,7 +187,7 @@ func (s *sending) lines(parent context.Context) error {
 	return err
 }
 
-// line sends one; stop ends the run when it is not appended.
+// line sends one line asynchronously, and calls stop if it fails.
 func (s *sending) line(ctx context.Context, l typed, stop func()) {
 	m := s.m
 	m.Text, m.ID = l.text, s.id(l.number)
@@ -209,7 +209,7 @@ func (s *sending) line(ctx context.Context, l typed, stop func()) {
 	}
 }
 
-// expect gives the next line its place in the output.
+// expect reserves the next position in the output for a line's result.
 func (s *sending) expect() *lineResult {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -218,8 +218,8 @@ func (s *sending) expect() *lineResult {
 	return r
 }
 
-// report notes an answer and prints those that are due. Scripts pair the seqs with their lines,
-// but answers may overtake each other when the leader changes. The caller holds mu.
+// report records a line's result and prints the completed results in input order. Scripts match sequence numbers to
+// lines by position, but acknowledgments can arrive out of order after a leader change. The caller must hold s.mu.
 func (s *sending) report(r *lineResult, seq chat.Seq) (err error) {
 	r.answered, r.seq = true, seq
 	for ; len(s.unprinted) > 0 && s.unprinted[0].answered; s.unprinted = s.unprinted[1:] {
@@ -238,7 +238,7 @@ func (s *sending) fail(err error) {
 	}
 }
 
-// awaitAnswers waits for what has no answer yet, and not for long once the run is stopped.
+// awaitAnswers waits for all outstanding acknowledgments. After ctx is canceled, it waits at most stopSends.
 func (s *sending) awaitAnswers(ctx context.Context) {
 	answered := make(chan struct{})
 	go func() {
@@ -253,22 +253,23 @@ func (s *sending) awaitAnswers(ctx context.Context) {
 	select {
 	case <-answered:
 	case <-time.After(stopSends):
-		_ = s.c.Close() // which answers the rest
+		_ = s.c.Close() // fails the outstanding sends
 		<-answered
 	}
 }
 
-// idsMax is how long lines count on from one id: the service refuses one of seven days ago.
+// idsMax is how long line IDs are derived from the same base ID. The server rejects IDs that are seven days old.
 const idsMax = 24 * time.Hour
 
-// id names a line, the same whenever the same input is sent under the same id.
+// id returns the message ID for a line. The same base ID and line number always produce the same ID, which makes
+// retries idempotent.
 func (s *sending) id(line int) chat.ClientID {
 	if !s.since.IsZero() && time.Since(s.since) > idsMax {
-		s.out.Wait() // so that all that may have to be repeated counts from one id
+		s.out.Wait() // ensures that all unacknowledged lines share one base ID
 		s.m.ID, s.first, s.since = client.NewID(), line, time.Now()
 	}
 	id := s.m.ID
-	const random = 1<<62 - 1 // bits behind the variant
+	const random = 1<<62 - 1 // the UUID bits after the variant field
 	low := binary.BigEndian.Uint64(id[8:])
 	binary.BigEndian.PutUint64(id[8:], low&^random|(low+uint64(line-s.first))&random)
 	return id

@@ -14,10 +14,10 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// sessions are those of this user of the machine, by the address that was signed in at.
+// sessions maps a server's base URL to the saved login session for that server.
 type sessions map[string]client.Grant
 
-// sessionFile is where they are kept, for this user of the machine alone.
+// sessionFile returns the path of the file that stores the sessions.
 func (a *app) sessionFile() (string, error) {
 	if dir := a.configDir(); dir != "" {
 		return filepath.Join(dir, "sessions.json"), nil
@@ -44,7 +44,7 @@ func (a *app) readSessions() (sessions, error) {
 	return all, nil
 }
 
-// keepSession writes the session of an address; one without a user is removed.
+// keepSession saves the session for a server. If s has no user, it deletes the saved session.
 func (a *app) keepSession(base string, s client.Grant) error {
 	all, err := a.readSessions()
 	if err != nil {
@@ -79,8 +79,8 @@ func (a *app) keepSession(base string, s client.Grant) error {
 	return nil
 }
 
-// sessionToken gives a token of the session at an address, a new one when it is about to end.
-// user, when it is given, has to be whose session it is.
+// sessionToken returns an access token from the saved session for base, and refreshes it if it is about to expire. If
+// user is not empty, the session must belong to that user.
 func (a *app) sessionToken(ctx context.Context, base, user string) (string, error) {
 	all, err := a.readSessions()
 	if err != nil {
@@ -93,9 +93,9 @@ func (a *app) sessionToken(ctx context.Context, base, user string) (string, erro
 	case user != "" && user != string(s.User):
 		return "", fmt.Errorf("you are signed in as %s, not %s; to switch, run: chatnode login %s --addr %s", s.User, user, user, base)
 	}
-	// Another command may have renewed it since the last call.
+	// The session is read on every call, because another process may have refreshed it.
 	me := client.Account{Addresses: []string{base}, Grant: s, Keep: func(next client.Grant) error {
-		next.User = s.User // see asDevice
+		next.User = s.User // do not let the server change the session's user; see asDevice
 		return a.keepSession(base, next)
 	}}
 	token, err := me.Token(ctx)

@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// commands are the lines that begin with a slash.
+// commands runs the slash commands of the terminal client.
 type commands struct {
 	app     *app
 	c       *client.Client
@@ -22,12 +22,12 @@ type commands struct {
 	mention *mentioner
 
 	mu    sync.Mutex                  // guards roots
-	roots map[chat.ConvID]client.Root // what histories were when they were first seen
+	roots map[chat.ConvID]client.Root // Merkle root of each conversation when it was first opened
 }
 
 var errNobody = errors.New("specify a user ID after the command")
 
-// do does a command and gives the answer for the user.
+// do runs a slash command and returns its output.
 func (c *commands) do(ctx context.Context, conv chat.ConvID, line string) (string, error) {
 	name, rest, _ := strings.Cut(line, " ")
 	users := strings.Fields(rest)
@@ -104,7 +104,7 @@ func (c *commands) who(ctx context.Context, conv chat.ConvID) (string, error) {
 	return said, nil
 }
 
-// there says who of the others is online, and when the rest was; "" where nobody may be seen.
+// there describes the presence of the other members, or returns "" if none is available.
 func (c *commands) there(ctx context.Context, conv chat.ConvID, members []chat.Member) string {
 	var others []chat.UserID
 	for _, m := range members {
@@ -115,7 +115,7 @@ func (c *commands) there(ctx context.Context, conv chat.ConvID, members []chat.M
 	var said []string
 	for p, err := range c.c.WatchPresence(ctx, conv, others...) {
 		if err != nil {
-			return "" // an older node does not know it
+			return "" // older nodes do not support presence
 		}
 		for _, u := range p.Users {
 			if seen := tui.Seen(u, time.Now()); seen != "" {
@@ -136,7 +136,7 @@ func (c *commands) removeMembers(ctx context.Context, conv chat.ConvID, users []
 	return err
 }
 
-// remember keeps what the history is, unless that is known from before.
+// remember records the conversation's current Merkle root for /verify, unless one is already recorded.
 func (c *commands) remember(ctx context.Context, conv chat.ConvID) {
 	c.mu.Lock()
 	_, known := c.roots[conv]
@@ -146,7 +146,7 @@ func (c *commands) remember(ctx context.Context, conv chat.ConvID) {
 	}
 	info, err := c.c.Info(ctx, conv)
 	if err != nil {
-		return // verify says so
+		return // /verify reports the missing root
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,13 +13,13 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// movesFiles reports whether a typed line may take as long as a file does, so that it gets no deadline.
+// movesFiles reports whether line is a slash command that transfers a file. Such commands run without a timeout.
 func movesFiles(line string) bool {
 	name, _, _ := strings.Cut(line, " ")
 	return name == "/attach" || name == "/save"
 }
 
-// attachFile does /attach PATH TEXT.
+// attachFile runs /attach PATH TEXT.
 func (c *commands) attachFile(ctx context.Context, conv chat.ConvID, rest string) (string, error) {
 	path, text := c.app.cutPath(rest)
 	if path == "" {
@@ -32,8 +32,8 @@ func (c *commands) attachFile(ctx context.Context, conv chat.ConvID, rest string
 	return strings.Join(s.notes, "\n"), nil
 }
 
-// cutPath takes a path from the start of a line as a shell would. Terminals write it with quotes or backslashes when
-// a file is dropped on them.
+// cutPath splits a path from the start of line, using shell quoting rules. Terminals add quotes or backslashes when a
+// file is dropped onto them.
 func (a *app) cutPath(line string) (path, rest string) {
 	var word strings.Builder
 	quote, escaped := rune(0), false
@@ -66,7 +66,8 @@ func (a *app) inHome(path string) string {
 	return path
 }
 
-// namedFiles finds the files of the message whose number a line begins with, else of the newest one that has any.
+// namedFiles returns the attachments of the message whose number starts line. Without a number, it uses the latest
+// message that has attachments.
 func (c *commands) namedFiles(ctx context.Context, conv chat.ConvID, line string) (files []sharedFile, rest string, err error) {
 	first, rest, _ := strings.Cut(line, " ")
 	seq, ok := messageNumber(first)
@@ -79,7 +80,7 @@ func (c *commands) namedFiles(ctx context.Context, conv chat.ConvID, line string
 	return files, strings.TrimSpace(rest), err
 }
 
-// save does /save [NUMBER] [DIRECTORY].
+// save runs /save [NUMBER] [DIRECTORY].
 func (c *commands) save(ctx context.Context, conv chat.ConvID, line string) (string, error) {
 	files, rest, err := c.namedFiles(ctx, conv, line)
 	if err != nil {
@@ -100,8 +101,8 @@ func (c *commands) save(ctx context.Context, conv chat.ConvID, line string) (str
 	return strings.Join(said, "\n"), nil
 }
 
-// openFiles does /open [NUMBER]. It opens links and not saved files: the node's headers keep a browser from running
-// what somebody has sent, while the desktop would hand a file to whatever program its name asks for.
+// openFiles runs /open [NUMBER]. It opens a download link, not a local copy: the node's response headers stop the
+// browser from executing untrusted content, whereas the desktop would choose a program by the file's extension.
 func (c *commands) openFiles(ctx context.Context, conv chat.ConvID, line string) (string, error) {
 	files, rest, err := c.namedFiles(ctx, conv, line)
 	if rest != "" {
@@ -124,7 +125,7 @@ func (c *commands) openFiles(ctx context.Context, conv chat.ConvID, line string)
 	return strings.Join(said, "\n"), nil
 }
 
-// browse shows an address in the user's browser. It does nothing where there is no desktop, as over SSH.
+// browse opens a URL in the user's browser. It does nothing if there is no desktop, for example over SSH.
 func (a *app) browse(address string) error {
 	program := a.env("BROWSER")
 	switch {

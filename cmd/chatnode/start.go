@@ -78,7 +78,8 @@ created. Pass it with --join-token-file or in CHATNODE_CLUSTER_JOIN_TOKEN.`,
 	return cmd
 }
 
-// serveNode runs a node until the context ends or the node fails. begin says what the command makes of the peers.
+// serveNode runs a node until the context is canceled or the node fails. begin returns the command's startup options
+// for the configured peers.
 func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Options, error)) error {
 	cfg, loaded, err := a.loadNode(cmd)
 	if err != nil {
@@ -107,7 +108,7 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 		a.notifyStarted("waits for a cluster: " + why)
 	}
 	return a.serve(cmd.Context(), cfg, loaded, func(ctx context.Context, log *slog.Logger) (service, error) {
-		if loaded.From("memory.gc_percent") == "default" && !how.Dev { // it trades memory for speed
+		if loaded.From("memory.gc_percent") == "default" && !how.Dev { // GC pacing trades memory for speed
 			go gcpace.Run(ctx, cfg.Memory.GCPercent)
 		}
 		n, err := node.New(ctx, cfg, how, log)
@@ -121,8 +122,8 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 	})
 }
 
-// warnOfGroups says what to do about a number of groups that the cluster does not have. It is no error: scripts give the
-// same flags at every start, also when groups were added since.
+// warnOfGroups logs a warning if cluster.groups differs from the actual number of Raft groups. This is not an error,
+// because scripts pass the same flags at every start, even after groups were added.
 func warnOfGroups(log *slog.Logger, asked, has int) {
 	switch {
 	case has == 0:
@@ -135,17 +136,17 @@ func warnOfGroups(log *slog.Logger, asked, has int) {
 	}
 }
 
-// service is a node or a front-end that runs.
+// service is a running node or front-end.
 type service interface {
 	stoppable
 	serving
 	Reload()
 }
 
-// serve runs a service until the context ends or it fails. With an error begin gives the
-// service that has to be stopped, or none.
+// serve calls begin to start a service, and runs it until ctx is canceled or the service fails. If begin returns both a
+// service and an error, serve stops that service.
 func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, begin func(context.Context, *slog.Logger) (service, error)) error {
-	signal.Ignore(syscall.SIGPIPE) // whoever reads what it prints may end before the node does
+	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of standard output exits
 	log, err := obs.NewLogger(a.stderr, cfg.Log)
 	if err != nil {
 		return err
@@ -156,7 +157,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	applyMemory(log, cfg.Memory)
 	var running atomic.Pointer[service]
 	ctx, stop := a.onHangup(ctx, func() {
-		if s := running.Load(); s != nil { // else it reads them now
+		if s := running.Load(); s != nil { // a service that is still starting is about to read the files anyway
 			(*s).Reload()
 		}
 	})
@@ -165,7 +166,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	s, err := begin(ctx, log)
 	if s == nil && errors.Is(err, context.Canceled) && ctx.Err() != nil {
 		log.Info("stopped during startup", "err", err)
-		return nil // it was asked to
+		return nil // a requested shutdown is not an error
 	}
 	if s != nil {
 		running.Store(&s)
@@ -181,14 +182,14 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	return err
 }
 
-// stoppable is a node as stopNode ends it.
+// stoppable is the part of a service that stopNode uses.
 type stoppable interface {
 	Stop(ctx context.Context) error
 	Failed() <-chan error
 }
 
-// stopNode ends a node that was asked to stop, or that has failed, and gives the
-// reason why the end was not a graceful one. A node may fail while it stops.
+// stopNode shuts down a node and returns nil if the shutdown was graceful. failed is the error that caused the
+// shutdown, if any. A failure during shutdown is also returned.
 func stopNode(ctx context.Context, n stoppable, failed error, limit time.Duration, log *slog.Logger) error {
 	if failed == nil {
 		log.Info("stopping", "limit_ms", limit.Milliseconds())
@@ -212,10 +213,9 @@ func stopNode(ctx context.Context, n stoppable, failed error, limit time.Duratio
 	return nil
 }
 
-// How long a stop may take beyond its limit: a disk that hangs must not keep a
-// process that has to end.
+// Shutdown timeouts. They ensure that the process exits even if the disk hangs.
 const (
-	stopFailed = 3 * time.Second // of a node that cannot go on
+	stopFailed = 3 * time.Second // limit for stopping a node that has failed
 	stopGrace  = 2 * time.Second
 )
 
@@ -245,8 +245,8 @@ func applyMemory(log *slog.Logger, m node.Memory) {
 	log.Debug("memory", "limit_bytes", m.LimitBytes, "gc_percent", m.GCPercent)
 }
 
-// announce prints what a person or a script needs to use the node. Without the
-// token a cluster never grows, and nobody can give it again.
+// announce prints a new cluster's join token, or the addresses of a dev node. Failing to print the token is an error,
+// because other nodes need it to join.
 func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) error {
 	if token := n.JoinToken(); token != "" && !how.Dev {
 		if err := a.printf("join token (shown once; other nodes need it): %s\n", token); err != nil {
@@ -266,16 +266,15 @@ func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) erro
 	return nil
 }
 
-// serving is a node as untilEnd looks at it.
+// serving is the part of a service that untilEnd uses.
 type serving interface {
 	Addresses() node.Addresses
 	Serving() <-chan struct{}
 	Failed() <-chan error
 }
 
-// untilEnd waits until the context ends or the node fails, and gives the error of
-// the latter. It prints the line that says that the node serves, however late that
-// is: scripts wait for it.
+// untilEnd blocks until ctx is canceled or the node fails, and returns the node's error. It prints the "ready" line
+// whenever the node starts serving, however late, because scripts wait for that line.
 func (a *app) untilEnd(ctx context.Context, n serving) error {
 	say := func(word string) {
 		at := n.Addresses()
@@ -295,7 +294,7 @@ func (a *app) untilEnd(ctx context.Context, n serving) error {
 		select {
 		case <-ready:
 			say("ready")
-			ready = nil // once
+			ready = nil // print the line only once
 		case <-ctx.Done():
 			return nil
 		case err := <-n.Failed():

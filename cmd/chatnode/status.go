@@ -18,7 +18,7 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-// exit codes of status.
+// healthExit maps cluster health to the exit status of chatnode status.
 var healthExit = map[admin.Health]int{admin.Healthy: 0, admin.Degraded: 1, admin.Down: 2}
 
 const statusHelp = `Show the health of the cluster. The node that you connect to collects the status
@@ -44,8 +44,7 @@ func (a *app) statusCommand() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		r, err := a.report(cmd)
 		if err != nil {
-			// Whatever the reason: nobody has said how the cluster is, and 1 would say
-			// that it serves.
+			// Any error counts as down: the health is unknown, and exit status 1 would imply that the cluster is serving.
 			a.complain(err)
 			return exitError(healthExit[admin.Down])
 		}
@@ -62,7 +61,7 @@ func (a *app) statusCommand() *cobra.Command {
 	return cmd
 }
 
-// listCommand makes a command that prints one part of the cluster's report.
+// listCommand returns a command that prints one part of the cluster status.
 func (a *app) listCommand(use, short string, write func(io.Writer, admin.ClusterReport) error, part func(admin.ClusterReport) any) *cobra.Command {
 	cmd, asJSON := a.reportCommand(use, short, "")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -106,8 +105,8 @@ func writeJSON(w io.Writer, v any) error {
 	return enc.Encode(v)
 }
 
-// table writes rows of cells in aligned columns; below each other where a terminal would
-// break each row more than once.
+// table prints rows in aligned columns. If a row would wrap more than once on the terminal, it uses [writeCards]
+// instead.
 func table(w io.Writer, rows ...[]string) error {
 	var text strings.Builder
 	t := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
@@ -117,7 +116,7 @@ func table(w io.Writer, rows ...[]string) error {
 		}
 		fmt.Fprintln(t, strings.Join(row, "\t"))
 	}
-	_ = t.Flush() // into memory
+	_ = t.Flush() // writing to a strings.Builder cannot fail
 	if columns := width(w); columns > 0 && widest(text.String()) > 2*columns && len(rows) > 1 {
 		text.Reset()
 		writeCards(&text, rows)
@@ -126,7 +125,7 @@ func table(w io.Writer, rows ...[]string) error {
 	return err
 }
 
-// writeCards writes each row as lines of names and values, under its first cell.
+// writeCards prints each row as a heading (its first cell) followed by one name and value per line.
 func writeCards(w io.Writer, rows [][]string) {
 	for _, row := range rows[1:] {
 		fmt.Fprintf(w, "%s %s\n", rows[0][0], row[0])
@@ -145,7 +144,7 @@ func widest(text string) int {
 	return most
 }
 
-// width is that of a terminal, 0 for anything else.
+// width returns the width of w in columns, or 0 if w is not a terminal.
 func width(w io.Writer) int {
 	f, ok := w.(*os.File)
 	if !ok {
@@ -158,7 +157,7 @@ func width(w io.Writer) int {
 	return columns
 }
 
-// oneLine keeps what others wrote within its cell.
+// oneLine makes untrusted text safe for a table cell by escaping control characters and replacing newlines and tabs.
 func oneLine(s string) string {
 	return strings.NewReplacer("\n", " ", "\t", " ").Replace(humanize.Printable(s))
 }
@@ -200,7 +199,8 @@ func writeStatus(w io.Writer, r admin.ClusterReport) error {
 	return writeGroups(w, r)
 }
 
-// writeErasures says how many deleted texts are still in files, and where that are most.
+// writeErasures prints how many deleted messages are waiting to be purged from disk, using the highest count and age of
+// any node.
 func writeErasures(w io.Writer, r admin.ClusterReport) {
 	var waiting uint64
 	var oldest int64
@@ -212,7 +212,7 @@ func writeErasures(w io.Writer, r admin.ClusterReport) {
 	}
 }
 
-// writeFiles says what uploaded files take, and which nodes lack some.
+// writeFiles prints the number and size of uploaded files, and the nodes that are missing some.
 func writeFiles(w io.Writer, r admin.ClusterReport) {
 	var files, bytes int64
 	for _, g := range r.Groups {
@@ -277,7 +277,8 @@ func writeGroups(w io.Writer, r admin.ClusterReport) error {
 	return table(w, rows...)
 }
 
-// replicaText is one replica in short. Who votes is the word of the group's leader.
+// replicaText summarizes one replica. Only the leader reports which replicas vote, so that is unknown unless led is
+// true.
 func replicaText(p admin.ReplicaReport, led bool) string {
 	switch {
 	case p.Role == "unreachable":
@@ -292,7 +293,7 @@ func replicaText(p admin.ReplicaReport, led bool) string {
 	return fmt.Sprintf("%s (%d, %d)", p.Node, p.Applied, p.Lag)
 }
 
-// ifKnown keeps a number that nobody could report from being read as 0.
+// ifKnown formats number, or returns "-" so that an unknown value is not mistaken for 0.
 func ifKnown(known bool, number any) string {
 	if !known {
 		return "-"

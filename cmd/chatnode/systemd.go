@@ -15,39 +15,39 @@ import (
 	"github.com/chatnode/chatnode/node"
 )
 
-// notifyTimeout bounds a message to a service manager that does not read.
+// notifyTimeout limits how long notify blocks if the service manager is not reading.
 const notifyTimeout = time.Second
 
-// notify sends a message of sd_notify(3), if a service manager wants them.
+// notify sends an sd_notify(3) message if NOTIFY_SOCKET is set.
 func (a *app) notify(state string) {
 	socket := a.env("NOTIFY_SOCKET")
 	if socket == "" {
 		return
 	}
-	c, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket}) // a leading @ is an abstract name here, too
+	c, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket}) // as in systemd, a leading @ means an abstract socket
 	if err != nil {
-		return // the manager notices the silence
+		return // the service manager will time out
 	}
 	defer c.Close() //nolint:errcheck // nothing is buffered
 	_ = c.SetDeadline(time.Now().Add(notifyTimeout))
 	_, _ = c.Write([]byte(state))
 }
 
-// notifyStarted ends systemctl start, and gives systemctl status its line. A node that waits for others has
-// started, too: who starts them one after the other would wait for ever.
+// notifyStarted reports readiness and a status line to systemd. A node that is waiting for its peers also counts as
+// started; otherwise, starting nodes one after another would block forever.
 func (a *app) notifyStarted(status string) {
-	a.notify("READY=1\nSTATUS=" + strings.ReplaceAll(humanize.Printable(status), "\n", " ")) // a line is a message
+	a.notify("READY=1\nSTATUS=" + strings.ReplaceAll(humanize.Printable(status), "\n", " ")) // sd_notify treats each line as a separate assignment
 }
 
-// watchdog tells the service manager that the process is alive, until ctx ends or stop is called. Once a node
-// runs, that depends on its pulse.
+// watchdog sends keep-alive messages to systemd until ctx is canceled or stop is called. Once a node is running, it
+// sends them only while [node.Node.Pulse] reports progress.
 func (a *app) watchdog(ctx context.Context, log *slog.Logger, running *atomic.Pointer[service]) (stop func()) {
 	ctx, stop = context.WithCancel(ctx)
 	usec, err := strconv.ParseInt(a.env("WATCHDOG_USEC"), 10, 64)
 	if pid := a.env("WATCHDOG_PID"); err != nil || usec <= 0 || pid != "" && pid != strconv.Itoa(os.Getpid()) {
 		return stop
 	}
-	go func() { // nobody waits for it: it is meant to hang with a node that hangs
+	go func() { // not waited for, because it is meant to block if the node hangs
 		var pulse func() bool
 		for mono.Sleep(ctx, time.Duration(usec)*time.Microsecond/4) {
 			if s := running.Load(); s != nil && pulse == nil {

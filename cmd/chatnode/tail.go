@@ -61,18 +61,17 @@ func (a *app) tailCommand() *cobra.Command {
 	return cmd
 }
 
-// newest is where the newest entries begin, and where they ended when somebody
-// looked.
+// newest is the range of the latest entries at the time of the lookup.
 type newest struct{ start, head chat.Seq }
 
-// lookBack finds the newest entries, as many as are wanted: a page is bounded by
-// number and by bytes, so it takes as many pages as it takes. They are not kept.
+// lookBack returns the range that contains the latest count visible entries. History pages are limited by count and
+// size, so it may read several. The entries themselves are discarded.
 func lookBack(cmd *cobra.Command, c *client.Client, conv chat.ConvID, count int) (n newest, err error) {
 	if count < 0 {
 		return n, usageError("--lines must not be negative")
 	}
 	for q := (client.Query{Conv: conv}); ; q.Page, q.At = wire.Before, n.start {
-		q.Limit = max(1, min(count, chat.PageEntriesMax)) // of none there is the head
+		q.Limit = max(1, min(count, chat.PageEntriesMax)) // request at least one entry, to learn the head
 		ctx, cancel := answer(cmd)
 		page, err := c.History(ctx, q)
 		cancel()
@@ -96,13 +95,13 @@ func lookBack(cmd *cobra.Command, c *client.Client, conv chat.ConvID, count int)
 	}
 }
 
-// printer writes entries, for people or as JSON.
+// printer prints entries as text or JSON.
 type printer struct {
-	names  *tui.Names // nil for ids
+	names  *tui.Names // nil to print user IDs only
 	w      io.Writer
 	json   bool
 	colour bool
-	days   bool // a line begins each day; scripts get one line for each entry
+	days   bool // print a date line for each day; off for scripts, which expect one line per entry
 	day    string
 }
 
@@ -113,9 +112,9 @@ func (p *printer) follow(ctx context.Context, c *client.Client, conv chat.ConvID
 	}
 	for e, err := range s.All(ctx) {
 		if ctx.Err() != nil {
-			return nil // Ctrl-C is how one leaves
+			return nil // Ctrl-C is the normal way to exit
 		}
-		if r, ok := errors.AsType[*client.RewoundError](err); ok { // a script would take repeated numbers for the same entries
+		if r, ok := errors.AsType[*client.RewoundError](err); ok { // stop, because a script would mistake reused sequence numbers for the old entries
 			return fmt.Errorf("%w\nto continue, run the command again with --from %d", err, r.Common+1)
 		}
 		if err == nil {
@@ -128,7 +127,7 @@ func (p *printer) follow(ctx context.Context, c *client.Client, conv chat.ConvID
 	return nil
 }
 
-// stretch prints the entries from one seq up to another.
+// stretch prints the entries in an inclusive range of sequence numbers.
 func (p *printer) stretch(ctx context.Context, c *client.Client, conv chat.ConvID, from, to chat.Seq) error {
 	if from > to {
 		return nil
@@ -147,7 +146,7 @@ func (p *printer) stretch(ctx context.Context, c *client.Client, conv chat.ConvI
 func (p *printer) entry(e *chat.Entry) error {
 	if p.json {
 		line := wire.AppendEntry(nil, e)
-		if tui.IsUnreadable(e) { // which a script could not tell from an empty text
+		if tui.IsUnreadable(e) { // otherwise a script could not distinguish it from an empty message
 			line = append(line[:len(line)-1], `,"unreadable":true}`...)
 		}
 		_, err := p.w.Write(append(line, '\n'))

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// thread lists the thread of a message, which the user has then read.
+// thread runs /thread: it lists a message's thread and marks the thread as read.
 func (c *commands) thread(ctx context.Context, conv chat.ConvID, rest string) (string, error) {
 	seq, _, err := c.message(ctx, conv, strings.TrimSpace(rest), false)
 	if err != nil {
@@ -19,18 +19,18 @@ func (c *commands) thread(ctx context.Context, conv chat.ConvID, rest string) (s
 	if !hasFeature(c.c, "notify") {
 		return c.list(ctx, client.Query{Conv: conv, Thread: seq})
 	}
-	info, err := c.c.Info(ctx, conv) // first, so that the list has all up to its head
+	info, err := c.c.Info(ctx, conv) // read the head first, so that the list covers everything marked as read
 	if err != nil {
 		return "", err
 	}
 	said, err := c.list(ctx, client.Query{Conv: conv, Thread: seq})
 	if err == nil {
-		_ = c.c.MarkThread(ctx, conv, seq, info.Head) // a reader who is no member has no mark
+		_ = c.c.MarkThread(ctx, conv, seq, info.Head) // fails for a non-member, who has no read position
 	}
 	return said, err
 }
 
-// follow follows the thread of a message, or ends that.
+// follow runs /follow if on is true, and /unfollow otherwise.
 func (c *commands) follow(ctx context.Context, conv chat.ConvID, rest string, on bool) (string, error) {
 	seq, _, err := c.message(ctx, conv, strings.TrimSpace(rest), false)
 	if err != nil {
@@ -42,7 +42,7 @@ func (c *commands) follow(ctx context.Context, conv chat.ConvID, rest string, on
 	return "you no longer follow that thread; you will follow it again if you reply or are mentioned in it", c.c.Unfollow(ctx, conv, seq)
 }
 
-// notify chooses what notifies the user, or mutes the conversation for a time.
+// notify runs /notify: it sets the notification level or mutes the conversation temporarily.
 func (c *commands) notify(ctx context.Context, conv chat.ConvID, word string) (string, error) {
 	if notify, ok := chat.ParseNotify(word); ok {
 		return "notifications for this conversation: " + word, c.c.SetNotify(ctx, conv, notify)

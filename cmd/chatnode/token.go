@@ -48,9 +48,9 @@ command does not contact the cluster.`,
 
 const roleUsage = "grant only these operator roles: read, operate or backup (comma-separated)"
 
-// givenRoles reads the flag --role, which does not go with the flag rival.
+// givenRoles parses --role. It fails if the mutually exclusive flag named by rival is also set.
 func givenRoles(cmd *cobra.Command, rival string) (auth.Roles, error) {
-	names, _ := cmd.Flags().GetStringSlice("role") // the command has declared it
+	names, _ := cmd.Flags().GetStringSlice("role") // every caller declares the flag
 	roles, err := auth.ParseRoles(names)
 	switch {
 	case err != nil:

@@ -11,16 +11,15 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// typed is one line of standard input, or why there are no more.
+// typed is one line of standard input, or the error that ended the input.
 type typed struct {
 	number int
 	text   string
 	err    error
 }
 
-// typed gives the lines of standard input until it or ctx ends. A read cannot be
-// interrupted: its goroutine ends with the line that it waits for, or with the
-// process, and whoever takes lines has to look at ctx, too.
+// typed returns a channel of the lines of standard input, which is closed at the end of input. A blocked read cannot be
+// interrupted, so the channel may stay open after ctx is canceled, and the receiver must also watch ctx.
 func (a *app) typed(ctx context.Context) <-chan typed {
 	out := make(chan typed)
 	go func() {
@@ -53,7 +52,7 @@ func lineError(n int, err error) error {
 	return err
 }
 
-// newLines reads lines up to the longest text that is allowed.
+// newLines returns a scanner that accepts lines up to the maximum message size.
 func newLines(r io.Reader) *bufio.Scanner {
 	s := bufio.NewScanner(r)
 	s.Buffer(make([]byte, 0, 64<<10), chat.TextBytesMax+2)

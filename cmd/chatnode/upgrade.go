@@ -43,7 +43,7 @@ upgrade and restart any node that is down, or remove it.`)
 	return cmd
 }
 
-// upgradeReport is what upgrade prints as JSON.
+// upgradeReport is the JSON output of chatnode upgrade.
 type upgradeReport struct {
 	Level uint32 `json:"level"`
 	admin.Upgrade
@@ -96,7 +96,7 @@ func writeUpgrade(w io.Writer, r admin.ClusterReport) error {
 	return table(w, rows...)
 }
 
-// stateText is a node's state in one word.
+// stateText returns a node's state as one word.
 func stateText(n admin.NodeReport) string {
 	if !n.Reachable {
 		return "unreachable"
@@ -107,7 +107,7 @@ func stateText(n admin.NodeReport) string {
 	return n.State
 }
 
-// levelText is the newest level that a node reads.
+// levelText formats a feature level, or returns "-" if it is unknown.
 func levelText(level uint32) string {
 	if level == 0 {
 		return "-"

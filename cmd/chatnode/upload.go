@@ -20,10 +20,10 @@ import (
 	"github.com/chatnode/chatnode/client/preview"
 )
 
-// resumeWithin is a little less than the day for which nodes keep an unfinished upload.
+// resumeWithin is how long an interrupted upload can be resumed. Nodes keep unfinished uploads for 24 hours.
 const resumeWithin = 23 * time.Hour
 
-// fileSender sends one message with files of this machine.
+// fileSender sends one message with local files attached.
 type fileSender struct {
 	app   *app
 	c     *client.Client
@@ -32,11 +32,11 @@ type fileSender struct {
 
 	shrink       bool
 	keepLocation bool
-	notes        []string // for the user, about what was changed in the files
+	notes        []string // tells the user how the files were modified
 }
 
-// send uploads the files and then sends m. The ids of the files follow from that of the message, which is kept on
-// this machine until the message is acknowledged. The same command thus goes on after an interruption.
+// send uploads the files and then sends m. The file IDs are derived from the message ID, which is stored locally until
+// the message is acknowledged. Running the same command again therefore resumes an interrupted upload.
 func (s *fileSender) send(ctx context.Context, m client.Message) (ack chat.Ack, err error) {
 	defer s.meter.clear()
 	command, err := s.fingerprint(&m)
@@ -53,7 +53,7 @@ func (s *fileSender) send(ctx context.Context, m client.Message) (ack chat.Ack, 
 	switch {
 	case !uncertain(err) && chat.CodeOf(err) != chat.Busy && chat.CodeOf(err) != chat.DiskFull:
 		if record != "" {
-			_ = os.Remove(record) // it expires otherwise
+			_ = os.Remove(record) // if this fails, the record expires later
 		}
 		return ack, err
 	case record == "":
@@ -64,8 +64,8 @@ func (s *fileSender) send(ctx context.Context, m client.Message) (ack chat.Ack, 
 	return ack, fmt.Errorf("%w\nrun the same command again to resume", err)
 }
 
-// fingerprint tells this command from others, and from itself after a file has changed. It also refuses what
-// cannot be sent, before the first byte goes out.
+// fingerprint returns a hash that identifies this command and changes if any file changes. It also validates the files
+// before the upload starts.
 func (s *fileSender) fingerprint(m *client.Message) (string, error) {
 	if len(s.paths) > chat.AttachmentsMax {
 		return "", fmt.Errorf("too many files: a message can have at most %d, but %d were given", chat.AttachmentsMax, len(s.paths))
@@ -91,15 +91,15 @@ func (s *fileSender) fingerprint(m *client.Message) (string, error) {
 	return fmt.Sprintf("%x", sum.Sum(nil)[:16]), nil
 }
 
-// resumableID returns the id that an earlier run of the command has left, or a new one, and the file that keeps it.
-// That is "" where nothing can be kept.
+// resumableID returns the message ID stored by an earlier run with the same fingerprint, or stores and returns a new
+// one. record is the file that holds the ID, or "" if it could not be stored.
 func (a *app) resumableID(command string) (id chat.ClientID, record string) {
 	id = client.NewID()
 	if a.configDir() == "" {
 		return id, ""
 	}
 	dir := filepath.Join(a.configDir(), "uploads")
-	others, _ := os.ReadDir(dir) // none before the first upload
+	others, _ := os.ReadDir(dir) // the directory does not exist before the first upload
 	for _, other := range others {
 		if info, err := other.Info(); err == nil && time.Since(info.ModTime()) > resumeWithin {
 			_ = os.Remove(filepath.Join(dir, other.Name()))
@@ -159,7 +159,7 @@ func (s *fileSender) upload(ctx context.Context, path string, u client.Upload) (
 	return a, err
 }
 
-// attachmentName makes a name that a message can carry of one that only the file system takes.
+// attachmentName replaces the characters that a file name may contain but an attachment name may not.
 func attachmentName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\\' || invisible(r) {
@@ -169,11 +169,11 @@ func attachmentName(name string) string {
 	}, name)
 }
 
-// preparePicture gives an upload that is a picture its preview, and returns what the attachment says of its look.
-// What cannot be decoded is sent without these.
+// preparePicture adds a thumbnail to an image upload, and removes its location or shrinks it as requested. It returns
+// the image's dimensions and blur placeholder. An image that cannot be decoded is sent without them.
 func (s *fileSender) preparePicture(u *client.Upload) (look chat.Attachment, err error) {
 	head := make([]byte, 16)
-	n, _ := u.Data.ReadAt(head, 0) // a failure shows again in the upload
+	n, _ := u.Data.ReadAt(head, 0) // a read error will recur during the upload
 	if u.Size > preview.SourceBytesMax || !strings.HasPrefix(http.DetectContentType(head[:n]), "image/") {
 		return look, nil
 	}
@@ -196,7 +196,7 @@ func (s *fileSender) preparePicture(u *client.Upload) (look chat.Attachment, err
 	return look, nil
 }
 
-// withFiles is the command send with --file.
+// withFiles implements chatnode send --file.
 func (s *sending) withFiles(ctx context.Context, args []string) error {
 	s.m.Text = strings.Join(args, "")
 	s.files.app, s.files.c, s.files.meter = s.app, s.c, new(meter)

@@ -81,7 +81,8 @@ Each run of the command creates an additional key.`,
 	return a.granting(cmd, usersPath, &req)
 }
 
-// granting completes a command that gives a user a way to sign in, and prints it: a password, a link or a key.
+// granting sets up a command that creates a credential for a user and prints it. The credential is a password, a link
+// or an API key.
 func (a *app) granting(cmd *cobra.Command, path string, req *admin.UserRequest) *cobra.Command {
 	cmd.Flags().String("password-file", "", "file containing the password (default: generate and print a random password)")
 	cmd.Flags().BoolVar(&req.Ticket, "link", false, "print a single-use link, valid for one day, at which the user chooses a password")
@@ -113,7 +114,8 @@ func (a *app) granting(cmd *cobra.Command, path string, req *admin.UserRequest) 
 	})
 }
 
-// newPassword is that of the file, or a drawn one that has to be shown; none for who gets a link.
+// newPassword returns the password from --password-file, or generates one. drawn is set only for a generated password,
+// which must be printed. Both results are empty if link is true.
 func newPassword(cmd *cobra.Command, link bool) (password, drawn string, err error) {
 	file := flagText(cmd, "password-file")
 	switch {
@@ -135,7 +137,7 @@ func newPassword(cmd *cobra.Command, link bool) (password, drawn string, err err
 	return password, "", nil
 }
 
-// reveal prints a secret that nobody can show again.
+// reveal prints a secret that cannot be retrieved again.
 func (a *app) reveal(secret string) error {
 	if secret == "" {
 		return nil
@@ -146,7 +148,7 @@ func (a *app) reveal(secret string) error {
 	return nil
 }
 
-// changeUser completes a command that posts a request about the user in its argument, and prints nothing.
+// changeUser sets up a command that posts req to an admin route for the user given as its argument.
 func (a *app) changeUser(cmd *cobra.Command, route string, req *admin.UserRequest) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(1)
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// build says what runs. The Go tool-chain stamps it from the repository.
+// build describes this binary. The Go toolchain records the values from version control.
 type build struct {
 	Version  string `json:"version"`
 	Commit   string `json:"commit"`
@@ -17,7 +17,7 @@ type build struct {
 	Platform string `json:"platform"`
 }
 
-// The linker sets these in a release (scripts/dist.sh), whose commit need not have its tag yet.
+// scripts/dist.sh sets these with linker flags, because a release may be built before its commit is tagged.
 var releaseVersion, releaseCommit string
 
 func buildOf() build {

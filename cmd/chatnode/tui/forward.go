@@ -9,7 +9,7 @@ import (
 
 const savedTitle = "Saved messages"
 
-// origin says where a forwarded message comes from, "" for any other.
+// origin describes the source of a forwarded message. It returns "" for other entries.
 func origin(e *chat.Entry, names *Names) string {
 	switch from := e.Structure().Forward; {
 	case from == nil:
@@ -21,7 +21,7 @@ func origin(e *chat.Entry, names *Names) string {
 	}
 }
 
-// previewLines are those of a preview, which may be nil.
+// previewLines returns the text lines of a link preview, which may be nil.
 func previewLines(p *chat.LinkPreview) []string {
 	if p == nil {
 		return nil
@@ -33,7 +33,7 @@ func previewLines(p *chat.LinkPreview) []string {
 	return lines
 }
 
-// previewChange words an edit that has changed only the preview of a message, "" for any other entry.
+// previewChange describes an edit that changed only a link preview. It returns "" for other entries.
 func previewChange(e *chat.Entry) string {
 	switch s := e.Structure(); {
 	case !s.AsSent || s.Preview == nil:

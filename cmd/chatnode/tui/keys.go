@@ -11,7 +11,7 @@ import (
 
 const wheelLines = 3
 
-// key does what a key means where the user is.
+// key handles a key press, passing it to the input or the conversation list unless it is a global shortcut.
 func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
 	case "ctrl+c", "ctrl+d":
@@ -43,7 +43,7 @@ func (m *model) writingKey(k tea.KeyPressMsg) tea.Cmd {
 	return m.edit(k)
 }
 
-// search begins the command that finds messages.
+// search puts "/search " in the input and focuses it.
 func (m *model) search() tea.Cmd {
 	if m.open == nil {
 		return nil
@@ -89,8 +89,8 @@ func (m *model) listKey(k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// choose opens the chosen conversation, or begins one with the user whose name
-// was typed.
+// choose opens the selected conversation. If nothing matches the filter, it opens a direct conversation with the user
+// of that name.
 func (m *model) choose() tea.Cmd {
 	if shown := m.list.shown(); len(shown) > 0 {
 		r := shown[m.list.choice(shown)]

@@ -12,28 +12,29 @@ import (
 // row is a conversation in the list.
 type row struct {
 	conv         chat.ConvID
-	to           chat.UserID // of somebody who was found, with whom there may be no conversation yet
+	to           chat.UserID // set for a user search result, whose direct conversation may not exist yet
 	version      uint64
 	title        string
 	unread       uint64
-	marked       bool      // as unread, by the user
-	at           time.Time // of the newest entry
+	marked       bool      // manually marked as unread
+	at           time.Time // time of the latest entry
 	pinned       bool
 	mutedUntilMS int64
-	threads      bool // some have unread answers
-	silent       bool // the user has chosen not to hear of what is unread
+	threads      bool // a followed thread has unread replies
+	silent       bool // the user's notification setting excludes the unread messages
 }
 
-// muted asks the clock, because no row comes when a mute ends.
+// muted reports whether the row is muted now. It checks the clock, because the server sends no update when a mute
+// expires.
 func (r *row) muted() bool { return r.silent || r.mutedUntilMS > time.Now().UnixMilli() }
 
-// list is the conversations of a user: pinned ones first, then the newest.
+// list is the user's conversation list, sorted with pinned conversations first and then by latest activity.
 type list struct {
 	rows   []row
 	chosen chat.ConvID
-	filter string   // what was typed to find one
-	found  foundMsg // people whom it may mean
-	top    int      // rows that are scrolled away
+	filter string   // search text that the user typed
+	found  foundMsg // users who match the filter
+	top    int      // index of the first visible row
 }
 
 // put adds rows, or replaces those of the same conversations.
@@ -57,8 +58,7 @@ func (l *list) put(rows ...row) {
 	l.search(l.filter)
 }
 
-// search shows what matches a text. The first match is the choice unless the old one is
-// there, and stays it when others come above it.
+// search sets the filter. It keeps the selected row if that still matches, and otherwise selects the first match.
 func (l *list) search(text string) {
 	l.filter = text
 	if shown := l.shown(); len(shown) > 0 {
@@ -78,7 +78,7 @@ func (l *list) find(conv chat.ConvID) (row, bool) {
 	return l.rows[i], true
 }
 
-// shown gives the rows that the filter leaves.
+// shown returns the conversations and users that match the filter.
 func (l *list) shown() []row {
 	if l.filter == "" {
 		return l.rows
@@ -91,7 +91,7 @@ func (l *list) shown() []row {
 		}
 	}
 	for _, person := range l.found.rows {
-		fits := l.found.text == l.filter || strings.Contains(strings.ToLower(person.title), want) // until the next answer is there
+		fits := l.found.text == l.filter || strings.Contains(strings.ToLower(person.title), want) // filter old results locally until new ones arrive
 		if fits && !slices.ContainsFunc(out, func(r row) bool { return r.conv == person.conv }) {
 			out = append(out, person)
 		}
@@ -99,13 +99,12 @@ func (l *list) shown() []row {
 	return out
 }
 
-// choice gives the place of the chosen row among those that are shown, 0 when
-// it is none of them.
+// choice returns the index of the selected row in shown, or 0 if it is not there.
 func (l *list) choice(shown []row) int {
 	return max(0, slices.IndexFunc(shown, func(r row) bool { return r.conv == l.chosen }))
 }
 
-// move goes by some rows up or down, as far as there are any.
+// move moves the selection up or down, stopping at the ends of the list.
 func (l *list) move(by int) {
 	shown := l.shown()
 	if len(shown) == 0 {
@@ -114,7 +113,7 @@ func (l *list) move(by int) {
 	l.chosen = shown[min(max(l.choice(shown)+by, 0), len(shown)-1)].conv
 }
 
-// window gives the rows that fit into a height, with the chosen one among them.
+// window returns at most height rows that include the selected row, and that row's index among them.
 func (l *list) window(height int) (rows []row, chosen int) {
 	shown := l.shown()
 	if height <= 0 || len(shown) == 0 {

@@ -20,12 +20,12 @@ import (
 // pageEntries is how many entries are read at a time.
 const pageEntries = 60
 
-// model is the state of the screen. Only the program's own goroutine has it.
+// model is the state of the user interface. Only the Bubble Tea event loop may modify it.
 type model struct {
 	ctx  context.Context //nolint:containedctx // the life of the screen
 	o    Options
 	me   chat.UserID
-	tell func(tea.Msg) // from other goroutines
+	tell func(tea.Msg) // sends a message to the event loop from another goroutine
 
 	names *Names
 
@@ -33,12 +33,12 @@ type model struct {
 	list          list
 	open          *talk
 	close         func()
-	titles        map[chat.ConvID]string // of archived conversations too, whose rows come back without one
+	titles        map[chat.ConvID]string // includes archived conversations, whose later updates may omit the title
 	drafts        map[chat.ConvID]string
 	input         textarea.Model
-	writing       bool   // keys go to the input, else to the list
-	notice        string // the last line, until the next key
-	away          bool   // the terminal is not in front
+	writing       bool   // the input has focus, not the list
+	notice        string // shown in the footer until the next key press
+	away          bool   // the terminal window does not have focus
 }
 
 func newModel(ctx context.Context, o Options) *model {
@@ -57,7 +57,7 @@ func newModel(ctx context.Context, o Options) *model {
 	}
 }
 
-// What other goroutines tell.
+// Messages that other goroutines send to the event loop.
 type (
 	feedMsg  []wire.FeedRow
 	entryMsg struct {
@@ -91,7 +91,8 @@ type (
 // Init implements [tea.Model].
 func (m *model) Init() tea.Cmd { return tick() }
 
-// tick has the screen drawn again in a second. Typing and mutes end, days pass and connections break without a message.
+// tick schedules a redraw in one second. No event arrives when a typing indicator or mute expires, the date changes or
+// the connection drops.
 func tick() tea.Cmd { return tea.Tick(time.Second, func(time.Time) tea.Msg { return tickMsg{} }) }
 
 // Update implements [tea.Model].
@@ -135,7 +136,8 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-// told takes what concerns the open conversation, and drops what is about the one before.
+// told handles messages about the open conversation. It drops those about other conversations, except that it still
+// reports failed sends and commands.
 func (m *model) told(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case pageMsg:
@@ -159,7 +161,7 @@ func (m *model) told(msg tea.Msg) tea.Cmd {
 	case answerMsg:
 		if m.isOpen(msg.conv) {
 			m.open.note(cmp.Or(told(msg.err), msg.text))
-		} else if msg.err != nil { // a file may fail long after the user has gone elsewhere
+		} else if msg.err != nil { // a file transfer can fail after the user has switched conversations
 			m.notice = told(msg.err)
 		}
 	case sentMsg:
@@ -170,14 +172,14 @@ func (m *model) told(msg tea.Msg) tea.Cmd {
 			m.notice = "not sent: " + told(msg.err)
 		}
 	default:
-		return m.edit(msg) // the input's own
+		return m.edit(msg) // an internal message of the text input
 	}
 	return nil
 }
 
 func (m *model) isOpen(conv chat.ConvID) bool { return m.open != nil && m.open.conv == conv }
 
-// show opens a conversation. to is set for a direct one that may have no entry yet.
+// show opens a conversation. to is set for a direct conversation that may not exist yet.
 func (m *model) show(conv chat.ConvID, to chat.UserID, title string) tea.Cmd {
 	if !m.isOpen(conv) {
 		m.leave()
@@ -190,7 +192,7 @@ func (m *model) show(conv chat.ConvID, to chat.UserID, title string) tea.Cmd {
 	return tea.Batch(m.input.Focus(), m.load(0))
 }
 
-// leave keeps what was typed and not sent.
+// leave closes the open conversation and saves any unsent input as its draft.
 func (m *model) leave() {
 	m.close()
 	m.close = func() {}
@@ -201,7 +203,7 @@ func (m *model) leave() {
 	m.open = nil
 }
 
-// load reads the newest entries, or those before a seq.
+// load fetches the page of entries before the given sequence number, or the latest page if it is 0.
 func (m *model) load(before chat.Seq) tea.Cmd {
 	q := client.Query{Conv: m.open.conv, Limit: pageEntries, Messages: true}
 	if before > 0 {
@@ -247,7 +249,7 @@ func (m *model) page(msg pageMsg) tea.Cmd {
 	return m.read()
 }
 
-// firstUnread gives the message from which on n are left.
+// firstUnread returns the sequence number of the nth message from the end of entries.
 func firstUnread(entries []chat.Entry, n uint64) (seq chat.Seq) {
 	for i := len(entries) - 1; i >= 0 && n > 0; i-- {
 		if entries[i].Type == chat.Message && !entries[i].Erased() {
@@ -258,7 +260,7 @@ func firstUnread(entries []chat.Entry, n uint64) (seq chat.Seq) {
 	return seq
 }
 
-// follow tells of the entries from a seq on, until another conversation is opened.
+// follow subscribes to a conversation and sends its entries to the event loop until another conversation is opened.
 func (m *model) follow(conv chat.ConvID, from chat.Seq) {
 	m.close()
 	sub, err := m.o.Client.Subscribe(conv, from)
@@ -287,7 +289,7 @@ func (m *model) follow(conv chat.ConvID, from chat.Seq) {
 	}()
 }
 
-// say sends what was typed, or does the command that it is.
+// say sends the input as a message, or runs it as a slash command.
 func (m *model) say() tea.Cmd {
 	t, line := m.open, strings.ReplaceAll(m.input.Value(), tabSign, "\t")
 	if strings.TrimSpace(line) == "" {
@@ -327,21 +329,21 @@ func (m *model) sent(msg sentMsg) tea.Cmd {
 		}
 	}
 	if msg.err == nil && len(t.entries) == 0 {
-		return m.load(0) // the first message has made the conversation
+		return m.load(0) // the first message created the conversation
 	}
 	return nil
 }
 
-// isReading reports whether the user has the end of a conversation before him.
+// isReading reports whether conv is open, scrolled to the end, and in a focused terminal.
 func (m *model) isReading(conv chat.ConvID) bool { return m.isOpen(conv) && m.open.up == 0 && !m.away }
 
-// read says how far the user has read.
+// read sends the user's read position to the server if it has advanced.
 func (m *model) read() tea.Cmd {
 	if m.open == nil || !m.isReading(m.open.conv) || m.open.last <= m.open.read {
 		return nil
 	}
 	mark := wire.Mark{Conv: m.open.conv, Read: m.open.last}
-	// This screen shows thread-only answers among all others, so the user has read them, too.
+	// This client shows thread-only replies inline, so they count as read too.
 	r, listed := m.list.find(mark.Conv)
 	threads := r.threads || slices.ContainsFunc(m.open.entries, func(e chat.Entry) bool { return e.ThreadOnly && e.Seq > m.open.read })
 	m.open.read = mark.Read
@@ -351,7 +353,7 @@ func (m *model) read() tea.Cmd {
 	}
 	return func() tea.Msg {
 		if threads {
-			_ = m.o.Client.MarkThread(m.ctx, mark.Conv, 0, mark.Read) // a reader who is no member has no mark
+			_ = m.o.Client.MarkThread(m.ctx, mark.Conv, 0, mark.Read) // fails for a non-member, who has no read position
 		}
 		if err := m.o.Client.Mark(m.ctx, mark); err != nil {
 			return failedMsg{err}

@@ -17,28 +17,29 @@ import (
 
 const (
 	namesMax  = 10_000
-	namesLife = 5 * time.Minute // nothing tells a client of a new name
+	namesLife = 5 * time.Minute // clients are not notified of name changes
 	namesWait = 3 * time.Second
 
-	nameCells = 32 // so that a long name cannot push what tells it apart out of sight
+	nameCells = 32 // limits a display name, so that the identifier after it stays visible
 	tailBytes = 8
 	foundMax  = 10
 )
 
-// Names knows what users are called. Names are chosen freely, so each stands with something that only its user has: the id, or
-// for one that tells people nothing the address or the id's end. A nil one knows only ids. Goroutines may share it.
+// Names caches display names. Users choose their names freely, so each name is shown with a unique identifier: the user
+// ID or, if the ID is opaque, the email address or the end of the ID. A nil *Names returns plain IDs. Names is safe for
+// concurrent use.
 type Names struct {
 	client *client.Client
-	wake   chan struct{} // some are wanted
+	wake   chan struct{} // signals that wanted is not empty
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	labels map[chat.UserID]string
-	tails  map[string]chat.UserID // who was first shown with each
+	tails  map[string]chat.UserID // the first user shown with each shortened ID
 	asked  map[chat.UserID]time.Time
 	wanted []chat.UserID
 }
 
-// NewNames reads names by a client.
+// NewNames returns an empty cache that fetches names through c.
 func NewNames(c *client.Client) *Names {
 	n := &Names{client: c, wake: make(chan struct{}, 1)}
 	n.forget()
@@ -49,7 +50,8 @@ func (n *Names) forget() {
 	n.labels, n.tails, n.asked, n.wanted = map[chat.UserID]string{}, map[string]chat.UserID{}, map[chat.UserID]time.Time{}, nil
 }
 
-// Of returns what is known of a user now, safe to print, and has the name read if that is due.
+// Of returns the cached label for a user, sanitized for the terminal. If the name is missing or stale, it is queued for
+// [Names.Read].
 func (n *Names) Of(u chat.UserID) string {
 	if n != nil {
 		n.mu.Lock()
@@ -71,7 +73,8 @@ func (n *Names) Of(u chat.UserID) string {
 	return humanize.Printable(string(u))
 }
 
-// Read reads the names that [Names.Of] was asked for, and reports whether there were any. Without them the ids will do.
+// Read fetches the names that [Names.Of] queued, and reports whether it got any. On failure, user IDs continue to be
+// shown.
 func (n *Names) Read(ctx context.Context) bool {
 	if n == nil {
 		return false
@@ -89,7 +92,7 @@ func (n *Names) Read(ctx context.Context) bool {
 	return len(profiles) > 0
 }
 
-// set takes what the service says of a user, and returns the label.
+// set caches a user's profile and returns the label to display.
 func (n *Names) set(u chat.UserID, name, address string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -110,7 +113,7 @@ func (n *Names) set(u chat.UserID, name, address string) string {
 	return label
 }
 
-// Describe is [Describe] with names.
+// Describe is like the package-level [Describe], but shows display names.
 func (n *Names) Describe(e *chat.Entry) string {
 	named := *e
 	named.Sender, named.Body.Changes = chat.UserID(n.Of(e.Sender)), slices.Clone(e.Body.Changes)
@@ -121,14 +124,14 @@ func (n *Names) Describe(e *chat.Entry) string {
 }
 
 type (
-	namesMsg struct{} // some were read
+	namesMsg struct{} // new display names are available
 	foundMsg struct {
 		text string
 		rows []row
 	}
 )
 
-// watchNames reads the names that the screen lacks.
+// watchNames fetches queued display names in the background and triggers a redraw.
 func (m *model) watchNames() {
 	for {
 		select {
@@ -142,7 +145,8 @@ func (m *model) watchNames() {
 	}
 }
 
-// titleOf names a direct conversation after the other user, and marks a private one.
+// titleOf returns the title to display: the other user's name for a direct conversation, with a lock icon if it is
+// private.
 func (m *model) titleOf(conv chat.ConvID, title string) string {
 	if peer := chat.DirectPeer(conv, m.me); peer != "" && peer != m.me {
 		title = m.names.Of(peer)
@@ -150,7 +154,7 @@ func (m *model) titleOf(conv chat.ConvID, title string) string {
 	return marked(conv, title)
 }
 
-// rename shows the names that are known now.
+// rename updates all titles with the current display names.
 func (m *model) rename() {
 	for i, r := range m.list.rows {
 		m.list.rows[i].title = m.titleOf(r.conv, r.title)
@@ -160,7 +164,7 @@ func (m *model) rename() {
 	}
 }
 
-// findPeople looks for those whom the text above the list may mean.
+// findPeople searches for users who match the list's filter.
 func (m *model) findPeople() tea.Cmd {
 	text := m.list.filter
 	if strings.TrimSpace(text) == "" {
@@ -169,7 +173,7 @@ func (m *model) findPeople() tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(m.ctx, namesWait)
 		defer cancel()
-		found, _ := m.o.Client.FindPeople(ctx, client.PeopleQuery{Text: text, Limit: foundMax}) // an id can still be typed
+		found, _ := m.o.Client.FindPeople(ctx, client.PeopleQuery{Text: text, Limit: foundMax}) // on failure, the user can still type an exact ID
 		msg := foundMsg{text: text}
 		for _, p := range found.People {
 			if p.User != m.me {

@@ -12,11 +12,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// people is who else is in the open conversation.
+// people holds the presence and typing state of the other members of the open conversation.
 type people struct {
 	names  *Names
 	states map[chat.UserID]wire.Presence
-	typing map[chat.UserID]time.Time // until when
+	typing map[chat.UserID]time.Time // when each typing indicator expires
 }
 
 type peopleMsg struct {
@@ -24,7 +24,7 @@ type peopleMsg struct {
 	client.Presence
 }
 
-// watchPeople tells who is there in a conversation until ctx ends.
+// watchPeople sends a conversation's presence updates to the event loop until ctx is canceled.
 func (m *model) watchPeople(ctx context.Context, conv chat.ConvID) {
 	var users []chat.UserID
 	if peer := chat.DirectPeer(conv, m.me); peer != "" {
@@ -38,13 +38,13 @@ func (m *model) watchPeople(ctx context.Context, conv chat.ConvID) {
 	}
 	for p, err := range m.o.Client.WatchPresence(ctx, conv, users...) {
 		if err != nil {
-			return // an older node does not know it
+			return // older nodes do not support presence
 		}
 		m.tell(peopleMsg{conv, p})
 	}
 }
 
-// learn takes what is told of people.
+// learn applies a presence update.
 func (p *people) learn(news client.Presence) {
 	if p.states == nil {
 		p.states, p.typing = make(map[chat.UserID]wire.Presence), make(map[chat.UserID]time.Time)
@@ -57,7 +57,7 @@ func (p *people) learn(news client.Presence) {
 	}
 }
 
-// describe says in a few words who writes or is there.
+// describe returns the header text that shows who is typing or online.
 func (p *people) describe(direct bool, now time.Time) string {
 	var writing []string
 	for u, until := range p.typing {
@@ -92,7 +92,7 @@ func (p *people) online() (n int) {
 	return n
 }
 
-// Seen says in words whether somebody is there, "" when it is not known.
+// Seen describes a user's presence, such as "last seen 15:04". It returns "" if the presence is unknown.
 func Seen(u wire.Presence, now time.Time) string {
 	at := time.UnixMilli(u.SeenMS)
 	switch {

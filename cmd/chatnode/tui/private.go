@@ -15,15 +15,16 @@ const (
 	unreadable = "this message cannot be decrypted on this device"
 )
 
-// Advice is an error that says all there is to say, whatever it is wrapped in.
+// Advice is a complete message for the user. [Advise] discards any errors that wrap it.
 type Advice string
 
 func (a Advice) Error() string { return string(a) }
 
-// ErrLocked tells the user of a device that is not let in what to do.
+// ErrLocked is returned when this device is not approved. Its text tells the user how to approve it.
 var ErrLocked = errors.New("this device is not yet approved to read your private conversations: run chatnode device join or chatnode device recover")
 
-// Advise words an error of a private conversation for people, with the command that helps. Others stay as they are.
+// Advise replaces an end-to-end encryption error with a message that names the command to run. It returns other errors
+// unchanged.
 func Advise(err error) error {
 	if advice, ok := errors.AsType[Advice](err); ok {
 		return advice
@@ -39,16 +40,16 @@ func Advise(err error) error {
 	case chat.CodeOf(err) == chat.StaleLogin:
 		return errors.New("this action requires a recent sign-in: run chatnode login, then try again within 10 minutes")
 	}
-	if e, ok := errors.AsType[*chat.Error](err); ok && (e.Op == "key" || e.Op == "keys") { // which are no words for people
+	if e, ok := errors.AsType[*chat.Error](err); ok && (e.Op == "key" || e.Op == "keys") { // these operation names mean nothing to users
 		return errors.New(humanize.Of(err))
 	}
 	return err
 }
 
-// IsSilent reports whether an entry means nothing to people.
+// IsSilent reports whether an entry is internal and should not be displayed.
 func IsSilent(e *chat.Entry) bool { return e.Type == chat.Key }
 
-// IsUnreadable reports whether an entry of a private conversation does not open here, or does not count.
+// IsUnreadable reports whether an entry of a private conversation could not be decrypted or validated on this device.
 func IsUnreadable(e *chat.Entry) bool { return e.Opened != nil && e.Opened.Err != nil }
 
 func describeUnreadable(e *chat.Entry) string {
@@ -58,7 +59,8 @@ func describeUnreadable(e *chat.Entry) string {
 	return fmt.Sprintf("* %s: a change to #%d that cannot be decrypted on this device", e.Sender, e.Target)
 }
 
-// marked puts a lock before the title of a private conversation. Open ones lose it, so that no name can pretend.
+// marked prefixes the title of a private conversation with a lock icon. It strips lock icons from other titles, so that
+// an unencrypted conversation cannot look private.
 func marked(conv chat.ConvID, title string) string {
 	title = strings.TrimLeft(title, lock+"🔐🔏")
 	if chat.IsPrivate(conv) {
@@ -67,7 +69,7 @@ func marked(conv chat.ConvID, title string) string {
 	return title
 }
 
-// direct is the conversation that the user begins with somebody.
+// direct returns the ID of the direct conversation with a user, which is private if Options.Private is set.
 func (m *model) direct(to chat.UserID) chat.ConvID {
 	if m.o.Private {
 		return chat.PrivateDirectID(m.me, to)

@@ -21,8 +21,8 @@ func (m *model) watchRewinds() {
 	}
 }
 
-// rewound forgets what a restored service has lost: the list, or the end of a conversation. The user's own lost messages
-// become its draft.
+// rewound handles a server restore by discarding the cached conversation list or the affected conversation. The user's
+// own lost messages become that conversation's draft.
 func (m *model) rewound(r *client.RewoundError) tea.Cmd {
 	const restored = "the server was restored to an earlier state"
 	if r.Conv == "" {

@@ -1,8 +1,8 @@
-// Package tui is the chat on a whole terminal: the conversations of a user with
-// what is unread in each, and one of them open.
+// Package tui implements the full-screen terminal chat client. It shows the user's conversation list with unread counts
+// next to one open conversation. It also formats entries for the line-mode commands.
 //
-// The state belongs to the goroutine of the program; all others tell it what they
-// learned by a message. Whatever others wrote is made printable before it is drawn.
+// The package is built on Bubble Tea. The event loop owns all state, and other goroutines send it messages. Text from
+// other users is sanitized before it is drawn, so that it cannot inject terminal escape sequences.
 package tui
 
 import (
@@ -16,28 +16,27 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// Options are what the screen needs.
+// Options configures [Run].
 type Options struct {
 	Client  *client.Client
-	Opened  func(ctx context.Context, conv chat.ConvID)                // is told when a conversation was opened
-	Mention func(ctx context.Context, m client.Message) client.Message // adds the mentions that its text has
-	// Command does a line that begins with a slash, in a conversation, and gives the
-	// answer for the user.
+	Opened  func(ctx context.Context, conv chat.ConvID)                // called when a conversation is opened
+	Mention func(ctx context.Context, m client.Message) client.Message // adds the mentions found in the message's text
+	// Command runs a slash command in a conversation and returns its output.
 	Command func(ctx context.Context, conv chat.ConvID, line string) (string, error)
-	// Notes says what the user has to know who opens a private conversation. It may be nil.
+	// Notes returns the security notices to show when a private conversation is opened. It may be nil.
 	Notes func(ctx context.Context, conv chat.ConvID) string
-	// Private makes the direct conversations that the user begins private ones.
+	// Private makes new direct conversations end-to-end encrypted.
 	Private bool
-	// Progress says how far a command is that takes long, "" while none runs. It may be nil.
+	// Progress returns the progress of a long-running command, or "" if none is running. It may be nil.
 	Progress func() string
-	// Rewinds tells what a restore of the service has lost. It may be nil.
+	// Rewinds delivers notifications about data lost in a server restore. It may be nil.
 	Rewinds <-chan *client.RewoundError
 	Input   io.Reader
 	Output  io.Writer
 	Environ []string
 }
 
-// Run shows the chat until the user leaves.
+// Run runs the client until the user quits or ctx is canceled.
 func Run(ctx context.Context, o Options) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

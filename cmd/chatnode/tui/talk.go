@@ -16,59 +16,58 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// entriesKept bounds what is in memory of the open conversation; older entries
-// are read again.
+// entriesKept limits how many entries of the open conversation stay in memory. Older entries are fetched again when
+// needed.
 const entriesKept = 2000
 
-// sameBlock is how soon after another message of its sender one stands below it
-// without his name.
+// sameBlock is the longest gap between two messages from one sender that are grouped under a single name.
 const sameBlock = 5 * time.Minute
 
 // talk is the open conversation.
 type talk struct {
 	conv    chat.ConvID
-	to      chat.UserID // who is written to, while a direct conversation has no entry
+	to      chat.UserID // the recipient, if the direct conversation may not exist yet
 	title   string
 	entries []chat.Entry
-	made    map[chat.Seq]*chat.Note // what has become of messages
+	made    map[chat.Seq]*chat.Note // edits, reactions and reply counts, by message
 	last    chat.Seq                // the newest entry, shown or not
 	me      chat.UserID
 	unread  chat.Seq // the first entry that was unread when it was opened, 0 for none
-	read    chat.Seq // up to which the node was told that it was read
+	read    chat.Seq // read position last sent to the server
 	older   bool     // there are entries before the first
-	loading bool     // older ones are on their way
+	loading bool     // a history request is in progress
 	sending []outgoing
 	notes   []note
-	up      int // lines between the end and the lowest that is shown
+	up      int // how many lines the view is scrolled up from the end
 	people  people
 	names   *Names
 
-	lines []string // as drawn last, nil when something has changed
+	lines []string // cached rendering; nil if it is stale
 	width int
 }
 
-// outgoing is a message without an answer.
+// outgoing is a sent message that has not yet appeared in the conversation.
 type outgoing struct {
 	id   chat.ClientID
 	text string
-	err  error // why it was refused
+	err  error // set if the send failed
 }
 
-// note is the answer to a command, below the entry that was the newest then.
+// note is the output of a slash command. It is shown after the entry that was the latest when the command finished.
 type note struct {
 	after chat.Seq
 	text  string
 }
 
-// note adds a line below what is there.
+// note appends text after the latest entry.
 func (t *talk) note(text string) {
 	if text != "" {
 		t.keepPlace(func() { t.notes = append(t.notes, note{t.last, text}) })
 	}
 }
 
-// change notes what an entry makes of an earlier message. It reports false when the entry
-// stands for itself, too.
+// change applies an edit, reaction or deletion to the message that it targets. It returns false if e must be displayed
+// as an entry of its own.
 func (t *talk) change(e *chat.Entry) bool {
 	if IsSilent(e) || IsUnreadable(e) && (e.Type == chat.Edit || e.Type == chat.React) {
 		return true
@@ -85,7 +84,7 @@ func (t *talk) change(e *chat.Entry) bool {
 	return true
 }
 
-// follow takes the entry that comes next.
+// follow adds an entry from the live subscription.
 func (t *talk) follow(e *chat.Entry) {
 	if thread := e.Thread(); thread != 0 && e.Seq > t.last {
 		t.madeOf(thread).Apply(e, t.me)
@@ -109,21 +108,21 @@ func (t *talk) madeOf(seq chat.Seq) *chat.Note {
 	return t.made[seq]
 }
 
-// addPage takes the newest page, up to its head.
+// addPage adds the latest page of history.
 func (t *talk) addPage(p *client.Page) {
 	t.learn(p.Notes)
 	t.add(p.Entries...)
 	t.last = max(t.last, p.Head)
 }
 
-// learn takes notes from a page.
+// learn stores the message summaries (notes) from a history page.
 func (t *talk) learn(notes []chat.Note) {
 	for i := range notes {
 		t.made[notes[i].Seq] = &notes[i]
 	}
 }
 
-// add appends entries that are new here. Who reads further up keeps his place.
+// add appends the entries that are not yet known, preserving the scroll position.
 func (t *talk) add(entries ...chat.Entry) {
 	t.keepPlace(func() {
 		for _, e := range entries {
@@ -144,8 +143,8 @@ func (t *talk) add(entries ...chat.Entry) {
 	}
 }
 
-// keepPlace changes what stands at the end, while the lines that are shown stay
-// where they are unless these are the last.
+// keepPlace calls change, which may add or remove lines at the end. If the user has scrolled up, it adjusts the offset
+// so that the same lines stay visible.
 func (t *talk) keepPlace(change func()) {
 	before := len(t.draw(t.width))
 	change()
@@ -155,7 +154,7 @@ func (t *talk) keepPlace(change func()) {
 	}
 }
 
-// addOlder puts a page before the first entry.
+// addOlder prepends a page of older entries.
 func (t *talk) addOlder(entries []chat.Entry, more bool) {
 	t.loading, t.older = false, more
 	if len(t.entries) > 0 {
@@ -165,15 +164,15 @@ func (t *talk) addOlder(entries []chat.Entry, more bool) {
 	t.lines = nil
 }
 
-// scroll moves by lines, up for more than 0, and reports whether the beginning of
-// what is here comes near.
+// scroll scrolls up by the given number of lines, or down if it is negative. It reports whether older entries should be
+// fetched.
 func (t *talk) scroll(by, height int) (near bool) {
 	most := max(0, len(t.draw(t.width))-height)
 	t.up = min(max(t.up+by, 0), most)
 	return t.older && !t.loading && t.up+height >= most
 }
 
-// draw gives the conversation as lines of at most width cells.
+// draw renders the conversation as lines of at most width cells.
 func (t *talk) draw(width int) []string {
 	if t.lines != nil && t.width == width {
 		return t.lines
@@ -220,14 +219,14 @@ type drawing struct {
 	talk  *talk
 	width int
 	lines []string
-	last  *chat.Entry // the message above, nil when something else is
+	last  *chat.Entry // the previous message; nil if another kind of line came after it
 	date  string
 }
 
 func (d *drawing) entry(e *chat.Entry) {
 	d.day(e)
 	if e.Type == chat.Created && e.Body.Kind == chat.Direct {
-		return // by its first message
+		return // a direct conversation is created implicitly, so this entry is not shown
 	}
 	if e.Type != chat.Message {
 		d.note(d.talk.names.Describe(e))
@@ -272,7 +271,7 @@ func (d *drawing) entry(e *chat.Entry) {
 	d.noted(n)
 }
 
-// quote shows what a message answers.
+// quote renders the first line of the message that is being replied to.
 func (d *drawing) quote(seq chat.Seq) {
 	e := d.talk.find(seq)
 	if e == nil {
@@ -287,7 +286,7 @@ func (d *drawing) quote(seq chat.Seq) {
 	d.body(ansi.Truncate("↳ "+d.talk.names.Of(e.Sender)+": "+text, d.width-2, "…"), dim)
 }
 
-// noted shows the reactions to a message, and how many have answered.
+// noted renders a message's reactions and reply count.
 func (d *drawing) noted(n *chat.Note) {
 	var all []string
 	for _, r := range n.Reactions {
@@ -301,10 +300,10 @@ func (d *drawing) noted(n *chat.Note) {
 	}
 }
 
-// Day names the local day of an entry.
+// Day formats the date of an entry in the local time zone.
 func Day(e *chat.Entry) string { return time.UnixMilli(e.TimeMS).Format("Monday, 2 January 2006") }
 
-// day begins a new day.
+// day adds a date separator if e is the first entry of its day.
 func (d *drawing) day(e *chat.Entry) {
 	date := Day(e)
 	if date != d.date {
@@ -340,8 +339,8 @@ func (d *drawing) outgoing(o *outgoing) {
 	d.body(fmt.Sprintf("not sent: %v", Advise(o.err)), urgent)
 }
 
-// nameStyle gives each name one of the terminal's own colours, which are legible
-// on its background.
+// nameStyle returns a stable color for a user. It uses the terminal's own palette, so that names are legible on any
+// background.
 func nameStyle(u chat.UserID) lipgloss.Style {
 	colours := []int{2, 3, 4, 5, 6}
 	sum := 0

@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Name makes a name or a title safe within a line. One that runs right to left is isolated, or terminals that
-// reorder text would draw the numbers behind it on its other side.
+// Name sanitizes a name or title for display within a line. Right-to-left text is wrapped in Unicode isolates, so that
+// terminals do not reorder the numbers that follow it.
 func Name(s string) string {
 	s = chat.CleanName(s)
 	if strings.ContainsFunc(s, rightToLeft) {
@@ -24,10 +24,11 @@ func rightToLeft(r rune) bool {
 	return p.Class() == bidi.R || p.Class() == bidi.AL
 }
 
-// fitName is [Name] in exactly width cells. It cuts first, so that the isolation keeps its end.
+// fitName is like [Name], but pads or truncates to exactly width cells. It truncates first, so that the closing isolate
+// is kept.
 func fitName(s string, width int) string { return fit(Name(fit(chat.CleanName(s), width)), width) }
 
-// dropLast removes the last character as people see it: a whole flag, or a letter with its accents.
+// dropLast removes the last grapheme cluster, such as a flag emoji or a letter with its accents.
 func dropLast(s string) string {
 	last := 0
 	for g := graphemes.FromString(s); g.Next(); {
@@ -36,8 +37,8 @@ func dropLast(s string) string {
 	return s[:last]
 }
 
-// tabSign stands for a tab in the input, which would turn a real one into spaces.
+// tabSign represents a tab in the text input, which would convert a real tab to spaces.
 const tabSign = "␉"
 
-// pasted prepares a text for the input, which would also make two line breaks of one from Windows.
+// pasted prepares text for the input by replacing tabs, and CRLF, which the input would turn into two line breaks.
 var pasted = strings.NewReplacer("\r\n", "\n", "\t", tabSign)

@@ -16,7 +16,7 @@ import (
 
 const (
 	listWidth     = 28
-	narrow        = 70 // below this width there is room for the list or the conversation
+	narrow        = 70 // below this width, show either the list or the conversation
 	inputLinesMax = 6
 )
 
@@ -70,7 +70,7 @@ func (m *model) View() tea.View {
 	return v
 }
 
-// drawList gives a line for every conversation, below who the user is.
+// drawList renders the user's name followed by the conversation list.
 func (m *model) drawList(width int) []string {
 	lines := []string{fit(bold.Render(" "+m.names.Of(m.me))+m.connection(), width)}
 	if !m.writing && m.list.filter != "" {
@@ -131,7 +131,7 @@ func (m *model) drawRow(r row, width int, here bool) string {
 	return mark + name + " " + count + " "
 }
 
-// drawTalk gives the open conversation with its title and the input.
+// drawTalk renders the open conversation with its title and the input.
 func (m *model) drawTalk(width int) []string {
 	height := m.height - 1
 	if m.open == nil {
@@ -174,13 +174,13 @@ func (m *model) drawFooter() string {
 	return fit(dim.Render(" "+help), m.width)
 }
 
-// fit makes a line exactly as wide as width cells.
+// fit pads or truncates s to exactly width cells.
 func fit(s string, width int) string {
 	s = ansi.Truncate(strings.ReplaceAll(s, "\n", " "), width, "…")
-	return s + strings.Repeat(" ", max(0, width-lipgloss.Width(s))) // a cut before a wide character leaves a cell
+	return s + strings.Repeat(" ", max(0, width-lipgloss.Width(s))) // truncating at a wide character leaves one cell to fill
 }
 
-// fill makes as many lines as there is height.
+// fill pads or truncates lines to exactly height lines.
 func fill(lines []string, height, width int) []string {
 	for len(lines) < height {
 		lines = append(lines, strings.Repeat(" ", width))

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	rowsMax    = 1000            // conversations that are read at the start
-	watchAgain = 5 * time.Second // after the list could not be read
+	rowsMax    = 1000            // maximum number of conversations loaded at startup
+	watchAgain = 5 * time.Second // retry delay after the list fails to load
 )
 
-// watch tells of the user's conversations and what changes in them.
+// watch loads the conversation list and sends it and all later updates to the event loop.
 func (m *model) watch() {
 	for m.ctx.Err() == nil {
 		rows, pause := 0, watchAgain
@@ -34,7 +34,7 @@ func (m *model) watch() {
 			m.tell(feedMsg(f.Rows))
 			for rows += len(f.Rows); f.Before != "" && rows < rowsMax; rows += len(f.Rows) {
 				if f, err = m.o.Client.Feed(m.ctx, client.FeedQuery{Before: f.Before, Limit: wire.FeedRowsMax}); err != nil {
-					break // what is older is found by its name
+					break // keep the conversations loaded so far
 				}
 				m.tell(feedMsg(f.Rows))
 			}
@@ -43,7 +43,7 @@ func (m *model) watch() {
 	}
 }
 
-// Title is what a user sees as the name of a conversation.
+// Title returns the name of a conversation as the user me sees it.
 func Title(r *wire.FeedRow, me chat.UserID) string {
 	if r.Conv == chat.SavedID(me) || r.Conv == chat.PrivateDirectID(me, me) {
 		return savedTitle
@@ -51,7 +51,8 @@ func Title(r *wire.FeedRow, me chat.UserID) string {
 	return cmp.Or(chat.CleanName(r.Title), string(chat.DirectPeer(r.Conv, me)), strings.TrimPrefix(string(r.Conv), string(chat.PrivateID(""))))
 }
 
-// Unread is the count to show for a conversation. Older nodes go on counting after the user has left it.
+// Unread returns the unread count to display. It returns 0 for a conversation that the user has left, because older
+// nodes keep counting.
 func Unread(r *wire.FeedRow) uint64 {
 	if r.Role == chat.NoRole {
 		return 0
@@ -59,7 +60,7 @@ func Unread(r *wire.FeedRow) uint64 {
 	return r.Unread + r.Threads
 }
 
-// feed puts what is told of conversations into the list.
+// feed applies updates from the server to the conversation list.
 func (m *model) feed(rows []wire.FeedRow) {
 	for i := range rows {
 		r := &rows[i]
@@ -83,7 +84,7 @@ func (m *model) feed(rows []wire.FeedRow) {
 		}
 		unread := Unread(r)
 		if m.isReading(r.Conv) {
-			unread = 0 // the mark is on its way
+			unread = 0 // the server has not yet received the new read position
 		}
 		m.list.put(row{
 			conv: r.Conv, version: r.Version, title: m.titles[r.Conv], unread: unread, marked: r.MarkedUnread, at: time.UnixMilli(r.TimeMS),

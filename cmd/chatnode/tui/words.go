@@ -14,13 +14,13 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// continued begins the further lines of a text, which would else pass for entries of
-// whomever their writer likes.
+// continued prefixes the continuation lines of a message, so that a sender cannot forge lines that look like other
+// users' entries.
 const continued = "                | "
 
-// Describe says in words what an entry does.
+// Describe formats an entry as text for the terminal.
 func Describe(e *chat.Entry) string {
-	if e.Erased() && e.Type == chat.Edit { // an old version; the message may still be there
+	if e.Erased() && e.Type == chat.Edit { // a purged edit; the message itself may still exist
 		return fmt.Sprintf("* %s changed #%d", e.Sender, e.Target)
 	}
 	if e.Erased() {
@@ -75,7 +75,8 @@ func Describe(e *chat.Entry) string {
 	}
 }
 
-// ownChange words an entry by which its sender comes or goes. The service writes one without a device when a name is registered.
+// ownChange describes a membership change that affects only its sender. An entry without a device was written by the
+// server when an invited user registered.
 func ownChange(e *chat.Entry) string {
 	switch added := e.Type == chat.MemberAdded; {
 	case e.Device == "" && added:
@@ -88,7 +89,7 @@ func ownChange(e *chat.Entry) string {
 	return "left"
 }
 
-// Files names the attachments of a message, one a line, and where they are.
+// Files returns one line per attachment of a message, with its name and its URL or /save command.
 func Files(e *chat.Entry) (lines []string) {
 	for _, a := range e.Structure().Attachments {
 		what := Name(a.Name)
@@ -104,7 +105,7 @@ func Files(e *chat.Entry) (lines []string) {
 	return lines
 }
 
-// altered says in words what an entry has changed of its conversation.
+// altered describes an edit entry: a pin, a message edit or a change of conversation settings.
 func altered(e *chat.Entry) string {
 	if seq, pinned := client.PinOf(e); seq != 0 {
 		return fmt.Sprintf("%s #%d", map[bool]string{true: "pinned", false: "unpinned"}[pinned], seq)
@@ -122,7 +123,7 @@ func altered(e *chat.Entry) string {
 	return strings.Join(done, ", ")
 }
 
-// describeSetting words the change of a setting. Those without a sentence of their own get a general one.
+// describeSetting describes a change to one conversation setting.
 func describeSetting(name string, to any) string {
 	ms, _ := to.(float64)
 	switch d := time.Duration(ms) * time.Millisecond; {
