@@ -9,10 +9,11 @@ import (
 	"strings"
 )
 
-// Claims are what a provider says, as JSON decodes them.
+// Claims holds the claims of a token or a UserInfo response, as decoded from JSON.
 type Claims map[string]any
 
-// find takes a name as it is, as Auth0 has URLs there, and else as a path, as Keycloak's realm_access.roles.
+// find looks up a claim by its exact name, because Auth0 uses URLs as names. Otherwise it treats the name as a dotted path,
+// such as Keycloak's realm_access.roles.
 func (c Claims) find(name string) any {
 	if v, ok := c[name]; ok {
 		return v
@@ -24,14 +25,14 @@ func (c Claims) find(name string) any {
 	return nil
 }
 
-// Text gives a claim that is text, else "".
+// Text returns a string claim, or "" if the claim is missing or has another type.
 func (c Claims) Text(name string) string {
 	s, _ := c.find(name).(string)
 	return s
 }
 
-// Values gives a claim as a list. Providers send a single group without the list, Zitadel its roles as the keys of an
-// object, and Apple true as "true".
+// Values returns a claim as a list of strings. It accepts the forms that providers use: a single string for one group, the keys
+// of an object (Zitadel's roles), and a boolean, which becomes "true" or "false".
 func (c Claims) Values(name string) (all []string) {
 	switch v := c.find(name).(type) {
 	case string:
@@ -50,27 +51,28 @@ func (c Claims) Values(name string) (all []string) {
 	return all
 }
 
-// HasAny reports whether a claim has one of the values.
+// HasAny reports whether a claim contains at least one of the values.
 func (c Claims) HasAny(name string, values ...string) bool {
 	return slices.ContainsFunc(c.Values(name), func(v string) bool { return slices.Contains(values, v) })
 }
 
-// Withheld reports that a claim was too long for the token, as Microsoft does with more than 200 groups.
+// Withheld reports whether the provider omitted a claim because it was too large for the token. Microsoft does this for more
+// than 200 groups.
 func (c Claims) Withheld(name string) bool { return c.HasAny("_claim_names", name) }
 
-// IssuedS is the claim iat, 0 if there is none.
+// IssuedS returns the iat claim in Unix seconds, or 0 if it is missing.
 func (c Claims) IssuedS() int64 {
 	seconds, _ := c["iat"].(float64)
 	return int64(min(max(seconds, 0), 1<<53))
 }
 
-// Name is the best that there is to call the user by.
+// Name returns the best available display name for the user.
 func (c Claims) Name() string {
 	return cmp.Or(strings.TrimSpace(c.Text("name")), strings.TrimSpace(c.Text("given_name")+" "+c.Text("family_name")), c.Text("preferred_username"))
 }
 
-// Address is the user's e-mail address, unless the provider doubts it. Microsoft never says, and has only the name of the
-// account for people without a mailbox.
+// Address returns the user's email address, or "" if the provider marks it as unverified. Microsoft does not send
+// email_verified, and provides only the account name for users without a mailbox.
 func (c Claims) Address() string {
 	if c.HasAny("email_verified", "false") || c.HasAny("xms_edov", "false") {
 		return ""
@@ -81,10 +83,10 @@ func (c Claims) Address() string {
 	return c.Text("email")
 }
 
-// Required lists, for claims, the values of which each must have one.
+// Required maps claim names to their allowed values. Each claim must contain at least one of its values.
 type Required map[string][]string
 
-// Admit refuses claims that lack something.
+// Admit returns an error unless the claims meet all requirements.
 func (r Required) Admit(c Claims) error {
 	for _, name := range slices.Sorted(maps.Keys(r)) {
 		if !c.HasAny(name, r[name]...) {

@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Outage says that a provider cannot answer anybody now.
+// Outage is an error indicating that the provider is unavailable for all users.
 type Outage struct {
-	RetryAfter time.Duration // 0 if it does not say
+	RetryAfter time.Duration // 0 if the provider specified no delay
 	cause      error
 }
 
@@ -21,13 +21,13 @@ func (o *Outage) Error() string { return "the identity provider is unavailable: 
 
 func (o *Outage) Unwrap() error { return o.cause }
 
-// Refusal is an error of OAuth 2.0 (RFC 6749, 4.1.2.1 and 5.2).
+// Refusal is an OAuth 2.0 error response (RFC 6749, sections 4.1.2.1 and 5.2).
 type Refusal struct {
 	Code        string `json:"error"`
 	Description string `json:"error_description"`
 }
 
-// hints say what usually mends an error that is the configuration's fault.
+// hints suggest fixes for the errors that a wrong configuration causes.
 var hints = map[string]string{
 	"invalid_client":      "check client_id and client_secret_file, and whether the client secret has expired",
 	"unauthorized_client": "check client_id, client_secret_file and the grant types that the identity provider allows for this client",
@@ -45,23 +45,24 @@ func (r *Refusal) Error() string {
 	return text
 }
 
-// Ends reports whether the refusal of a refresh token is about the user's sign-in. One about this client must not sign
-// everybody out. Microsoft has the codes that ask for the user's presence, and Dex says invalid_request.
+// Ends reports whether the rejection of a refresh token means that the user's sign-in was revoked. An error about this client's
+// configuration must not sign all users out. Microsoft uses the codes that require user interaction, and Dex uses
+// invalid_request.
 func (r *Refusal) Ends() bool {
 	return slices.Contains([]string{"invalid_grant", "access_denied", "interaction_required", "login_required", "consent_required"}, r.Code) ||
 		r.Code == "invalid_request" && strings.HasPrefix(r.Description, "Refresh token")
 }
 
-// failureOf reads an answer other than 200.
+// failureOf converts a response with a status other than 200 to an error.
 func failureOf(from *url.URL, resp *http.Response, body []byte) error {
 	plain := fmt.Errorf("%s responded with %s", from, resp.Status)
 	var r Refusal
 	switch status := resp.StatusCode; {
 	case status == http.StatusTooManyRequests, status > http.StatusInternalServerError:
-		seconds, _ := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 16) // a date counts as none
+		seconds, _ := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 16) // a Retry-After date is ignored
 		return &Outage{RetryAfter: time.Duration(seconds) * time.Second, cause: plain}
 	case status/100 == 4 && json.Unmarshal(body, &r) == nil && r.Code != "":
 		return &r
 	}
-	return plain // a 500 may be about one user only
+	return plain // not an outage, because a 500 may affect only one user
 }

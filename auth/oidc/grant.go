@@ -13,21 +13,21 @@ import (
 	"time"
 )
 
-// Tokens are the answer of a token endpoint.
+// Tokens is the response of a token endpoint.
 type Tokens struct {
 	Access  string `json:"access_token"`
 	Refresh string `json:"refresh_token"`
 	ID      string `json:"id_token"`
 }
 
-// post sends a form as this client.
+// post sends a form, authenticated with this client's credentials.
 func (p *Provider) post(ctx context.Context, d *document, where string, form url.Values, into any) error {
 	var secret string
 	if p.cfg.Secret != nil {
 		secret = p.cfg.Secret()
 	}
 	inForm := slices.Contains(d.AuthMethods, "client_secret_post") && !slices.Contains(d.AuthMethods, "client_secret_basic")
-	if secret == "" || inForm { // Okta refuses a client that names itself twice
+	if secret == "" || inForm { // Okta rejects a client ID that is sent both in the form and in the header
 		form.Set("client_id", p.cfg.ClientID)
 	}
 	if secret != "" && inForm {
@@ -42,7 +42,7 @@ func (p *Provider) post(ctx context.Context, d *document, where string, form url
 		r.SetBasicAuth(url.QueryEscape(p.cfg.ClientID), url.QueryEscape(secret)) // RFC 6749, 2.3.1
 	}
 	err = p.send(r, into)
-	if refusal, ok := errors.AsType[*Refusal](err); ok { // some providers repeat what they were sent
+	if refusal, ok := errors.AsType[*Refusal](err); ok { // redact secrets, which some providers echo in the description
 		for _, hidden := range []string{secret, form.Get("code"), form.Get("refresh_token"), form.Get("device_code")} {
 			if hidden != "" {
 				refusal.Description = strings.ReplaceAll(refusal.Description, hidden, "…")
@@ -63,13 +63,13 @@ func (p *Provider) grant(ctx context.Context, form url.Values) (t Tokens, err er
 	return t, err
 }
 
-// Exchange gives the tokens for the answer that a browser has brought back from an attempt.
+// Exchange validates the authorization response that a browser delivered for an attempt, and exchanges its code for tokens.
 func (p *Provider) Exchange(ctx context.Context, a Attempt, answer url.Values) (Tokens, error) {
 	d, err := p.discover(ctx)
 	if err != nil {
 		return Tokens{}, err
 	}
-	// RFC 9207: the code of one provider must not be sent to another.
+	// Prevent mix-up attacks (RFC 9207): one provider's code must never be sent to another.
 	switch iss := answer.Get("iss"); {
 	case iss != "" && !p.isNamed(iss, tenantOf(iss)):
 		return Tokens{}, fmt.Errorf("issuer mismatch: the authorization response is from %.200q, but the sign-in started at %s", iss, p.cfg.Issuer)
@@ -90,26 +90,27 @@ func (p *Provider) Exchange(ctx context.Context, a Attempt, answer url.Values) (
 	return t, err
 }
 
-// Refresh asks whether a sign-in still holds. The answer always has the refresh token for the next time.
+// Refresh uses a refresh token, which shows whether the sign-in is still valid. The result always contains the refresh token to
+// use next time.
 func (p *Provider) Refresh(ctx context.Context, token string) (Tokens, error) {
 	t, err := p.grant(ctx, url.Values{"grant_type": {"refresh_token"}, "refresh_token": {token}})
 	t.Refresh = cmp.Or(t.Refresh, token)
 	return t, err
 }
 
-// ErrNoDeviceFlow says that a provider has no endpoint for [Provider.BeginDevice].
+// ErrNoDeviceFlow is returned by [Provider.BeginDevice] if the provider has no device authorization endpoint.
 var ErrNoDeviceFlow = errors.New("the identity provider does not support the device authorization flow")
 
-// Device is a sign-in that the user confirms on another device (RFC 8628).
+// Device is a pending sign-in in the device authorization flow (RFC 8628).
 type Device struct {
-	Code     string // for [Provider.PollDevice]
+	Code     string // the device code to pass to [Provider.PollDevice]
 	UserCode string
-	URL      string // where the user types UserCode
+	URL      string // the page on which the user enters UserCode
 	Every    time.Duration
 	For      time.Duration
 }
 
-// BeginDevice begins one.
+// BeginDevice starts the device authorization flow.
 func (p *Provider) BeginDevice(ctx context.Context) (Device, error) {
 	d, err := p.discover(ctx)
 	if err != nil {
@@ -122,8 +123,8 @@ func (p *Provider) BeginDevice(ctx context.Context) (Device, error) {
 		Code     string      `json:"device_code"`
 		UserCode string      `json:"user_code"`
 		URI      string      `json:"verification_uri"`
-		URL      string      `json:"verification_url"` // Google's name for it
-		Interval json.Number `json:"interval"`         // Microsoft has sent these as text
+		URL      string      `json:"verification_url"` // Google uses this name instead of verification_uri
+		Interval json.Number `json:"interval"`         // Microsoft has been seen to send these numbers as strings
 		Expires  json.Number `json:"expires_in"`
 	}
 	if err := p.post(ctx, d, d.Device, url.Values{"client_id": {p.cfg.ClientID}, "scope": {p.scope(d)}}, &answer); err != nil {
@@ -133,13 +134,14 @@ func (p *Provider) BeginDevice(ctx context.Context) (Device, error) {
 		return Device{}, fmt.Errorf("the response from %s has no device code, user code or verification URL", d.Device)
 	}
 	seconds := func(n json.Number, otherwise int64) time.Duration {
-		s, _ := n.Int64() // 0 if absent
+		s, _ := n.Int64() // 0 if the field is missing
 		return time.Duration(min(cmp.Or(max(s, 0), otherwise), 3600)) * time.Second
 	}
 	return Device{answer.Code, answer.UserCode, cmp.Or(answer.URI, answer.URL), seconds(answer.Interval, 5), seconds(answer.Expires, 600)}, nil
 }
 
-// PollDevice gives the tokens, or a [Refusal] with the code authorization_pending or slow_down.
+// PollDevice returns the tokens of a device sign-in. Until the user confirms it, the error is a [Refusal] with the code
+// authorization_pending or slow_down.
 func (p *Provider) PollDevice(ctx context.Context, code string) (Tokens, error) {
 	return p.grant(ctx, url.Values{"grant_type": {"urn:ietf:params:oauth:grant-type:device_code"}, "device_code": {code}})
 }

@@ -36,41 +36,41 @@ const (
 	requestWait    = 10 * time.Second
 	answerBytesMax = 256 << 10
 	discoverEvery  = time.Hour
-	discoverAgain  = 2 * time.Second // after a failure
+	discoverAgain  = 2 * time.Second // the delay after a failed discovery request
 )
 
-// Issuers whose ways differ from the standard.
+// Issuers that deviate from the standard.
 const (
 	Google = "https://accounts.google.com"
 	Apple  = "https://appleid.apple.com"
 )
 
-// Config names a provider, and this service as its client.
+// Config identifies an identity provider, and configures chatnode as its client.
 type Config struct {
 	Issuer     string
 	ClientID   string
-	Secret     func() string // may be replaced; nil for a public client
-	Scopes     []string      // nil for those that the provider has and this service uses
-	Groups     bool          // groups are among those
-	Parameters url.Values    // further ones of the authorization request
+	Secret     func() string // returns the current client secret; nil for a public client
+	Scopes     []string      // nil selects the default scopes that the provider supports
+	Groups     bool          // adds the groups scope to the default scopes
+	Parameters url.Values    // additional parameters for the authorization request
 	Keys       auth.Keys
-	Plain      bool // allows HTTP without TLS beyond this machine
+	Plain      bool // allows HTTP without TLS to hosts other than loopback
 	Transport  http.RoundTripper
 }
 
-// Provider may be used from many goroutines.
+// Provider is a client of one identity provider. It is safe for concurrent use.
 type Provider struct {
 	cfg    Config
 	http   *http.Client
 	flight singleflight.Group
 
-	mu      sync.Mutex // guards what follows
-	known   *document  // the last one that was fetched
-	failure error      // of the last fetch
-	next    time.Time  // until then nothing is fetched
+	mu      sync.Mutex // guards the following fields
+	known   *document  // the most recently fetched discovery document
+	failure error      // the error of the last fetch
+	next    time.Time  // the document is not fetched again before this time
 }
 
-// document is what OpenID Connect Discovery says of a provider.
+// document is an OpenID Connect discovery document.
 type document struct {
 	Issuer        string   `json:"issuer"`
 	Authorization string   `json:"authorization_endpoint"`
@@ -82,19 +82,19 @@ type document struct {
 	NamesItself   bool     `json:"authorization_response_iss_parameter_supported"`
 }
 
-// New does not ask the provider yet.
+// New returns a Provider. It does not contact the identity provider.
 func New(cfg Config) *Provider {
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Provider{cfg: cfg, http: &http.Client{Transport: cfg.Transport, Timeout: requestWait, CheckRedirect: stay}}
 }
 
-// discover gives the last known document while the provider does not answer.
+// discover returns the discovery document. While the provider is unreachable, it returns the cached one.
 func (p *Provider) discover(ctx context.Context) (*document, error) {
 	p.mu.Lock()
 	fresh := time.Now().Before(p.next)
 	p.mu.Unlock()
 	if !fresh {
-		_, _, _ = p.flight.Do("", func() (any, error) { // the outcome is in p
+		_, _, _ = p.flight.Do("", func() (any, error) { // the result is stored in p
 			d, err := p.fetchDocument(context.WithoutCancel(ctx))
 			p.mu.Lock()
 			defer p.mu.Unlock()
@@ -161,7 +161,8 @@ func (p *Provider) send(r *http.Request, into any) error {
 	return nil
 }
 
-// scope leaves out what a provider does not list: Google, Apple and Amazon Cognito refuse a request with offline_access.
+// scope returns the scopes to request. The defaults omit scopes that the provider does not advertise, because Google, Apple and
+// Amazon Cognito reject a request with offline_access.
 func (p *Provider) scope(d *document) string {
 	wanted := p.cfg.Scopes
 	if len(wanted) == 0 {
@@ -180,21 +181,22 @@ func (p *Provider) scope(d *document) string {
 	return strings.Join(wanted, " ")
 }
 
-// Attempt is what ties the provider's answer to the browser that has asked.
+// Attempt holds the values that bind an authorization response to the browser that started the sign-in.
 type Attempt struct {
 	State    string
 	Nonce    string
-	Verifier string // of PKCE
+	Verifier string // the PKCE code verifier
 	Redirect string
 }
 
-// Challenge is what a request shows of its verifier (RFC 7636, S256).
+// Challenge returns the S256 PKCE challenge for a code verifier (RFC 7636).
 func Challenge(verifier string) string {
 	sum := sha256.Sum256([]byte(verifier))
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-// AuthorizationURL is where a browser signs in. posts reports that the answer will come as a form from the provider's site.
+// AuthorizationURL returns the URL at which a browser signs in. posts reports whether the provider will deliver its response as
+// a form POST.
 func (p *Provider) AuthorizationURL(ctx context.Context, a Attempt) (where string, posts bool, err error) {
 	d, err := p.discover(ctx)
 	if err != nil {
@@ -206,10 +208,10 @@ func (p *Provider) AuthorizationURL(ctx context.Context, a Attempt) (where strin
 	}
 	q := u.Query()
 	switch p.cfg.Issuer {
-	case Google: // gives a refresh token only with both
+	case Google: // Google issues a refresh token only if both parameters are set
 		q.Set("access_type", "offline")
 		q.Set("prompt", "consent")
-	case Apple: // gives name and address only this way
+	case Apple: // Apple returns the name and email address only with form_post
 		q.Set("response_mode", "form_post")
 	}
 	maps.Copy(q, p.cfg.Parameters)
@@ -219,11 +221,11 @@ func (p *Provider) AuthorizationURL(ctx context.Context, a Attempt) (where strin
 	} {
 		q.Set(name, value)
 	}
-	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // Apple reads + as a plus
+	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // Apple does not decode + as a space
 	return u.String(), q.Get("response_mode") == "form_post", nil
 }
 
-// Serves reports whether a URL is on the provider's own site, and whether it needs the user's access token there.
+// Serves reports whether a URL is on the provider's own site, and whether a request to it needs the user's access token.
 func (p *Provider) Serves(ctx context.Context, u *url.URL) (own, withToken bool) {
 	d, err := p.discover(ctx)
 	if err != nil {

@@ -18,7 +18,7 @@ const logoutEvent = "http://schemas.openid.net/event/backchannel-logout"
 
 var errNoKey = errors.New("the identity provider publishes no key that matches the token's key ID and algorithm (EdDSA, ES256 or RS256)")
 
-// isNamed reports whether iss is this provider. Google has two spellings, and Microsoft one for each tenant.
+// isNamed reports whether iss identifies this provider. Google uses two spellings, and Microsoft uses one name per tenant.
 func (p *Provider) isNamed(iss, tenant string) bool {
 	if pattern, ok := auth.TenantPattern(p.cfg.Issuer); ok {
 		return tenant != "" && iss == strings.Replace(pattern, auth.AnyTenant, tenant, 1)
@@ -26,13 +26,13 @@ func (p *Provider) isNamed(iss, tenant string) bool {
 	return iss == p.cfg.Issuer || p.cfg.Issuer == Google && "https://"+iss == Google
 }
 
-// tenantOf reads https://HOST/TENANT/v2.0.
+// tenantOf returns the tenant in an issuer of the form https://HOST/TENANT/v2.0.
 func tenantOf(iss string) string {
 	rest := strings.TrimSuffix(iss, "/v2.0")
 	return rest[strings.LastIndexByte(rest, '/')+1:]
 }
 
-// verify checks what ID tokens and logout tokens have in common.
+// verify performs the checks that ID tokens and logout tokens have in common.
 func (p *Provider) verify(token string, now time.Time, options ...jwt.ParserOption) (Claims, error) {
 	keys := func(t *jwt.Token) (any, error) {
 		id, _ := t.Header["kid"].(string)
@@ -62,13 +62,14 @@ func (p *Provider) verify(token string, now time.Time, options ...jwt.ParserOpti
 	return c, nil
 }
 
-// VerifyID gives the claims of an ID token that came from the token endpoint. nonce is "" where the flow has none.
+// VerifyID verifies an ID token from the token endpoint, and returns its claims. nonce is "" for flows that have no nonce.
 func (p *Provider) VerifyID(token, nonce string, now time.Time) (Claims, error) {
 	if token == "" {
 		return nil, errors.New("the identity provider returned no ID token; allow the openid scope for this client")
 	}
 	c, err := p.verify(token, now, jwt.WithExpirationRequired())
-	// Strangers cannot make this token name an unknown key, so the provider may be asked for its keys at once.
+	// The token comes directly from the provider, so an attacker cannot choose its key ID. It is therefore safe to fetch the keys
+	// again immediately.
 	if published, ok := p.cfg.Keys.(*auth.Published); ok && errors.Is(err, jwt.ErrTokenUnverifiable) {
 		published.Doubt()
 		c, err = p.verify(token, now, jwt.WithExpirationRequired())
@@ -85,8 +86,8 @@ func (p *Provider) VerifyID(token, nonce string, now time.Time) (Claims, error) 
 	return nil, fmt.Errorf("invalid ID token: %w", err)
 }
 
-// VerifyLogout gives the claims of a logout token (OpenID Connect Back-Channel Logout, 2.6). It may lack exp, as those of
-// Ory Hydra and of older versions of Keycloak and Authentik do.
+// VerifyLogout verifies a logout token (OpenID Connect Back-Channel Logout, section 2.6), and returns its claims. The exp claim
+// is optional, because Ory Hydra and older versions of Keycloak and Authentik omit it.
 func (p *Provider) VerifyLogout(token string, now time.Time) (Claims, error) {
 	c, err := p.verify(token, now)
 	events, _ := c["events"].(map[string]any)
@@ -102,7 +103,7 @@ func (p *Provider) VerifyLogout(token string, now time.Time) (Claims, error) {
 	return nil, fmt.Errorf("invalid logout token: %w", err)
 }
 
-// WithUserInfo adds to the claims of an ID token those that the provider gives only when it is asked.
+// WithUserInfo returns the claims of an ID token, supplemented with the claims from the UserInfo endpoint.
 func (p *Provider) WithUserInfo(ctx context.Context, id Claims, accessToken string) (Claims, error) {
 	d, err := p.discover(ctx)
 	if err != nil || d.UserInfo == "" {
@@ -115,7 +116,7 @@ func (p *Provider) WithUserInfo(ctx context.Context, id Claims, accessToken stri
 	if all.Text("sub") != id.Text("sub") {
 		return id, fmt.Errorf("the UserInfo endpoint %s returned a different user than the ID token", d.UserInfo)
 	}
-	if email := id.Text("email"); email != "" && email != all.Text("email") { // it speaks of another address
+	if email := id.Text("email"); email != "" && email != all.Text("email") { // email_verified refers to a different address
 		delete(all, "email_verified")
 	} else if email == "" {
 		id = maps.Clone(id)

@@ -7,7 +7,7 @@ import (
 
 const urnCore = "urn:ietf:params:scim:schemas:core:2.0:"
 
-// describe answers what a client may ask about the service (RFC 7644, 4).
+// describe serves the service provider configuration endpoints (RFC 7644, section 4).
 func (c *call) describe(kind, id string) (object, error) {
 	var all []object
 	switch kind {

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// The types of errors, of RFC 7644, 3.12.
+// The scimType values of errors (RFC 7644, section 3.12).
 const (
 	invalidFilter = "invalidFilter"
 	invalidPath   = "invalidPath"
@@ -20,7 +20,7 @@ const (
 	uniqueness    = "uniqueness"
 )
 
-// fault is a refusal as SCIM words it.
+// fault is a SCIM error response.
 type fault struct {
 	status int
 	kind   string
@@ -37,7 +37,7 @@ func refuse(status int, format string, args ...any) error {
 	return &fault{status: status, detail: fmt.Sprintf(format, args...)}
 }
 
-// faultOf words any error. Providers wait and try again after 429 and 503.
+// faultOf converts any error to a SCIM error. Providers retry after the statuses 429 and 503.
 func faultOf(err error) *fault {
 	if f, ok := errors.AsType[*fault](err); ok {
 		return f

@@ -15,20 +15,21 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// condition is a filter that is ready to be tried.
+// condition is a compiled filter.
 type condition struct {
 	holds func(object) bool
-	term  string // finds all records for which it may hold; "" when each has to be tried
-	equal object // attributes that it asks to have just these values
+	term  string // an index term that finds all candidate records; "" requires a full scan
+	equal object // the attribute values that the filter tests for equality
 }
 
-// entraFilter matches emails[type eq "work"].value eq "ann@example.org", which Entra sends and RFC 7644 has no grammar for.
+// entraFilter matches filters such as emails[type eq "work"].value eq "ann@example.org". Microsoft Entra sends them, although
+// RFC 7644 does not allow them.
 var entraFilter = regexp.MustCompile(`(?i)\]\.([a-z]+ +[a-z]{2} +"(?:[^"\\]|\\.)*")`)
 
-// escape matches an escape of JSON. The parser takes hexadecimal digits only as capitals.
+// escape matches a JSON escape sequence. The filter parser accepts only uppercase hexadecimal digits.
 var escape = regexp.MustCompile(`\\(?:u[0-9a-fA-F]{4}|.)`)
 
-// parseFilter reads the filter of a query for users.
+// parseFilter parses the filter of a user query.
 func parseFilter(root *attribute, text string) (condition, error) {
 	if len(text) > filterBytesMax {
 		return condition{}, invalid(invalidFilter, "the filter is longer than %d bytes", filterBytesMax)
@@ -44,7 +45,7 @@ func parseFilter(root *attribute, text string) (condition, error) {
 	return compile(root, e)
 }
 
-// compile makes a condition for objects that an attribute describes.
+// compile converts a filter expression to a condition on objects of the type of.
 func compile(of *attribute, e filter.Expression) (condition, error) {
 	switch e := e.(type) {
 	case *filter.AttributeExpression:
@@ -87,14 +88,14 @@ func compileComparison(of *attribute, e *filter.AttributeExpression) (c conditio
 		return c, invalid(invalidFilter, "unknown attribute %.100s", e.AttributePath)
 	}
 	if e.Operator == filter.PR || e.CompareValue == nil {
-		present := e.Operator != filter.EQ // eq null
+		present := e.Operator != filter.EQ // "eq null" tests for absence
 		return condition{holds: func(o object) bool { return len(valuesAt(o, way)) > 0 == present }}, nil
 	}
 	if value := way[len(way)-1].child("value"); value != nil {
 		way = append(way, value)
 	}
 	a, want := way[len(way)-1], e.CompareValue
-	if text, ok := want.(string); ok { // the parser leaves escapes as they are
+	if text, ok := want.(string); ok { // the parser does not decode escapes
 		if err := json.Unmarshal([]byte(`"`+text+`"`), &want); err != nil {
 			return c, invalid(invalidFilter, "%.100s is not a valid JSON string", text)
 		}
@@ -112,7 +113,7 @@ func compileComparison(of *attribute, e *filter.AttributeExpression) (c conditio
 	return c, err
 }
 
-// comparison gives the test of one value.
+// comparison returns a function that compares one attribute value with want.
 func comparison(a *attribute, op filter.CompareOperator, want any) (func(any) bool, error) {
 	text, isText := want.(string)
 	switch a.kind {
@@ -123,7 +124,7 @@ func comparison(a *attribute, op filter.CompareOperator, want any) (func(any) bo
 	case "dateTime":
 		if at, err := time.Parse(time.RFC3339, text); err == nil && op != filter.CO && op != filter.SW && op != filter.EW {
 			return func(v any) bool {
-				has, _ := time.Parse(time.RFC3339, textOf(v)) // this package has written it
+				has, _ := time.Parse(time.RFC3339, textOf(v)) // cannot fail: this package formatted the value
 				return ordered(op, has.Compare(at))
 			}, nil
 		}
@@ -172,7 +173,7 @@ func ordered(op filter.CompareOperator, sign int) bool {
 	}
 }
 
-// The attributes that a roster has an index of.
+// The attributes for which a roster has an index.
 const (
 	indexID       = "User.id"
 	indexUserName = "User.userName"
@@ -180,11 +181,12 @@ const (
 	indexEmail    = "emails.value"
 )
 
-// termOf gives what finds the records in which an attribute has a value, "" for an attribute without an index.
+// termOf returns the index term that finds the records in which an attribute has the given value. It returns "" if the
+// attribute has no index.
 func termOf(index, value string) string {
 	switch index {
 	case indexID:
-		id, _ := chat.ParseClientID(value) // no record has the zero id
+		id, _ := chat.ParseClientID(value) // an invalid ID becomes zero, which matches no record
 		return user.IDTerm(id)
 	case indexUserName:
 		return user.KeyTerm(strings.ToLower(value))

@@ -14,7 +14,8 @@ import (
 )
 
 func (c *call) list() (object, error) {
-	// A filter that were lost here would match everybody, and the provider would take the first for the one it seeks.
+	// Reject a malformed query instead of dropping its filter. Without the filter all users would match, and the provider would
+	// mistake the first one for the user that it is looking for.
 	query, err := url.ParseQuery(strings.ReplaceAll(c.r.URL.RawQuery, ";", "%3B"))
 	if err != nil {
 		return nil, invalid(invalidFilter, "the query string has invalid percent-encoding")
@@ -34,7 +35,7 @@ func (c *call) search() (object, error) {
 	return c.query(asked)
 }
 
-// query lists people, in the order in which they were added.
+// query lists the provisioned users in the order in which they were added.
 func (c *call) query(asked object) (object, error) {
 	start, err := number(asked, "startIndex", 1)
 	count, errCount := number(asked, "count", pageUsual)
@@ -84,7 +85,8 @@ func (c *call) filtered(text string, skip, count int) (found []object, total int
 	return found, total, err
 }
 
-// each calls fn with the resources that a query finds while it wants more, and returns how many the roster has.
+// each calls fn for each resource that a query finds, until fn returns false. It returns the total number of records in the
+// roster.
 func (c *call) each(q user.RosterQuery, fn func(object) (more bool)) (total int, err error) {
 	for {
 		page, err := c.roster.Read(c.r.Context(), q)
@@ -104,7 +106,7 @@ func (c *call) each(q user.RosterQuery, fn func(object) (more bool)) (total int,
 	}
 }
 
-// listOf is a ListResponse. Okta needs its numbers as numbers, and Resources even when there are none.
+// listOf builds a ListResponse. Okta requires its counts to be JSON numbers, and requires Resources even if it is empty.
 func listOf(resources []object, total, start int) object {
 	return object{
 		"schemas": []string{"urn:ietf:params:scim:api:messages:2.0:ListResponse"}, "Resources": append([]object{}, resources...),
@@ -118,13 +120,13 @@ func number(asked object, name string, usual int) (int, error) {
 		return usual, nil
 	}
 	n, err := strconv.ParseInt(fmt.Sprint(v), 10, 32)
-	if err != nil && !errors.Is(err, strconv.ErrRange) { // then n is the nearest that fits
+	if err != nil && !errors.Is(err, strconv.ErrRange) { // a value that is out of range is clamped
 		return 0, invalid(invalidValue, "%s must be an integer", name)
 	}
 	return int(n), nil
 }
 
-// commas gives a list of a search's body as a query has it.
+// commas converts a list from the body of a search to the comma-separated form of a query parameter.
 func commas(v any) string {
 	list, ok := v.([]any)
 	if !ok {
@@ -137,13 +139,13 @@ func commas(v any) string {
 	return strings.Join(names, ",")
 }
 
-// selection is the attributes that an answer is to have, or to lack (RFC 7644, 3.9).
+// selection lists the attributes to include in a response, or to exclude from it (RFC 7644, section 3.9).
 type selection struct {
 	named tree
 	only  bool
 }
 
-// tree has the names of attributes. A name whose tree is nil stands for all that is within it.
+// tree is a set of attribute names. A name that maps to nil stands for all of its sub-attributes.
 type tree map[string]tree
 
 func (c *call) selection(only, without string) selection {
@@ -173,7 +175,7 @@ func (t tree) add(way []*attribute) {
 	}
 }
 
-// of cuts a resource down, and names its schemas.
+// of applies the selection to a resource, and sets the resource's schemas.
 func (s selection) of(resource object) object {
 	id := resource["id"]
 	s.cut(resource, s.named)

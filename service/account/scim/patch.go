@@ -9,14 +9,14 @@ import (
 	filter "github.com/scim2/filter-parser/v2"
 )
 
-// The operations of RFC 7644, 3.5.2.
+// The PATCH operations (RFC 7644, section 3.5.2).
 const (
 	opAdd     = "add"
 	opReplace = "replace"
 	opRemove  = "remove"
 )
 
-// patch applies the operations of a request to a clean resource, which has to be cleaned again afterwards.
+// patch applies the operations of a request to a normalized resource. The caller must normalize the result again.
 func patch(root *attribute, resource, request object) error {
 	operations, _ := field(request, "Operations").([]any)
 	if len(operations) == 0 || len(operations) > operationsMax {
@@ -46,7 +46,7 @@ func patch(root *attribute, resource, request object) error {
 	return nil
 }
 
-// patchEach applies an operation without a path. Entra uses whole paths as the names in its value.
+// patchEach applies an operation that has no path. Microsoft Entra uses full paths as the keys of its value.
 func patchEach(root *attribute, resource object, op string, value any) error {
 	values, ok := value.(object)
 	if !ok || len(values) > operationsMax {
@@ -66,7 +66,8 @@ func patchPath(root *attribute, resource object, op, text string, value any) err
 	}
 	path, err := filter.ParsePath([]byte(text))
 	switch {
-	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urnUser): // administrators name extensions freely
+	// ignore custom extensions, whose names may not follow the grammar
+	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urnUser):
 		return nil
 	case err != nil:
 		return invalid(invalidPath, "cannot parse the path %.200q", text)
@@ -93,7 +94,7 @@ func patchPath(root *attribute, resource object, op, text string, value any) err
 	return changeSome(resource, way, chosen, op, value)
 }
 
-// change applies an operation to the attribute at the end of a way.
+// change applies an operation to the last attribute in the path way.
 func change(in object, way []*attribute, op string, value any) error {
 	a := way[0]
 	if len(way) > 1 && a.multi {
@@ -117,7 +118,7 @@ func change(in object, way []*attribute, op string, value any) error {
 		return err
 	case !a.multi || op == opReplace:
 		in[a.name] = value
-	case op == opRemove: // Entra names what to remove by a value, not by a filter
+	case op == opRemove: // Entra identifies the elements to remove by value instead of by filter
 		in[a.name] = slices.DeleteFunc(had, func(old any) bool {
 			named := old.(object)["value"]
 			return slices.ContainsFunc(given, func(v any) bool { return named != nil && v.(object)["value"] == named || reflect.DeepEqual(v, old) })
@@ -137,7 +138,7 @@ func change(in object, way []*attribute, op string, value any) error {
 	return nil
 }
 
-// merge changes the members of a complex attribute that are given, and leaves the others.
+// merge updates the given sub-attributes of a complex attribute, and keeps the others.
 func merge(in object, a *attribute, op string, given object) error {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if sub := a.child(name); sub != nil {
@@ -149,8 +150,9 @@ func merge(in object, a *attribute, op string, given object) error {
 	return nil
 }
 
-// changeSome applies an operation to the chosen elements of a list, or to one attribute of each. Where there is none, Entra
-// expects one to be made: it replaces emails[type eq "work"].value of somebody who has no address yet.
+// changeSome applies an operation to the matching elements of a list, or to one sub-attribute of each. If no element matches,
+// it creates one. Microsoft Entra expects this when it replaces emails[type eq "work"].value for a user who has no email
+// address yet.
 func changeSome(in object, way []*attribute, chosen condition, op string, value any) error {
 	a := way[0]
 	list, _ := in[a.name].([]any)
@@ -176,7 +178,7 @@ func changeSome(in object, way []*attribute, chosen condition, op string, value 
 		}
 		yieldPrimary(list, target.(object))
 	}
-	// An element of which only the type is left says nothing, and Entra cannot remove it.
+	// Drop an element that no longer has a value, because Entra has no way to remove it.
 	in[a.name] = slices.DeleteFunc(list, func(v any) bool {
 		return len(way) > 1 && way[1].name == "value" && v.(object)["value"] == nil && is(v)
 	})
@@ -197,7 +199,7 @@ func changeElement(element object, way []*attribute, op string, value any) error
 	return merge(element, way[0], op, given)
 }
 
-// yieldPrimary makes an element the only primary one of a list, if it is primary.
+// yieldPrimary clears the primary flag of all other elements if the element to is primary.
 func yieldPrimary(list []any, to object) {
 	if to["primary"] != true {
 		return
@@ -210,7 +212,7 @@ func yieldPrimary(list []any, to object) {
 	to["primary"] = true
 }
 
-// within gives the object in a member, which it makes if there is none.
+// within returns the object stored under name, creating it if necessary.
 func within(in object, name string) object {
 	o, ok := in[name].(object)
 	if !ok {

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// changeTries bounds how often a change begins anew because another one came between its read and its write.
+// changeTries is how many times an update is attempted when concurrent updates conflict with it.
 const changeTries = 8
 
 func (c *call) create() (object, error) {
@@ -36,7 +36,7 @@ func (c *call) create() (object, error) {
 	return c.shown(&l)
 }
 
-// person is a call about one record.
+// person is a request about one provisioned user.
 type person struct {
 	*call
 	id string
@@ -69,7 +69,7 @@ func (p *person) patch() (object, error) {
 	return p.change(func(resource, request object) (object, error) { return resource, patch(p.root, resource, request) })
 }
 
-// change replaces the resource by what edit makes of it and of the request.
+// change replaces the user's resource with the result of edit. It retries if the resource changes concurrently.
 func (p *person) change(edit func(resource, request object) (object, error)) (object, error) {
 	request, err := p.body()
 	if err != nil {
@@ -122,7 +122,7 @@ func (p *person) remove() (object, error) {
 	return nil, err
 }
 
-// fill makes a record that of a resource. Whether somebody is active stays as it was unless the resource says so.
+// fill updates a record from a resource. The active state is unchanged unless the resource specifies it.
 func (c *call) fill(l *user.Record, given object) error {
 	cleaned, err := c.root.clean(given)
 	if err != nil {
@@ -158,8 +158,9 @@ func (c *call) fill(l *user.Record, given object) error {
 	return err
 }
 
-// identify sets the user whom a record is about (S1). An existing one keeps its user when the attribute is left out or
-// repeats the id of this service, and while it is inactive: Entra puts a number before the userName of who was deleted.
+// identify sets the user ID of a record (invariant S1). An existing record keeps its user ID if the attribute is missing or
+// equals the record's SCIM ID, and while the record is inactive. Microsoft Entra prefixes the userName of a deleted user with a
+// number.
 func (c *call) identify(l *user.Record, value string) error {
 	id := c.provider.Prefix + value
 	switch {
@@ -175,7 +176,7 @@ func (c *call) identify(l *user.Record, value string) error {
 	return nil
 }
 
-// nameOf is what others call the person, "" if the provider does not say.
+// nameOf returns the display name in a resource, or "" if it has none.
 func nameOf(resource object) string {
 	name, _ := resource["name"].(object)
 	return cmp.Or(
@@ -191,7 +192,7 @@ func resourceOf(l *user.Record) (resource object, err error) {
 	return resource, nil
 }
 
-// whole is the resource of a record with what the service adds to it.
+// whole returns the resource of a record, including the id and meta attributes that the server adds.
 func (c *call) whole(l *user.Record) (object, error) {
 	resource, err := resourceOf(l)
 	if err != nil {
@@ -204,7 +205,7 @@ func (c *call) whole(l *user.Record) (object, error) {
 	return resource, nil
 }
 
-// shown is as much of it as the request's query asks for.
+// shown returns the resource of a record, limited to the attributes that the request selects.
 func (c *call) shown(l *user.Record) (object, error) {
 	resource, err := c.whole(l)
 	if err != nil {

@@ -15,20 +15,21 @@ const (
 	urnEnterprise = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User"
 )
 
-// object is a resource or a complex attribute. Once cleaned, its values are texts, booleans, objects and lists of objects.
+// object is a resource or a complex attribute. After normalization, its values are strings, booleans, objects and lists of
+// objects.
 type object = map[string]any
 
-// attribute describes a value. The user is one, and so is the extension within it.
+// attribute describes the type of a value. The User resource and its enterprise extension are also represented as attributes.
 type attribute struct {
 	name     string
-	kind     string // as RFC 7643 names types
+	kind     string // the name of the type in RFC 7643
 	multi    bool
-	exact    bool // capitals make a difference
+	exact    bool // whether comparisons are case-sensitive
 	readOnly bool
 	sub      []*attribute
 }
 
-// userSchemas are those of RFC 7643, without what this service has no use for.
+// userSchemas returns the user schemas of RFC 7643, without the attributes that chatnode does not store.
 func userSchemas() []schema.Schema {
 	core := schema.CoreUserSchema()
 	core.Attributes = slices.DeleteFunc(core.Attributes, func(a schema.CoreAttribute) bool {
@@ -53,7 +54,7 @@ func attributesOf(list []schema.CoreAttribute) (all []*attribute) {
 	return all
 }
 
-// child gives the attribute within a that has a name, whatever its case, or nil.
+// child returns the sub-attribute with the given name, ignoring case, or nil if there is none.
 func (a *attribute) child(name string) *attribute {
 	if i := slices.IndexFunc(a.sub, func(sub *attribute) bool { return strings.EqualFold(sub.name, name) }); i >= 0 {
 		return a.sub[i]
@@ -61,13 +62,13 @@ func (a *attribute) child(name string) *attribute {
 	return nil
 }
 
-// resolve gives the attributes on the way from a to the end of a path, or nil for one that is unknown.
+// resolve returns the attributes along a path that starts at a, or nil if the path is unknown.
 func (a *attribute) resolve(p filter.AttributePath) (way []*attribute) {
 	names := []string{p.AttributeName}
 	switch uri := p.URI(); {
 	case strings.EqualFold(uri+":"+p.AttributeName, urnEnterprise):
 		names = []string{urnEnterprise}
-	case strings.EqualFold(uri, urnEnterprise), uri == "" && a.child(p.AttributeName) == nil: // Entra says manager alone
+	case strings.EqualFold(uri, urnEnterprise), uri == "" && a.child(p.AttributeName) == nil: // Entra sends "manager" without the URN of its extension
 		names = []string{urnEnterprise, p.AttributeName}
 	case uri != "" && !strings.EqualFold(uri, urnUser):
 		return nil
@@ -84,11 +85,11 @@ func (a *attribute) resolve(p filter.AttributePath) (way []*attribute) {
 	return way
 }
 
-// clean checks a value, and gives it in its one form: with the names of the schema, and nil for what is empty.
+// clean validates a value and normalizes it. Names are spelled as in the schema, and an empty value becomes nil.
 func (a *attribute) clean(v any) (any, error) {
 	list, isList := v.([]any)
 	if !a.multi {
-		if isList && len(list) <= 1 { // Entra has wrapped single values so
+		if isList && len(list) <= 1 { // Entra has been seen to wrap single values in a list
 			v = first(list)
 		}
 		return a.cleanOne(v)
@@ -162,7 +163,8 @@ func (a *attribute) cleanObject(v any) (any, error) {
 	return out, nil
 }
 
-// asObject takes a text for an object with that value, which is how Entra sends the manager.
+// asObject returns v as an object. A string becomes an object with that value, because Microsoft Entra sends the manager that
+// way.
 func (a *attribute) asObject(v any) (object, error) {
 	if text, ok := v.(string); ok && a.child("value") != nil {
 		return object{"value": text}, nil
@@ -173,7 +175,7 @@ func (a *attribute) asObject(v any) (object, error) {
 	return nil, invalid(invalidValue, "%s must be an object", a.name)
 }
 
-// truth reads a boolean, which Entra sends as "True" or "False".
+// truth parses a boolean. Microsoft Entra sends the strings "True" and "False".
 func truth(v any) (value, ok bool) {
 	if text, isText := v.(string); isText {
 		return strings.EqualFold(text, "true"), strings.EqualFold(text, "true") || strings.EqualFold(text, "false")
@@ -189,7 +191,7 @@ func first(list []any) any {
 	return list[0]
 }
 
-// valuesAt gives all values at the end of a way.
+// valuesAt returns all values that the attribute path way selects in v.
 func valuesAt(v any, way []*attribute) (all []any) {
 	switch v := v.(type) {
 	case nil:
@@ -207,7 +209,7 @@ func valuesAt(v any, way []*attribute) (all []any) {
 	return []any{v}
 }
 
-// field gives a member of a request's object, whatever the case of its name.
+// field returns the member of a request object with the given name, ignoring case.
 func field(o object, name string) any {
 	if v, ok := o[name]; ok {
 		return v

@@ -20,7 +20,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// Path is where the service begins: the base URL that a provider is given ends with it.
+// Path is the prefix of the SCIM routes. The base URL that is configured at a provider ends with it.
 const Path = "/scim/v2"
 
 // Limits of requests.
@@ -30,29 +30,29 @@ const (
 	bodyBytesMax   = 256 << 10
 	filterBytesMax = 1 << 10
 	operationsMax  = 200
-	valuesMax      = 100 // of one attribute
+	valuesMax      = 100 // per multi-valued attribute
 	pageMax        = 1000
 	pageUsual      = 100
-	requestsMax    = 64 // at once
+	requestsMax    = 64 // concurrent requests
 	retrySeconds   = "2"
 )
 
-// The attributes that a user id can be made of.
+// The attributes from which a user ID can be formed.
 const (
 	ByExternalID = "externalId"
 	ByUserName   = "userName"
-	ByEmail      = "email" // the primary address
+	ByEmail      = "email" // the primary email address
 )
 
-// Provider is an identity provider that pushes people. Its token says that a request is its own.
+// Provider is an identity provider that provisions users. It is identified by the bearer token of each request.
 type Provider struct {
-	Prefix string // of the ids of its users
-	IDFrom string // the attribute that follows the prefix
+	Prefix string // the prefix of the IDs of the provider's users
+	IDFrom string // the attribute that forms the rest of the user ID
 
 	tokens atomic.Pointer[[][sha256.Size]byte]
 }
 
-// UseTokens replaces the tokens by those of a file, one in each line. An empty file shuts the provider out.
+// UseTokens replaces the provider's tokens with those in file, one per line. An empty file revokes the provider's access.
 func (p *Provider) UseTokens(file []byte) error {
 	if doubt := textfile.Doubt(file); doubt != "" {
 		return errors.New(doubt)
@@ -69,28 +69,29 @@ func (p *Provider) UseTokens(file []byte) error {
 	return nil
 }
 
-// Server answers the requests below [Path].
+// Server serves the SCIM routes below [Path].
 type Server struct {
 	accounts  *account.Service
 	providers []*Provider
 	log       *slog.Logger
 	root      *attribute
-	places    chan struct{} // one for each request in work
+	places    chan struct{} // limits the number of concurrent requests
 	refusals  obs.Rarely
 }
 
-// New makes a server. Without providers it tells callers how to set one up.
+// New returns a Server. If there are no providers, it responds to every request with an error that explains how to configure
+// one.
 func New(accounts *account.Service, providers []*Provider, log *slog.Logger) *Server {
 	return &Server{accounts: accounts, providers: providers, log: log, root: userAttribute(), places: make(chan struct{}, requestsMax)}
 }
 
-// call is one request of a provider.
+// call holds the state of one SCIM request.
 type call struct {
 	*Server
 	r        *http.Request
 	provider *Provider
 	roster   *account.Roster
-	header   http.Header // of the answer
+	header   http.Header // the response headers
 	status   int
 }
 
@@ -106,7 +107,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.header.Set("Cache-Control", "no-store")
 	w.WriteHeader(c.status)
 	if answer != nil {
-		_ = json.NewEncoder(w).Encode(answer) // fails only when the client is gone
+		_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 	}
 }
 
@@ -118,7 +119,7 @@ func (c *call) fail(err error) object {
 		c.header.Set("WWW-Authenticate", "Bearer")
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
 		c.header.Set("Retry-After", retrySeconds)
-	case http.StatusNotFound: // providers ask for people who are not there all the time
+	case http.StatusNotFound: // not logged, because providers routinely look up users that do not exist
 		return f.body()
 	}
 	if held, ok := c.refusals.Now(time.Now()); ok {
@@ -140,7 +141,7 @@ func (c *call) serve() (object, error) {
 	default:
 		return nil, refuse(http.StatusTooManyRequests, "this node has reached its limit of %d concurrent SCIM requests; try again shortly", requestsMax)
 	}
-	// A base URL may have been given with a slash at its end.
+	// The provider's base URL may end with a slash.
 	kind, id, _ := strings.Cut(strings.Trim(strings.TrimPrefix(c.r.URL.Path, Path), "/"), "/")
 	var methods map[string]func() (object, error)
 	switch kind = strings.ToLower(kind); {
@@ -153,7 +154,7 @@ func (c *call) serve() (object, error) {
 		methods = map[string]func() (object, error){
 			http.MethodGet: person.get, http.MethodPut: person.replace, http.MethodPatch: person.patch, http.MethodDelete: person.remove,
 		}
-	case kind == "groups" && id == "" && c.r.Method == http.MethodGet: // providers ask when they test the connection
+	case kind == "groups" && id == "" && c.r.Method == http.MethodGet: // providers list groups when they test the connection
 		return listOf(nil, 0, 1), nil
 	case kind == "groups", kind == "bulk", kind == "me":
 		return nil, refuse(http.StatusNotImplemented, "the Groups, Bulk and Me endpoints are not supported; turn off group provisioning and bulk requests")
@@ -169,7 +170,7 @@ func (c *call) serve() (object, error) {
 	return nil, refuse(http.StatusMethodNotAllowed, "the method %s is not allowed for this path", c.r.Method)
 }
 
-// authenticate finds the provider. It compares hashes, so its time tells nothing about a token.
+// authenticate identifies the provider by its token. It compares hashes, so its timing reveals nothing about a token.
 func (c *call) authenticate() error {
 	if len(c.providers) == 0 {
 		return refuse(http.StatusNotFound, "SCIM is not configured; an operator must set scim_token_file for an issuer in auth.issuers")
@@ -190,7 +191,7 @@ func (c *call) authenticate() error {
 	return nil
 }
 
-// body reads the request's object.
+// body decodes the request body as a JSON object.
 func (c *call) body() (o object, err error) {
 	b, err := io.ReadAll(c.r.Body)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
@@ -205,7 +206,7 @@ func (c *call) body() (o object, err error) {
 	return o, nil
 }
 
-// location is the URL of a path below [Path], as the caller has reached it.
+// location returns the absolute URL of a path below [Path], using the scheme and host of the request.
 func (c *call) location(path string) string {
 	scheme := "http://"
 	if c.r.TLS != nil || c.r.Header.Get("X-Forwarded-Proto") == "https" {

@@ -16,7 +16,8 @@ import (
 
 const ticketFor = 5 * time.Minute
 
-// admit turns a provider's tokens into a ticket. name is for a provider that gives it beside them.
+// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket. name is a fallback display name for
+// providers that send it outside the tokens.
 func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, nonce, name string) (ticket string, err error) {
 	id, err := p.client.VerifyID(tokens.ID, nonce, s.deps.Now())
 	if err != nil {
@@ -60,7 +61,7 @@ func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, no
 	return ticket, nil
 }
 
-// userOf forms the id as [auth.Issuer] does for bearer tokens, so that both name the same user.
+// userOf derives the user ID in the same way as [auth.Issuer] does for bearer tokens, so that both identify the same user.
 func (p *provider) userOf(c oidc.Claims) (chat.UserID, error) {
 	name := c.Text(p.UserClaim)
 	switch {
@@ -74,7 +75,7 @@ func (p *provider) userOf(c oidc.Claims) (chat.UserID, error) {
 	return chat.UserID(p.Prefix + name), nil
 }
 
-// sealToken gives nil for a token that cannot be stored.
+// sealToken encrypts a refresh token for storage. It returns nil if the token is empty or too large.
 func (s *Service) sealToken(u chat.UserID, token string) []byte {
 	sealed := s.deps.Secret().Encrypt(s.purpose("token of "+string(u)), []byte(token))
 	if token == "" || len(sealed) > user.LinkTokenBytesMax {
@@ -88,15 +89,15 @@ func (s *Service) openToken(u chat.UserID, sealed []byte) (string, bool) {
 	return string(token), ok
 }
 
-// lacks tells of something that keeps nobody from signing in.
+// lacks logs, at a limited rate, a problem with a provider's data that does not prevent sign-in.
 func (s *Service) lacks(p *provider, what string) {
 	if held, ok := p.lacking.Now(s.deps.Now()); ok {
 		s.deps.Log.Warn("an identity provider returned incomplete data", "issuer", p.Issuer, "reason", what, "not_logged", held)
 	}
 }
 
-// appleName reads the field user, which Apple sends along with the first sign-in only. Nobody has signed it, but users may
-// choose their name anyway.
+// appleName reads the display name from the user field, which Apple sends only with the first sign-in. The field is not signed,
+// which is acceptable because users can choose any display name.
 func appleName(field string) string {
 	var u struct {
 		Name struct{ FirstName, LastName string }

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	attemptFor   = 30 * time.Minute // long enough to set up a second factor
-	attemptsMax  = 4                // of one browser at a time: their cookies go with every request
+	attemptFor   = 30 * time.Minute // long enough for the user to set up a second factor
+	attemptsMax  = 4                // concurrent attempts per browser, because their cookies are sent with every request
 	cookiePrefix = "chatnode_sign_in_"
 )
 
@@ -28,14 +28,15 @@ var (
 	challengeForm = regexp.MustCompile(`^[\w-]{43}$`)
 )
 
-// Destination is where a browser goes when its sign-in is over: to a page, or to a program on its machine.
+// Destination is where a browser is redirected after a sign-in: to the web client, or to a native application on the same
+// machine.
 type Destination struct {
-	Next      string `json:",omitempty"` // path of the page
-	Port      uint16 `json:",omitempty"` // of the program, on 127.0.0.1
-	Challenge string `json:",omitempty"` // of the verifier that only the program knows
+	Next      string `json:",omitempty"` // the path in the web client
+	Port      uint16 `json:",omitempty"` // the native application's port on 127.0.0.1
+	Challenge string `json:",omitempty"` // the native application's PKCE challenge
 }
 
-// ParseDestination reads the query of the route that begins a sign-in.
+// ParseDestination parses the query parameters of the request that starts a sign-in.
 func ParseDestination(q url.Values) (Destination, error) {
 	port, err := strconv.ParseUint(q.Get("port"), 10, 16)
 	d := Destination{Next: q.Get("next"), Port: uint16(port), Challenge: q.Get("challenge")}
@@ -49,7 +50,8 @@ func ParseDestination(q url.Values) (Destination, error) {
 	return d, nil
 }
 
-// with is the address that brings an outcome there. A page gets it behind the #, which no server sees.
+// with returns the URL that delivers a result to the destination. The web client receives it in the fragment, which browsers do
+// not send to servers.
 func (d Destination) with(name, value string) string {
 	if d.Port != 0 {
 		return fmt.Sprintf("http://127.0.0.1:%d/?%s", d.Port, url.Values{name: {value}, "challenge": {d.Challenge}}.Encode())
@@ -64,7 +66,7 @@ func (d Destination) refused(p *provider, r Reason) Step {
 	return Step{URL: d.with("refused", p.ID+"/"+string(r))}
 }
 
-// attempt is a sign-in that is under way in a browser.
+// attempt is the state of a browser sign-in in progress.
 type attempt struct {
 	oidc.Attempt
 	Destination
@@ -72,13 +74,14 @@ type attempt struct {
 	Ends     time.Time
 }
 
-// Step sends a browser on.
+// Step is a redirect, with the cookies to set.
 type Step struct {
 	URL     string
 	Cookies []*http.Cookie
 }
 
-// origin is where browsers have the page. TLS often ends at a proxy, so only loopback is taken to be without.
+// origin returns the origin at which browsers reach the web client. TLS is often terminated by a proxy, so plain HTTP is
+// assumed only for loopback.
 func (p *provider) origin(r *http.Request) string {
 	if p.PublicURL != "" {
 		return p.PublicURL
@@ -90,8 +93,8 @@ func (p *provider) origin(r *http.Request) string {
 	return "https://" + strings.TrimSuffix(r.Host, ":443")
 }
 
-// cookie holds an attempt. Each has its own, so that two tabs do not spoil each other's. Other hosts of the domain cannot set
-// one whose name begins with __Host-.
+// cookie returns the cookie that stores an attempt. Each attempt has its own, so that two tabs do not interfere. The __Host-
+// prefix keeps other hosts in the domain from setting it.
 func cookie(origin, state string) *http.Cookie {
 	c := &http.Cookie{Name: cookiePrefix + state, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, MaxAge: -1}
 	if strings.HasPrefix(origin, "https:") {
@@ -100,7 +103,7 @@ func cookie(origin, state string) *http.Cookie {
 	return c
 }
 
-// Begin sends a browser to a provider.
+// Begin starts a sign-in, and returns the redirect to the identity provider.
 func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 	p, err := s.find(id)
 	if err != nil {
@@ -112,7 +115,8 @@ func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 		s.refuse(r.Context(), p, fmt.Errorf("the sign-in link has an invalid redirect target: %w", err))
 		return Step{}, err
 	}
-	// The cookie must be on the host that the answer comes to. Once is enough: a proxy may hide which host was asked.
+	// The cookie must be set on the host that receives the provider's response. Redirect only once, because a proxy may hide the
+	// requested host.
 	if _, host, _ := strings.Cut(origin, "://"); p.PublicURL != "" && host != r.Host && !q.Has("moved") {
 		q.Set("moved", "1")
 		return Step{URL: origin + Path + id + "?" + q.Encode()}, nil
@@ -137,7 +141,8 @@ func (s *Service) Begin(r *http.Request, id string) (Step, error) {
 	return Step{URL: where, Cookies: append(surplus(r, origin), c)}, nil
 }
 
-// tellRedirect names the URL once: a provider that does not know it shows its own error, and nothing comes back here.
+// tellRedirect logs the redirect URL when it changes. If the URL is not registered, the provider shows its own error page and
+// chatnode never learns of the failure.
 func (s *Service) tellRedirect(p *provider, redirect string) {
 	if was := p.redirect.Swap(&redirect); was == nil || *was != redirect {
 		if _, ok := p.redirects.Now(s.deps.Now()); ok {
@@ -146,7 +151,7 @@ func (s *Service) tellRedirect(p *provider, redirect string) {
 	}
 }
 
-// surplus deletes the cookies of the oldest attempts, which browsers list first.
+// surplus returns cookies that delete the oldest attempts beyond attemptsMax. Browsers list the oldest cookies first.
 func surplus(r *http.Request, origin string) (all []*http.Cookie) {
 	for _, c := range r.Cookies() {
 		if state, ok := strings.CutPrefix(c.Name, cookie(origin, "").Name); ok {
@@ -156,7 +161,8 @@ func surplus(r *http.Request, origin string) (all []*http.Cookie) {
 	return all[:max(len(all)-(attemptsMax-1), 0)]
 }
 
-// Finish takes the provider's answer, and sends the browser to its destination with a ticket or a reason.
+// Finish processes the provider's authorization response. It returns the redirect to the destination, with either a ticket or
+// the reason for the failure.
 func (s *Service) Finish(r *http.Request, id string, answer url.Values, address string) (Step, error) {
 	p, err := s.find(id)
 	if err != nil {

@@ -19,27 +19,27 @@ import (
 const (
 	lookEvery    = 2 * time.Second
 	checksAtOnce = 16
-	pauseLeast   = 5 * time.Second // after an outage was noticed
+	pauseLeast   = 5 * time.Second // the minimum pause after an outage is detected
 	pauseMost    = 5 * time.Minute
 	lateAfter    = time.Minute
-	stopWait     = 3 * time.Second // for the checks under way when the node stops
+	stopWait     = 3 * time.Second // how long running checks may continue when the node stops
 	storeAgain   = time.Second
 	storeFor     = time.Hour
-	orphanEvery  = time.Minute // between checks of a user whose provider this node does not have, or not yet
+	orphanEvery  = time.Minute // the check interval for users whose provider is not configured on this node
 )
 
-// checker asks the providers about the users of the groups that this node leads.
+// checker revalidates the SSO sessions in the Raft groups that this node leads.
 type checker struct {
 	*Service
-	slots chan struct{} // one for each check that talks to a provider
-	busy  sync.Map      // the users whose check is under way
+	slots chan struct{} // limits the number of concurrent requests to providers
+	busy  sync.Map      // the users whose check is in progress
 	wg    sync.WaitGroup
 }
 
-// KeepChecking ends the sessions that their provider no longer vouches for, until ctx ends. It checks devices that are away,
-// too: they are still sent notifications.
+// KeepChecking revalidates SSO sessions until ctx is canceled, and revokes the ones that their provider rejects. Offline
+// devices are checked too, because they still receive push notifications.
 func (s *Service) KeepChecking(ctx context.Context, led func() []shard.GroupID) {
-	// A provider that has answered has replaced the token, so a check that has begun gets a moment to finish.
+	// Once a provider has responded, it has rotated the refresh token. A running check therefore gets time to store the new token.
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	c, every := &checker{Service: s, slots: make(chan struct{}, checksAtOnce)}, lookEvery
@@ -53,14 +53,14 @@ func (s *Service) KeepChecking(ctx context.Context, led func() []shard.GroupID) 
 	c.wg.Wait()
 }
 
-// Check does so once.
+// Check performs one round of [Service.KeepChecking], and waits for it to finish.
 func (s *Service) Check(ctx context.Context, led []shard.GroupID) {
 	c := &checker{Service: s, slots: make(chan struct{}, checksAtOnce)}
 	c.round(ctx, ctx, led)
 	c.wg.Wait()
 }
 
-// round begins the checks that are due, as long as ctx lasts. They run under work.
+// round starts the checks that are due, until ctx is canceled. The checks themselves use the context work.
 func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 	for _, g := range led {
 		for due := range c.deps.Accounts.DueChecks(ctx, g) {
@@ -74,7 +74,7 @@ func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 				release()
 				continue
 			}
-			if p != nil && mono.Now() < p.pausedUntil.Load() { // only now: the user's last check may just have begun a pause
+			if p != nil && mono.Now() < p.pausedUntil.Load() { // checked late, because the user's previous check may have just started a pause
 				c.busy.Delete(due.User)
 				release()
 				continue
@@ -83,7 +83,7 @@ func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 			c.wg.Go(func() {
 				defer c.busy.Delete(due.User)
 				defer release()
-				// After a refusal the user's other devices are due, and all of them may be refused.
+				// After one rejection, the user's other sessions become due and may be rejected too.
 				for range user.SessionsMax + 1 {
 					if !c.check(work, p, due.User, release) {
 						return
@@ -94,7 +94,7 @@ func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 	}
 }
 
-// providerOf is nil for a user whose provider is no longer configured.
+// providerOf returns a user's identity provider, or nil if it is no longer configured.
 func (s *Service) providerOf(u chat.UserID) *provider {
 	for _, p := range s.providers {
 		if strings.HasPrefix(string(u), p.Prefix) {
@@ -114,7 +114,8 @@ func (s *Service) tellLate(p *provider, due user.DueCheck) {
 	}
 }
 
-// check asks about one session of a user, and reports whether it was refused. release gives up its slot.
+// check revalidates one session of a user, and reports whether the provider rejected it. release frees the check's concurrency
+// slot.
 func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release func()) (refused bool) {
 	every := orphanEvery
 	if p != nil {
@@ -122,7 +123,7 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 	}
 	link, ok, err := s.deps.Accounts.BeginCheck(ctx, u, every)
 	if err != nil || !ok {
-		return false // it is still due, or there is nothing to ask
+		return false // the check remains due, or there is nothing to check
 	}
 	outcome := user.EndCheck{User: u, Device: link.Device, AskedMS: link.AskedMS}
 	tokens, ended := s.ask(ctx, p, u, link)
@@ -131,7 +132,7 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 		outcome.Token = s.sealToken(u, tokens.Refresh)
 	}
 	outcome.Refused = ended != nil
-	// Nobody else has the new token, so it is kept until the group takes it.
+	// This is the only copy of the new refresh token, so retry until the Raft group has stored it.
 	for begun := mono.Now(); ; {
 		err := s.deps.Accounts.EndCheck(ctx, outcome)
 		if err == nil {
@@ -152,7 +153,8 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 	return ended != nil
 }
 
-// ask gives new tokens, or why the session ends, or neither.
+// ask refreshes a session's tokens at its provider. It returns the new tokens, or the reason to revoke the session, or neither
+// if the outcome is unknown.
 func (s *Service) ask(ctx context.Context, p *provider, u chat.UserID, link user.Link) (tokens oidc.Tokens, ended error) {
 	token, ok := s.openToken(u, link.Token)
 	if !ok {
@@ -194,7 +196,8 @@ func (s *Service) unanswered(p *provider, err error) {
 	}
 }
 
-// review takes back what a user's groups no longer justify. It acts only on a complete answer, and gives nothing.
+// review revokes the rights and sessions that a user's current claims no longer justify. It acts only on complete claims, and
+// never grants rights.
 func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link user.Link, tokens oidc.Tokens) {
 	if len(p.Require)+len(p.AdminGroups) == 0 {
 		return

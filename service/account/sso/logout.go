@@ -6,7 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Logout ends the sessions that a provider's logout token names: those of one sign-in there, or else all of a user.
+// Logout handles an OIDC back-channel logout. It revokes the sessions of the sign-in that the token identifies, or otherwise
+// all SSO sessions of its user.
 func (s *Service) Logout(ctx context.Context, id, token string) error {
 	p, err := s.find(id)
 	if err != nil {

@@ -23,14 +23,15 @@ import (
 
 const (
 	pictureBytesMax  = 4 << 20
-	picturePixelsMax = 4 << 20 // decoded, at most 32 MiB
-	pictureSide      = 320     // of one that had to be made smaller
+	picturePixelsMax = 4 << 20 // limits a decoded image to 32 MiB
+	pictureSide      = 320     // the width and height of a resized image
 	picturesAtOnce   = 4
 )
 
-// picture fetches the picture that a provider names, nil if there is none to be had. Pages load nothing from other hosts.
+// picture downloads the avatar that a provider references, and returns nil if it is unavailable. The server must copy it
+// because the web client loads nothing from other hosts.
 func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, address, accessToken string) []byte {
-	if !strings.HasPrefix(address, "http") { // none, or initials drawn into a data URL
+	if !strings.HasPrefix(address, "http") { // no avatar, or generated initials in a data URL
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.deps.PictureWait)
@@ -40,7 +41,7 @@ func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, addre
 		b, err = s.fit(ctx, b)
 	}
 	if err != nil {
-		if failed, ok := errors.AsType[*url.Error](err); ok { // the address may have a secret
+		if failed, ok := errors.AsType[*url.Error](err); ok { // omit the URL, which may contain a secret
 			err = failed.Err
 		}
 		s.deps.Log.InfoContext(ctx, "failed to import a user's avatar from the identity provider", "user", u, "reason", err)
@@ -49,8 +50,8 @@ func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, addre
 	return b
 }
 
-// pictureRoute decides for each request, and so for each redirect, how it may go. The operator trusts the provider's own
-// site, wherever it is. Any other address may be a user's choice.
+// pictureRoute selects the transport for each request, including each redirect. The provider's own site is trusted by the
+// operator and may be on any network. Any other URL may have been chosen by a user, and must be public.
 type pictureRoute struct {
 	p           *provider
 	internet    http.RoundTripper
@@ -82,7 +83,7 @@ func fetch(ctx context.Context, route pictureRoute, address string) ([]byte, err
 		return nil, err
 	}
 	defer resp.Body.Close()
-	if resp.StatusCode == http.StatusNotFound { // Microsoft names a picture for everybody
+	if resp.StatusCode == http.StatusNotFound { // Microsoft returns a URL even for users without an avatar
 		return nil, nil
 	}
 	if resp.StatusCode != http.StatusOK {
@@ -95,7 +96,8 @@ func fetch(ctx context.Context, route pictureRoute, address string) ([]byte, err
 	return b, err
 }
 
-// fit gives a picture within the limits of those that users upload: as it is, or its middle square made smaller.
+// fit returns an image that is within the limits for uploaded avatars. A larger image is cropped to its central square and
+// scaled down.
 func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
 	found := sniff.At(bytes.NewReader(b))
 	switch {
@@ -104,7 +106,7 @@ func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
 	case len(b) <= chat.PictureBytesMax && max(found.Width, found.Height) <= chat.PictureSideMax:
 		return b, nil
 	}
-	// The decoder's own reading of the size is the one that it allocates by.
+	// Check the dimensions as the decoder reads them, because those determine how much it allocates.
 	if c, _, err := image.DecodeConfig(bytes.NewReader(b)); err != nil || c.Width > picturePixelsMax/max(c.Height, 1) {
 		return nil, errors.Join(fmt.Errorf("the image is corrupt or has more than %d pixels", picturePixelsMax), err)
 	}

@@ -9,25 +9,27 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// handover is the code that a program exchanges for a ticket. It has either the ticket, or the provider's device code.
+// handover is the content of the code that a native application exchanges for a ticket. It contains either the ticket or the
+// provider's device code.
 type handover struct {
 	Ticket    string `json:",omitempty"`
-	Challenge string `json:",omitempty"` // a code passes through a browser's history, so it is not enough by itself
+	Challenge string `json:",omitempty"` // PKCE, because the code is recorded in the browser's history
 
 	Provider string `json:",omitempty"`
 	Device   string `json:",omitempty"`
 }
 
-// Device is a sign-in that its user confirms in a browser on any machine.
+// Device is a pending sign-in that the user confirms in a browser on any machine.
 type Device struct {
-	Code       string `json:"code"` // for [Service.Redeem]
+	Code       string `json:"code"` // the code to pass to [Service.Redeem]
 	UserCode   string `json:"user_code"`
 	URL        string `json:"url"`
 	IntervalMS int64  `json:"interval_ms"`
 	EndsInMS   int64  `json:"expires_in_ms"`
 }
 
-// BeginDevice begins one. The provider's own code stays hidden, or the program could fetch the refresh token itself.
+// BeginDevice starts the device authorization flow. The provider's device code is encrypted, because the client could otherwise
+// use it to obtain the refresh token.
 func (s *Service) BeginDevice(ctx context.Context, id, address string) (Device, error) {
 	p, err := s.find(id)
 	if err != nil {
@@ -49,16 +51,17 @@ func (s *Service) BeginDevice(ctx context.Context, id, address string) (Device, 
 	return Device{s.wrap("program", handover{Provider: id, Device: d.Code}), d.UserCode, d.URL, d.Every.Milliseconds(), d.For.Milliseconds()}, nil
 }
 
-// Redeemed has a ticket, unless the user has yet to confirm.
+// Redeemed is the result of [Service.Redeem]. Ticket is "" until the user confirms the sign-in.
 type Redeemed struct {
 	Ticket string `json:"ticket,omitempty"`
-	Slower bool   `json:"slow_down,omitempty"` // the interval grows by 5 s
+	Slower bool   `json:"slow_down,omitempty"` // the client must increase its polling interval by [SlowerBy]
 }
 
-// SlowerBy is how much the interval grows (RFC 8628, 3.5).
+// SlowerBy is how much the polling interval increases after slow_down (RFC 8628, section 3.5).
 const SlowerBy = 5 * time.Second
 
-// Redeem gives a program its ticket: for the code that a browser has brought and its verifier, or for that of a [Device].
+// Redeem exchanges a code for a ticket. The code comes either from a browser redirect, in which case verifier is required, or
+// from a [Device].
 func (s *Service) Redeem(ctx context.Context, id, code, verifier, address string) (Redeemed, error) {
 	p, err := s.find(id)
 	if err != nil {

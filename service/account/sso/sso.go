@@ -33,58 +33,58 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// Path begins the routes of a provider, whose id follows.
+// Path is the prefix of the SSO routes. The provider ID follows it.
 const Path = "/v1/sign-in/"
 
-// Provider is an issuer that people sign in at.
+// Provider is the configuration of an identity provider for single sign-on.
 type Provider struct {
 	oidc.Config
-	ID          string // in paths
-	Name        string // on the button
-	Prefix      string // of the ids of its users
+	ID          string // identifies the provider in URL paths
+	Name        string // the label of the sign-in button
+	Prefix      string // the prefix of the IDs of the provider's users
 	UserClaim   string
 	GroupsClaim string
 	AdminGroups []string
 	Require     oidc.Required
-	PublicURL   string // the origin of the page; "" for that of each request
+	PublicURL   string // the origin of the web client; "" derives it from each request
 	CheckEvery  time.Duration
 }
 
-// provider is one at work.
+// provider is a configured [Provider] with its runtime state.
 type provider struct {
 	Provider
 	client *oidc.Provider
 
-	pausedUntil atomic.Int64 // by package mono: no session is checked before
-	failing     atomic.Bool  // the last check got no answer
+	pausedUntil atomic.Int64 // no session is checked before this time on the mono.Now clock
+	failing     atomic.Bool  // whether the last check failed without a result
 
-	redirect atomic.Pointer[string] // the last URL that the provider was asked to answer at
+	redirect atomic.Pointer[string] // the redirect URL that was last sent to the provider
 
 	refused, unanswered, late, lacking, redirects obs.Rarely
 }
 
-// Deps is what the service stands on.
+// Deps contains the dependencies of a [Service].
 type Deps struct {
 	Accounts    *account.Service
-	Secret      func() *auth.HS256 // it may be replaced
+	Secret      func() *auth.HS256 // returns the current token secret, which can be rotated
 	Cluster     string
-	Internet    http.RoundTripper // reaches public addresses only: users may choose where their picture is
-	PictureWait time.Duration     // how long a sign-in waits for it
+	Internet    http.RoundTripper // must reach only public addresses, because users can choose their avatar URL
+	PictureWait time.Duration     // how long a sign-in waits for the avatar download
 	Count       func(provider, event string)
 	Now         func() time.Time
 	Log         *slog.Logger
 }
 
-// Service may be used from many goroutines.
+// Service implements single sign-on. It is safe for concurrent use.
 type Service struct {
 	deps      Deps
 	providers []*provider
-	calls     *ratelimit.Rate // that an address causes at providers
-	decoding  chan struct{}   // one for each picture that is being made smaller
+	calls     *ratelimit.Rate // limits the requests to providers that one IP address can cause
+	decoding  chan struct{}   // limits the number of images that are resized concurrently
 	orphaned  obs.Rarely
 }
 
-// New makes the service, also without providers: sessions may be left of one that was removed.
+// New returns a Service. One is needed even without providers, because sessions from a removed provider may remain.
 func New(deps Deps, providers []Provider) *Service {
 	s := &Service{deps: deps, calls: ratelimit.New(10, time.Second, 200), decoding: make(chan struct{}, picturesAtOnce)}
 	for _, p := range providers {
@@ -93,19 +93,19 @@ func New(deps Deps, providers []Provider) *Service {
 	return s
 }
 
-// Button is what everybody may know of a provider.
+// Button is the public description of a provider.
 type Button struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
 }
 
-// Methods says how people sign in here.
+// Methods lists the available sign-in methods.
 type Methods struct {
 	Passwords bool     `json:"passwords"`
 	Providers []Button `json:"providers"`
 }
 
-// Methods lists the providers in the order of the configuration.
+// Methods returns the sign-in methods, with the providers in the order of the configuration.
 func (s *Service) Methods() Methods {
 	w := Methods{Passwords: s.deps.Accounts.TakesPasswords(), Providers: []Button{}}
 	for _, p := range s.providers {
@@ -123,7 +123,7 @@ func (s *Service) find(id string) (*provider, error) {
 	return nil, chat.E(op, chat.NotFound, "unknown identity provider; GET /v1/sign-in lists the configured providers", nil)
 }
 
-// linkName is what a logout finds sessions by: the value of the claim sub or sid.
+// linkName returns the key by which a logout finds sessions: a hash of the issuer and the sub or sid claim.
 func (p *provider) linkName(claim string, c oidc.Claims) []byte {
 	if c.Text(claim) == "" {
 		return nil
@@ -132,12 +132,12 @@ func (p *provider) linkName(claim string, c oidc.Claims) []byte {
 	return sum[:user.LinkNameBytes]
 }
 
-// purpose keeps what is encrypted to one use in one cluster.
+// purpose returns the encryption context that restricts a ciphertext to one use in one cluster.
 func (s *Service) purpose(use string) string { return "company " + s.deps.Cluster + " " + use }
 
-// wrap gives a text that a client keeps for the next step, and can neither read nor change.
+// wrap encrypts v as a string that a client keeps for the next step but cannot read or modify.
 func (s *Service) wrap(use string, v any) string {
-	b, _ := json.Marshal(v) // of this package's own structs
+	b, _ := json.Marshal(v) // cannot fail for this package's structs
 	return base64.RawURLEncoding.EncodeToString(s.deps.Secret().Encrypt(s.purpose(use), b))
 }
 
@@ -149,19 +149,19 @@ func (s *Service) unwrap(use, text string, into any) bool {
 
 const op = "sign in"
 
-// Reason is what a user learns about a sign-in that has failed.
+// Reason is the explanation that a user gets for a failed sign-in.
 type Reason string
 
-// The reasons.
+// The reasons for a failed sign-in.
 const (
-	Denied      Reason = "denied"      // by the provider, or by the setting require
-	Disabled    Reason = "disabled"    // here
-	Expired     Reason = "expired"     // it took too long, or this browser did not begin it
-	Unavailable Reason = "unavailable" // the provider or the cluster
-	Failed      Reason = "failed"      // for an administrator to look into
+	Denied      Reason = "denied"      // the provider, or the require setting, denied access
+	Disabled    Reason = "disabled"    // the chatnode account is disabled or deleted
+	Expired     Reason = "expired"     // the sign-in took too long, or was not started in this browser
+	Unavailable Reason = "unavailable" // the provider or the cluster is unavailable
+	Failed      Reason = "failed"      // any other failure; the log has the details
 )
 
-// Err is the error that a program gets.
+// Err returns the error to report to a native application.
 func (r Reason) Err(providerName string) error {
 	switch r {
 	case Denied:
@@ -176,7 +176,7 @@ func (r Reason) Err(providerName string) error {
 	return chat.E(op, chat.Forbidden, "signing in with "+providerName+" failed; an administrator can find the reason in the server log", nil)
 }
 
-// because is an error that knows its reason.
+// because attaches a [Reason] to an error.
 type because struct {
 	reason Reason
 	error
@@ -188,7 +188,7 @@ func reasonOf(err error) Reason {
 	}
 	if r, ok := errors.AsType[*oidc.Refusal](err); ok {
 		switch r.Code {
-		case "access_denied", "user_cancelled_authorize", "authorization_declined": // the standard's, Apple's, Microsoft's
+		case "access_denied", "user_cancelled_authorize", "authorization_declined": // the standard code, and those of Apple and Microsoft
 			return Denied
 		case "expired_token":
 			return Expired
@@ -206,7 +206,7 @@ func reasonOf(err error) Reason {
 	return Failed
 }
 
-// refuse logs why a sign-in has failed, and gives what its user is told.
+// refuse logs why a sign-in failed, and returns the reason to show to the user.
 func (s *Service) refuse(ctx context.Context, p *provider, err error) Reason {
 	s.deps.Count(p.ID, "sign_in_failed")
 	if held, ok := p.refused.Now(s.deps.Now()); ok {
@@ -215,7 +215,7 @@ func (s *Service) refuse(ctx context.Context, p *provider, err error) Reason {
 	return reasonOf(err)
 }
 
-// mayCall keeps one address from using up what a provider allows this service.
+// mayCall applies a rate limit per IP address, so that one client cannot exhaust chatnode's quota at a provider.
 func (s *Service) mayCall(address string) error {
 	wait := s.calls.Take(address)
 	if wait == 0 {

@@ -12,16 +12,18 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// changedMax bounds what a group remembers between two searches. After more changes the next search reads all users again.
+// changedMax is the number of changed users that a group tracks between two searches. After more changes, the next search reads
+// all users again.
 const changedMax = 8192
 
-// Directory has the users of a node's Raft groups. The zero value is ready, and goroutines may share it.
+// Directory indexes the users of a node's Raft groups. The zero value is ready to use, and it is safe for concurrent use.
 type Directory struct {
 	mu     sync.Mutex // guards groups
 	groups map[shard.GroupID]*group
 }
 
-// Watcher returns what the machine of a group has to tell of its changes. It forgets what an earlier machine has told.
+// Watcher returns the watcher to which a Raft group's state machine reports its changes. It discards the group's previous
+// index.
 func (d *Directory) Watcher(id shard.GroupID) user.Watcher {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -32,7 +34,7 @@ func (d *Directory) Watcher(id shard.GroupID) user.Watcher {
 	return d.groups[id]
 }
 
-// Answer appends the answer to an encoded [Query] to dst.
+// Answer executes an encoded [Query], and appends the result to dst.
 func (d *Directory) Answer(dst []byte, r fsm.Reader, id shard.GroupID, req []byte) ([]byte, error) {
 	d.mu.Lock()
 	g := d.groups[id]
@@ -50,23 +52,23 @@ func (d *Directory) Answer(dst []byte, r fsm.Reader, id shard.GroupID, req []byt
 type group struct {
 	id uint32
 
-	searching sync.Mutex // guards the next three; taken before mu
+	searching sync.Mutex // guards the next three fields; acquired before mu
 	index     *index     // nil until the first search
-	readAt    uint64     // the index of the log at which all users were read
-	newest    uint64     // and that of the newest view so far
+	readAt    uint64     // the Raft log index at which all users were last read
+	newest    uint64     // the Raft log index of the latest read view so far
 
-	mu       sync.Mutex            // guards what follows; the machine takes it, so it is never held for long
-	changed  map[user.Place]uint64 // the index of each one's newest change
-	lost     uint64                // changes up to this index may be missing there
-	replaced bool                  // the rows were, since the last search
-	resumes  bool                  // and no change has come since
+	mu       sync.Mutex            // guards the following fields; the state machine acquires it, so hold it only briefly
+	changed  map[user.Place]uint64 // the log index of each changed user's latest change
+	lost     uint64                // changes up to this log index may be missing from changed
+	replaced bool                  // the group's rows were replaced since the last search
+	resumes  bool                  // the rows were replaced, and no change has been reported since
 }
 
 // Changed implements [user.Watcher].
 func (g *group) Changed(at user.Place, index uint64) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.changed) >= changedMax || g.resumes { // a search may have read the old rows after they were replaced
+	if len(g.changed) >= changedMax || g.resumes { // a search may have read the old rows after the replacement
 		g.changed, g.lost, g.resumes = make(map[user.Place]uint64), index, false
 	}
 	g.changed[at] = index
@@ -89,7 +91,7 @@ func (g *group) find(v reads.FeedView, q *Query) ([]Person, error) {
 	return g.index.find(q), nil
 }
 
-// update brings the index up to a view.
+// update applies the changes that are visible in a read view to the index.
 func (g *group) update(v reads.FeedView) (err error) {
 	places, all := g.takeChanges(v.Index())
 	if all {
@@ -113,13 +115,13 @@ func (g *group) update(v reads.FeedView) (err error) {
 	return nil
 }
 
-// takeChanges returns the users to read again, or that all have to be. A change that the view does not show yet stays for
-// the next search.
+// takeChanges returns the users that must be read again, or reports that all users must be. A change that is not yet visible in
+// the view is kept for the next search.
 func (g *group) takeChanges(view uint64) (places []user.Place, all bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if all = g.index == nil || g.replaced || g.readAt < g.lost; all {
-		g.lost = max(g.lost, g.newest) // this view may be older than one that has taken changes
+		g.lost = max(g.lost, g.newest) // this view may be older than one that has already consumed changes
 	}
 	places = slices.Collect(maps.Keys(g.changed))
 	maps.DeleteFunc(g.changed, func(_ user.Place, index uint64) bool { return index <= view })

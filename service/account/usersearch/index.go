@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	gramBytes = 3 // one character of Chinese
+	gramBytes = 3 // the size of one Chinese character in UTF-8
 
-	// recentMax is how many entries every search looks through before they are sorted in.
+	// recentMax is the number of changes after which the index is rebuilt. Until then, every search scans the changed entries.
 	recentMax = 128
 
-	listsMax = 3 // postings that one search intersects
+	listsMax = 3 // the number of posting lists that one search intersects
 )
 
-// gram is three bytes of a text, or the space and the first byte of a word.
+// gram is a trigram of bytes, or a space followed by the first byte of a word.
 type gram uint32
 
 func eachGram(text string, fn func(gram)) {
@@ -33,13 +33,14 @@ func eachGram(text string, fn func(gram)) {
 	}
 }
 
-// index has the users of a Raft group. Its postings are in the order of the answer, so a search stops when it has enough.
+// index is a trigram index of one Raft group's users. Its posting lists are in result order, so a search can stop as soon as it
+// has enough matches.
 type index struct {
 	current  map[fsm.UserKey]*entry
-	sorted   []*entry          // some are no longer current
-	postings map[gram][]uint32 // places in sorted, ascending
-	recent   []*entry          // not in sorted
-	changes  int               // since sorted was made
+	sorted   []*entry          // may include outdated entries
+	postings map[gram][]uint32 // ascending positions in sorted
+	recent   []*entry          // the entries that are not in sorted yet
+	changes  int               // the number of changes since sorted was built
 }
 
 // put replaces the entry of a user, or removes it if e is nil.
@@ -57,7 +58,7 @@ func (x *index) put(key fsm.UserKey, e *entry) {
 	x.recent = append(x.recent, e)
 }
 
-// settle sorts the recent entries in, if there are many.
+// settle rebuilds the index if there have been more than recentMax changes.
 func (x *index) settle() {
 	if x.changes <= recentMax {
 		return
@@ -75,8 +76,8 @@ func (x *index) settle() {
 	}
 }
 
-// rarest returns the shortest postings of a pattern, the shortest first. Its matches are in each. A pattern that matches
-// everybody has none.
+// rarest returns a pattern's shortest posting lists, in order of length. Every match is in all of them. A pattern that matches
+// all users has no lists.
 func (x *index) rarest(p *pattern) (lists [][]uint32) {
 	for _, needle := range p.needles {
 		eachGram(needle, func(g gram) { lists = append(lists, x.postings[g]) })
@@ -85,7 +86,8 @@ func (x *index) rarest(p *pattern) (lists [][]uint32) {
 	return lists[:min(len(lists), listsMax)]
 }
 
-// candidates gives the sorted entries that are in all lists. Comparing numbers is much cheaper than reading an entry's text.
+// candidates yields the entries that are in all of the posting lists. Intersecting the lists is much cheaper than matching each
+// entry's text.
 func (x *index) candidates(lists [][]uint32) iter.Seq[*entry] {
 	if len(lists) == 0 {
 		return slices.Values(x.sorted)
@@ -118,14 +120,15 @@ func (x *index) find(q *Query) []Person {
 	return s.found
 }
 
-// finder is one search.
+// finder holds the state of one search.
 type finder struct {
 	*index
 	q     *Query
 	found []Person
 }
 
-// add appends the best matches of a pattern, within the circle or outside it, as far as there is room.
+// add appends the best matches of a pattern, up to the query's limit. shared selects the users inside or outside the caller's
+// circle.
 func (s *finder) add(p *pattern, shared bool) {
 	room := s.q.Limit - len(s.found)
 	if room == 0 {
@@ -162,7 +165,8 @@ func (s *finder) add(p *pattern, shared bool) {
 	s.found = append(s.found, more[:min(len(more), room)]...)
 }
 
-// shows decides P2, and leaves out who was found in a better way.
+// shows reports whether the caller may find a user (invariant P2). It also excludes users who already matched with a better
+// rank.
 func (s *finder) shows(e *entry, shared bool) bool {
 	if _, inCircle := slices.BinarySearch(s.q.Circle, e.key); inCircle != shared {
 		return false

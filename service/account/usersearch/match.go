@@ -14,8 +14,9 @@ import (
 	"github.com/chatnode/chatnode/service/search"
 )
 
-// An entry's text has all that can match, so that every kind of match is a search for substrings: a space before each word,
-// then each id and checked address between two idMarks, then each unchecked address between two wholeMarks.
+// An entry's text contains everything that can match, so that every kind of match is a substring search. It consists of the
+// words, each preceded by a space; the IDs and verified email addresses, each between two idMarks; and the unverified email
+// addresses, each between two wholeMarks.
 const (
 	idMark    = "\x01"
 	wholeMark = "\x02"
@@ -26,27 +27,27 @@ type entry struct {
 	Person
 	key      fsm.UserKey
 	text     string
-	wordsEnd int // in text
+	wordsEnd int // the offset in text at which the words end
 }
 
-// entryOf returns nil for a user whom nobody may find.
+// entryOf builds a user's directory entry. It returns nil for a disabled or deleted user.
 func entryOf(l *user.Listing) *entry {
 	if l.Flags&(user.Disabled|user.Deleted) != 0 {
 		return nil
 	}
 	var profile struct{ Name string }
-	_ = json.Unmarshal(l.Profile, &profile) // without a profile the id is the name
+	_ = json.Unmarshal(l.Profile, &profile) // a user without a profile is listed by ID
 	e := &entry{Person: Person{User: l.User, Name: chat.CleanName(profile.Name), Bot: l.Flags&user.Bot != 0}, key: fsm.KeyOfUser(l.User)}
 	e.Reach = ParseSetting(l.Findable)
 	id := string(l.User)
-	local := id[strings.IndexByte(id, ':')+1:] // an issuer's prefix would match the whole company
+	local := id[strings.IndexByte(id, ':')+1:] // drop the issuer's prefix, which would match all of its users
 	words, ids := nameWords(e.Name), idMark+identifier(id)+idMark+identifier(local)+idMark
-	if !chat.OpaqueID(l.User) { // its letters would match by chance
+	if !chat.OpaqueID(l.User) { // the letters of an opaque ID would match by chance
 		words += addressWords(local)
 	}
 	e.order = words[:min(len(words), wordsBytesMax)]
 	if e.order == "" {
-		e.order = "\xff" // without a name, behind all who have one
+		e.order = "\xff" // users without a name sort last
 	}
 	if e.Reach != Nobody {
 		if e.Address = l.Address; e.Address != "" {
@@ -60,7 +61,7 @@ func entryOf(l *user.Listing) *entry {
 	return e
 }
 
-// identifier is an id or an address as it is compared.
+// identifier normalizes a user ID or email address for comparison.
 func identifier(text string) string {
 	if isPlain(text) && !strings.Contains(text, " ") {
 		return strings.ToLower(text)
@@ -68,7 +69,7 @@ func identifier(text string) string {
 	return fold(chat.CleanName(text))
 }
 
-// isPlain reports whether a text is printable ASCII, as most are. It needs no tables of Unicode then.
+// isPlain reports whether text is printable ASCII, which allows a fast path without Unicode tables.
 func isPlain(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
 }
@@ -77,10 +78,10 @@ func fold(text string) string {
 	if isPlain(text) {
 		return strings.ToLower(text)
 	}
-	return norm.NFC.String(search.Fold(text)) // half-width kana have their sound marks apart
+	return norm.NFC.String(search.Fold(text)) // recompose, because half-width kana have separate sound marks
 }
 
-// addressWords leaves out the domain, which all colleagues have.
+// addressWords returns the words of an email address without its domain, which all users in an organization share.
 func addressWords(address string) string {
 	local, _, _ := strings.Cut(address, "@")
 	return joinWords(split(local))
@@ -88,7 +89,7 @@ func addressWords(address string) string {
 
 var withoutUmlauts = strings.NewReplacer("ä", "ae", "ö", "oe", "ü", "ue")
 
-// nameWords also has the spelling that German has for keyboards without umlauts.
+// nameWords returns the words of a display name. It adds the German spellings ae, oe and ue for umlauts.
 func nameWords(name string) string {
 	words := joinWords(split(name))
 	if name = strings.ToLower(norm.NFC.String(name)); strings.ContainsAny(name, "äöü") {
@@ -97,7 +98,8 @@ func nameWords(name string) string {
 	return words
 }
 
-// joinWords puts a space before each word, but not within Chinese, Japanese and Korean, where people type a name with or without.
+// joinWords puts a space before each word, except within Chinese, Japanese and Korean names, which users type with or without
+// spaces.
 func joinWords(words []string) string {
 	var b strings.Builder
 	for _, word := range words {
@@ -114,7 +116,8 @@ func unspaced(r rune) bool {
 	return r >= utf8.RuneSelf && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Hangul)
 }
 
-// split gives the words of a text without case, accents, width and apostrophes, and with hiragana for katakana.
+// split returns the words of text. It folds case, accents and character width, removes apostrophes, and converts katakana to
+// hiragana.
 func split(text string) []string {
 	const katakanaFirst, katakanaLast, toHiragana = 'ァ', 'ヶ', 'ぁ' - 'ァ'
 	return strings.Fields(strings.Map(func(r rune) rune {
@@ -130,18 +133,18 @@ func split(text string) []string {
 	}, fold(text)))
 }
 
-// rank says how a text matches, the best first.
+// rank is the quality of a match. Lower values are better.
 type rank uint8
 
 const (
-	isID        rank = iota // or a checked address
-	isAddress               // an unchecked one
-	beginsWords             // each word of the text begins a word
-	beginsID                // or a checked address
-	withinWords             // each word of the text is a part of a word
+	isID        rank = iota // the query equals a user ID or a verified email address
+	isAddress               // the query equals an unverified email address
+	beginsWords             // each word of the query is a prefix of a word
+	beginsID                // the query is a prefix of a user ID or a verified email address
+	withinWords             // each word of the query is a substring of a word
 )
 
-// pattern is one way in which a text can match.
+// pattern is one way in which a query can match an entry.
 type pattern struct {
 	rank    rank
 	needles []string
@@ -160,7 +163,7 @@ func (p *pattern) matches(e *entry) bool {
 	return true
 }
 
-// patternsOf lists the ways for a text by their ranks. An empty one matches everybody.
+// patternsOf returns the patterns for a query, best rank first. An empty query matches all users.
 func patternsOf(text string) []pattern {
 	id := strings.TrimPrefix(identifier(text), "@")
 	if id == "" {
@@ -170,7 +173,7 @@ func patternsOf(text string) []pattern {
 	begins, within := pattern{rank: beginsWords}, pattern{rank: withinWords}
 	for _, word := range split(text) {
 		begins.needles = append(begins.needles, " "+word)
-		if len(word) < gramBytes { // within a word it would match nearly everybody
+		if len(word) < gramBytes { // match a short word only as a prefix; as a substring it would match almost everyone
 			word = " " + word
 		}
 		within.needles = append(within.needles, word)

@@ -17,39 +17,40 @@ import (
 const (
 	TextRunesMax = 200
 	FoundMax     = 100
-	KeysMax      = 50_000 // of each list; two of them fit into an item between nodes
+	KeysMax      = 50_000 // per list; two full lists fit into one message between nodes
 )
 
 const (
 	readKind = 28
 	readWire = 3
 
-	wordsBytesMax = 256 // of a name, as far as it decides the order
+	wordsBytesMax = 256 // the length of the name prefix that determines the sort order
 )
 
-// Reach says by whom somebody may be found. A larger one is narrower.
+// Reach specifies who may find a user. Larger values are more restrictive.
 type Reach uint8
 
-// The reaches.
+// The visibility levels.
 const (
 	Everyone Reach = iota
-	Shared         // members of common conversations
+	Shared         // only users who share a conversation
 	Nobody
 )
 
-// Reaches are the values of the settings, in the order of the constants.
+// Reaches returns the setting values, in the order of the constants.
 func Reaches() []string { return []string{"everyone", "shared", "nobody"} }
 
-// String gives the value of the settings.
+// String returns the setting value for r.
 func (r Reach) String() string { return Reaches()[min(r, Nobody)] }
 
-// ParseReach reads the value of a setting.
+// ParseReach parses a setting value.
 func ParseReach(text string) (Reach, bool) {
 	i := slices.Index(Reaches(), text)
 	return Reach(max(i, 0)), i >= 0
 }
 
-// ParseSetting reads a user's setting [user.FindableSetting], which is JSON. Programs for 0.2.0 may store anything there, and that narrows nothing.
+// ParseSetting parses the JSON value of a user's [user.FindableSetting]. Applications written for release 0.2.0 may store
+// anything under that name, so an invalid value means [Everyone].
 func ParseSetting(value []byte) Reach {
 	var text string
 	if json.Unmarshal(value, &text) != nil {
@@ -63,10 +64,10 @@ func ParseSetting(value []byte) Reach {
 type Query struct {
 	Text     string
 	Limit    int
-	Reach    Reach         // the operator's
-	Within   bool          // only the circle is searched, and whatever the reaches say: the asker sees these people anyway
-	Circle   []fsm.UserKey // who share a conversation with the asker; ascending
-	Blockers []fsm.UserKey // ascending
+	Reach    Reach         // the limit that the operator has configured
+	Within   bool          // searches only Circle and ignores visibility, because the caller can already see these users
+	Circle   []fsm.UserKey // the users who share a conversation with the caller, sorted
+	Blockers []fsm.UserKey // the users who have blocked the caller, sorted
 }
 
 func (q *Query) walk(c *flat.Codec) {
@@ -78,20 +79,21 @@ func (q *Query) walk(c *flat.Codec) {
 	fsm.WalkUserKeys(c, &q.Blockers, KeysMax)
 }
 
-// Person is somebody who was found.
+// Person is a user who matches a search.
 type Person struct {
 	User    chat.UserID
 	Name    string
-	Address string // from an identity provider
+	Address string // the email address from an identity provider
 	Bot     bool
-	Shared  bool  // in the circle
-	Reach   Reach // their own
+	Shared  bool  // whether the user shares a conversation with the caller
+	Reach   Reach // the user's own visibility setting
 
 	rank  rank
 	order string
 }
 
-// Compare is negative when a is the better match: by how the text matches, then those of the circle, then by name.
+// Compare returns a negative number if a is the better match. It orders by match quality, then prefers users in the caller's
+// circle, and then orders by name.
 func Compare(a, b Person) int {
 	if a.rank == b.rank && a.Shared != b.Shared {
 		if a.Shared {
@@ -115,14 +117,14 @@ func walkFound(list *[]Person, c *flat.Codec) {
 	}
 }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q Query) Request() ([]byte, error) {
 	h := fsm.ReadHeader{Wire: readWire, Kind: readKind, Level: wire.Leader}
 	b, err := h.Append(nil)
 	return flat.Encode(b, q.walk), err
 }
 
-// Decode reads the answer, the best first.
+// Decode decodes the results, which are ordered from best to worst.
 func (Query) Decode(b []byte) (found []Person, err error) {
 	if !flat.Decode(b, func(c *flat.Codec) { walkFound(&found, c) }) {
 		return nil, chat.E("find people", chat.Corrupt, "cannot decode the user search results from another node", nil)
@@ -130,5 +132,5 @@ func (Query) Decode(b []byte) (found []Person, err error) {
 	return found, nil
 }
 
-// IsRead reports whether a request is for [Directory.Answer].
+// IsRead reports whether an encoded request should be passed to [Directory.Answer].
 func IsRead(req []byte) bool { return len(req) > 1 && req[1] == readKind }
