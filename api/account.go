@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// accountRoutes are for people who sign in here, and for what is kept of every user.
+// accountRoutes registers the routes for accounts, sessions, profiles, settings and contacts.
 func (s *Server) accountRoutes() {
 	if s.deps.Accounts == nil {
 		return
@@ -38,7 +38,7 @@ func (s *Server) accountRoutes() {
 	s.get("/v1/profile", read(s.profile))
 	v1.PUT("/profile", manage(withBody(s.setProfile)))
 	s.get("/v1/users/:user", read(s.profile))
-	s.get("/v1/settings", read(withSecret(s.settings))) // clients keep what they like there
+	s.get("/v1/settings", read(withSecret(s.settings))) // settings may contain secrets
 	v1.PUT("/settings/:name", manage(s.setSetting))
 	v1.DELETE("/settings/:name", manage(s.removeSetting))
 	s.get("/v1/contacts", s.authenticated(auth.Read, s.contacts, "after"))
@@ -47,7 +47,7 @@ func (s *Server) accountRoutes() {
 	s.peopleRoutes()
 }
 
-// device is what signs in, as the body says.
+// device contains the fields of a sign-in request that describe the device.
 type device struct {
 	Device chat.DeviceID `json:"device"`
 	Name   string        `json:"device_name"`
@@ -57,10 +57,10 @@ func (d device) of(c *call) account.Device {
 	return account.Device{ID: d.Device, Name: d.Name, Address: c.network()}
 }
 
-// network is what who guesses passwords would have to change.
+// network returns the client's IP address or network, by which sign-in attempts are throttled.
 func (c *call) network() string { return ratelimit.Network(ratelimit.Host(c.Request())) }
 
-// grant is the answer to who has signed in.
+// grant is the response to a successful sign-in.
 type grant struct {
 	User    chat.UserID   `json:"user"`
 	Device  chat.DeviceID `json:"device"`
@@ -100,7 +100,7 @@ func (s *Server) register(c *call, body registration) error {
 	return c.json(http.StatusCreated, grant(g))
 }
 
-// idempotencyKey is the id by which a retry is known, zero when the caller gives none.
+// idempotencyKey returns the request's Idempotency-Key, or zero if it has none.
 func (c *call) idempotencyKey() (id chat.ClientID, err error) {
 	header := c.Request().Header.Get(headerIdempotency)
 	if header == "" {
@@ -118,7 +118,7 @@ type ticketUse struct {
 	device
 }
 
-// ticket signs in who has a ticket, which holds once.
+// ticket signs a device in with a single-use ticket.
 func (s *Server) ticket(c *call, body ticketUse) error {
 	request, err := c.idempotencyKey()
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *Server) refresh(c *call, body refreshToken) error {
 	return c.ok(grant(g), err)
 }
 
-// logout ends the session of the token that the request has, or of a refresh token.
+// logout revokes the session of the refresh token in the body, or otherwise the session of the bearer token.
 func (s *Server) logout(c *call) error {
 	var body refreshToken
 	if c.Request().ContentLength != 0 {
@@ -192,7 +192,7 @@ type confirmation struct {
 	Password string `json:"password"`
 }
 
-// unregister deletes the user who asks.
+// unregister deletes the caller's account.
 func (s *Server) unregister(c *call, body confirmation) error {
 	if err := s.deps.Accounts.DeleteOwn(c.ctx(), c.who, body.Password, c.network()); err != nil {
 		return err

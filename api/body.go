@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// read gives the request's body as UTF-8.
+// read returns the request body as UTF-8.
 func (s *Server) read(c *call) (b []byte, err error) {
 	if full := c.transfer(func() {
 		b, err = io.ReadAll(http.MaxBytesReader(c.Response().Writer, c.Request().Body, s.cfg.BodyBytesMax))
@@ -35,13 +35,13 @@ func (s *Server) read(c *call) (b []byte, err error) {
 	if err := c.acquireSlot(); err != nil {
 		return nil, err
 	}
-	if b, err = textfile.Decode(b); err != nil { // a file that was saved with a mark, or in UTF-16
+	if b, err = textfile.Decode(b); err != nil { // accepts a byte order mark and UTF-16
 		return nil, chat.E("http", chat.InvalidUTF8, "the request body is not valid UTF-8", err)
 	}
 	return b, nil
 }
 
-// withBody hands a handler the body of its request.
+// withBody adapts a handler that takes the decoded JSON body as an argument.
 func withBody[T any](serve func(*call, T) error) handler {
 	return func(c *call) error {
 		var body T
@@ -52,7 +52,7 @@ func withBody[T any](serve func(*call, T) error) handler {
 	}
 }
 
-// fields reads the request's body into a struct, all of whose fields are known.
+// fields decodes the request body into a struct, and rejects unknown fields.
 func (s *Server) fields(c *call, into any) error {
 	b, err := s.read(c)
 	if err != nil {
@@ -69,7 +69,7 @@ func (s *Server) fields(c *call, into any) error {
 	return nil
 }
 
-// faultOf says what is wrong with a body.
+// faultOf converts a JSON decoding error to a message for the client.
 func faultOf(err error) string {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
 		return fmt.Sprintf("the field %.64s must have the type %s", wrong.Field, wrong.Type)

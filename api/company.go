@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/service/account/sso"
 )
 
-// companyRoutes sign people in by their account at an identity provider. Providers add parameters of their own to what they
-// send, so those routes take any.
+// companyRoutes registers the single sign-on routes. The routes that providers call accept unknown query parameters, because
+// providers add their own.
 func (s *Server) companyRoutes() {
 	if s.deps.Company == nil {
 		return
@@ -24,7 +24,8 @@ func (s *Server) companyRoutes() {
 	s.echo.POST(of+"/logout", s.steps((*call).readPath, s.logoutByProvider))
 }
 
-// atProvider runs what may wait for a provider, so that a slow one takes no slot from other requests.
+// atProvider runs a call that may wait for an identity provider. It releases the work slot, so that a slow provider does not
+// block other requests.
 func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {
 	c.secret = true
 	err = c.waiting("long-running requests", func() (err error) {
@@ -34,7 +35,7 @@ func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {
 	return answer, err
 }
 
-// redirect sends a browser on, unless there is an error.
+// redirect responds with the redirect and cookies of step, unless err is not nil.
 func (c *call) redirect(step sso.Step, err error) error {
 	if err != nil {
 		return err
@@ -47,7 +48,7 @@ func (c *call) redirect(step sso.Step, err error) error {
 	return c.Redirect(http.StatusSeeOther, step.URL)
 }
 
-// form reads the query of a GET, and the body of a POST.
+// form returns the query parameters of a GET request, or the form body of a POST request.
 func (c *call) form() (url.Values, error) {
 	if c.Request().Method == http.MethodGet {
 		return c.QueryParams(), nil

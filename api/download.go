@@ -28,8 +28,8 @@ func (f *fileAPI) find(c *call, preview bool) (ref gateway.Ref, found *gateway.F
 	return ref, found, err
 }
 
-// setFileHeaders makes a file harmless: whatever is in it, a browser runs nothing of it, and shows it only if its type is
-// one of the few that package look knows. All else is a download.
+// setFileHeaders sets the response headers that make an untrusted file safe to serve. A browser never executes the file, and
+// displays it only if package sniff allows its type inline. Any other file is served as a download.
 func setFileHeaders(c *call, mediaType, tag string) {
 	h, disposition, policy := c.Response().Header(), "inline", "same-origin"
 	if !sniff.Inline(mediaType) {
@@ -38,7 +38,7 @@ func setFileHeaders(c *call, mediaType, tag string) {
 	if name := c.query.Get("name"); name != "" {
 		disposition = dispositionOf(disposition, name)
 	}
-	if c.query.Has("link") { // it needs no cookie, so another site gains nothing by embedding it
+	if c.query.Has("link") { // a signed link uses no cookie, so embedding it on another site is harmless
 		policy = "cross-origin"
 	}
 	h.Set(echo.HeaderContentType, mediaType)
@@ -49,7 +49,8 @@ func setFileHeaders(c *call, mediaType, tag string) {
 	h.Set("ETag", tag)
 }
 
-// dispositionOf gives a name that is not ASCII in both forms of RFC 6266: curl, for one, reads only the plain one.
+// dispositionOf builds a Content-Disposition header. It gives a non-ASCII name in both forms of RFC 6266, because some clients,
+// such as curl, read only the plain form.
 func dispositionOf(kind, name string) string {
 	format := func(name string) string { return mime.FormatMediaType(kind, map[string]string{"filename": name}) }
 	plain := strings.Map(func(r rune) rune {
@@ -91,7 +92,7 @@ func (f *fileAPI) preview(c *call) error {
 	})
 }
 
-// sending runs fn, which waits for the client, among the downloads.
+// sending runs fn, which writes a file to the client, in a download slot instead of a work slot.
 func (f *fileAPI) sending(c *call, fn func() error) error {
 	select {
 	case f.downloads <- struct{}{}:
@@ -103,8 +104,8 @@ func (f *fileAPI) sending(c *call, fn func() error) error {
 	return fn()
 }
 
-// download does not use [http.ServeContent], which sends its status before it reads: the bytes may be on another node, and a
-// failure to get them should be an answer.
+// download serves the content of a file. It does not use [http.ServeContent], which sends the status before it reads. The
+// content may be on another node, and a failure to fetch it should produce an error response.
 func (f *fileAPI) download(c *call) error {
 	if err := f.checkName(c); err != nil {
 		return err
@@ -149,14 +150,14 @@ func (f *fileAPI) download(c *call) error {
 	})
 }
 
-// stepBytes is how much of a download a client has to take within [stallWait].
+// stepBytes is how much of a download a client must read within [stallWait].
 const stepBytes = 256 << 10
 
-// send copies a file to the connection's own writer, which uses sendfile; that of echo does not. If it stops early, net/http
-// closes the connection, and the client knows by the length that bytes are missing.
+// send copies a file to the underlying ResponseWriter, which supports sendfile, unlike echo's wrapper. If the copy stops early,
+// net/http closes the connection, and the client detects the truncation from Content-Length.
 func (f *fileAPI) send(w http.ResponseWriter, body io.Reader, length int64) {
 	control, interrupted := http.NewResponseController(w), f.interrupted()
-	_ = control.SetReadDeadline(time.Time{}) // it would end the request; an error says that the connection knows no deadlines
+	_ = control.SetReadDeadline(time.Time{}) // the read deadline would cancel the request
 	copyN := io.CopyN
 	if _, local := body.(*os.File); !local {
 		buf := f.buffers.Get()
@@ -165,7 +166,7 @@ func (f *fileAPI) send(w http.ResponseWriter, body io.Reader, length int64) {
 	}
 	for length > 0 && interrupted() == nil {
 		step, wait := min(length, stepBytes), stallWait
-		if length > stepBytes && length < 2*stepBytes { // a photo goes in one step
+		if length > stepBytes && length < 2*stepBytes { // send a typical photo in one step
 			step, wait = length, 2*stallWait
 		}
 		_ = control.SetWriteDeadline(time.Now().Add(wait))
@@ -176,7 +177,8 @@ func (f *fileAPI) send(w http.ResponseWriter, body io.Reader, length int64) {
 	}
 }
 
-// relay is [io.CopyN] with full buffers. TLS gives 16 KiB at a time, and each write would wake the client.
+// relay is like [io.CopyN], but fills the buffer before each write. TLS delivers 16 KiB per read, and each write would wake the
+// client.
 func relay(w io.Writer, r io.Reader, n int64, buf []byte) (written int64, err error) {
 	for written < n && err == nil {
 		got, readErr := io.ReadFull(r, buf[:min(n-written, int64(len(buf)))])
@@ -186,13 +188,13 @@ func relay(w io.Writer, r io.Reader, n int64, buf []byte) (written int64, err er
 	return written, err
 }
 
-// byteRange is the part of a file that a request gets, under that status.
+// byteRange is the part of a file to send, and the HTTP status of the response.
 type byteRange struct {
 	status         int
 	offset, length int64
 }
 
-// rangeOf reads a Range header. One that is malformed or names several ranges is ignored, as RFC 9110 allows.
+// rangeOf parses a Range header. It ignores a header that is malformed or has several ranges, as RFC 9110 allows.
 func rangeOf(header string, size int64) byteRange {
 	whole := byteRange{http.StatusOK, 0, size}
 	spec, ok := strings.CutPrefix(header, "bytes=")

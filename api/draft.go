@@ -14,7 +14,7 @@ func (s *Server) drafts(c *call) error {
 	return c.reply(c.fetch(&wire.DraftsRequest{Since: c.query.number("since", 0, wire.RefMax)}))
 }
 
-// saveDraft needs no Idempotency-Key: a draft that is stored already is answered as it is.
+// saveDraft stores a draft. It needs no Idempotency-Key, because saving the same draft again returns the stored one.
 func (s *Server) saveDraft(c *call) error {
 	req, err := s.frame(c, wire.Draft)
 	if err != nil {

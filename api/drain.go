@@ -9,17 +9,16 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// drain is whether long polls may wait.
+// drain tracks whether the server is draining, in which case long polls may not wait.
 type drain struct {
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the following fields
 	on     bool
-	begun  chan struct{} // closed while nobody may wait
-	spread time.Duration // over which drained pollers come back
+	begun  chan struct{} // closed when draining starts
+	spread time.Duration // the period over which the clients of long polls retry
 }
 
-// Drain sends the long polls that wait, and all that would wait from now on, to
-// another node, each to come there after a moment of its own within spread.
-// Other requests are served as before.
+// Drain rejects current and future long polls with shutting_down, so that their clients move to another node. Each client is
+// told to retry after a random delay within spread. Other requests are still served.
 func (s *Server) Drain(spread time.Duration) {
 	d := &s.drain
 	d.mu.Lock()
@@ -30,7 +29,7 @@ func (s *Server) Drain(spread time.Duration) {
 	}
 }
 
-// Resume lets them wait again.
+// Resume ends draining, so that long polls may wait again.
 func (s *Server) Resume() {
 	d := &s.drain
 	d.mu.Lock()
@@ -40,14 +39,14 @@ func (s *Server) Resume() {
 	}
 }
 
-// draining is closed when nobody may wait any more.
+// draining returns a channel that is closed when draining starts.
 func (s *Server) draining() <-chan struct{} {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()
 	return s.drain.begun
 }
 
-// drained sends a poll that waits to another node.
+// drained returns the error that sends the client of a long poll to another node.
 func (s *Server) drained() error {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()

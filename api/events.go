@@ -13,15 +13,15 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Server-sent events, as the HTML standard has them.
+// Parameters of server-sent events (SSE), as defined in the HTML standard.
 const (
 	eventsType    = "text/event-stream"
-	eventsRest    = 25 * time.Second // after which a comment shows that the connection lives
-	eventsWait    = 45 * time.Second // for the client to take what is written
-	eventsRestart = 2 * time.Second  // before a client comes back, where the node does not say it
+	eventsRest    = 25 * time.Second // the idle time after which a keepalive comment is sent
+	eventsWait    = 45 * time.Second // the timeout for the client to read a write
+	eventsRestart = 2 * time.Second  // the default reconnection delay for clients
 )
 
-// stream is a session's transport over the answer to a request.
+// stream is a session transport that writes server-sent events to an HTTP response.
 type stream struct {
 	out *http.ResponseController
 	w   http.ResponseWriter
@@ -29,15 +29,15 @@ type stream struct {
 	buf bytes.Buffer
 }
 
-// events sends the entries of a conversation as they come. It is a session with one
-// subscription, so order, catching up and the end of a membership are those of the WebSocket.
+// events streams the entries of a conversation. It runs a session with one subscription, so ordering, catch-up and the removal
+// of a member work as they do over WebSocket.
 func (s *Server) events(c *call) error {
 	q := &c.query
 	subscribe := &wire.SubscribeRequest{Header: wire.Header{Ref: 1, Conv: c.conv}, Live: q.flag("live")}
 	if q.Has("after") {
 		subscribe.From = q.seq("after", 0) + 1
 	}
-	if last := c.Request().Header.Get("Last-Event-ID"); last != "" { // a browser that comes back repeats the URL
+	if last := c.Request().Header.Get("Last-Event-ID"); last != "" { // overrides after, because a reconnecting browser repeats the original URL
 		seq, err := strconv.ParseUint(last, 10, 64)
 		if err != nil || seq >= wire.RefMax {
 			q.fault("Last-Event-ID", "the ID of an event from this stream")
@@ -46,15 +46,15 @@ func (s *Server) events(c *call) error {
 	}
 	return c.waiting("long polls and event streams", func() error {
 		t := &stream{w: c.Response(), out: http.NewResponseController(c.Response()), signal: make(signal, 1)}
-		_ = t.out.SetReadDeadline(time.Time{}) // it would end the request; an error says that there is none
+		_ = t.out.SetReadDeadline(time.Time{}) // the read deadline would cancel the request
 		on := session.Listen(c.ctx(), &s.eventsConfig, &s.eventsDeps, t, c.who, subscribe)
 		defer on.Close()
 		return s.stream(c, t, on)
 	})
 }
 
-// stream writes what the session has until it ends, or the client has gone. An error is the
-// answer to a subscription that is refused.
+// stream writes the session's output until the session ends or the client disconnects. It returns an error if the subscription
+// is rejected.
 func (s *Server) stream(c *call, t *stream, on *session.Session) error {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
@@ -84,10 +84,10 @@ func (s *Server) stream(c *call, t *stream, on *session.Session) error {
 				h := c.Response().Header()
 				h.Set(echo.HeaderContentType, eventsType)
 				h.Set(echo.HeaderCacheControl, "no-store")
-				h.Set("X-Accel-Buffering", "no") // nginx would gather them
+				h.Set("X-Accel-Buffering", "no") // disables response buffering in nginx
 			}
 			if t.flush() != nil {
-				return nil // the client is gone
+				return nil // the client has disconnected
 			}
 			written = time.Now()
 		}
@@ -97,7 +97,7 @@ func (s *Server) stream(c *call, t *stream, on *session.Session) error {
 	}
 }
 
-// fill puts what the session has into the buffer.
+// fill moves the session's pending frames into the buffer as events.
 func (t *stream) fill(on *session.Session, begun bool) (ended bool, err error) {
 	for t.buf.Len() < wire.FrameBytesMax {
 		f, end := on.NextFrame()
@@ -122,17 +122,17 @@ func (t *stream) fill(on *session.Session, begun bool) (ended bool, err error) {
 			return true, nil
 		}
 	}
-	t.Wake() // go on when this is written
+	t.Wake() // continue after the buffer has been written
 	return false, nil
 }
 
-// add writes one event. Its id is where a client goes on that comes back.
+// add appends one event to the buffer. Its ID is the position from which a reconnecting client resumes.
 func (t *stream) add(r *wire.Reply) {
 	id := chat.Seq(0)
 	retry := time.Duration(0)
 	switch r.Type {
 	case wire.Subscribed:
-		id, retry, r.Cluster = r.From-1, eventsRestart, t.w.Header().Get(headerCluster) // an EventSource shows no headers
+		id, retry, r.Cluster = r.From-1, eventsRestart, t.w.Header().Get(headerCluster) // EventSource does not expose response headers
 	case wire.Entries:
 		id = r.Entries[len(r.Entries)-1].Seq
 	case wire.Skip:
@@ -152,10 +152,10 @@ func (t *stream) add(r *wire.Reply) {
 	t.buf.Write(append(wire.AppendBody(b, r), "\n\n"...))
 }
 
-// flush writes the buffer, and gives the client time for it.
+// flush writes the buffer to the client, with a deadline of eventsWait.
 func (t *stream) flush() error {
 	defer t.buf.Reset()
-	_ = t.out.SetWriteDeadline(time.Now().Add(eventsWait)) // as in limitWriting
+	_ = t.out.SetWriteDeadline(time.Now().Add(eventsWait)) // see limitWriting for why the error is ignored
 	if _, err := t.w.Write(t.buf.Bytes()); err != nil {
 		return err
 	}

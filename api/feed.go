@@ -15,11 +15,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// feedPause is the least time between two looks of a long poll at its feed.
+// feedPause is the minimum interval between two reads of the conversation list during a long poll.
 const feedPause = 100 * time.Millisecond
 
-// feed answers with the conversations of the caller, or with wait as soon as one of them
-// has changed since the token.
+// feed returns the caller's conversation list. With wait, it blocks until a conversation has changed since the sync token.
 func (s *Server) feed(c *call) error {
 	q := &c.query
 	req := &wire.FeedRequest{
@@ -39,7 +38,7 @@ func (s *Server) pollFeed(c *call, req *wire.FeedRequest, wait time.Duration) er
 	defer end.Stop()
 	moved := make(signal, 1)
 	defer s.deps.Follow(c.who.User, func(shard.GroupID) { moved.Wake() })()
-	<-moved // of what was before
+	<-moved // discard the initial notification
 	look := time.NewTicker(feedPause)
 	defer look.Stop()
 	for over := false; ; {
@@ -60,7 +59,7 @@ func (s *Server) pollFeed(c *call, req *wire.FeedRequest, wait time.Duration) er
 	}
 }
 
-// marks writes how far the caller has read.
+// marks updates the caller's read positions.
 func (s *Server) marks(c *call) error {
 	req, err := s.frame(c, wire.MarkType)
 	if err == nil {
@@ -72,7 +71,7 @@ func (s *Server) marks(c *call) error {
 	return c.reply(s.propose(c, req))
 }
 
-// readers tells a member how far the others have read.
+// readers returns the read positions of the conversation's members.
 func (s *Server) readers(c *call) error {
 	marks, err := timed(c, func(ctx context.Context) ([]reads.Mark, error) {
 		return router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: c.conv, User: c.who.User})
@@ -84,7 +83,7 @@ func (s *Server) readers(c *call) error {
 	return c.reply(&wire.Reply{Type: wire.MarksType, Conv: c.conv, Marks: list}, err)
 }
 
-// changeRow changes the caller's own settings of a conversation.
+// changeRow changes the caller's personal settings for a conversation.
 func (s *Server) changeRow(c *call) error {
 	b, err := s.read(c)
 	if err != nil {

@@ -19,31 +19,31 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Files is what the routes of files stand on.
+// Files contains the dependencies of the file routes.
 type Files struct {
 	*gateway.Service
 	Cluster string
-	Secret  func() *auth.HS256 // seals links
+	Secret  func() *auth.HS256 // signs download links
 }
 
-// fileAPI serves the routes of files.
+// fileAPI serves the file routes.
 type fileAPI struct {
 	*Server
 	files     *Files
-	downloads chan struct{} // one per file that goes out: they take long, and must not use up the places of other answers
-	buffers   files.Pieces  // for files that come from other nodes
+	downloads chan struct{} // a separate limit for downloads, which are slow and must not starve other responses
+	buffers   files.Pieces  // buffers for files that are fetched from other nodes
 }
 
 const downloadsLeast = 16
 
-// stallWait is how long a transfer of a file may stand still. As a whole it may take any time.
+// stallWait is how long a file transfer may make no progress. There is no limit on its total duration.
 const stallWait = time.Minute
 
 func (s *Server) fileRoutes() {
 	if s.deps.Files == nil {
 		return
 	}
-	most := min(s.cfg.TransfersMax, max(s.deps.Places/4, downloadsLeast)) // each has a file open besides its connection
+	most := min(s.cfg.TransfersMax, max(s.deps.Places/4, downloadsLeast)) // each download needs a file descriptor in addition to its connection
 	f := &fileAPI{Server: s, files: s.deps.Files, downloads: make(chan struct{}, most)}
 	const conv, file = "/v1/files/:conv", "/v1/files/:conv/:file"
 	upload := func(serve handler) echo.HandlerFunc { return tus(s.authenticated(auth.Send, serve)) }
@@ -70,7 +70,7 @@ func (s *Server) fileRoutes() {
 	s.get("/v1/admin/files", s.authenticated(0, f.usage))
 }
 
-// ref is the file that the path names.
+// ref returns the file that the URL path identifies.
 func (c *call) ref() (gateway.Ref, error) {
 	id, err := chat.ParseClientID(c.name)
 	return gateway.Ref{User: c.who.User, Conv: c.conv, ID: id}, require(err == nil && !id.IsZero(), "the file ID in the path must be a UUID")
@@ -82,11 +82,12 @@ func filePath(ref gateway.Ref) string {
 	return filesPath + url.PathEscape(string(ref.Conv)) + "/" + ref.ID.String()
 }
 
-// cookieName holds the id of the cluster, since cookies ignore ports.
+// cookieName returns the name of the file cookie. It includes the cluster ID, because cookies are shared between ports of a
+// host.
 func (s *Server) cookieName() string { return "chatnode_files_" + s.deps.Files.Cluster }
 
-// withCookie is [Server.authenticated] for what a page shows in <img> and <video>, which send no headers: the token may be
-// in the cookie. It is for GET and HEAD only.
+// withCookie is like [Server.authenticated], but also accepts the token from the file cookie, because <img> and <video>
+// elements cannot send headers. Use it only for GET and HEAD.
 func (s *Server) withCookie(serve handler, params ...string) echo.HandlerFunc {
 	next := s.authenticated(auth.Read, serve, params...)
 	return func(c echo.Context) error {
@@ -99,7 +100,7 @@ func (s *Server) withCookie(serve handler, params ...string) echo.HandlerFunc {
 	}
 }
 
-// cookieBytesMax is what browsers keep of a cookie's name and value.
+// cookieBytesMax is the size limit of browsers for a cookie's name and value.
 const cookieBytesMax = 4096
 
 func (f *fileAPI) cookie(c *call, value string, maxAge int) error {
@@ -119,7 +120,7 @@ func (f *fileAPI) setCookie(c *call) error {
 }
 
 func (f *fileAPI) removeCookie(c *call) error {
-	c.Response().Header().Set("Clear-Site-Data", `"cache"`) // the browser has kept the files that it has shown
+	c.Response().Header().Set("Clear-Site-Data", `"cache"`) // the browser has cached the files that it displayed
 	return f.cookie(c, "", -1)
 }
 
@@ -128,8 +129,8 @@ const (
 	linkLife = time.Hour
 )
 
-// link is what the parameter link says. The path of its file is sealed with it. It names the session that has asked for
-// it, and ends with that.
+// link is the signed content of the link query parameter. The signature also covers the file's path. A link identifies the
+// session that requested it, and is revoked with that session.
 type link struct {
 	User      chat.UserID   `json:"u"`
 	Device    chat.DeviceID `json:"d,omitempty"`
@@ -149,7 +150,7 @@ func (f *fileAPI) link(c *call) error {
 	return c.ok(map[string]any{"url": filePath(ref) + "?link=" + sealed, "expires": l.ExpiresMS}, err)
 }
 
-// withLink lets a request in by its link, else by its token or cookie.
+// withLink authenticates a request by its signed link, or otherwise by its token or cookie.
 func (f *fileAPI) withLink(serve handler) echo.HandlerFunc {
 	params := []string{"name", "link"}
 	byToken, byLink := f.withCookie(serve, params...), f.steps((*call).readPath, readQuery(params), f.openLink, serve)
@@ -194,7 +195,7 @@ func (f *fileAPI) ownUsage(c *call) error {
 	}{usage{Files: u.Files, Bytes: u.Bytes}, cfg.UserBytes, cfg.MaxBytes, cfg.Keep.Milliseconds(), partial}, err)
 }
 
-// largestMax is how many users and conversations an operator is told of.
+// largestMax is the number of users and conversations in the storage usage report.
 const largestMax = 50
 
 func (f *fileAPI) usage(c *call) error {
@@ -217,18 +218,18 @@ func (f *fileAPI) usage(c *call) error {
 	}{usage{Files: u.Files, Bytes: u.Bytes}, users, convs, partial}, err)
 }
 
-// refuseWith answers invalid under a status that HTTP or tus prescribes for the case.
+// refuseWith responds with the error code invalid, but with a status that HTTP or tus requires for the case.
 func refuseWith(c echo.Context, status int, detail string) error {
 	p := wire.Problem{Status: status, Code: chat.Invalid, Detail: detail, RequestID: c.Response().Header().Get(echo.HeaderXRequestID)}
 	return c.Blob(status, wire.ProblemContentType, wire.AppendProblem(nil, &p))
 }
 
-// interrupted returns a check that fails once the node begins to send its clients away. Transfers can be resumed, and would
-// hold up its end.
+// interrupted returns a function that returns an error once the node starts to drain. Transfers can be resumed elsewhere, and
+// would otherwise delay the shutdown.
 func (s *Server) interrupted() func() error {
 	begun := s.draining()
 	select {
-	case <-begun: // the client has come all the same
+	case <-begun: // serve a transfer that started after draining began
 		begun = nil
 	default:
 	}
@@ -242,7 +243,7 @@ func (s *Server) interrupted() func() error {
 	}
 }
 
-// sourceOf reads the header Chatnode-Copy.
+// sourceOf parses the Chatnode-Copy header.
 func sourceOf(header string, user chat.UserID) (gateway.Ref, error) {
 	conv, file, _ := strings.Cut(header, "/")
 	id, err := chat.ParseClientID(file)

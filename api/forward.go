@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// preview answers with the preview of a link. The link is in the body, because proxies log addresses.
+// preview returns the preview of a link. The link is in the request body because proxies log URLs.
 func (s *Server) preview(c *call) error {
 	req, err := s.frame(c, wire.Preview)
 	if err != nil {
@@ -23,7 +23,7 @@ func (s *Server) preview(c *call) error {
 	}))
 }
 
-// reactions answers with a page of those who have reacted to a message.
+// reactions returns a page of the users who reacted to a message.
 func (s *Server) reactions(c *call) error {
 	q := &c.query
 	req := &wire.ReactionsRequest{Header: wire.Header{Conv: c.conv}, Target: c.seq, Text: q.Get("text"), Place: q.Get("page")}

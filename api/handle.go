@@ -1,6 +1,6 @@
 package api
 
-// handles lists the addresses by which the caller can sign in.
+// handles lists the email addresses with which the caller can sign in.
 func (s *Server) handles(c *call) error {
 	all, err := s.deps.Accounts.Handles(c.ctx(), c.who.User)
 	return c.ok(map[string]any{"addresses": append([]string{}, all...)}, err)

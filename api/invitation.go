@@ -9,36 +9,36 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// The code comes in a body, since addresses end up in the logs of proxies.
+// invitationRequest carries the invitation code in the body, because proxies log URLs.
 type invitationRequest struct {
 	Join string `json:"join"`
 }
 
-// inviter is who made an invitation. Their other details are for people who are signed in.
+// inviter describes the creator of an invitation. The rest of the profile is shown only to authenticated users.
 type inviter struct {
 	User    chat.UserID `json:"user"`
 	Name    string      `json:"name,omitempty"`
 	Picture []byte      `json:"picture,omitempty"`
 }
 
-// offer is what an invitation shows to whoever has its code.
+// offer is the description of an invitation that anyone with its code can see.
 type offer struct {
 	Conv chat.ConvID `json:"conv"`
-	// "open", "full" or "ended". One that has ended may have been taken back, so it shows only whom to ask.
+	// State is "open", "full" or "ended". An ended invitation may have been revoked, so it shows only the inviter.
 	State string   `json:"state"`
 	By    *inviter `json:"by,omitempty"`
 
 	Kind      string `json:"kind,omitempty"`
 	Title     string `json:"title,omitempty"`
 	Topic     string `json:"topic,omitempty"`
-	Picture   []byte `json:"picture,omitempty"` // in the answer, since its own route takes a sign-in
+	Picture   []byte `json:"picture,omitempty"` // inlined because the avatar route requires authentication
 	Members   int    `json:"member_count,omitempty"`
 	Policy    string `json:"policy,omitempty"`
 	Role      string `json:"role,omitempty"`
 	Registers bool   `json:"registers,omitempty"`
 }
 
-// invitation tells who invites to what.
+// invitation describes an invitation: its creator and its conversation.
 func (s *Server) invitation(c *call, body invitationRequest) error {
 	link, err := account.ParseLink(body.Join)
 	if err != nil {
@@ -62,7 +62,7 @@ func (s *Server) offerOf(ctx context.Context, link account.Link, address string)
 			shown.State = "full"
 		}
 	}
-	if !o.ByManages { // they could not send another one
+	if !o.ByManages { // omit an inviter who can no longer create invitations
 		return shown, nil
 	}
 	stored, err := s.deps.Accounts.Profile(ctx, o.By)
@@ -71,7 +71,7 @@ func (s *Server) offerOf(ctx context.Context, link account.Link, address string)
 	}
 	by, err := personOf(o.By, stored)
 	shown.By = &inviter{User: by.User, Name: by.Name}
-	if !o.Ended { // an invitation is as good without its pictures
+	if !o.Ended { // errors are ignored, because the avatars are optional
 		shown.Picture, _ = router.Ask(ctx, s.deps.Backend, reads.PictureQuery{Conv: link.Conv, All: true})
 		shown.By.Picture, _ = s.deps.Accounts.Picture(ctx, o.By)
 	}

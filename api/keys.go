@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// keys reads logs of keys. It is a POST, because 200 ids do not fit into an address.
+// keys reads key logs. It uses POST because 200 IDs do not fit into a URL.
 func (s *Server) keys(c *call) error {
 	req, err := s.frame(c, wire.Keys)
 	if err != nil {

@@ -13,35 +13,35 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// answerBytesFree is what an answer may have that needs no place to be written:
-// about what a connection takes without its client.
+// answerBytesFree is the size up to which a response is written without a transfer slot. The socket buffers about this much
+// without waiting for the client.
 const answerBytesFree = 64 << 10
 
-// limitWriting ends the writing of an answer that its client does not take. The
-// connection's next request has its own time.
+// limitWriting sets a write deadline, which aborts a response that the client does not read. Each request on a connection gets
+// a new deadline.
 func (s *Server) limitWriting(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		// An error says that the connection knows no deadlines, as in tests.
+		// The only possible error is that the connection does not support deadlines, as in tests.
 		_ = http.NewResponseController(c.Response().Writer).SetWriteDeadline(time.Now().Add(s.cfg.RequestWait))
 		return next(c)
 	}
 }
 
-// admit refuses a request whose connection is one too many, at once and in a moment: others
-// wait to be told the same.
+// admit rejects a request whose connection exceeds the connection limit. It uses short deadlines, because other connections may
+// be waiting to be rejected too.
 func (s *Server) admit(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		if s.deps.Admit == nil || s.deps.Admit(c.Request(), s.always[c.Path()]) {
 			return next(c)
 		}
 		rc, until := http.NewResponseController(c.Response().Writer), time.Now().Add(refusalWait)
-		_ = errors.Join(rc.SetReadDeadline(until), rc.SetWriteDeadline(until)) // as in limit
+		_ = errors.Join(rc.SetReadDeadline(until), rc.SetWriteDeadline(until)) // see limitWriting for why the error is ignored
 		return session.RetryAfter(chat.Busy,
 			fmt.Sprintf("this node has reached its limit of %d connections; try again or use another node", s.deps.Places), time.Second)
 	}
 }
 
-// limitGuesses makes an address wait that has sent many tokens that do not hold.
+// limitGuesses throttles an IP address that has sent too many invalid tokens.
 func (s *Server) limitGuesses(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		r := c.Request()
@@ -60,10 +60,10 @@ func (s *Server) limitGuesses(next echo.HandlerFunc) echo.HandlerFunc {
 	}
 }
 
-// refusalWait is how long a client may take over the answer that there is no place.
+// refusalWait is the deadline for a connection that is being rejected because of the connection limit.
 const refusalWait = 2 * time.Second
 
-// acquireSlot takes a slot among the requests in work.
+// acquireSlot acquires a work slot, or returns a busy error if none is free.
 func (c *call) acquireSlot() error {
 	select {
 	case c.s.slots <- struct{}{}:
@@ -74,7 +74,7 @@ func (c *call) acquireSlot() error {
 	}
 }
 
-// releaseSlot gives the slot back, if it is held.
+// releaseSlot releases the request's work slot, if it holds one.
 func (c *call) releaseSlot() {
 	if c.slot {
 		c.slot = false
@@ -82,8 +82,8 @@ func (c *call) releaseSlot() {
 	}
 }
 
-// transfer runs fn, which waits for the client: it is no work, and clients that
-// are slow with it hold up each other, and nobody else (H5).
+// transfer runs fn, which waits for the client, in a transfer slot instead of a work slot. Slow clients thus delay only other
+// transfers (invariant H5).
 func (c *call) transfer(fn func()) error {
 	c.releaseSlot()
 	select {
@@ -96,7 +96,8 @@ func (c *call) transfer(fn func()) error {
 	return nil
 }
 
-// waiting runs a long poll or a stream, which is no request in work, unless the query has a fault.
+// waiting runs a long poll or an event stream in a waiter slot instead of a work slot. It first returns any error in the query
+// parameters.
 func (c *call) waiting(what string, wait func() error) error {
 	if c.query.err != nil {
 		return c.query.err

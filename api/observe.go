@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 )
 
-// measure counts the requests of clients, and traces some. Those of operators, probes and pages' files are left out, and a WebSocket
-// counts its own.
+// measure records metrics for client requests, and traces a sample of them. It skips admin requests, health probes and static
+// files. WebSocket sessions record their own metrics.
 func (s *Server) measure(next echo.HandlerFunc) echo.HandlerFunc {
 	meter := s.deps.Meter
 	if meter == nil {
@@ -41,7 +41,8 @@ func (s *Server) measure(next echo.HandlerFunc) echo.HandlerFunc {
 	}
 }
 
-// beginSpan gives the span of a request, nil unless it is sampled, and puts it into the request's context.
+// beginSpan starts the trace span of a request and adds it to the request's context. It returns nil if the request is not
+// sampled.
 func (s *Server) beginSpan(c echo.Context) *trace.Span {
 	tracer, r := s.deps.Registry.Tracer, c.Request()
 	if tracer == nil {
@@ -60,8 +61,8 @@ func ofClients(route string) bool {
 	return strings.HasPrefix(route, "/v1/") && !strings.HasPrefix(route, "/v1/admin/") && route != "/v1/ws"
 }
 
-// prompt reports whether the time of a request says something about the service. Streams, long polls, transfers and
-// checks of passwords take long by design.
+// prompt reports whether the duration of a request reflects the server's latency. Streams, long polls, file transfers and
+// password checks are slow by design.
 func prompt(c echo.Context) bool {
 	route, r := c.Path(), c.Request()
 	area, _, _ := strings.Cut(strings.TrimPrefix(route, "/v1/"), "/")

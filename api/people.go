@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	profilesMax    = 100 // of one request
+	profilesMax    = 100 // per request
 	membersDefault = 60
 	membersMax     = 500
 	foundDefault   = 20
 )
 
-// peopleRoutes tell who people are, and what an invitation is for.
+// peopleRoutes registers the routes for looking up users, members and invitations.
 func (s *Server) peopleRoutes() {
 	s.echo.POST("/v1/invitation", s.public(withBody(s.invitation)))
 	s.get("/v1/users", s.authenticated(auth.Read, s.profiles, "ids"))
@@ -47,11 +47,11 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 			return p, chat.E("profile", chat.Internal, "", err)
 		}
 	}
-	p.Name = chat.CleanName(p.Name) // older versions stored any
+	p.Name = chat.CleanName(p.Name) // older releases stored names without normalizing them
 	return p, nil
 }
 
-// profiles shows several users, in the order in which they are named.
+// profiles returns the profiles of several users, in the order of the request.
 func (s *Server) profiles(c *call) error {
 	var users []chat.UserID
 	for u := range strings.SplitSeq(c.query.Get("ids"), ",") {
@@ -92,7 +92,7 @@ func (s *Server) inCommon(c *call) error {
 	return c.ok(map[string]any{"conversations": list}, err)
 }
 
-// nameText reads the parameter q of a search for people.
+// nameText reads the q parameter of a user search.
 func (q *query) nameText() string {
 	text := q.Get("q")
 	if !utf8.ValidString(text) || utf8.RuneCountInString(text) > usersearch.TextRunesMax {
@@ -159,7 +159,7 @@ func (s *Server) hasPassword(c *call) error {
 	return c.ok(map[string]bool{"set": set, "allowed": allowed}, err)
 }
 
-// firstProfile is the stored profile of a new user who gives a name, and nil without one.
+// firstProfile returns the initial profile for a new user's display name, or nil if the name is empty.
 func firstProfile(given string) ([]byte, error) {
 	name, err := account.DisplayName(given)
 	if err != nil || name == "" {

@@ -15,17 +15,17 @@ import (
 	"github.com/chatnode/chatnode/service/presence"
 )
 
-// profile is what others see of a user.
+// profile is a user's public profile.
 type profile struct {
 	Name   string `json:"name,omitempty"`
 	About  string `json:"about,omitempty"`
-	Avatar string `json:"avatar,omitempty"` // the address of a picture
+	Avatar string `json:"avatar,omitempty"` // the URL of the avatar image
 }
 
-// profileTextMax limits the texts of a profile, in characters.
+// profileTextMax is the maximum length of the about text and the avatar URL.
 const profileTextMax = 500
 
-// profile shows the user whom the path names, or else the caller.
+// profile returns the profile of the user in the URL path, or otherwise the caller's.
 func (s *Server) profile(c *call) error {
 	u := cmp.Or(chat.UserID(c.name), c.who.User)
 	b, err := s.deps.Accounts.Profile(c.ctx(), u)
@@ -108,7 +108,7 @@ func (s *Server) storeSetting(c *call, value []byte) error {
 	return c.done(err)
 }
 
-// contact is a user whom another one has noted.
+// contact is an entry in a user's contact list.
 type contact struct {
 	User  chat.UserID `json:"user"`
 	Name  string      `json:"name,omitempty"`

@@ -26,8 +26,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// pictureRoutes serve the pictures of conversations and users. Each is named by the avatar of its owner, and is kept
-// until that changes.
+// pictureRoutes registers the routes for the avatar images of conversations and users. An image is stored as long as its
+// owner's avatar field references it.
 func (s *Server) pictureRoutes() {
 	const ofConv, own = "/v1/conversations/:conv/picture", "/v1/profile/picture"
 	change := func(scope auth.Scopes, serve handler) echo.HandlerFunc {
@@ -61,7 +61,7 @@ func (s *Server) userPicture(c *call) error {
 	return c.picture(func(ctx context.Context) ([]byte, error) { return s.deps.Accounts.Picture(ctx, chat.UserID(c.name)) })
 }
 
-// picture answers with the present picture. A browser may keep it for good only under the address of that version.
+// picture responds with the current avatar image. It may be cached indefinitely only if the URL specifies the current version.
 func (c *call) picture(read func(context.Context) ([]byte, error)) error {
 	picture, err := timed(c, read)
 	if err != nil {
@@ -81,7 +81,7 @@ func (c *call) picture(read func(context.Context) ([]byte, error)) error {
 	})
 }
 
-// readPicture returns the checked body of a PUT, and nil for a DELETE.
+// readPicture returns the validated image in the body of a PUT request, or nil for a DELETE request.
 func (c *call) readPicture() (picture []byte, err error) {
 	if c.Request().Method == http.MethodDelete {
 		return nil, nil
@@ -137,7 +137,7 @@ func (s *Server) setConvPicture(c *call) error {
 	}
 }
 
-// ownPicturePath is the avatar of the caller without the version of their picture.
+// ownPicturePath returns the URL path of the caller's avatar, without the version at its end.
 func (c *call) ownPicturePath() string {
 	return "/v1/users/" + url.PathEscape(string(c.who.User)) + "/picture?v="
 }
@@ -175,8 +175,8 @@ func (s *Server) setOwnPicture(c *call) error {
 	return c.ok(avatarAnswer{p.Avatar}, err)
 }
 
-// checkAvatar returns what a new profile gets as its avatar. A client that sends back the path of the user's picture, even
-// of an earlier one, means to leave the avatar as it is.
+// checkAvatar returns the avatar to store with a new profile. If the client sends the path of the user's uploaded image, in any
+// version, the current avatar is kept.
 func (s *Server) checkAvatar(c *call, avatar string) (string, error) {
 	if strings.HasPrefix(avatar, c.ownPicturePath()) {
 		p, err := s.ownProfile(c)

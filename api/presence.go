@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// presence tells who of some users is online.
+// presence returns the online status of the requested users.
 func (s *Server) presence(c *call) error {
 	q := &c.query
 	conv := q.conv()
@@ -35,8 +35,8 @@ func (s *Server) presence(c *call) error {
 	return c.reply(&wire.Reply{Type: wire.PresenceType, Conv: conv, Presence: wire.PresenceBody{Users: found}}, err)
 }
 
-// checkSetting refuses values of settings that the service itself reads. The others are the clients' own. So were
-// notify and findable in 0.2.0, whose programs may go on storing anything there.
+// checkSetting validates the value of a setting that the server interprets. Other settings belong to clients. That includes
+// notify and findable, because applications written for release 0.2.0 may store anything under those names.
 func checkSetting(name string, value []byte) error {
 	if name != presence.Setting {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// pushTarget tells how a device hears of messages, and with which key a browser subscribes.
+// pushTarget returns a device's push subscription or webhook, and the public key that a browser needs to subscribe.
 func (s *Server) pushTarget(c *call) error {
 	t, err := s.deps.Accounts.PushTarget(c.ctx(), c.who.User, chat.DeviceID(c.name))
 	if err != nil {
@@ -32,7 +32,7 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 	if key == "" {
 		return chat.E("push", chat.Forbidden, "push notifications and webhooks are disabled on this server; an operator can enable them with push.enabled", nil)
 	}
-	if t.Notices { // an older node would post every entry
+	if t.Notices { // a node of an older release would post every entry instead
 		if err := session.NeedLevel3(s.deps.Backend.Level(), "push"); err != nil {
 			return err
 		}
@@ -40,7 +40,7 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 	if t.Key == "" {
 		t.Key = key
 	}
-	t.Site = "https://" + c.Request().Host // push services want to know whom to ask
+	t.Site = "https://" + c.Request().Host // push services require a contact URL
 	if err := t.Check(); err != nil {
 		return err
 	}

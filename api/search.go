@@ -16,7 +16,7 @@ func (q *query) search() *wire.SearchRequest {
 	return req
 }
 
-// search finds messages in one conversation of the caller or in all of them.
+// search searches the messages in one or all of the caller's conversations.
 func (s *Server) search(c *call) error {
 	q := &c.query
 	req := q.search()
@@ -29,7 +29,7 @@ func (s *Server) search(c *call) error {
 			q.err = cmp.Or(q.err, query.AddSender(user))
 		}
 	}
-	zone, _ := search.ParseZone(req.Zone) // SearchQuery has checked it
+	zone, _ := search.ParseZone(req.Zone) // SearchQuery has already validated the zone
 	if q.Has("after") {
 		q.err = cmp.Or(q.err, query.After(q.Get("after"), zone))
 	}
@@ -42,7 +42,7 @@ func (s *Server) search(c *call) error {
 	return c.reply(&wire.Reply{Type: wire.Search, Found: found}, err)
 }
 
-// mentions finds what mentions the caller.
+// mentions lists the messages that mention the caller.
 func (s *Server) mentions(c *call) error {
 	req := c.query.search()
 	req.Mentioned = true

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// threadRoutes adds the routes by which a user follows and reads threads. Repeating one changes nothing, so they take no
+// threadRoutes registers the routes for following threads and marking them as read. They are idempotent, so they need no
 // Idempotency-Key.
 func (s *Server) threadRoutes(conv, message string) {
 	s.get(message+"/follow", s.authenticated(auth.Read, func(c *call) error {
@@ -29,7 +29,7 @@ func (s *Server) threadRoutes(conv, message string) {
 	}))
 }
 
-// ownThread serves a request about the caller's own place in a thread.
+// ownThread serves a request about the caller's own state in a thread.
 func (s *Server) ownThread(c *call, req wire.Request) error {
 	req.Head().Conv = c.conv
 	if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {

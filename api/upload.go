@@ -20,7 +20,8 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// Uploads follow tus 1.0 (https://tus.io/protocols/resumable-upload). A POST of the whole file needs none of its headers.
+// Uploads use the tus 1.0 protocol (https://tus.io/protocols/resumable-upload). A POST that contains the whole file needs no
+// tus headers.
 const (
 	tusVersion    = "1.0.0"
 	tusExtensions = "creation,creation-with-upload,termination"
@@ -33,7 +34,7 @@ const (
 	headerCopy   = "Chatnode-Copy"
 )
 
-// fileHeaders are those that pages of other origins have to read.
+// fileHeaders returns the response headers that the file routes expose to cross-origin requests.
 func fileHeaders() []string {
 	return []string{
 		headerTus, headerLength, headerOffset, "Tus-Version", "Tus-Extension", "Tus-Max-Size", echo.HeaderLocation,
@@ -41,11 +42,11 @@ func fileHeaders() []string {
 	}
 }
 
-// unreadBytesMax is how much of a refused body is still read. A browser that is cut off while it sends reports a broken
-// connection, and never shows the answer.
+// unreadBytesMax is how much of a rejected request body is read and discarded. A browser that is cut off while sending reports
+// a network error instead of the response.
 const unreadBytesMax = 16 << 20
 
-// tus does what all requests of the protocol have in common.
+// tus is middleware that checks the protocol version, and sets the headers that all tus responses share.
 func tus(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		h := c.Response().Header()
@@ -67,12 +68,12 @@ func (f *fileAPI) options(c echo.Context) error {
 	return c.NoContent(http.StatusNoContent)
 }
 
-// upload is the body of a request, which may take any time while it moves.
+// upload reads a request body. It has no overall deadline, but fails if it stalls.
 type upload struct {
 	body        io.Reader
 	control     *http.ResponseController
 	interrupted func() error
-	err         error // with which reading has ended
+	err         error // the error that ended reading
 }
 
 // Read implements [io.Reader].
@@ -80,12 +81,12 @@ func (u *upload) Read(b []byte) (n int, err error) {
 	if u.err = cmp.Or(u.err, u.interrupted()); u.err != nil {
 		return 0, u.err
 	}
-	_ = u.control.SetReadDeadline(time.Now().Add(stallWait)) // an error says that the connection knows no deadlines
+	_ = u.control.SetReadDeadline(time.Now().Add(stallWait)) // fails only if the connection does not support deadlines
 	switch n, err = u.body.Read(b); {
 	case err == nil:
 	case errors.Is(err, io.EOF):
 		u.err = err
-		_ = u.control.SetReadDeadline(time.Time{}) // net/http reads on, and would end the request at the deadline
+		_ = u.control.SetReadDeadline(time.Time{}) // net/http keeps reading, and would cancel the request at the deadline
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		u.err = chat.E("http", chat.Timeout, "no upload data was received for one minute; get the current offset with HEAD and resume the upload", err)
 	default:
@@ -94,16 +95,16 @@ func (u *upload) Read(b []byte) (n int, err error) {
 	return n, u.err
 }
 
-// receive runs fn with the request's body, and sets the headers of the progress that it returns.
+// receive calls fn with the request body, and sets the upload headers from the progress that fn returns.
 func (f *fileAPI) receive(c *call, fn func(gateway.Body) (gateway.Progress, error)) (gateway.Progress, error) {
 	r := c.Request()
 	digest, err := digestOf(r.Header.Get(headerDigest))
 	if err != nil {
 		return gateway.Progress{}, err
 	}
-	c.releaseSlot() // the service has its own limit
+	c.releaseSlot() // the file service has its own concurrency limit
 	u := &upload{body: r.Body, control: http.NewResponseController(c.Response().Writer), interrupted: f.interrupted()}
-	if r.ContentLength == 0 { // a copy may take longer than a request may be read
+	if r.ContentLength == 0 { // a server-side copy may take longer than the read deadline
 		_ = u.control.SetReadDeadline(time.Time{})
 	}
 	p, err := fn(gateway.Body{Reader: u, Bytes: r.ContentLength, Digest: digest})
@@ -118,7 +119,7 @@ func (f *fileAPI) receive(c *call, fn func(gateway.Body) (gateway.Progress, erro
 	return p, err
 }
 
-// digestOf reads the SHA-256 in a Repr-Digest (RFC 9530). It is nil if the header names only other algorithms.
+// digestOf parses the SHA-256 hash in a Repr-Digest header (RFC 9530). It returns nil if the header has only other algorithms.
 func digestOf(header string) (*chat.Hash, error) {
 	for member := range strings.SplitSeq(header, ",") {
 		if value, ok := strings.CutPrefix(strings.TrimSpace(member), "sha-256="); ok {
@@ -148,7 +149,7 @@ func (f *fileAPI) create(c *call) (err error) {
 	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
 			from, err := sourceOf(header, ref.User)
-			mayRead := session.Authorize(&c.who, auth.Read, nil) // a key that only sends could otherwise read by its copies
+			mayRead := session.Authorize(&c.who, auth.Read, nil) // otherwise a send-only API key could read files by copying them
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" must not have a body")); err != nil {
 				return gateway.Progress{}, err
 			}
@@ -163,12 +164,12 @@ func (f *fileAPI) create(c *call) (err error) {
 	if err != nil {
 		return err
 	}
-	// It is relative, so that it holds behind a proxy that adds a prefix to the paths.
+	// The URL is relative, so that it also works behind a proxy that adds a path prefix.
 	c.Response().Header().Set(echo.HeaderLocation, "./"+strings.TrimPrefix(filePath(ref), filesPath))
 	return c.json(http.StatusCreated, p)
 }
 
-// lengthOf is the length of the file that a POST begins.
+// lengthOf returns the total size of the file that a POST request starts to upload.
 func lengthOf(r *http.Request) (int64, error) {
 	switch {
 	case strings.HasPrefix(r.Header.Get(echo.HeaderContentType), "multipart/form-data"):
@@ -196,7 +197,7 @@ func (f *fileAPI) patch(c *call) error {
 	return c.ok(p, err)
 }
 
-// overridden serves clients that cannot send PATCH or DELETE.
+// overridden supports X-HTTP-Method-Override for clients that cannot send PATCH or DELETE.
 func (f *fileAPI) overridden(c *call) error {
 	switch c.Request().Header.Get(echo.HeaderXHTTPMethodOverride) {
 	case http.MethodPatch:
@@ -239,7 +240,7 @@ func (f *fileAPI) setPreview(c *call) error {
 	return c.empty(http.StatusNoContent, err)
 }
 
-// empty answers without a body, unless there is an error.
+// empty responds with a status and no body, unless err is not nil.
 func (c *call) empty(status int, err error) error {
 	if err != nil {
 		return err

@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	silentMax  = time.Second // a connection without a hello gives way to others after it
-	retryLeast = time.Second // who is refused comes back after this time,
+	silentMax  = time.Second // after this time, a connection without a hello can be evicted for a new one
+	retryLeast = time.Second // a rejected client retries after retryLeast plus a random part of retrySpan
 	retrySpan  = 7 * time.Second
 )
 
-// greeting holds the connections that have not been welcomed. Each costs a token to verify, and
-// the reads that follow it, so that after a crash their number is bounded.
+// greeting tracks the connections that have not completed hello. Each one costs a token verification and several reads, so
+// their number is limited to protect the node when many clients reconnect.
 type greeting struct {
 	count int
-	queue []*link // the oldest first, and some that have left
+	queue []*link // oldest first; may include connections that are no longer counted
 }
 
-// greet counts a new connection until it is welcomed or ends.
+// greet counts a new connection until it completes hello or closes.
 func (s *Server) greet(l *link) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -34,7 +34,7 @@ func (s *Server) greet(l *link) {
 	s.greeting.queue = append(s.greeting.queue, l)
 }
 
-// greeted ends that.
+// greeted stops counting a connection that greet added.
 func (s *Server) greeted(l *link) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,8 +48,8 @@ func (s *Server) greetedLocked(l *link) {
 	}
 }
 
-// roomLocked reports whether another connection may come. One that has said nothing for a second
-// gives way.
+// roomLocked reports whether another connection can be accepted. At the limit, it evicts the oldest connection that has waited
+// for longer than silentMax without a hello.
 func (s *Server) roomLocked() bool {
 	g := &s.greeting
 	for len(g.queue) > 0 && !g.queue[0].greeting {
@@ -69,7 +69,7 @@ func (s *Server) roomLocked() bool {
 	return true
 }
 
-// tooSoon refuses an upgrade from an address from which too many come.
+// tooSoon returns an error if the client's IP address exceeds the rate limit for connections or for invalid tokens.
 func (s *Server) tooSoon(r *http.Request) error {
 	from := ratelimit.Network(ratelimit.Host(r))
 	guessed, connected := s.deps.BadTokens.Wait(from), s.deps.Upgrades.Take(from)

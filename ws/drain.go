@@ -10,19 +10,19 @@ import (
 )
 
 const (
-	drainStep  = 10 * time.Millisecond  // those whose moments are nearer than this go together
-	drainRetry = 500 * time.Millisecond // each comes back within it
+	drainStep  = 10 * time.Millisecond  // clients that are due within this interval are disconnected together
+	drainRetry = 500 * time.Millisecond // the maximum delay before a disconnected client reconnects
 )
 
-// Refuse takes no new connections from now on, or takes them again.
+// Refuse sets whether the server rejects new connections.
 func (s *Server) Refuse(refuse bool) {
 	s.mu.Lock()
 	s.draining = refuse
 	s.mu.Unlock()
 }
 
-// SendAway asks the clients that are connected to go to another node, each at a moment of its own
-// within over, and serves it until then. When ctx ends, those that are left stay.
+// SendAway tells the connected clients to move to another node, spread evenly over the duration over. Each client is served
+// until its turn. If ctx is canceled, the remaining clients stay connected.
 func (s *Server) SendAway(ctx context.Context, over time.Duration) {
 	links := s.list(nil)
 	rand.Shuffle(len(links), func(i, j int) { links[i], links[j] = links[j], links[i] })
@@ -36,7 +36,8 @@ func (s *Server) SendAway(ctx context.Context, over time.Duration) {
 	}
 }
 
-// Drain does both, and returns when all are gone. When ctx ends it breaks off those that are left.
+// Drain rejects new connections, calls [Server.SendAway], and returns when all connections have closed. If ctx is canceled, it
+// aborts the remaining connections.
 func (s *Server) Drain(ctx context.Context, over time.Duration) {
 	s.Refuse(true)
 	s.SendAway(ctx, over)

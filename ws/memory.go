@@ -6,27 +6,27 @@ import (
 	"time"
 )
 
-// What connecting takes besides what a connection keeps is given back to the system once
-// many have come, and then none for a while.
+// Establishing a connection needs more memory than keeping it open. That memory is returned to the operating system after many
+// clients have connected and their number has been stable for releaseAfter.
 const (
-	releaseLeast = 1000 // connections
+	releaseLeast = 1000 // the minimum number of new connections
 	releaseAfter = 30 * time.Second
 )
 
 func releaseMemory() {
-	runtime.GC() // each collection halves stacks that were large once, at the login
+	runtime.GC() // twice, because each collection only halves the stacks that grew during authentication
 	runtime.GC()
 	debug.FreeOSMemory()
 }
 
-// released is when memory was given back last.
+// released tracks when memory was last returned to the operating system.
 type released struct {
-	at    int // connections at that time
+	at    int // the number of connections at that time
 	seen  int
-	since time.Time // of which there have been as many as seen, about
+	since time.Time // the time since which the number of connections has stayed close to seen
 }
 
-// due reports whether to give memory back now, that there are n connections.
+// due reports whether memory should be returned now, given that there are n connections.
 func (r *released) due(n int, now time.Time) bool {
 	r.at = min(r.at, n)
 	if n > r.seen+r.seen/100 || n < r.seen-r.seen/100 {

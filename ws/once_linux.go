@@ -5,8 +5,8 @@ import (
 	"unsafe"
 )
 
-// writeOnce is write(2) without a word to the scheduler, which would get another thread ready for the
-// time that a system call takes: this one never waits.
+// writeOnce calls write(2) without notifying the Go scheduler, which would otherwise prepare another thread for the duration of
+// the call. This is safe because the socket never blocks.
 func writeOnce(fd uintptr, p []byte) (int, error) {
 	n, _, errno := syscall.RawSyscall(syscall.SYS_WRITE, fd, uintptr(unsafe.Pointer(unsafe.SliceData(p))), uintptr(len(p)))
 	if errno != 0 {

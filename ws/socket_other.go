@@ -2,5 +2,5 @@
 
 package ws
 
-// writeSocket takes nothing: a goroutine that may wait writes all.
+// writeSocket writes nothing on this platform, so all data is written by a goroutine that may block.
 func writeSocket(uintptr, []byte) (int, error) { return 0, nil }

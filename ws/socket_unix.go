@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// writeSocket writes what a socket that never waits takes of p.
+// writeSocket writes as much of p as a non-blocking socket accepts.
 func writeSocket(fd uintptr, p []byte) (int, error) {
 	for {
 		n, err := writeOnce(fd, p)

@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	pieceBytes   = 64 << 10 // what is written at once while somebody waits for it
-	scratchBytes = 64 << 10 // what a writer keeps for its next frame
+	pieceBytes   = 64 << 10 // the size of each blocking write
+	scratchBytes = 64 << 10 // the largest buffer that a writer keeps for its next frame
 )
 
-const final = 0x80 // of a frame that is whole
+const final = 0x80 // the FIN bit of a frame header
 
-// appendFrame appends a whole frame of the node: RFC 6455, section 5.2.
+// appendFrame appends an unfragmented server frame (RFC 6455, section 5.2).
 func appendFrame(dst []byte, opcode int, payload []byte) []byte {
 	dst = append(dst, final|byte(opcode))
 	switch n := len(payload); {
@@ -29,12 +29,12 @@ func appendFrame(dst []byte, opcode int, payload []byte) []byte {
 	return append(dst, payload...)
 }
 
-// writer writes the frames of many connections on one goroutine, which must not wait.
+// writer writes the frames of many connections from one goroutine, which must never block.
 type writer struct {
-	frame  []byte // with its header: one write for both
-	rest   []byte // of frame, not written yet
+	frame  []byte // includes the header, so that one write sends both
+	rest   []byte // the part of frame that has not been written yet
 	err    error
-	socket func(fd uintptr) // bound once
+	socket func(fd uintptr) // allocated only once
 }
 
 func newWriter() *writer {
@@ -47,7 +47,7 @@ func newWriter() *writer {
 	return w
 }
 
-// buffer gives the memory for the next frame.
+// buffer returns an empty buffer for the next frame.
 func (w *writer) buffer() []byte {
 	if cap(w.frame) > scratchBytes {
 		w.frame = nil
@@ -55,17 +55,17 @@ func (w *writer) buffer() []byte {
 	return w.frame[:0]
 }
 
-// write writes what the socket takes of a frame at once, and leaves the others in rest. When
-// that is a part of the frame, nobody else can write until [conn.finishFrame] has.
+// write writes as much of a frame as the socket accepts without blocking, and leaves the remainder in w.rest. After a partial
+// write, the connection stays locked until [conn.finishFrame] has written the rest.
 func (w *writer) write(c *conn, frame []byte) error {
 	w.frame, w.rest, w.err = frame, frame, nil
 	if c.raw == nil {
 		return nil
 	}
-	if !c.turn.TryLock() { // gorilla writes
+	if !c.turn.TryLock() { // gorilla is writing a control frame
 		return nil
 	}
-	err := c.raw.Control(w.socket) // Write would get ready to wait
+	err := c.raw.Control(w.socket) // unlike Write, Control does not prepare to block
 	if err == nil {
 		err = w.err
 	}
@@ -75,11 +75,11 @@ func (w *writer) write(c *conn, frame []byte) error {
 	return err
 }
 
-// partial reports whether a part of the frame is out, and another is not.
+// partial reports whether the frame has been written only in part.
 func (w *writer) partial() bool { return len(w.rest) > 0 && len(w.rest) < len(w.frame) }
 
-// finishFrame writes the rest of a frame, and waits for the client. held says that a
-// part of the frame is out, so that nobody else may write.
+// finishFrame writes the rest of a frame, blocking if necessary. held reports that the frame was partly written, so that the
+// caller already holds the write lock.
 func (c *conn) finishFrame(rest []byte, held bool) error {
 	if !held {
 		c.turn.Lock()
@@ -89,12 +89,12 @@ func (c *conn) finishFrame(rest []byte, held bool) error {
 	return err
 }
 
-// tooBigWithoutReason is the close frame 1009 as gorilla writes it, which has no way to add a reason.
+// tooBigWithoutReason is the close frame 1009 as gorilla writes it. gorilla has no option to add a reason.
 const tooBigWithoutReason = "\x88\x02\x03\xf1"
 
-// Write implements net.Conn for gorilla, which writes control frames and the answer to
-// the upgrade, each at once. Pongs are left to the link: gorilla would write them before it
-// reads on, and give up the connection of a client that takes nothing for a second.
+// Write implements net.Conn for gorilla, which writes each control frame and the upgrade response in one call. Pongs are passed
+// to the link instead. gorilla would write them before it continues to read, and would drop a client that reads nothing for one
+// second.
 func (c *conn) Write(p []byte) (int, error) {
 	if len(p) >= 2 && p[0] == final|websocket.PongMessage {
 		c.local.link.pinged(p[2:])
@@ -109,7 +109,7 @@ func (c *conn) Write(p []byte) (int, error) {
 	if until.IsZero() {
 		until = time.Now().Add(c.cfg.WriteWait)
 	}
-	if !c.turn.TryLock() { // a frame is on its way, which the client has to take by then
+	if !c.turn.TryLock() { // another frame is being written; abort if the client has not read it by the deadline
 		late := time.AfterFunc(time.Until(until), c.abort)
 		c.turn.Lock()
 		late.Stop()
@@ -118,14 +118,14 @@ func (c *conn) Write(p []byte) (int, error) {
 	return c.writePieces(p, until)
 }
 
-// SetWriteDeadline implements net.Conn. It would hold for the writes of others, too, so
-// only the next Write sets it.
+// SetWriteDeadline implements net.Conn. It only records the deadline for the next Write, because setting it immediately would
+// also affect other writers.
 func (c *conn) SetWriteDeadline(t time.Time) error {
 	c.until = t
 	return nil
 }
 
-// writePieces writes p, of which each piece has the time that the first one has.
+// writePieces writes p in pieces. The first piece has the deadline until, and each further piece gets WriteWait.
 func (c *conn) writePieces(p []byte, until time.Time) (done int, err error) {
 	for err = c.Conn.SetWriteDeadline(until); err == nil && done < len(p); {
 		var n int
