@@ -100,7 +100,8 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 		return nil, permanent.Transient(damageError(failed, restartAdvice))
 	}
 	n = newNode(cfg, how, log)
-	n.log.Warn("discarded the corrupt data stores; rebuilding them from the other nodes", "file", store.DamagedPlace(failed))
+	// The tests of released versions match "copied anew".
+	n.log.Warn("discarded the corrupt stores; their data is being copied anew from the other nodes", "file", store.DamagedPlace(failed))
 	if err := n.start(ctx); err != nil {
 		return nil, n.abort(ctx, err)
 	}
