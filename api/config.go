@@ -20,7 +20,7 @@ type Config struct {
 	TransfersMax int           // at once of bodies that come and of large answers that go
 }
 
-// DefaultConfig gives the limits that docs/protocol.md names.
+// DefaultConfig returns the limits that are documented in docs/reference/limits.md.
 func DefaultConfig() Config {
 	return Config{
 		BodyBytesMax: wire.FrameBytesMax, ProposeWait: 10 * time.Second, ReadWait: 10 * time.Second,

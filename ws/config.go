@@ -22,7 +22,7 @@ type Config struct {
 	TickEvery      time.Duration // between looks at the clock for each session
 }
 
-// DefaultConfig gives the limits that docs/protocol.md names.
+// DefaultConfig returns the limits that are documented in docs/reference/limits.md.
 func DefaultConfig() Config {
 	return Config{
 		FrameBytesMax: wire.FrameBytesMax, ConnectionsMax: 100_000, GreetingsMax: 8192 * runtime.GOMAXPROCS(0),

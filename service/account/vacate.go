@@ -44,8 +44,10 @@ func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 			done[h.Conv] = rows.IsDirect(h.Conv)
 		}
 	}
-	return &chat.Error{Op: "register", Code: chat.Busy,
-		Msg: "this user name cannot be registered while other users are adding it to conversations; try again", RetryAfter: time.Second}
+	return &chat.Error{
+		Op: "register", Code: chat.Busy,
+		Msg: "this user name cannot be registered while other users are adding it to conversations; try again", RetryAfter: time.Second,
+	}
 }
 
 // held returns the conversations in which the owner of a user name could read something, except those in without.

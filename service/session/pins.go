@@ -82,8 +82,10 @@ func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.Use
 	log := sealed.NewUserLog(user)
 	for {
 		if page.Code == chat.Unavailable || ctx.Err() != nil {
-			return logStates{}, &chat.Error{Op: "key", Code: chat.Unavailable,
-				Msg: "the key log of the user " + string(user) + " is unavailable; try again", NoEffect: true}
+			return logStates{}, &chat.Error{
+				Op: "key", Code: chat.Unavailable,
+				Msg: "the key log of the user " + string(user) + " is unavailable; try again", NoEffect: true,
+			}
 		}
 		for i := range page.Entries {
 			_ = log.Add(&page.Entries[i], nil) // an invalid statement adds no state
