@@ -15,13 +15,13 @@ import (
 	"github.com/chatnode/chatnode/internal/s3"
 )
 
-// bucketTriesMax lets a request outlast half a minute of errors.
+// bucketTriesMax is the number of attempts per S3 request. It is enough to survive about 30 seconds of errors.
 const bucketTriesMax = 10
 
-// inBucket keeps objects in a store that speaks the S3 protocol.
+// inBucket stores backup objects in an S3-compatible bucket.
 type inBucket struct {
 	bucket *s3.Bucket
-	url    string // without its options
+	url    string // the S3 URL without query options
 	pause  time.Duration
 	note   func(string)
 }
@@ -45,12 +45,12 @@ func (b *inBucket) locate(name string) string { return b.url + name }
 
 func (b *inBucket) close() { b.bucket.Close() }
 
-// again waits after a request has failed for the try-th time, and says whether to repeat it.
+// again reports whether a request should be retried after its try-th failure. If so, it waits for the backoff delay first.
 func (b *inBucket) again(ctx context.Context, try int, err error) bool {
 	if err == nil || errors.Is(err, s3.ErrRefused) || try >= bucketTriesMax || ctx.Err() != nil {
 		return false
 	}
-	if try == 2 { // single errors are normal
+	if try == 2 { // occasional errors are normal, so report only the second failure
 		b.note("retrying an S3 request: " + err.Error())
 	}
 	return mono.Sleep(ctx, min(b.pause<<(try-1), 20*b.pause))
@@ -64,7 +64,8 @@ func (b *inBucket) repeat(ctx context.Context, request func() error) error {
 	}
 }
 
-// gaveUp keeps a connection that has ended from being taken for the end of an object.
+// gaveUp returns the error for a request that will not be retried. It hides io.EOF, so that callers do not mistake a closed
+// connection for the end of an object.
 func gaveUp(ctx context.Context, err error) error {
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -99,7 +100,7 @@ func (b *inBucket) open(ctx context.Context, name string, offset, length int64) 
 	return r, nil
 }
 
-// resuming reads a range of an object, and asks for the rest when the answer breaks off.
+// resuming reads a byte range of an object. If the response is interrupted, it requests the remaining bytes.
 type resuming struct {
 	ctx          context.Context //nolint:containedctx // Read has no parameter for it
 	in           *inBucket
@@ -127,7 +128,7 @@ func (r *resuming) Read(p []byte) (int, error) {
 	for try := 1; r.left > 0; try++ {
 		n, err := r.body.Read(p)
 		r.offset, r.left = r.offset+int64(n), r.left-int64(n)
-		if n > 0 || err == nil { // an error comes again
+		if n > 0 || err == nil { // if there was an error, the next Read returns it again
 			return n, nil
 		}
 		if !r.in.again(r.ctx, try, err) {
@@ -162,7 +163,7 @@ func (b *inBucket) top(ctx context.Context) (place *object, others bool, err err
 	}
 	err = b.repeat(ctx, func() error {
 		err := b.bucket.List(ctx, func(o s3.Object) error {
-			if others = o.Key != ""; others { // consoles make an object for an empty folder
+			if others = o.Key != ""; others { // S3 web consoles create a placeholder object for an empty folder
 				return io.EOF
 			}
 			return nil

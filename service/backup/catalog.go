@@ -7,34 +7,34 @@ import (
 	"time"
 )
 
-// Full is a full backup, or what there is of one.
+// Full describes a full backup, which may be incomplete.
 type Full struct {
 	Name     string
 	Path     string
-	Manifest       // zero unless it could be read
-	Cut      bool  // it has no manifest: it is being made, or was interrupted
-	Fault    error // why it cannot be restored although it has one
+	Manifest       // zero if the manifest could not be read
+	Cut      bool  // true if there is no manifest: the backup is in progress or was interrupted
+	Fault    error // why the backup cannot be restored even though it has a manifest
 
 	objects []object
 }
 
-// Whole reports whether all parts that its manifest names are there, and as large as they were.
+// Whole reports whether every part listed in the manifest exists and has the recorded size.
 func (f *Full) Whole() bool { return !f.Cut && f.Fault == nil }
 
 func (f *Full) dir() string { return fullDir + f.Name + "/" }
 
-// Time is the moment from which on it can be restored; for one that is not whole, about when it began.
+// Time returns the earliest point in time that the backup can restore. For an incomplete backup, it returns the approximate start time.
 func (f *Full) Time() time.Time {
 	if !f.Ended.IsZero() {
 		return f.Ended
 	}
-	stamp, _ := time.Parse(stampLayout, f.Name) // by listFulls
+	stamp, _ := time.Parse(stampLayout, f.Name) // listFulls has validated the name
 	return stamp
 }
 
 func (f *Full) stream(g *Group) stream { return stream{f.dir(), g.Parts, f.Key != nil} }
 
-// complete looks for all parts.
+// complete returns an error if a part is missing or has the wrong size.
 func (f *Full) complete() error {
 	sizes := sizesOf(f.objects)
 	err := hasParts(sizes, f.dir(), f.Names)
@@ -63,7 +63,7 @@ func hasParts(sizes map[string]int64, dir string, parts []Part) error {
 	return nil
 }
 
-// listFulls finds the full backups by their objects alone, the oldest first.
+// listFulls returns the full backups, oldest first. It only lists objects and does not read manifests.
 func (p *Repository) listFulls(ctx context.Context) (all []*Full, err error) {
 	list, err := p.objects.list(ctx, fullDir)
 	byName := map[string]*Full{}
@@ -81,7 +81,7 @@ func (p *Repository) listFulls(ctx context.Context) (all []*Full, err error) {
 	return all, err
 }
 
-// readManifest fills in a full backup. Damage is no error of it.
+// readManifest loads the manifest of a full backup into f. Corruption is recorded in f.Fault and is not returned as an error.
 func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) error {
 	at := slices.IndexFunc(f.objects, func(o object) bool { return o.name == f.dir()+manifestFile })
 	if f.Cut = at < 0; f.Cut {
@@ -104,18 +104,18 @@ func (p *Repository) readManifest(ctx context.Context, l repoConfig, f *Full) er
 	return err
 }
 
-// Catalog is what a place has.
+// Catalog lists the backups in a repository.
 type Catalog struct {
 	Cluster    string
 	Encrypted  bool
-	Fulls      []*Full     // the oldest first
-	Increments []Increment // the same
+	Fulls      []*Full     // oldest first
+	Increments []Increment // oldest first
 
 	label  repoConfig
-	drafts []object // of increments that were never finished
+	drafts []object // temporary files of incremental backups that were never committed
 }
 
-// List finds out what a place has. It reads manifests and names, and needs no key.
+// List returns the catalog of the repository. It reads only manifests and object names, so it needs no secret key.
 func (p *Repository) List(ctx context.Context) (*Catalog, error) {
 	l, err := p.openLabel(ctx, opRead)
 	if err != nil {
@@ -147,7 +147,7 @@ func (p *Repository) catalog(ctx context.Context, l repoConfig) (c *Catalog, err
 	return c, err
 }
 
-// newest is the newest whole full backup, or nil.
+// newest returns the latest complete full backup, or nil if there is none.
 func (c *Catalog) newest() *Full {
 	for _, f := range slices.Backward(c.Fulls) {
 		if f.Whole() {
@@ -157,13 +157,13 @@ func (c *Catalog) newest() *Full {
 	return nil
 }
 
-// firstBehind finds the first increment that may have entries which a full backup lacks. Their times only say where to
-// look, since two machines may have made them.
+// firstBehind returns the index of the first incremental backup that may contain log entries missing from the full backup f.
+// Timestamps only give a starting point for the search, because the backups may come from machines with different clocks.
 func (p *Repository) firstBehind(ctx context.Context, c *Catalog, f *Full) (int, error) {
 	i, _ := slices.BinarySearchFunc(c.Increments, f.Started, func(inc Increment, t time.Time) int { return inc.Time.Compare(t) })
 	for ; i > 0; i-- {
 		h, err := p.readHeader(ctx, c.label, c.Increments[i-1])
-		if isDamage(err) { // a gap shows if it was needed
+		if isDamage(err) { // if this increment is needed, the restore will detect the gap
 			break
 		}
 		if err != nil {

@@ -17,16 +17,17 @@ import (
 	"github.com/chatnode/chatnode/internal/textfile"
 )
 
-// Recipients are the public keys for which a backup is encrypted. Each of their secret keys opens it.
+// Recipients are the age public keys for which a backup is encrypted. Any one of the matching secret keys can decrypt it.
 type Recipients []age.Recipient
 
-// Identities are secret keys.
+// Identities are the age secret keys used to decrypt a backup.
 type Identities []age.Identity
 
-// recipientsMax bounds the header of each encrypted object.
+// recipientsMax limits the number of recipients, and with it the header size of each encrypted object.
 const recipientsMax = 16
 
-// Add adds a public key, or those in a file. Its errors do not repeat what was given, which may be a secret key by mistake.
+// Add adds a public key, or all public keys in a file. Its errors avoid quoting the key, because the user may have passed a
+// secret key by mistake.
 func (r *Recipients) Add(keyOrFile string) error {
 	content := []byte(keyOrFile)
 	if strings.Contains(strings.ToUpper(keyOrFile), "AGE-SECRET-KEY-") {
@@ -45,11 +46,11 @@ func (r *Recipients) Add(keyOrFile string) error {
 	if *r = append(*r, more...); len(*r) > recipientsMax {
 		return fmt.Errorf("too many recipients: a backup can have at most %d", recipientsMax)
 	}
-	_, err = age.Encrypt(io.Discard, *r...) // some kinds of keys do not go together
+	_, err = age.Encrypt(io.Discard, *r...) // age rejects some combinations of key types
 	return err
 }
 
-// Add adds the secret keys of a file, as age-keygen writes it.
+// Add adds the secret keys from an identity file in the format that age-keygen writes.
 func (i *Identities) Add(file string) error {
 	if strings.Contains(strings.ToUpper(file), "AGE-SECRET-KEY-") {
 		return errors.New("pass the path of the identity file, not the secret key itself, which other users could see on the command line")
@@ -81,14 +82,15 @@ func trimLines(content []byte) (out []byte) {
 	return out
 }
 
-// Key stands for one set of recipients. It hides the hashes of uploaded files, which would tell who has a file that
-// it was sent here, and gives files new names when the recipients change, so that they are encrypted anew.
+// Key holds the salt for one set of recipients. The salt hides attachment hashes, which would otherwise let anyone who has a file
+// confirm that it was sent in this cluster. It also changes the object names when the recipients change, so that attachments are
+// encrypted again for the new recipients.
 type Key struct {
-	ID     string `json:"id"`     // the beginning of the salt's hash
+	ID     string `json:"id"`     // a prefix of the salt's hash
 	Sealed []byte `json:"sealed"` // the salt, encrypted
 }
 
-// salt makes the names of uploaded files. It is nil where they are not encrypted.
+// salt is the HMAC key from which the object names of attachments are derived. It is nil for unencrypted backups.
 type salt []byte
 
 func (s salt) id() string {
@@ -101,11 +103,12 @@ func (s salt) hide(sum []byte) []byte {
 		return sum
 	}
 	mac := hmac.New(sha256.New, s)
-	mac.Write(sum) // a hash never fails
+	mac.Write(sum) // writing to a hash never fails
 	return mac.Sum(nil)
 }
 
-// newKey derives the salt from the public keys, which the place does not have, so that every run finds it again.
+// newKey derives the salt from the recipients' public keys, so that every run computes the same salt. The public keys are not
+// stored in the repository.
 func (p *Repository) newKey(cluster string) (*Key, salt, error) {
 	if len(p.o.Recipients) == 0 {
 		return nil, nil, nil
@@ -121,7 +124,7 @@ func (p *Repository) newKey(cluster string) (*Key, salt, error) {
 	return &Key{ID: s.id(), Sealed: sealed}, s, err
 }
 
-// openKey gives the salt of a key, which may be nil. It thus shows that the identities open what has that key.
+// openKey decrypts and returns the salt of k, or nil if k is nil. Success shows that the identities can decrypt the backups that use k.
 func (p *Repository) openKey(k *Key) (salt, error) {
 	if k == nil {
 		return nil, nil
@@ -136,7 +139,7 @@ func (p *Repository) openKey(k *Key) (salt, error) {
 	return s, nil
 }
 
-// encrypting encrypts what is written to it, if there are recipients.
+// encrypting returns a writer that encrypts for the recipients. Without recipients, it passes data through unchanged.
 func (p *Repository) encrypting(to io.Writer) (io.WriteCloser, error) {
 	if len(p.o.Recipients) == 0 {
 		return nopCloser{to}, nil

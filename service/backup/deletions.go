@@ -25,21 +25,23 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// restoreDevice is the device of the entries that repeat a deletion.
+// restoreDevice is the device ID recorded in the entries that reapply a deletion.
 const restoreDevice chat.DeviceID = "restore"
 
-// Deletions repeats in a restored state what people have deleted after its moment. It compares that state with the
-// newest that the place has: the log does not say which commands were refused, and may have gaps (docs/adr/0065).
+// Deletions reapplies to a restored state the deletions that users made after the restore point. It finds them by comparing the
+// restored state with the latest state in the repository. The log alone is not enough: it does not record which commands were
+// rejected, and it may have gaps (ADR 0065).
 type Deletions struct {
 	Messages      int `json:"messages"`
 	Conversations int `json:"conversations"`
 	Users         int `json:"users"`
 
-	newest *Point    // nil when the restored point is the newest
-	since  time.Time // the restored point has all that came before
+	newest *Point    // nil if the restore point is the latest one
+	since  time.Time // the restored state includes everything before this time
 }
 
-// LaterDeletions prepares the repetition of deletions. Those behind damage in the place are left out, with a note.
+// LaterDeletions prepares to reapply the deletions made after the restore point. If a later incremental backup is corrupt,
+// deletions from then on are skipped and a note is reported.
 func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	p := pt.place
 	newest, err := p.plan(ctx, pt.catalog, time.Time{})
@@ -71,8 +73,9 @@ func newMachine(g shard.GroupID) fsm.Machine {
 	return fsm.New(uint32(g), conv.New(), user.New(), move.New())
 }
 
-// Repeat changes the restored groups, which are all from 1 on and have the slots as [shard.Spread] gives them. The newest
-// state of one group of the backup after the other lies meanwhile in a directory below scratch.
+// Repeat applies the deletions to the restored Raft groups. The slice must hold all groups, starting at group 1, with slots
+// assigned as by [shard.Spread]. Repeat builds the latest state of each backed-up group, one at a time, in a temporary directory
+// under scratch.
 func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, scratch string) error {
 	if d.newest == nil {
 		return nil
@@ -97,8 +100,9 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 	return nil
 }
 
-// repeatFrom repeats the deletions that the newest state of a group shows. Its slots may have been in any group before.
-// Those that it has given away count as they were frozen: the log of the group that has got them may end too early.
+// repeatFrom reapplies the deletions found in the latest state of Raft group g. Any restored group may own its slots. Slots that
+// g moved away are examined as they were when the move froze them, because the backed-up log of the receiving group may end too
+// early.
 func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, of func(shard.Slot) *repeating) (err error) {
 	dir, err := os.MkdirTemp(scratch, "newest-")
 	if err != nil {
@@ -114,7 +118,7 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch str
 	if err != nil {
 		return err
 	}
-	var seen uint64 // the last move whose frozen slots were looked at
+	var seen uint64 // ID of the last move whose frozen slots were examined
 	err = d.newest.build(ctx, newest, func(h *fsm.SlotOwnership, timeMS int64) error {
 		if h == nil || h.Step != fsm.Frozen || h.Move == seen || timeMS < d.since.UnixMilli() {
 			return nil
@@ -132,7 +136,7 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch str
 	return repeatSlots(ctx, newest, all, of)
 }
 
-// repeatSlots repeats the deletions that a group shows in some slots.
+// repeatSlots reapplies the deletions that state contains in the given slots.
 func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotSet, of func(shard.Slot) *repeating) error {
 	later, err := state.View()
 	if err != nil {
@@ -167,13 +171,13 @@ func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotS
 
 func slotAt(place []byte) shard.Slot { return shard.Slot(binary.BigEndian.Uint16(place) >> 4) }
 
-// laterConv is a conversation in the newest state.
+// laterConv locates a conversation in the latest backed-up state.
 type laterConv struct {
 	view   fsm.Reader
 	prefix *rows.Prefix
 }
 
-// build brings an empty state to the point, and calls passed with each state on the way.
+// build restores the point into an empty state. It calls passed after the snapshot and after each replayed log entry.
 func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func(h *fsm.SlotOwnership, timeMS int64) error) error {
 	in, err := state.NewInstall()
 	if err != nil {
@@ -204,7 +208,7 @@ func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func
 	})
 }
 
-// repeating is the work on one group.
+// repeating holds the state for reapplying deletions to one restored Raft group.
 type repeating struct {
 	*Deletions
 	group   uint32
@@ -214,7 +218,7 @@ type repeating struct {
 	tried   map[string]bool
 }
 
-// apply applies a command as the next entry, and reports whether it was accepted. A refusal leaves no trace.
+// apply applies a command as the next log entry and reports whether it was accepted. A rejected command changes nothing.
 func (r *repeating) apply(c fsm.Command) (bool, error) {
 	var w fsm.BatchWriter
 	var salt chat.Salt
@@ -231,8 +235,8 @@ func (r *repeating) apply(c fsm.Command) (bool, error) {
 	return true, b.Commit(index+1, term)
 }
 
-// applyAs applies a command in the name of the first user who may: who has deleted something may not have had the
-// right at the restored moment. The members of then come last.
+// applyAs applies a command as the first user who is permitted to. It tries the given users first, and then the admins and owners
+// of the restored conversation, because the user who deleted something may not have had that permission at the restore point.
 func (r *repeating) applyAs(p *rows.Prefix, what string, command func(chat.UserID, chat.ClientID) fsm.Command, users ...chat.UserID) (bool, error) {
 	if !r.first(what) {
 		return false, nil
@@ -311,7 +315,7 @@ func (r *repeating) deleteConversation(p *rows.Prefix, later laterConv, then *ro
 	}
 	ok, err := r.applyAs(p, "the conversation "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
 		c := conv.Delete{Conv: then.ID, Actor: by, Device: restoreDevice, ClientID: id}
-		if then.ID == chat.SavedID(by) { // which goes with its user only
+		if then.ID == chat.SavedID(by) { // a user's saved messages are deleted only together with the account
 			c.Device = ""
 		}
 		return c
@@ -320,10 +324,10 @@ func (r *repeating) deleteConversation(p *rows.Prefix, later laterConv, then *ro
 		return err
 	}
 	r.Conversations++
-	return r.trim(then, 0, head+1) // at once, so that its files are not restored
+	return r.trim(then, 0, head+1) // purge now, so that the conversation's attachments are not restored
 }
 
-// trim takes the texts of the entries behind after away, as far as they have expired.
+// trim purges the message bodies of the entries in the range (after, last], as far as they have expired.
 func (r *repeating) trim(c *rows.Conv, after, last chat.Seq) (err error) {
 	for ok := true; ok && err == nil && after < last; {
 		after = min(after+conv.TrimMax, last)
@@ -351,7 +355,7 @@ func (r *repeating) eraseMessages(p *rows.Prefix, later laterConv, then *rows.Co
 	})
 }
 
-// user deletes an account. The new cluster takes its user out of all conversations, as after any deletion.
+// user deletes an account. As after any account deletion, the new cluster then removes the user from all conversations.
 func (r *repeating) user(u chat.UserID) error {
 	if has, err := user.HasAccount(r.then, r.group, u); err != nil || !has || !r.first("the user "+string(u)) {
 		return err
@@ -361,7 +365,7 @@ func (r *repeating) user(u chat.UserID) error {
 	return err
 }
 
-// first reports whether a deletion is met for the first time: a slot that was moving may be in two groups of the backup.
+// first reports whether this deletion is seen for the first time. A slot that was being moved can appear in two groups of the backup.
 func (r *repeating) first(what string) bool {
 	was := r.tried[what]
 	r.tried[what] = true

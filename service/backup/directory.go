@@ -17,18 +17,18 @@ import (
 )
 
 const (
-	lostFound   = "lost+found" // what a new file system has
+	lostFound   = "lost+found" // exists on a newly created file system
 	draftSuffix = ".new"
-	// syncBytes bounds what waits in the page cache: a node on the same disk would wait for all of it at once.
+	// syncBytes limits the unsynced data in the page cache. A larger flush would stall the writes of a node on the same disk.
 	syncBytes = 2 << 20
 )
 
-// directory keeps objects as files.
+// directory stores backup objects as files under a root directory.
 type directory struct {
 	root string
 
-	mu   sync.Mutex // held while directories are made or removed; guards made
-	made []string   // the root and those above it, if they were not there; the innermost first
+	mu   sync.Mutex // held while creating or removing directories; guards made
+	made []string   // the root and its parents, if this process created them; innermost first
 }
 
 func (d *directory) locate(name string) string {
@@ -98,7 +98,7 @@ func (f *fileDraft) commit(ctx context.Context) error {
 func (f *fileDraft) discard() {
 	if !f.committed {
 		_ = f.file.Close()
-		_ = f.in.remove(context.Background(), path.Join(path.Dir(f.name), filepath.Base(f.file.Name()))) // else pruning does
+		_ = f.in.remove(context.Background(), path.Join(path.Dir(f.name), filepath.Base(f.file.Name()))) // on failure, pruning removes the file
 	}
 }
 
@@ -118,7 +118,7 @@ type readCloser struct {
 	io.Closer
 }
 
-// list follows symbolic links, with which operators put a part of a place on another disk.
+// list follows symbolic links, so that operators can put part of a repository on another disk.
 func (d *directory) list(ctx context.Context, prefix string) (all []object, err error) {
 	entries, err := os.ReadDir(d.locate(prefix))
 	if err = cmp.Or(ctx.Err(), err); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -154,7 +154,7 @@ func (d *directory) top(context.Context) (place *object, others bool, err error)
 	return nil, slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() != lostFound && !strings.HasPrefix(e.Name(), placeFile) }), err
 }
 
-// remove also takes away the directories that it leaves empty: of the root and above, those that this process has made.
+// remove also removes parent directories that become empty. It removes the root and its parents only if this process created them.
 func (d *directory) remove(_ context.Context, name string) error {
 	if err := os.Remove(d.locate(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -170,17 +170,17 @@ func (d *directory) remove(_ context.Context, name string) error {
 			break
 		}
 	}
-	return nil // a directory that stays is not empty
+	return nil // a directory that could not be removed is simply not empty
 }
 
-// Empty reports whether a directory has nothing in it but what a new file system has.
+// Empty reports whether a directory is empty, ignoring lost+found.
 func Empty(dir string) (bool, error) {
 	names, err := os.ReadDir(dir)
 	return !slices.ContainsFunc(names, func(e fs.DirEntry) bool { return e.Name() != lostFound }), err
 }
 
-// MakeDir makes a directory with those above it, durably, and lists the new ones, the
-// innermost first: the order to remove them in.
+// MakeDir creates a directory and any missing parents, and syncs them to disk. It returns the new directories innermost first,
+// which is the order in which to remove them.
 func MakeDir(path string) (made []string, err error) {
 	path, err = filepath.Abs(path)
 	if err != nil {

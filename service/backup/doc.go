@@ -1,17 +1,18 @@
-// Package backup owns the format of backups and the places that they lie in: directories, tar files and buckets. It
-// takes full backups and increments from a running cluster, checks and prunes them, and gives the cluster's state at a
-// moment again. The bytes are in docs/format.md.
+// Package backup implements full, incremental and continuous backups of a running cluster, and point-in-time recovery. It also
+// verifies and prunes backups. A [Repository] (the backup destination) is a directory, a tar file or an S3 bucket. The format is
+// specified in docs/internals/formats.md.
 //
 // Invariants:
 //
-//	B1  A full backup is there when its manifest is, which is written last. What was cut short has none. An
-//	    increment is one object, written after all that it names.
-//	B2  Nothing is written over another backup, and a run that fails removes what it has made, but for uploaded
-//	    files: the next run needs them.
-//	B3  What a manifest names was checked on its way in, down to each row, and is checked on its way out.
-//	B4  An uploaded file lies once in a place, under a name made of its hash. Only [Repository.Prune] removes one.
-//	B5  A group's log is replayed without a gap, or not at all.
-//	B6  A place is encrypted or plain for good. Making and pruning backups needs no secret key.
-//	B7  There is no lock that a crash could leave behind.
-//	B8  Every slot is in the copy of some group, however slots move while a backup is taken.
+//	B1  A full backup exists once its manifest does. The manifest is written last, so an interrupted backup has none.
+//	    An incremental backup is a single object, written after everything that it references.
+//	B2  A backup never overwrites another backup. A failed run removes what it created, except for attachments, which
+//	    the next run reuses.
+//	B3  Everything that a manifest references was validated row by row when written, and is verified again when read.
+//	B4  Each attachment is stored once per repository, under a name derived from its hash. Only [Repository.Prune]
+//	    removes attachments.
+//	B5  A Raft group's log is replayed without gaps or not at all.
+//	B6  A repository is permanently either encrypted or unencrypted. Taking and pruning backups needs no secret key.
+//	B7  A crash cannot leave a stale lock behind.
+//	B8  Every slot is in the snapshot of at least one Raft group, even if slots move during the backup.
 package backup

@@ -25,23 +25,24 @@ import (
 )
 
 const (
-	damagedTriesMax = 3  // each at another node, which has another copy
-	missingNotesMax = 10 // files that are named to the operator
+	damagedTriesMax = 3  // attempts to fetch a corrupt attachment, each from a different node
+	missingNotesMax = 10 // missing attachments that are reported individually to the operator
 	previewSuffix   = ".preview"
 )
 
-// FileCount counts the files that messages name. Previews count in Bytes only.
+// FileCount counts the attachments in a backup. Previews are included only in Bytes.
 type FileCount struct {
 	Files   int64 `json:"files"`
 	Bytes   int64 `json:"bytes"`
-	Missing int64 `json:"missing"` // files that are not counted above, since no copy could be had
+	Missing int64 `json:"missing"` // attachments with no available copy; not included in Files or Bytes
 }
 
 func (n *FileCount) add(more FileCount) {
 	n.Files, n.Bytes, n.Missing = n.Files+more.Files, n.Bytes+more.Bytes, n.Missing+more.Missing
 }
 
-// CopiesOf lists what a backup keeps of a file, wherever the cluster had it.
+// CopiesOf returns the copies (the file and any preview) that a backup stores for an attachment, whether the cluster keeps it on
+// nodes or in S3.
 func CopiesOf(f *rows.File) []files.Copy {
 	onNodes := *f
 	if f.Where == rows.InBucket {
@@ -50,7 +51,7 @@ func CopiesOf(f *rows.File) []files.Copy {
 	return files.Wanted(&onNodes)
 }
 
-// nameOf is the object of a copy. Senders make previews, so equal files do not share theirs.
+// nameOf returns the object name for a copy. Senders generate previews, so identical files do not share a preview object.
 func (s salt) nameOf(c files.Copy) string {
 	if !c.Preview {
 		return s.nameOfSum(c.Sum[:])
@@ -64,7 +65,8 @@ func (s salt) nameOfSum(sum []byte) string {
 	return filesDir + name[:2] + "/" + name
 }
 
-// surveyRows checks the stream of a group, tells of the files that its rows name, and sets holding if it has one.
+// surveyRows returns a survey that validates the snapshot stream of a Raft group. It calls visit for each attachment row, and
+// sets *holding if the stream has a slot ownership record.
 func surveyRows(g shard.GroupID, visit func(rows.File), holding **fsm.SlotOwnership) *store.Survey {
 	want := fsm.HoldingKey(uint32(g))
 	return store.NewSurvey().Visit(func(key, val []byte) error {
@@ -84,7 +86,7 @@ func surveyRows(g shard.GroupID, visit func(rows.File), holding **fsm.SlotOwners
 	})
 }
 
-// upload is a file or a preview to be copied.
+// upload is an attachment or preview that is to be copied into the repository.
 type upload struct {
 	row *rows.File
 	files.Copy
@@ -101,22 +103,22 @@ func uploadsOf(list []rows.File) (all []upload) {
 	return all
 }
 
-// fileCopier copies the files of one full backup, snapshot or increment.
+// fileCopier copies the attachments of one full backup, snapshot or incremental backup.
 type fileCopier struct {
 	*Repository
 	src   Source
 	salt  salt
 	pace  *pacer
 	count FileCount
-	named map[string]bool // the objects that it needs
-	there sync.Map        // the sizes of objects that the place has, by name
+	named map[string]bool // names of the objects that the backup references
+	there sync.Map        // sizes of the objects already in the repository, by name
 }
 
 func (p *Repository) newFileCopier(src Source, s salt) *fileCopier {
 	return &fileCopier{Repository: p, src: src, salt: s, pace: &p.pace, named: map[string]bool{}}
 }
 
-// survey finds what need not be copied.
+// survey lists the attachments already in the repository, so that they are not copied again.
 func (c *fileCopier) survey(ctx context.Context) error {
 	all, err := c.objects.list(ctx, filesDir)
 	for _, o := range all {
@@ -125,7 +127,7 @@ func (c *fileCopier) survey(ctx context.Context) error {
 	return ofPlace(err)
 }
 
-// copyAll copies those of the files that the place lacks.
+// copyAll copies the listed attachments that are not yet in the repository.
 func (c *fileCopier) copyAll(ctx context.Context, list []rows.File) error {
 	if c.o.WithoutFiles {
 		return nil
@@ -135,7 +137,8 @@ func (c *fileCopier) copyAll(ctx context.Context, list []rows.File) error {
 	}, func(u upload, _ struct{}, err error) error { return c.done(u, err) })
 }
 
-// done notes what became of a copy. One that is lost does not fail the backup, or there would never be another.
+// done records the result of copying an attachment. A lost attachment does not fail the backup, because otherwise no later backup
+// could ever succeed.
 func (c *fileCopier) done(u upload, err error) error {
 	switch code := chat.CodeOf(err); {
 	case err == nil:
@@ -154,7 +157,7 @@ func (c *fileCopier) done(u upload, err error) error {
 	return nil
 }
 
-// fetch copies a file unless the place has it.
+// fetch copies an attachment unless the repository already has it.
 func (c *fileCopier) fetch(ctx context.Context, u upload) (err error) {
 	name := c.salt.nameOf(u.Copy)
 	if size, ok := c.there.Load(name); ok && size.(int64) >= u.Size {
@@ -171,7 +174,8 @@ func (c *fileCopier) fetch(ctx context.Context, u upload) (err error) {
 	return err
 }
 
-// write gives a copy its name once it is checked. No row has the hash of a preview, so that follows its bytes.
+// write copies an attachment and commits the object only after verifying it. No row records the hash of a preview, so that hash
+// is appended to the preview's content.
 func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
 	d, err := c.objects.create(name)
 	if err != nil {
@@ -198,7 +202,7 @@ func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
 	return ofPlace(err)
 }
 
-// checkedWriter fails with the last byte of a damaged copy, so that the source turns to another node.
+// checkedWriter fails the final write of a corrupt copy, so that the source switches to another node.
 type checkedWriter struct {
 	to      io.Writer
 	want    files.Copy
@@ -220,7 +224,8 @@ func (w *checkedWriter) Write(p []byte) (int, error) {
 
 func (c *fileCopier) names() []string { return slices.Sorted(maps.Keys(c.named)) }
 
-// writeNames lists the objects that a backup needs, so that pruning needs neither its rows nor a key.
+// writeNames stores the list of attachment objects that a backup references. With this list, pruning needs neither the backup's
+// rows nor a secret key.
 func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error) {
 	w := &partWriter{ctx: ctx, place: c.Repository, dir: dir, series: namesSeries}
 	for _, name := range c.names() {
@@ -237,10 +242,10 @@ func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) ([
 	return strings.Fields(text.String()), err
 }
 
-// previewBytesMax is far above what a node takes.
+// previewBytesMax limits the size of a preview read from a backup. It is far above the size that nodes accept.
 const previewBytesMax = 16 << 20
 
-// openFile reads an uploaded file. What is damaged fails with the code corrupt, at the latest where it should end.
+// openFile opens a backed-up attachment. A corrupt attachment fails with the code corrupt, at the latest when the reader reaches its end.
 func (p *Repository) openFile(ctx context.Context, o object, s salt) (io.ReadCloser, error) {
 	raw, err := p.objects.open(ctx, o.name, 0, o.size)
 	if err != nil {
@@ -266,10 +271,10 @@ func (p *Repository) openFile(ctx context.Context, o object, s salt) (io.ReadClo
 	return io.NopCloser(bytes.NewReader(preview[:end])), nil
 }
 
-// fileReader compares a file with its name.
+// fileReader reads an attachment and verifies that its hash matches the object name.
 type fileReader struct {
 	raw    io.ReadCloser
-	failed error // of raw, which is no sign of damage
+	failed error // I/O error from raw, which does not indicate corruption
 	plain  io.Reader
 	name   string
 	salt   salt
@@ -295,7 +300,7 @@ func (r *fileReader) fail() error {
 // Read implements [io.Reader].
 func (r *fileReader) Read(p []byte) (int, error) {
 	n, err := r.plain.Read(p)
-	r.sum.Write(p[:n]) // a hash never fails
+	r.sum.Write(p[:n]) // writing to a hash never fails
 	if err == nil || err == io.EOF && r.salt.nameOfSum(r.sum.Sum(nil)) == r.name {
 		return n, err
 	}

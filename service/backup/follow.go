@@ -17,44 +17,44 @@ import (
 )
 
 const (
-	holdEvery      = 30 * time.Second // the nodes hear of the backup at least so often, also during a long snapshot
+	holdEvery      = 30 * time.Second // maximum interval between progress reports, even during a long snapshot
 	lastRoundLimit = 20 * time.Second
 	fullRetryMax   = 10 * time.Minute
-	remindEvery    = time.Minute // of a failure that goes on
+	remindEvery    = time.Minute // interval between notes about an ongoing failure
 )
 
-// Schedule says what a backup that follows does when.
+// Schedule configures a continuous backup.
 type Schedule struct {
-	Every     time.Duration // an increment
+	Every     time.Duration // interval between incremental backups
 	FullEvery time.Duration
-	Keep      time.Duration // pruning after each full backup; 0 for none
-	Took      func(*Full)   // is told of each full backup
-	Began     func()        // is told when increments begin
+	Keep      time.Duration // retention period, applied after each full backup; 0 disables pruning
+	Took      func(*Full)   // called after each full backup
+	Began     func()        // called when incremental backups begin
 }
 
-// follower adds increments to a place. One goroutine makes rounds.
+// follower adds incremental backups to a repository. Only one goroutine runs rounds.
 type follower struct {
 	*Repository
 	src     Source
 	label   repoConfig
-	archive string // its name to the nodes
+	archive string // identifies the repository to the nodes
 	key     *Key
 	salt    salt
 
 	level   uint32
-	written time.Time // the name of the newest increment
-	full    time.Time // when the newest full backup began
+	written time.Time // timestamp in the name of the latest incremental backup
+	full    time.Time // start time of the latest full backup
 	owed    []upload
 	held    map[shard.GroupID]held
-	retaken int          // snapshots that were held in vain
-	groups  atomic.Int64 // that the cluster is known to have
+	retaken int          // number of held snapshots that had to be discarded
+	groups  atomic.Int64 // number of Raft groups that the cluster is known to have
 
-	mu sync.Mutex // guards changes of at, and reading it beside the rounds
-	at []section  // how far each group is saved
+	mu sync.Mutex // guards writes to at, and reads of at outside the rounds
+	at []section  // backed-up log position of each Raft group
 }
 
-// Increment saves what was acknowledged since the last backup, and says up to which moment all is saved then. A place
-// without a full backup gets one first.
+// Increment backs up all writes acknowledged since the last backup. It returns the time up to which the repository is now
+// complete. If the repository has no full backup, Increment takes one first.
 func (p *Repository) Increment(ctx context.Context, src Source, took func(*Full)) (until time.Time, err error) {
 	err = p.following(ctx, src, took, func(f *follower) error {
 		return p.retry(ctx, "the Raft log", func() error {
@@ -68,8 +68,9 @@ func (p *Repository) Increment(ctx context.Context, src Source, took func(*Full)
 	return until, p.explain(opTake, err)
 }
 
-// Follow makes increments and full backups until ctx ends, and then a last increment. It outlasts failures of the
-// cluster and of the place, and ends before only with an error that an operator has to mend.
+// Follow runs a continuous backup: it takes incremental and full backups until ctx is canceled, and then takes a final
+// incremental backup. It retries when the cluster or the repository fails, and returns early only for an error that an operator
+// must fix.
 func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 	return p.explain(opTake, p.following(ctx, src, s.Took, func(f *follower) error {
 		var fulls sync.WaitGroup
@@ -90,16 +91,17 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 	}))
 }
 
-// following finds where the place is, and has the nodes keep their logs from there on while run runs.
+// following determines the last backed-up log positions and calls run. While run executes, the nodes retain their Raft logs from
+// those positions on.
 func (p *Repository) following(ctx context.Context, src Source, took func(*Full), run func(*follower) error) error {
-	if err := p.Prunable(); err != nil { // what follows has to be pruned some day
+	if err := p.Prunable(); err != nil { // a continuous backup must be pruned eventually
 		return err
 	}
 	m, err := p.askMap(ctx, src)
 	if err != nil {
 		return err
 	}
-	host, _ := os.Hostname() // equal paths on two machines are two places
+	host, _ := os.Hostname() // the same path on two machines is two different repositories
 	f := &follower{Repository: p, src: src, archive: hexSum([]byte(host + " " + p.String()))[:16], level: m.Level, at: make([]section, len(m.Groups)-1)}
 	f.held = make(map[shard.GroupID]held)
 	f.saw(m)
@@ -132,7 +134,7 @@ func (p *Repository) following(ctx context.Context, src Source, took func(*Full)
 	return run(f)
 }
 
-// resume goes on behind the newest increment, or behind the newest full backup if that is newer.
+// resume continues from the latest incremental backup, or from the latest full backup if that is more recent.
 func (f *follower) resume(ctx context.Context) (ok bool, err error) {
 	c, err := f.catalog(ctx, f.label)
 	if err != nil {
@@ -186,7 +188,8 @@ func (f *follower) progress() tail.Progress {
 	return p
 }
 
-// hold keeps the backup in the nodes' minds, and learns of nodes and groups that have come. The rounds tell of failures.
+// hold reports progress periodically, so that the nodes keep retaining their logs, and discovers new nodes and Raft groups. It
+// ignores errors, because the rounds report them.
 func (f *follower) hold(ctx context.Context) {
 	for mono.Sleep(ctx, holdEvery) {
 		_ = report(ctx, f.src, f.progress())
@@ -196,7 +199,7 @@ func (f *follower) hold(ctx context.Context) {
 	}
 }
 
-// catchUp makes rounds until one has left nothing out for its size, and gives that one.
+// catchUp runs rounds until one is not cut short by the size limit, and returns that round.
 func (f *follower) catchUp(ctx context.Context) (*round, error) {
 	for {
 		r, err := f.round(ctx)
@@ -214,7 +217,7 @@ func (f *follower) catchUp(ctx context.Context) (*round, error) {
 	}
 }
 
-// makeRounds returns nil when ctx ends.
+// makeRounds takes an incremental backup at each interval. It returns nil when ctx is canceled.
 func (f *follower) makeRounds(ctx context.Context, every time.Duration) error {
 	var failures int
 	var told time.Time
@@ -242,7 +245,7 @@ func (f *follower) makeRounds(ctx context.Context, every time.Duration) error {
 	}
 }
 
-// takeFulls makes a full backup whenever the newest is too old, whoever has made that, and prunes.
+// takeFulls takes a full backup whenever the latest one is too old, regardless of which process took it, and then prunes.
 func (f *follower) takeFulls(ctx context.Context, s Schedule) {
 	for due := f.full.Add(s.FullEvery); mono.Sleep(ctx, min(due.Sub(f.now()), s.FullEvery)); {
 		newest, err := f.takeFull(ctx, s)

@@ -9,23 +9,23 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// A new snapshot replaces all that the place has of its group, and lacks the slots that the group has given away. So it is held
-// back from the increments until the groups that have got them are saved up to a later moment (B8). Meanwhile a restore takes the
-// group as it was before.
+// A new snapshot supersedes everything that the repository has for its Raft group, but does not contain the slots that the group
+// has moved away. It is therefore held back from the incremental backups until the groups that received those slots are backed up
+// to a later time (B8). Until then, a restore uses the group's earlier state.
 
-// held is a snapshot that is in the place, and in no increment yet.
+// held is a snapshot that is stored in the repository but not yet referenced by an incremental backup.
 type held struct {
 	section
 	shown shard.SlotSet
 }
 
-// holdBack keeps the snapshot of a group that has taken part in moves. m is a map from after it was taken.
+// holdBack holds back the snapshot of a Raft group that has taken part in slot moves. The placement map m must be newer than the snapshot.
 func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	all := h.Shown()
 	for _, earlier := range r.held {
 		all = all.Union(earlier.shown)
 	}
-	maps.DeleteFunc(r.held, func(g shard.GroupID, _ held) bool { // it has got a slot since, which this one may have given
+	maps.DeleteFunc(r.held, func(g shard.GroupID, _ held) bool { // drop a snapshot if its group has since received a slot that no held snapshot contains
 		lacks := m.SlotsOf(g).Minus(all).Len() > 0
 		if lacks {
 			r.retaken++
@@ -35,7 +35,8 @@ func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	r.held[s.Group] = held{s, h.Shown()}
 }
 
-// release puts the held snapshots into the increment, if all other groups were asked after them and are up to date.
+// release adds the held snapshots to the incremental backup, provided that all other Raft groups were read after the snapshots
+// were taken and are up to date.
 func (r *round) release(ctx context.Context) error {
 	if r.retaken >= copyRoundsMax*len(r.Groups) {
 		r.retaken, r.behind, r.failed = 0, false, errSlotsTooFast
@@ -48,13 +49,13 @@ func (r *round) release(ctx context.Context) error {
 	if len(r.held) == 0 || r.copied || slices.ContainsFunc(r.Groups, waits) {
 		return nil
 	}
-	r.behind = true // their logs follow
+	r.behind = true // another round must fetch the logs that follow the snapshots
 	for g, one := range r.held {
 		left, err := r.objects.list(ctx, one.Snapshot.dir())
 		if err != nil {
 			return err
 		}
-		if len(left) < len(one.Snapshot.Parts)+len(one.Snapshot.Names) { // it has waited so long that it was pruned
+		if len(left) < len(one.Snapshot.Parts)+len(one.Snapshot.Names) { // the snapshot was held so long that it was pruned
 			delete(r.held, g)
 			return nil
 		}

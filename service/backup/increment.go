@@ -15,27 +15,28 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// An increment is one object for all groups, since buckets charge for each: the length of its header, the header, and
-// a packed [tail.Segment] for each group that has new commands.
+// An incremental backup is a single object for all Raft groups, because S3 providers charge per request. It consists of the
+// header length, the header, and a compressed [tail.Segment] for each group that has new commands.
 const (
 	incrementFormat = 1
 	incrementLayout = "20060102T150405.000Z"
 	lengthBytes     = 4
-	headerGuess     = 16 << 10 // what is read to get a header by one request
+	headerGuess     = 16 << 10 // size of the first read, which usually covers the whole header
 )
 
-// Increment is what the name of an increment says.
+// Increment describes an incremental backup, using only the information in its object name.
 type Increment struct {
-	Time  time.Time // when it was written
+	Time  time.Time // when the incremental backup was written
 	Bytes int64
-	Cut   bool // its object has another size than it was written with
+	Cut   bool // true if the object's size differs from the size recorded in its name
 
 	object
 }
 
 var incrementName = regexp.MustCompile(`^log/\d{8}/(\d{8}T\d{6}\.\d{3}Z)-(\d{1,12})-[0-9a-f]{8}\.inc$`)
 
-// nameIncrement gives two that are written in the same millisecond different names.
+// nameIncrement returns the object name of an incremental backup. The name includes a hash of the header, so that two backups
+// written in the same millisecond get different names.
 func nameIncrement(at time.Time, size int64, header []byte) string {
 	return fmt.Sprintf("%s%s/%s-%d-%.8s.inc", logDir, at.UTC().Format("20060102"), at.UTC().Format(incrementLayout), size, hexSum(header))
 }
@@ -46,42 +47,43 @@ func incrementOf(o object) (Increment, bool) {
 		return Increment{}, false
 	}
 	at, err := time.Parse(incrementLayout, m[1])
-	size, _ := strconv.ParseInt(m[2], 10, 64) // by the pattern
+	size, _ := strconv.ParseInt(m[2], 10, 64) // the pattern guarantees a valid number
 	return Increment{Time: at, Bytes: size, Cut: size != o.size, object: o}, err == nil
 }
 
-// header says what an increment holds. It is never encrypted.
+// header describes the contents of an incremental backup. It is never encrypted.
 type header struct {
 	Format  int       `json:"format"`
 	Cluster string    `json:"cluster"`
 	Level   uint32    `json:"level"`
-	Started time.Time `json:"started"` // before the first group was asked
+	Started time.Time `json:"started"` // taken before the first Raft group was read
 	Ended   time.Time `json:"ended"`
-	Groups  []section `json:"groups"` // all, so that a missing increment shows in the next
+	Groups  []section `json:"groups"` // lists every group, so that a missing increment is detected in the next one
 	Files   FileCount `json:"files,omitzero"`
-	Names   []string  `json:"names,omitempty"` // of the uploaded files that came with it
+	Names   []string  `json:"names,omitempty"` // attachment objects that this increment references
 	Key     *Key      `json:"key,omitempty"`
 }
 
-// section is the log of one group behind the entry After up to the entry Last, or a snapshot at that entry.
+// section is the part of an incremental backup for one Raft group: either the log entries in the range (After, Last], or a
+// snapshot at index Last.
 type section struct {
 	Group   shard.GroupID `json:"group"`
 	After   uint64        `json:"after"`
 	Last    uint64        `json:"last"`
 	Term    uint64        `json:"term"`
-	Current bool          `json:"current"`          // it reaches to all that was acknowledged before Started
-	Plain   int64         `json:"plain,omitempty"`  // bytes of the segment; without commands there is none
-	Bytes   int64         `json:"bytes,omitempty"`  // packed
-	SHA256  string        `json:"sha256,omitempty"` // the same
+	Current bool          `json:"current"`          // true if it includes every write acknowledged before header.Started
+	Plain   int64         `json:"plain,omitempty"`  // uncompressed segment size; 0 if there are no commands
+	Bytes   int64         `json:"bytes,omitempty"`  // stored segment size
+	SHA256  string        `json:"sha256,omitempty"` // hash of the stored segment
 
 	Snapshot *snapshot `json:"snapshot,omitempty"`
 
-	at stored // where the segment is
+	at stored // location of the segment in the repository
 }
 
-// snapshot is the state of a group whose log was cut before the backup had read it.
+// snapshot is the full state of a Raft group whose log was truncated before the backup could read it.
 type snapshot struct {
-	Dir string `json:"dir"` // below snapshotsDir
+	Dir string `json:"dir"` // relative to snapshotsDir
 	Group
 	Files FileCount `json:"files,omitzero"`
 	Names []Part    `json:"names,omitempty"`
@@ -89,7 +91,7 @@ type snapshot struct {
 
 func (s *snapshot) dir() string { return snapshotsDir + s.Dir + "/" }
 
-// encodeIncrement gives the name and the content of an increment.
+// encodeIncrement returns the object name and content of an incremental backup.
 func encodeIncrement(h *header, packed [][]byte) (name string, content []byte, err error) {
 	text, err := json.Marshal(h)
 	if err != nil {
@@ -103,7 +105,7 @@ func encodeIncrement(h *header, packed [][]byte) (name string, content []byte, e
 	return nameIncrement(h.Ended, int64(len(content)), text), content, nil
 }
 
-// decodeHeader reads the header of an increment, and checks it against the name.
+// decodeHeader decodes the header of an incremental backup and verifies it against the object name.
 func decodeHeader(text []byte, inc Increment) (*header, error) {
 	h, damaged := &header{}, damagef("%s is corrupt", inc.name)
 	if !unseal(text, h) {
@@ -160,7 +162,7 @@ func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment
 	return h, err
 }
 
-// eachHeader reads the headers of increments, and hands them to use in order.
+// eachHeader reads the headers of the listed incremental backups and passes them to use, in order.
 func (p *Repository) eachHeader(ctx context.Context, l repoConfig, list []Increment, use func(Increment, *header, error) error) error {
 	return inOrder(ctx, objectsAhead, list, func(ctx context.Context, inc Increment) (*header, error) { return p.readHeader(ctx, l, inc) }, use)
 }

@@ -4,7 +4,7 @@ package backup
 
 import "os"
 
-// lockFile takes no lock: on this system it is for the operator to run one backup into a tar file at a time.
+// lockFile does nothing on this platform. The operator must ensure that only one backup writes to a tar file at a time.
 func lockFile(*os.File) error { return nil }
 
 func unlockFile(*os.File) error { return nil }

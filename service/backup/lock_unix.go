@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// lockFile fails if another process has the lock, which ends with the process.
+// lockFile takes an exclusive lock, and fails if another process holds it. The lock is released when the process exits.
 func lockFile(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) }
 
 func unlockFile(f *os.File) error { return syscall.Flock(int(f.Fd()), syscall.LOCK_UN) }

@@ -11,65 +11,65 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// The formats of places and manifests. What is not encrypted keeps the first, so that every release restores it.
+// Format versions of repositories and manifests. Unencrypted backups keep version 1, so that every release can restore them.
 const (
 	formatPlain     = 1
 	formatEncrypted = 2
 
-	// Format is the newest.
+	// Format is the latest format version.
 	Format = formatEncrypted
 )
 
 // Limits of a backup.
 const (
-	// PartBytes is how much of a stream is packed at once. A stream stands still while a part is stored, and a node
-	// ends it after a minute of that, so larger parts would fail on slow lines.
+	// PartBytes is the uncompressed size of one part of a snapshot stream. The stream stalls while a part is being stored, and a
+	// node closes a stream that stalls for a minute, so larger parts would fail on slow links.
 	PartBytes        = 16 << 20
-	storedBytesMax   = 128 << 20 // of a part, packed or not; 0.2.0 made parts of 64 MiB
+	storedBytesMax   = 128 << 20 // maximum size of a part, compressed or not; release 0.2.0 wrote 64 MiB parts
 	manifestBytesMax = 256 << 20
 	partsMax         = 1 << 20
 )
 
-// Manifest says what a backup holds.
+// Manifest describes the contents of a full backup.
 type Manifest struct {
 	Format  int       `json:"format"`
 	Cluster string    `json:"cluster"`
-	Level   uint32    `json:"level"` // that the cluster used
+	Level   uint32    `json:"level"` // the cluster's feature level
 	Started time.Time `json:"started"`
 	Ended   time.Time `json:"ended"`
-	Map     []byte    `json:"map"` // shard.Map.Append, at the end
+	Map     []byte    `json:"map"` // placement map at the end of the backup, encoded by shard.Map.Append
 	Groups  []Group   `json:"groups"`
 	Files   FileCount `json:"files,omitzero"`
-	Names   []Part    `json:"names,omitempty"` // of the uploaded files, a line each, never encrypted
-	Key     *Key      `json:"key,omitempty"`   // nil unless it is encrypted
+	Names   []Part    `json:"names,omitempty"` // parts that list the attachment objects, one per line; never encrypted
+	Key     *Key      `json:"key,omitempty"`   // nil unless the backup is encrypted
 }
 
-// Group is the state of one group of conversations.
+// Group describes the snapshot of one Raft group.
 type Group struct {
 	Group  shard.GroupID `json:"group"`
-	Index  uint64        `json:"index"` // of the last entry in it
+	Index  uint64        `json:"index"` // index of the last log entry that the snapshot includes
 	Term   uint64        `json:"term"`
-	TimeMS int64         `json:"time_ms"` // when it was asked for
+	TimeMS int64         `json:"time_ms"` // when the snapshot was requested
 	Rows   uint64        `json:"rows"`
-	Bytes  uint64        `json:"bytes"` // of rows
+	Bytes  uint64        `json:"bytes"` // total size of the rows
 	Parts  []Part        `json:"parts"`
 }
 
-// Part is a file with a piece of the group's stream.
+// Part is an object that holds one chunk of a stream.
 type Part struct {
 	Name   string `json:"name"`
 	Bytes  int64  `json:"bytes"`
-	SHA256 string `json:"sha256"` // both of the file
+	SHA256 string `json:"sha256"` // Bytes and SHA256 describe the object as stored
 }
 
 func groupName(g shard.GroupID) string { return fmt.Sprintf("g%04d", g) }
 
-// namesSeries is what the parts of [Manifest.Names] begin with.
+// namesSeries is the name prefix of the parts in [Manifest.Names].
 const namesSeries = "names"
 
 func partName(series string, i int) string { return fmt.Sprintf("%s/%06d.part", series, i) }
 
-// sumLine begins a manifest, with the SHA-256 of all that follows the line.
+// sumLine is the length of a manifest's opening, which holds the SHA-256 of the rest of the manifest.
 const (
 	sumHead = "{\n  \"sha256\": \""
 	sumTail = "\",\n"
@@ -81,7 +81,7 @@ var (
 	errNewer    = damage("the backup was created by a newer version of chatnode, which is required to restore it")
 )
 
-// Encode gives the text of a manifest.
+// Encode returns the manifest as JSON with a leading checksum.
 func (m *Manifest) Encode() ([]byte, error) {
 	b, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
@@ -90,18 +90,18 @@ func (m *Manifest) Encode() ([]byte, error) {
 	return sealed(append(b[len("{\n"):], '\n')), nil
 }
 
-// sealed puts the checksum before the rest of a manifest.
+// sealed prepends the checksum to the rest of a manifest.
 func sealed(rest []byte) []byte {
 	sum := sha256.Sum256(rest)
 	return append([]byte(sumHead+hex.EncodeToString(sum[:])+sumTail), rest...)
 }
 
-// unseal reads JSON that begins with its checksum.
+// unseal verifies the leading checksum of b and decodes its JSON. It reports whether both succeeded.
 func unseal(b []byte, into any) bool {
 	return len(b) >= sumLine && len(b) <= manifestBytesMax && bytes.Equal(b, sealed(b[sumLine:])) && json.Unmarshal(b, into) == nil
 }
 
-// DecodeManifest reads a manifest and checks it.
+// DecodeManifest decodes and validates a manifest.
 func DecodeManifest(b []byte) (m Manifest, err error) {
 	if !unseal(b, &m) {
 		return Manifest{}, errManifest
@@ -115,8 +115,7 @@ func DecodeManifest(b []byte) (m Manifest, err error) {
 	return m, nil
 }
 
-// sound reports whether the manifest names every group from 1 on, and parts by the names
-// that they have here.
+// sound reports whether the manifest is valid: it must list every Raft group from 1 on, and its parts must have the expected names.
 func (m *Manifest) sound() bool {
 	if m.Format < 1 || !shard.ValidCluster(m.Cluster) || m.Level < 1 || len(m.Groups) < 1 || len(m.Groups) > shard.GroupsMax {
 		return false
@@ -142,7 +141,7 @@ func soundParts(series string, parts []Part) bool {
 	return len(parts) <= partsMax
 }
 
-// Bytes is how much rows there are in all groups.
+// Bytes returns the total size of the rows in all Raft groups.
 func (m *Manifest) Bytes() (n uint64) {
 	for i := range m.Groups {
 		n += m.Groups[i].Bytes
@@ -150,7 +149,7 @@ func (m *Manifest) Bytes() (n uint64) {
 	return n
 }
 
-// Stored is how much the parts take on the disk.
+// Stored returns the total size of the snapshot parts as stored.
 func (m *Manifest) Stored() (n int64) {
 	for i := range m.Groups {
 		for _, p := range m.Groups[i].Parts {

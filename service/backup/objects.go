@@ -11,40 +11,40 @@ import (
 	"time"
 )
 
-// objects is the storage of a place. Names have slashes. Its methods may be called at the same time.
+// objects is the storage backend of a repository. Object names are slash-separated paths. Its methods are safe for concurrent use.
 type objects interface {
-	// create begins an object, which replaces one of that name when it is committed.
+	// create starts writing an object. Committing the draft replaces any existing object with that name.
 	create(name string) (draft, error)
-	// open reads length bytes from offset on. The error for an object that is not there is [os.ErrNotExist].
+	// open reads length bytes starting at offset. It returns [os.ErrNotExist] if the object does not exist.
 	open(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error)
-	// list gives the objects whose names begin with a prefix that ends in a slash, in the order of their names.
+	// list returns the objects whose names begin with prefix, sorted by name. The prefix must end in a slash.
 	list(ctx context.Context, prefix string) ([]object, error)
-	// top gives the object [placeFile], if it is there, and says whether anything else is.
+	// top returns the [placeFile] object if it exists. Otherwise it reports whether the destination contains anything else.
 	top(ctx context.Context) (place *object, others bool, err error)
-	// remove is no error for an object that is not there.
+	// remove deletes an object. Removing an object that does not exist is not an error.
 	remove(ctx context.Context, name string) error
-	// locate names an object or a prefix for a person; "" is the place itself.
+	// locate returns the human-readable location of an object or prefix. The empty name refers to the repository itself.
 	locate(name string) string
 	close()
 }
 
-// object is a line of a listing.
+// object is one entry of a listing.
 type object struct {
 	name     string
 	size     int64
 	modified time.Time
 }
 
-// draft is an object that nobody sees yet.
+// draft is an object that is being written and is not yet visible.
 type draft interface {
 	io.Writer
-	// commit makes it durable and visible, as a whole.
+	// commit atomically makes the object durable and visible.
 	commit(ctx context.Context) error
-	// discard frees what it holds. It is called in any case, also after commit.
+	// discard releases the draft's resources. It must always be called, even after commit.
 	discard()
 }
 
-// placeError is an error of the place that a backup is written to: asking the cluster again does not help.
+// placeError marks an error from the backup destination. Retrying the request to the cluster does not help.
 type placeError struct{ error }
 
 func (e placeError) Unwrap() error { return e.error }
@@ -69,7 +69,7 @@ func (p *Repository) put(ctx context.Context, name string, content []byte) error
 	return ofPlace(d.commit(ctx))
 }
 
-// get reads a range of an object, which has to be there in full.
+// get reads a byte range of an object. A missing or too short object is reported as corruption.
 func (p *Repository) get(ctx context.Context, name string, offset, length int64) ([]byte, error) {
 	r, err := p.objects.open(ctx, name, offset, length)
 	if errors.Is(err, os.ErrNotExist) {
@@ -86,12 +86,12 @@ func (p *Repository) get(ctx context.Context, name string, offset, length int64)
 	return b, err
 }
 
-// spoolBytesMax is how much of an object waits in memory: enough for any part.
+// spoolBytesMax is how much of an object is buffered in memory. It is enough for any part.
 const spoolBytesMax = PartBytes + PartBytes/8
 
-// spool holds an object for storage that has to know its size beforehand. What is large waits in a file without a name.
+// spool buffers an object for backends that need its size in advance. Data beyond spoolBytesMax goes to an unlinked temporary file.
 type spool struct {
-	dir    string // for that file; "" is the system's
+	dir    string // directory for the temporary file; "" means the system default
 	memory []byte
 	file   *os.File
 	size   int64
@@ -103,7 +103,7 @@ func newSpool(dir string) spool { return spool{dir: dir, sum: sha256.New()} }
 // Write implements [io.Writer].
 func (s *spool) Write(p []byte) (_ int, err error) {
 	s.size += int64(len(p))
-	s.sum.Write(p) // a hash never fails
+	s.sum.Write(p) // writing to a hash never fails
 	if s.size <= spoolBytesMax {
 		s.memory = append(s.memory, p...)
 		return len(p), nil
@@ -119,7 +119,7 @@ func (s *spool) Write(p []byte) (_ int, err error) {
 	return s.file.Write(p)
 }
 
-// content reads the object from its beginning.
+// content returns a reader for the whole buffered object.
 func (s *spool) content() io.Reader {
 	if s.file == nil {
 		return bytes.NewReader(s.memory)
@@ -129,6 +129,6 @@ func (s *spool) content() io.Reader {
 
 func (s *spool) discard() {
 	if s.file != nil {
-		_ = s.file.Close() // which frees its space
+		_ = s.file.Close() // closing the unlinked file frees its disk space
 	}
 }

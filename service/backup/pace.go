@@ -15,11 +15,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// triesMax is how often the cluster is asked for something: with pauses of up to five seconds, that is enough for
-// another leader to be elected, and for a node to be given up.
+// triesMax is the number of attempts per request to the cluster. With delays of up to five seconds, it allows enough time to
+// elect a new leader and to detect a failed node.
 const triesMax = 12
 
-// retry does what may meet a node that has just died, until it is done or will not be.
+// retry calls do until it succeeds, fails with an error that is not retryable, or reaches triesMax attempts. Use it for requests
+// that may reach a node that has just failed.
 func (p *Repository) retry(ctx context.Context, what string, do func() error) error {
 	for try := 1; ; try++ {
 		err := do()
@@ -36,25 +37,26 @@ func (p *Repository) retry(ctx context.Context, what string, do func() error) er
 	}
 }
 
-// retryable reports whether asking again may help.
+// retryable reports whether a retry may succeed.
 func retryable(err error) bool {
 	return errors.Is(err, store.ErrIncomplete) || wire.FaultOf(chat.CodeOf(err)).Retry
 }
 
-// backOff is the pause after so many failures in a row.
+// backOff returns the delay after the given number of consecutive failures.
 func (p *Repository) backOff(failures int) time.Duration {
 	return min(p.o.pause<<min(failures-1, 5), 20*p.o.pause)
 }
 
-// pacer holds streams to a rate, together. A node sends no faster than it is read, so this spares the cluster.
+// pacer limits the combined rate of several streams. A node sends no faster than the backup reads, so this also limits the load
+// on the cluster.
 type pacer struct {
 	rate int64 // bytes per second; 0 for no limit
 
 	mu   sync.Mutex // guards next
-	next time.Time  // when the bytes so far are due
+	next time.Time  // when the bytes written so far will be within the rate limit
 }
 
-// paceBurst is how much of an idle time may be made up for.
+// paceBurst is the maximum idle time that a stream may make up for by bursting.
 const paceBurst = 50 * time.Millisecond
 
 func (p *pacer) writer(ctx context.Context, to io.Writer) io.Writer {
@@ -81,7 +83,7 @@ type writerFunc func(p []byte) (int, error)
 // Write implements [io.Writer].
 func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
 
-// serial lets one goroutine at a time into note, which may be nil.
+// serial returns a function that serializes calls to note, which may be nil.
 func serial(note func(string)) func(string) {
 	var mu sync.Mutex
 	return func(text string) {
@@ -93,7 +95,7 @@ func serial(note func(string)) func(string) {
 	}
 }
 
-// How many requests run at once. A bucket takes tens of milliseconds for each.
+// Numbers of concurrent requests. Each S3 request takes tens of milliseconds.
 const (
 	partsAhead   = 2
 	filesAhead   = 4
@@ -102,8 +104,8 @@ const (
 
 var errEnough = errors.New("no further data is needed")
 
-// inOrder fetches up to ahead items at once, and hands the results to use in their order, until that fails or returns
-// [errEnough].
+// inOrder fetches up to ahead items concurrently and passes the results to use in the order of items. It stops when use fails or
+// returns [errEnough].
 func inOrder[In, Out any](ctx context.Context, ahead int, items []In, fetch func(context.Context, In) (Out, error), use func(In, Out, error) error) error {
 	type result struct {
 		out Out

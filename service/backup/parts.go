@@ -13,7 +13,7 @@ func hexSum(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// pack compresses, and encrypts what is secret if there are recipients. The result may lie in scratch.
+// pack compresses plain. If secret is set and there are recipients, it also encrypts the data. The result may share memory with scratch.
 func (p *Repository) pack(scratch, plain []byte, secret bool) ([]byte, error) {
 	packed := p.zip.EncodeAll(plain, scratch[:0])
 	if !secret {
@@ -22,7 +22,7 @@ func (p *Repository) pack(scratch, plain []byte, secret bool) ([]byte, error) {
 	return p.encrypt(packed)
 }
 
-// stored is packed bytes in a place, with what is known of them.
+// stored describes the location and checksum of compressed data in the repository.
 type stored struct {
 	name         string
 	offset, size int64
@@ -30,7 +30,7 @@ type stored struct {
 	encrypted    bool
 }
 
-// check reads packed bytes and compares their hash, which needs no key.
+// check reads stored data and verifies its hash. It needs no secret key.
 func (p *Repository) check(ctx context.Context, s stored) ([]byte, error) {
 	b, err := p.get(ctx, s.name, s.offset, s.size)
 	if err == nil && hexSum(b) != s.sha256 {
@@ -39,7 +39,7 @@ func (p *Repository) check(ctx context.Context, s stored) ([]byte, error) {
 	return b, err
 }
 
-// unpack gives what was packed.
+// unpack reads, verifies, decrypts and decompresses stored data.
 func (p *Repository) unpack(ctx context.Context, s stored) ([]byte, error) {
 	b, err := p.check(ctx, s)
 	if err != nil {
@@ -57,9 +57,9 @@ func (p *Repository) unpack(ctx context.Context, s stored) ([]byte, error) {
 	return b, nil
 }
 
-// stream is bytes that are cut into parts.
+// stream is a byte stream that is stored as a sequence of parts.
 type stream struct {
-	dir       string // that the names of the parts follow
+	dir       string // prefix of the parts' object names
 	parts     []Part
 	encrypted bool
 }
@@ -68,7 +68,7 @@ func (s stream) stored(part Part) stored {
 	return stored{name: s.dir + part.Name, size: part.Bytes, sha256: part.SHA256, encrypted: s.encrypted}
 }
 
-// copyStream writes a stream. Nothing of a damaged part is written.
+// copyStream writes the content of a stream to the writer. It writes no data from a corrupt part.
 func (p *Repository) copyStream(ctx context.Context, s stream, to io.Writer) error {
 	return inOrder(ctx, partsAhead, s.parts,
 		func(ctx context.Context, part Part) ([]byte, error) { return p.unpack(ctx, s.stored(part)) },
@@ -80,20 +80,20 @@ func (p *Repository) copyStream(ctx context.Context, s stream, to io.Writer) err
 		})
 }
 
-// partWriter cuts a stream into parts. One is packed and stored while the next is filled.
+// partWriter splits a stream into parts. It compresses and stores one part while the next is being filled.
 type partWriter struct {
 	ctx    context.Context //nolint:containedctx // Write has no parameter for it
 	place  *Repository
 	dir    string
-	series string // what the names of the parts begin with
+	series string // prefix of the part names
 	secret bool
 
-	filling *partBuffer // nil until the first byte of a part
+	filling *partBuffer // nil until the first byte of a part is written
 	parts   []Part
-	storing chan error // of the last part; nil when none is under way
+	storing chan error // result of the part being stored; nil if there is none
 }
 
-// partBuffer is the memory for one part. Fresh memory for each would take a third of the time of a backup.
+// partBuffer is the reusable memory for one part. Allocating it for each part would take a third of a backup's time.
 type partBuffer struct{ plain, packed []byte }
 
 func (p *Repository) partBuffer() *partBuffer {
@@ -151,7 +151,7 @@ func (w *partWriter) flush() error {
 	return nil
 }
 
-// wait waits for the part that is being stored. It is called before the writer is dropped.
+// wait waits for the part that is being stored. It must be called before the writer is abandoned.
 func (w *partWriter) wait() (err error) {
 	if w.storing != nil {
 		err, w.storing = <-w.storing, nil
@@ -159,7 +159,7 @@ func (w *partWriter) wait() (err error) {
 	return err
 }
 
-// finish stores the rest.
+// finish stores the remaining data and returns all parts.
 func (w *partWriter) finish() ([]Part, error) {
 	if err := w.flush(); err != nil {
 		return nil, err

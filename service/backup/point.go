@@ -14,37 +14,38 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Point is the state of a cluster at a moment, as a place has it: for each group a snapshot, and the log behind it.
+// Point is a restore point: the cluster's state at a point in time. For each Raft group, it consists of a snapshot and the log
+// entries that follow it.
 type Point struct {
 	Base       *Full
-	Increments int       // that add to it
-	Until      time.Time // all that was acknowledged before is there
+	Increments int       // number of incremental backups applied on top of Base
+	Until      time.Time // every write acknowledged before this time is included
 	Level      uint32
-	Bytes      uint64 // that the rows take, about
+	Bytes      uint64 // approximate size of the rows
 	Files      FileCount
-	Cut        []string // newer full backups that are not whole
+	Cut        []string // names of newer full backups that are incomplete
 
 	place   *Repository
 	catalog *Catalog
-	at      time.Time // zero for the newest
+	at      time.Time // requested time; zero for the latest
 	groups  []groupPoint
-	keys    map[string]*Key // by id; "" for what is not encrypted
+	keys    map[string]*Key // by key ID; "" stands for unencrypted data
 	salts   []salt
-	files   map[string]int64 // the sizes of uploaded files, once one was asked for
+	files   map[string]int64 // sizes of attachment objects, loaded on first use
 }
 
-// groupPoint is how one group gets there.
+// groupPoint describes how to restore one Raft group.
 type groupPoint struct {
 	snapshot Group
 	stream   stream
 	sections []section
-	index    uint64    // that they reach
-	until    time.Time // as of the point
-	done     bool      // later increments have nothing for it
+	index    uint64    // last log index that the snapshot and sections cover
+	until    time.Time // like Point.Until, for this group
+	done     bool      // true if later incremental backups are not needed for this group
 }
 
-// Point finds what restores the cluster as it was at a moment, or as late as possible before it. The zero time is the
-// newest. The identities have to open it.
+// Point returns the restore point at the given time, or the latest one before it. The zero time selects the latest restore point.
+// Point fails if the identities cannot decrypt the backups.
 func (p *Repository) Point(ctx context.Context, at time.Time) (*Point, error) {
 	c, err := p.List(ctx)
 	if err != nil {
@@ -68,7 +69,8 @@ func (pt *Point) unlock() error {
 	return nil
 }
 
-// plan needs no key. Of two full backups that were made side by side, the increments may follow the earlier one only.
+// plan selects the backups for a restore point. It needs no secret key. If two full backups ran concurrently, the incremental
+// backups may continue only from the earlier one, so plan falls back to that one.
 func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point, error) {
 	var cut []string
 	var failed error
@@ -109,10 +111,10 @@ func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point
 	return nil, fault(opRead, chat.NotFound, "there is no backup in %s yet: run chatnode backup while the cluster is running", p)
 }
 
-// Moment writes a time as --at takes it.
+// Moment formats a time in the form that --at accepts.
 func Moment(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
 
-// unfit says why a full backup cannot be restored, and how to get at the one before it.
+// unfit wraps a corruption error of a full backup with advice on how to restore the previous backup.
 func unfit(f *Full, why error) error {
 	if !isDamage(why) {
 		return why
@@ -121,7 +123,7 @@ func unfit(f *Full, why error) error {
 		"cannot restore the backup %s (%v): restore from another copy, or move this backup away to restore the previous one", f.Path, why), why)
 }
 
-// endsEarly is in the error of increments that cannot be restored from some moment on.
+// endsEarly is wrapped in the error returned when incremental backups can be restored only up to a certain time.
 type endsEarly struct {
 	before time.Time
 	why    error
@@ -130,7 +132,7 @@ type endsEarly struct {
 func (e endsEarly) Error() string { return e.why.Error() }
 func (e endsEarly) Unwrap() error { return e.why }
 
-// broken says why the increments end too early, and how to get what is before.
+// broken wraps a corruption error of an incremental backup with advice on how to restore the data before it.
 func (p *Repository) broken(at time.Time, why error) error {
 	if !isDamage(why) {
 		return why
@@ -152,7 +154,7 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 	}
 	err = p.eachHeader(ctx, c.label, c.Increments[first:], func(inc Increment, h *header, err error) error {
 		late := !at.IsZero() && inc.Time.After(at)
-		if err == nil && late { // it is not needed, so it must not fail the restore halfway
+		if err == nil && late { // this increment is optional, so verify it now rather than fail halfway through the restore
 			err = p.checkSections(ctx, h)
 		}
 		if err == nil {
@@ -170,7 +172,7 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 	for _, g := range pt.groups {
 		pt.Bytes += g.snapshot.Bytes
 		for _, s := range g.sections {
-			pt.Bytes += 2 * uint64(s.Plain) // an entry has further rows
+			pt.Bytes += 2 * uint64(s.Plain) // each entry also creates index rows
 		}
 	}
 	return pt, err
@@ -195,12 +197,13 @@ func (p *Repository) checkSections(ctx context.Context, h *header) error {
 	return nil
 }
 
-// add takes the next increment. One that is late was written after the moment, and may have entries from before it.
+// add adds the next incremental backup to the point. A late one was written after the requested time, but may contain entries
+// from before it.
 func (pt *Point) add(inc Increment, h *header, late bool) error {
-	for len(pt.groups) < len(h.Groups) { // no slot had gone to a new group up to the increment before
+	for len(pt.groups) < len(h.Groups) { // a new group owned no slots up to the previous increment
 		pt.groups = append(pt.groups, groupPoint{until: pt.reached()})
 	}
-	for i := len(h.Groups); i < len(pt.groups); i++ { // nor to one that this increment does not know
+	for i := len(h.Groups); i < len(pt.groups); i++ { // a group that this increment does not list owned no slots yet
 		pt.groups[i].reach(h, pt.at)
 	}
 	used := len(h.Names) > 0
@@ -210,7 +213,7 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 		case g.done:
 			continue
 		case s.Last <= g.index:
-		case s.After > g.index && late: // the moment lies in a time of which there is no log
+		case s.After > g.index && late: // the requested time falls into a gap in the log
 			g.done = true
 			continue
 		case s.After > g.index && s.Snapshot == nil:
@@ -236,27 +239,28 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 	return nil
 }
 
-// reach notes that a group has all that was acknowledged before an increment began.
+// reach records that the group includes every write acknowledged before the incremental backup h started.
 func (g *groupPoint) reach(h *header, at time.Time) {
 	if !g.done && h.Started.After(g.until) {
 		g.until, g.done = h.Started, !at.IsZero() && h.Started.After(at)
 	}
 }
 
-// reached is up to when all groups are complete.
+// reached returns the time up to which all Raft groups are complete.
 func (pt *Point) reached() time.Time {
 	return slices.MinFunc(pt.groups, func(a, b groupPoint) int { return a.until.Compare(b.until) }).until
 }
 
-// Groups is how many groups the cluster had.
+// Groups returns the number of Raft groups that the cluster had.
 func (pt *Point) Groups() int { return len(pt.groups) }
 
-// Has reports whether there is a snapshot of a group. One that was new at the moment may have none, and had no slots.
+// Has reports whether the point has a snapshot of a Raft group. A group that was new at that time may have none, in which case it
+// owned no slots.
 func (pt *Point) Has(g shard.GroupID) bool {
 	return int(g) <= len(pt.groups) && pt.groups[g-1].snapshot.Index > 0
 }
 
-// Snapshot writes the stream that a group begins with. What was written before an error is sound, and not all.
+// Snapshot writes the snapshot stream of a Raft group. After an error, the data already written is intact but incomplete.
 func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error {
 	s := pt.groups[g-1].stream
 	err := pt.place.copyStream(ctx, s, to)
@@ -266,8 +270,8 @@ func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) er
 	return pt.place.broken(time.UnixMilli(pt.groups[g-1].snapshot.TimeMS), err)
 }
 
-// Tail gives the batches of a group behind its snapshot, which is of the entry after, up to the first that its leader
-// has stamped later than the moment.
+// Tail calls apply for each log entry that follows a Raft group's snapshot. The argument after must be the snapshot's index. Tail
+// stops before the first entry whose leader timestamp is later than the requested time.
 func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply func(tail.Entry) error) error {
 	g := &pt.groups[id-1]
 	if after != g.snapshot.Index {
@@ -281,7 +285,7 @@ func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply
 				return pt.place.broken(inc.Time, err)
 			}
 			for _, e := range segment.Entries {
-				if e.Index <= after { // two increments may overlap, and the first one with the snapshot
+				if e.Index <= after { // increments may overlap each other and the snapshot
 					continue
 				}
 				if !pt.at.IsZero() && e.TimeMS() > pt.at.UnixMilli() {
@@ -296,8 +300,8 @@ func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply
 		})
 }
 
-// OpenFile opens an uploaded file or its preview. The error for one that is not there is [fs.ErrNotExist], and for one
-// that is damaged has the code corrupt. One goroutine calls it.
+// OpenFile opens an attachment or its preview. It returns [fs.ErrNotExist] if the backup does not contain it, and an error with
+// the code corrupt if it is corrupt. It is not safe for concurrent use.
 func (pt *Point) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
 	if pt.files == nil {
 		list, err := pt.place.objects.list(ctx, filesDir)

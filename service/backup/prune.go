@@ -10,24 +10,25 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Pruned is what [Repository.Prune] has removed.
+// Pruned counts what [Repository.Prune] removed.
 type Pruned struct {
 	Backups    int   `json:"backups"`
 	Increments int   `json:"increments"`
 	Files      int64 `json:"files"` // previews included
-	Bytes      int64 `json:"bytes"` // of all
+	Bytes      int64 `json:"bytes"` // total size of everything removed
 }
 
 // pruning is one run of [Repository.Prune].
 type pruning struct {
 	*Repository
-	*Catalog // what stays
+	*Catalog // the backups that are kept
 	out      Pruned
-	named    map[string]bool // files, and directories of snapshots
+	named    map[string]bool // attachment objects and snapshot directories that are still referenced
 }
 
-// Prune removes what no moment of the last keep needs; with 0 all backups stay. Then it removes the uploaded files that
-// none names, unless one is being made (busy) or cannot be read.
+// Prune removes the backups that are not needed to restore any time within the retention period keep. If keep is 0, it keeps all
+// backups. It then removes attachments that no backup references, unless a backup is in progress (the error has the code busy) or
+// cannot be read.
 func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 	if err := p.Prunable(); err != nil {
 		return Pruned{}, err
@@ -44,7 +45,7 @@ func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, err
 	return r.out, p.explain(opPrune, err)
 }
 
-// Prunable refuses a place from which nothing can be removed.
+// Prunable returns an error if the repository does not support removing objects.
 func (p *Repository) Prunable() error {
 	if _, is := p.objects.(*tarFile); is {
 		return errOnlyFull(p.String())
@@ -53,7 +54,7 @@ func (p *Repository) Prunable() error {
 }
 
 func (r *pruning) run(ctx context.Context, l repoConfig, keep time.Duration) error {
-	files, err := r.objects.list(ctx, filesDir) // first: what comes later belongs to a backup that may not show yet
+	files, err := r.objects.list(ctx, filesDir) // list these first: later files may belong to a backup that is not visible yet
 	if err != nil {
 		return err
 	}
@@ -88,7 +89,7 @@ func (r *pruning) dead(objects []object) bool {
 	return !slices.ContainsFunc(objects, func(o object) bool { return r.now().Sub(o.modified) < abandoned })
 }
 
-// removeBackups keeps the newest whole backup from before a moment, and all behind it.
+// removeBackups keeps the latest complete full backup from before the given time, and all later backups. It removes the rest.
 func (r *pruning) removeBackups(ctx context.Context, from time.Time) error {
 	var oldest *Full
 	for _, f := range r.Fulls {
@@ -99,7 +100,7 @@ func (r *pruning) removeBackups(ctx context.Context, from time.Time) error {
 	if oldest == nil {
 		return nil
 	}
-	// Of two that were made side by side, the increments may follow the earlier one only.
+	// If two full backups ran concurrently, the incremental backups may continue only from the earlier one, so keep it.
 	if i := slices.IndexFunc(r.Fulls, func(f *Full) bool { return f.Whole() && f.Ended.After(oldest.Started) && !f.Ended.After(from) }); i >= 0 {
 		oldest = r.Fulls[i]
 	}
@@ -113,7 +114,7 @@ func (r *pruning) removeBackups(ctx context.Context, from time.Time) error {
 			kept = append(kept, f)
 			continue
 		}
-		if err := r.objects.remove(ctx, f.dir()+manifestFile); err != nil { // first, so that the rest is never taken for whole
+		if err := r.objects.remove(ctx, f.dir()+manifestFile); err != nil { // remove the manifest first, so that the remains never look complete
 			return err
 		}
 		if err := r.drop(ctx, f.objects); err != nil {
@@ -162,7 +163,8 @@ func (r *pruning) findNamed(ctx context.Context) error {
 	})
 }
 
-// removeSnapshots removes those that no increment names. One that is being taken has none yet, and may count on any file.
+// removeSnapshots removes the snapshots that no incremental backup references. A snapshot in progress is not referenced yet and
+// may depend on any attachment, so it makes pruning fail with the code busy.
 func (r *pruning) removeSnapshots(ctx context.Context) error {
 	list, err := r.objects.list(ctx, snapshotsDir)
 	if err != nil {
@@ -178,10 +180,10 @@ func (r *pruning) removeSnapshots(ctx context.Context) error {
 		stamp, _, _ := strings.Cut(dir, "-")
 		began, err := time.Parse(stampLayout, stamp)
 		if err != nil {
-			continue // not ours
+			continue // not created by chatnode
 		}
 		passed := len(r.Increments) > 0 && began.Add(time.Second).Before(r.Increments[0].Time) &&
-			slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Whole() && f.Ended.After(began) }) // else it may be [held]
+			slices.ContainsFunc(r.Fulls, func(f *Full) bool { return f.Whole() && f.Ended.After(began) }) // otherwise it may be [held]
 		if !passed && !r.dead(unnamed[dir]) {
 			return fault(opPrune, chat.Busy, "attachments were not pruned, because %s is in progress or was interrupted", r.objects.locate(snapshotsDir+dir))
 		}
@@ -192,7 +194,8 @@ func (r *pruning) removeSnapshots(ctx context.Context) error {
 	return nil
 }
 
-// settled is a time of the place's own clock: a file that was written since may be of an increment that is being made.
+// settled returns a cutoff time on the repository's own clock. Attachments written since then may belong to an incremental backup
+// in progress.
 func (r *pruning) settled() (t time.Time) {
 	for _, f := range r.Fulls {
 		for _, o := range f.objects {
@@ -207,7 +210,7 @@ func (r *pruning) settled() (t time.Time) {
 	return t
 }
 
-// unchanged fails when a backup has begun that may count on a file which none named before.
+// unchanged fails if the set of full backups has changed. A new backup may depend on an attachment that was unreferenced before.
 func (r *pruning) unchanged(ctx context.Context) error {
 	now, err := r.listFulls(ctx)
 	if err == nil && !slices.EqualFunc(now, r.Fulls, func(a, b *Full) bool { return a.Name == b.Name }) {

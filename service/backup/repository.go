@@ -19,7 +19,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// The names within a place.
+// Object names and prefixes within a repository.
 const (
 	placeFile    = "chatnode-backup.json"
 	fullDir      = "full/"
@@ -36,33 +36,33 @@ const (
 	opPrune = "prune"
 )
 
-// Options say how a place is used. The zero value suits a directory without encryption.
+// Options configures a repository. The zero value is suitable for an unencrypted directory.
 type Options struct {
-	Getenv       func(string) string // for the keys of a bucket
-	Recipients   Recipients          // for whom backups are encrypted
-	Identities   Identities          // that open them
-	Rate         int64               // bytes per second of snapshots and their files; 0 for no limit
+	Getenv       func(string) string // looks up S3 credentials
+	Recipients   Recipients          // public keys for encrypting backups
+	Identities   Identities          // secret keys for decrypting backups
+	Rate         int64               // rate limit for snapshots and their attachments, in bytes per second; 0 = unlimited
 	WithoutFiles bool
-	Note         func(string) // is told what is tried again or left out, by one goroutine at a time
+	Note         func(string) // receives notes about retries and skipped data; never called concurrently
 
-	// Tests replace these.
+	// Tests override the fields below.
 	now      func() time.Time
-	pause    time.Duration // before the first repetition of anything
-	patience time.Duration // with a bucket that says nothing
+	pause    time.Duration // delay before the first retry
+	patience time.Duration // timeout for an unresponsive S3 server
 }
 
-// Repository is where the backups of one cluster lie.
+// Repository is a backup destination. It stores the backups of one cluster.
 type Repository struct {
 	o       Options
 	objects objects
 	zip     *zstd.Encoder
 	unzip   *zstd.Decoder
 	pace    pacer
-	stream  chan struct{}    // the turn to take a snapshot: a node gives one at a time
-	spare   chan *partBuffer // one is filled while the other is stored
+	stream  chan struct{}    // semaphore for taking a snapshot; a node serves only one at a time
+	spare   chan *partBuffer // reusable buffers: one is filled while the other is stored
 }
 
-// Open opens a directory, a file whose name ends in .tar, or an address s3://…, none of which has to exist yet.
+// Open opens a repository in a directory, in a file whose name ends in .tar, or at an s3:// URL. The destination need not exist yet.
 func Open(dest string, o Options) (p *Repository, err error) {
 	o.Note, o.pause = serial(o.Note), cmp.Or(o.pause, 250*time.Millisecond)
 	if o.now == nil {
@@ -90,18 +90,18 @@ func Open(dest string, o Options) (p *Repository, err error) {
 	return p, err
 }
 
-// Close frees connections and files.
+// Close releases the repository's connections and files.
 func (p *Repository) Close() {
 	p.objects.close()
 	p.unzip.Close()
 }
 
-// String names the place for a person.
+// String returns the human-readable location of the repository.
 func (p *Repository) String() string { return p.objects.locate("") }
 
 func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
 
-// repoConfig is the content of placeFile: whose backups lie in the place.
+// repoConfig is the content of placeFile. It records the repository's format and the cluster that it belongs to.
 type repoConfig struct {
 	Format  int    `json:"format"`
 	Cluster string `json:"cluster"`
@@ -115,7 +115,7 @@ func (l repoConfig) encrypted() bool { return l.Format == formatEncrypted }
 
 const labelBytesMax = 4 << 10
 
-// readLabel says whose backups the place has. text is nil when nothing is there, or nothing yet.
+// readLabel reads the repository's configuration. The returned text is nil if the destination is empty or does not exist yet.
 func (p *Repository) readLabel(ctx context.Context, op string) (l repoConfig, text []byte, err error) {
 	found, others, err := p.objects.top(ctx)
 	switch {
@@ -141,7 +141,7 @@ func (p *Repository) readLabel(ctx context.Context, op string) (l repoConfig, te
 	return l, text, nil
 }
 
-// openLabel is the first step of all that reads a place.
+// openLabel is like readLabel, but fails if the repository has no configuration. Every read operation calls it first.
 func (p *Repository) openLabel(ctx context.Context, op string) (repoConfig, error) {
 	l, text, err := p.readLabel(ctx, op)
 	if err == nil && text == nil {
@@ -150,7 +150,7 @@ func (p *Repository) openLabel(ctx context.Context, op string) (repoConfig, erro
 	return l, err
 }
 
-// admit refuses a place that has backups of another kind than those of this cluster and these recipients would be.
+// admit returns an error if the repository belongs to another cluster, or if it is encrypted and this backup is not, or the reverse.
 func (p *Repository) admit(ctx context.Context, cluster string) (want repoConfig, labelled bool, err error) {
 	want = repoConfig{formatPlain, cluster}
 	if len(p.o.Recipients) > 0 {
@@ -170,7 +170,7 @@ func (p *Repository) admit(ctx context.Context, cluster string) (want repoConfig
 	return want, text != nil, err
 }
 
-// claim says in the place whose backups it has, where nothing says so yet.
+// claim writes the repository's configuration for this cluster, unless it already exists.
 func (p *Repository) claim(ctx context.Context, cluster string) (l repoConfig, made bool, err error) {
 	l, labelled, err := p.admit(ctx, cluster)
 	if err != nil || labelled {
@@ -183,7 +183,7 @@ func fault(op string, code chat.Code, format string, args ...any) *chat.Error {
 	return chat.Plain(op, code, fmt.Sprintf(format, args...), nil)
 }
 
-// damage says what is wrong with the bytes in a place. Other errors only say that they could not be read.
+// damage is an error that describes corrupt or missing data in a repository. Other errors only mean that the data could not be read.
 type damage string
 
 func (d damage) Error() string { return string(d) }
@@ -195,7 +195,7 @@ func isDamage(err error) bool {
 	return is
 }
 
-// explain says what to do about an error.
+// explain adds advice for the operator to disk space and file system errors.
 func (p *Repository) explain(op string, err error) error {
 	switch {
 	case store.IsNoSpace(err):

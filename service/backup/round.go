@@ -19,37 +19,37 @@ import (
 	"github.com/chatnode/chatnode/service/backup/tail"
 )
 
-// Limits of an increment.
+// Limits of an incremental backup.
 const (
-	roundBytes   = 64 << 20 // of logs, about; what is left comes with the next one, at once
+	roundBytes   = 64 << 20 // approximate log bytes per round; the next round starts immediately if there are more
 	groupsAtOnce = 4
-	owedMax      = 10_000           // files that could not be had yet; the next full backup has any further ones
-	idleEvery    = 10 * time.Minute // an increment without news shows that the backup lives
+	owedMax      = 10_000           // attachments queued for retry; the next full backup copies any beyond this limit
+	idleEvery    = 10 * time.Minute // interval of empty increments, which show that the backup is still running
 )
 
-// round makes one increment.
+// round holds the state for taking one incremental backup.
 type round struct {
 	*follower
 	header
 	packed   [][]byte
 	uploads  []upload
 	news     bool
-	moves    bool  // slots may have gone to a group that the backup does not know
-	copied   bool  // a group that has taken part in moves has got a snapshot, perhaps after others were asked
-	released bool  // the increment has the snapshots that were held
-	behind   bool  // a group has more than fits
-	failed   error // the first reason why a group or a file was left for the next round
+	moves    bool  // slots may have moved to a Raft group that the backup does not know yet
+	copied   bool  // a group involved in slot moves got a snapshot, possibly after other groups were read
+	released bool  // this increment includes the held snapshots
+	behind   bool  // a group has more log entries than fit into this round
+	failed   error // first error that deferred a group or an attachment to the next round
 }
 
-// round brings the place up to date as far as it can. A group that does not answer does not keep the others from being
-// saved. After an error nothing has changed.
+// round takes one incremental backup. An unreachable Raft group does not prevent the others from being backed up. If round
+// returns an error, the backed-up positions are unchanged.
 func (f *follower) round(ctx context.Context) (*round, error) {
 	r := &round{follower: f, uploads: slices.Clone(f.owed), header: header{
 		Format: incrementFormat, Cluster: f.label.Cluster, Level: f.level, Started: f.now(), Key: f.key,
 	}}
 	var asks []tail.Ask
 	for _, s := range f.at {
-		r.news = r.news || s.Snapshot != nil && !s.Current // an increment has to say that the group is up to date
+		r.news = r.news || s.Snapshot != nil && !s.Current // an increment must record that the group has caught up
 		asks = append(asks, tail.Ask{Group: s.Group, After: s.Last, Term: s.Term, Bytes: min(roundBytes/len(f.at), tail.AskBytesMax)})
 	}
 	err := inOrder(ctx, groupsAtOnce, asks, f.askLog, func(ask tail.Ask, segment tail.Segment, err error) error { return r.add(ctx, ask, segment, err) })
@@ -67,7 +67,7 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 		return nil, err
 	}
 	if r.Ended = f.now(); r.news || len(r.Names) > 0 || r.Ended.Sub(f.written).Abs() >= idleEvery {
-		if !r.Ended.After(f.written) { // names keep their order when the clock is set back
+		if !r.Ended.After(f.written) { // keep the names in order if the clock is set back
 			r.Ended = f.written.Add(time.Millisecond)
 		}
 		name, content, err := encodeIncrement(&r.header, r.packed)
@@ -88,7 +88,7 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 	return r, nil
 }
 
-// twice gives the source the chance to turn to another node.
+// twice retries do once after a retryable error, so that the source can switch to another node.
 func twice(do func() error) error {
 	err := do()
 	if _, here := errors.AsType[placeError](err); err != nil && !here && retryable(err) {
@@ -120,7 +120,7 @@ func (f *follower) askLog(ctx context.Context, ask tail.Ask) (s tail.Segment, er
 	return s, err
 }
 
-// add takes the answer for a group.
+// add processes the response to a log request for one Raft group.
 func (r *round) add(ctx context.Context, ask tail.Ask, segment tail.Segment, err error) error {
 	s := section{Group: ask.Group, After: ask.After, Last: ask.After, Term: ask.Term}
 	switch _, isHeld := r.held[ask.Group]; {
@@ -161,10 +161,10 @@ func (r *round) addSegment(s *section, segment *tail.Segment) error {
 	return nil
 }
 
-// scan finds in a batch the level that it raises the group to, and the files that its messages name. Whether a
-// message was accepted the log does not say.
+// scan inspects a batch for feature level changes, slot moves and attachments. The log does not record whether a message was
+// accepted, so scan collects the attachments of all messages.
 func (r *round) scan(payload []byte) {
-	batch, _ := fsm.ReadBatch(payload) // as tail.Decode did
+	batch, _ := fsm.ReadBatch(payload) // tail.Decode has validated the batch
 	for _, cmd, ok := batch.Next(); ok; _, cmd, ok = batch.Next() {
 		cmd = conv.Unwrap(cmd)
 		switch tag, body, _ := fsm.Split(cmd); tag {
@@ -182,22 +182,22 @@ func (r *round) scan(payload []byte) {
 	}
 }
 
-// filesOf gives the rows that the files of a message get, as far as they say where the bytes are.
+// filesOf returns attachment rows for a message, with only the fields needed to fetch the files.
 func filesOf(message *conv.Append) (list []rows.File) {
 	for _, a := range rows.Uploads(message.Attachments) {
 		f := rows.File{Key: rows.FileOf(message.Conv, &a), Where: rows.OnNodes, Size: int64(a.Size), Preview: int64(a.Preview), Conv: message.Conv}
 		if code, _ := a.Check(); code == chat.OK && len(a.SHA256) == 2*len(f.Sum) {
-			_, _ = hex.Decode(f.Sum[:], []byte(a.SHA256)) // it was checked
+			_, _ = hex.Decode(f.Sum[:], []byte(a.SHA256)) // a.Check has validated the hash
 			list = append(list, f)
 		}
 	}
 	return list
 }
 
-// copyUploads copies the files of the new messages, and gives those that no node could give just now.
+// copyUploads copies the attachments of the new messages. It returns those that no node could provide at the moment.
 func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
 	files := r.newFileCopier(r.src, r.salt)
-	files.pace = new(pacer) // the increment waits for them, and with it all messages that came meanwhile
+	files.pace = new(pacer) // no rate limit: waiting for attachments would delay the backup of all new messages
 	err = inOrder(ctx, filesAhead, r.uploads,
 		func(ctx context.Context, u upload) (struct{}, error) {
 			return struct{}{}, twice(func() error { return files.fetch(ctx, u) })
@@ -217,7 +217,7 @@ func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
 	return owed, err
 }
 
-// addSnapshot begins a group anew.
+// addSnapshot takes a new snapshot of a Raft group whose log cannot be continued.
 func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	if s.After > 0 {
 		r.o.Note(fmt.Sprintf("the log of Raft group %d was truncated beyond entry %d, the last one backed up; taking a new snapshot of the group", s.Group, s.After))
@@ -227,7 +227,7 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 		if err != nil {
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTimeout)
 			defer cancel()
-			_ = r.removeBelow(ctx, snap.dir()) // else pruning does
+			_ = r.removeBelow(ctx, snap.dir()) // on failure, pruning removes the snapshot
 		}
 	}()
 	files := r.newFileCopier(r.src, r.salt)
@@ -257,7 +257,7 @@ func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	return nil
 }
 
-// final reports whether an error will come again until an operator does something.
+// final reports whether an error will persist until an operator intervenes.
 func final(err error) bool {
 	return slices.Contains([]chat.Code{chat.Unauthenticated, chat.Forbidden, chat.WrongClust, chat.Conflict, chat.UnsupportedVer}, chat.CodeOf(err))
 }

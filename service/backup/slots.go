@@ -9,13 +9,14 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// copyRoundsMax bounds how often a full backup goes back to groups that slots have moved to behind it.
+// copyRoundsMax limits how often a full backup copies Raft groups again because slots moved to them after they were copied.
 const copyRoundsMax = 8
 
-// copyGroups copies all groups, and returns the map as it is afterwards. Each is copied at a moment of its own, so a slot that
-// moves meanwhile may be in two copies, of which a restore takes the newer, or in none: then its group is copied again (B8).
+// copyGroups copies all Raft groups and returns the placement map as of the end. Each group is copied at a different time, so a
+// slot that moves during the backup can end up in two snapshots or in none. If it is in two, a restore uses the newer one. If it
+// is in none, its group is copied again (B8).
 func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
-	var shown []shard.SlotSet // by each copy
+	var shown []shard.SlotSet // the slots that each snapshot contains
 	due := m.ConvGroups()
 	for range copyRoundsMax {
 		for _, g := range due {
@@ -26,7 +27,7 @@ func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, fi
 			if int(g) > len(shown) {
 				shown, out.Groups = append(shown, shard.SlotSet{}), append(out.Groups, Group{})
 			}
-			out.Groups[g-1], shown[g-1] = one, m.SlotsOf(g) // a group without a holding has had the same slots all along
+			out.Groups[g-1], shown[g-1] = one, m.SlotsOf(g) // without an ownership record, the group's slots have never changed
 			if h != nil {
 				shown[g-1] = h.Shown()
 			}
@@ -49,7 +50,7 @@ func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, fi
 var errSlotsTooFast = fault(opTake, chat.Busy,
 	"slots are moving between Raft groups faster than the groups can be copied: run chatnode groups pause, then run the backup again")
 
-// lacking returns the groups that are new, and those that have a slot which no copy shows.
+// lacking returns the Raft groups that must be copied: new groups, and groups that own a slot that is in no snapshot.
 func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
 	var all shard.SlotSet
 	for _, slots := range shown {
@@ -58,8 +59,8 @@ func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
 	return slices.DeleteFunc(m.ConvGroups(), func(g shard.GroupID) bool { return int(g) <= len(shown) && m.SlotsOf(g).Minus(all).Len() == 0 })
 }
 
-// addGroups gives the groups that the cluster has got since the last increment their first snapshots. The map is asked for only
-// after a sign of them: increments go on while group 0 has no leader.
+// addGroups takes the first snapshot of each Raft group added since the last incremental backup. It requests the placement map
+// only after seeing a slot move, so that incremental backups continue while group 0 has no leader.
 func (r *round) addGroups(ctx context.Context) error {
 	if r.moves {
 		var m *shard.Map
@@ -82,7 +83,7 @@ func (r *round) addGroups(ctx context.Context) error {
 
 var errNoSnapshot = chat.E(opTake, chat.Expired, "the Raft group is not in the backup yet", nil)
 
-// saw notes how many groups a map has.
+// saw records the number of Raft groups in a placement map.
 func (f *follower) saw(m *shard.Map) {
 	for n := int64(len(m.Groups) - 1); ; {
 		if was := f.groups.Load(); was >= n || f.groups.CompareAndSwap(was, n) {

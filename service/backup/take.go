@@ -20,23 +20,23 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Source is a running cluster. Its errors have codes that say whether to ask again, and its methods may be called at
-// the same time.
+// Source is the running cluster that is being backed up. Its errors have codes that indicate whether to retry. Its methods are
+// safe for concurrent use.
 type Source interface {
-	// Map is the newest map.
+	// Map returns the latest placement map.
 	Map(ctx context.Context) (*shard.Map, error)
-	// Copy writes the stream of a group, which shows all that was acknowledged before.
+	// Copy writes a snapshot of a Raft group that includes every write acknowledged before the call.
 	Copy(ctx context.Context, g shard.GroupID, to io.Writer) error
-	// CopyFile writes a file or its preview. The code expired says that no copy is left.
+	// CopyFile writes an attachment or its preview. It fails with the code expired if no copy remains.
 	CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error
-	// Log writes a [tail.Segment]. The code expired says that no log has it any more.
+	// Log writes an encoded [tail.Segment]. It fails with the code expired if the entries have been truncated from all logs.
 	Log(ctx context.Context, ask tail.Ask, to io.Writer) error
-	// Report tells the nodes how far the backup is.
+	// Report sends the backup's progress to the nodes.
 	Report(ctx context.Context, p tail.Progress) error
 }
 
-// A backup that is being made has a marker, which it writes again and again. One that has written nothing for
-// abandoned is taken for dead.
+// A backup in progress has a marker object, which it rewrites every markerEvery. A backup that has written nothing for the
+// duration abandoned is considered to have crashed.
 const (
 	markerPrefix = "begun-"
 	markerEvery  = 10 * time.Minute
@@ -44,17 +44,17 @@ const (
 	undoTimeout  = 20 * time.Second
 )
 
-// taking is a full backup that is being made.
+// taking holds the state of a full backup in progress.
 type taking struct {
 	*Repository
 	src      Source
-	tar      *tarFile // nil for other places
-	labelled bool     // by this run
+	tar      *tarFile // nil unless the repository is a tar file
+	labelled bool     // true if this run wrote the repository's configuration
 	dir      string
 	marker   string
 }
 
-// Take makes a full backup beside those that the place has.
+// Take takes a full backup and adds it to the repository.
 func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 	t, started := &taking{Repository: p, src: src}, p.now()
 	m, err := p.askMap(ctx, src)
@@ -106,7 +106,8 @@ func (t *taking) run(ctx context.Context, m *shard.Map, started time.Time) (*Ful
 	if err != nil {
 		return nil, err
 	}
-	// Another first backup may have failed and taken the label away, or a prune have taken this one for dead.
+	// Check again: a concurrent first backup may have failed and removed the configuration, or pruning may have removed this
+	// backup as abandoned.
 	if _, _, err := t.claim(ctx, m.Cluster); err != nil {
 		return nil, err
 	}
@@ -121,13 +122,13 @@ func (t *taking) run(ctx context.Context, m *shard.Map, started time.Time) (*Ful
 		return nil, err
 	}
 	if t.marker != "" {
-		_ = t.objects.remove(ctx, t.marker) // it means nothing beside a manifest, and some buckets allow no deletion
+		_ = t.objects.remove(ctx, t.marker) // harmless once the manifest exists, and some buckets forbid deletion
 	}
 	return full, nil
 }
 
-// begin finds a name that no other backup has. Two that want the same both put their markers there, and whoever then
-// sees the other's goes on to the next second. This needs no conditional write, which not all buckets have.
+// begin reserves a unique name for the backup. If two backups choose the same name, both write a marker under it, and any backup
+// that then sees the other's marker tries the next second. This avoids conditional writes, which not all S3 providers support.
 func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 	others, err := t.listFulls(ctx)
 	if err != nil {
@@ -140,7 +141,7 @@ func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 	for range triesMax {
 		name = nextStamp(now, name)
 		dir := fullDir + name + "/"
-		if t.tar != nil { // which has a lock
+		if t.tar != nil { // a tar file is locked, so no marker is needed
 			t.dir = dir
 			return name, nil
 		}
@@ -160,7 +161,7 @@ func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 	return "", fault(opTake, chat.Busy, "too many backups are starting in %s at the same time: try again", t.Repository)
 }
 
-// nextStamp names a backup by the time, and in any case behind the last one: the clock may have been set back.
+// nextStamp returns a backup name based on the current time. The name always sorts after last, even if the clock was set back.
 func nextStamp(now time.Time, last string) string {
 	now = now.UTC()
 	if before, err := time.Parse(stampLayout, last); err == nil && !now.Truncate(time.Second).After(before) {
@@ -169,13 +170,14 @@ func nextStamp(now time.Time, last string) string {
 	return now.Format(stampLayout)
 }
 
-// keepMarking shows that the backup lives while it copies files, which lie elsewhere.
+// keepMarking rewrites the marker periodically. This shows that the backup is still running while it copies attachments, which
+// are stored outside its directory.
 func (t *taking) keepMarking(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var marking sync.WaitGroup
 	marking.Go(func() {
 		for t.marker != "" && mono.Sleep(ctx, markerEvery) {
-			_ = t.put(ctx, t.marker, nil) // a place that fails shows in the next part
+			_ = t.put(ctx, t.marker, nil) // if the repository is failing, storing the next part reports it
 		}
 	})
 	return func() {
@@ -184,8 +186,8 @@ func (t *taking) keepMarking(ctx context.Context) (stop func()) {
 	}
 }
 
-// undo removes what was made. What others have put there since stays, and so does what cannot be removed: without a
-// manifest it does no harm.
+// undo removes what a failed backup created. It leaves objects that other runs have added, and ignores removal errors, because a
+// backup without a manifest is harmless.
 func (t *taking) undo(ctx context.Context) {
 	if t.tar != nil {
 		_ = t.tar.undo()
@@ -204,8 +206,8 @@ func (t *taking) undo(ctx context.Context) {
 	_ = t.objects.remove(ctx, placeFile)
 }
 
-// fill copies all groups. The map is asked for again at the end: no group may be at a later level than the one that
-// the backup is said to be of.
+// fill copies all Raft groups and completes the manifest. It uses the placement map from the end of the backup, because no group
+// may be at a higher feature level than the manifest records.
 func (t *taking) fill(ctx context.Context, m *shard.Map, out *Manifest) error {
 	key, salt, err := t.newKey(m.Cluster)
 	if err != nil {
@@ -233,7 +235,8 @@ func (p *Repository) askMap(ctx context.Context, src Source) (m *shard.Map, err 
 	return m, err
 }
 
-// snapshot copies the state of a group into a directory, and the files that it names. It returns which slots that state has.
+// snapshot copies the state of a Raft group into dir, and copies the attachments that it references. It also returns the slot
+// ownership recorded in that state.
 func (p *Repository) snapshot(ctx context.Context, src Source, dir string, g shard.GroupID, files *fileCopier) (out Group, h *fsm.SlotOwnership, err error) {
 	var named []rows.File
 	err = p.retry(ctx, fmt.Sprintf("Raft group %d", g), func() error {
@@ -247,7 +250,7 @@ func (p *Repository) snapshot(ctx context.Context, src Source, dir string, g sha
 	return out, h, files.copyAll(ctx, named)
 }
 
-// copyGroup takes the stream of a group once.
+// copyGroup makes one attempt to copy the snapshot stream of a Raft group.
 func (p *Repository) copyGroup(ctx context.Context, src Source, dir string, g shard.GroupID, survey *store.Survey) (Group, error) {
 	select {
 	case p.stream <- struct{}{}:
@@ -262,7 +265,7 @@ func (p *Repository) copyGroup(ctx context.Context, src Source, dir string, g sh
 	if err = cmp.Or(err, incomplete); err == nil && what.Group != g {
 		err = chat.E(opTake, chat.Corrupt, fmt.Sprintf("requested a snapshot of Raft group %d but received one of group %d", g, what.Group), nil)
 	}
-	if err != nil { // the next try writes over these parts, and any further ones are named by no manifest
+	if err != nil { // a retry overwrites these parts, and no manifest references any that are left over
 		return Group{}, cmp.Or(w.wait(), err)
 	}
 	out.Index, out.Term, out.Rows, out.Bytes = what.Index, what.Term, what.Rows, what.Bytes

@@ -22,21 +22,21 @@ import (
 const (
 	tarBlock   = 512
 	tarTrailer = 2 * tarBlock
-	tarSumEnd  = 156 // within a header
+	tarSumEnd  = 156 // end offset of the checksum field in a tar header
 )
 
-// tarFile keeps objects as the members of a tar file, which unpacks to a directory of backups. Members are only
-// appended, so it takes full backups and no more.
+// tarFile stores backup objects as the members of a tar file, which unpacks to a directory repository. Members can only be
+// appended, so it supports only full backups.
 type tarFile struct {
 	path string
 
-	mu      sync.Mutex // guards what follows
-	file    *os.File   // nil while there is none
+	mu      sync.Mutex // guards the fields below
+	file    *os.File   // nil if the file does not exist yet
 	members map[string]member
-	end     int64 // behind the last whole member
-	began   int64 // end, when the run began that writes
-	flaw    error // what is wrong outside the members' contents
-	broken  bool  // there may be members behind the flaw
+	end     int64 // offset after the last complete member
+	began   int64 // value of end when the current backup started
+	flaw    error // corruption found in the tar structure, outside the members' contents
+	broken  bool  // true if more members may follow the corruption
 }
 
 type member struct {
@@ -56,7 +56,7 @@ func openTar(path string) (*tarFile, error) {
 	return t, t.index(f)
 }
 
-// index finds the members of a file, and keeps it open. One that is cut off is left out.
+// index scans f for members and keeps it open. It skips a truncated final member.
 func (t *tarFile) index(f *os.File) error {
 	t.close()
 	t.file, t.members, t.end, t.flaw, t.broken = f, map[string]member{}, 0, nil, false
@@ -88,13 +88,13 @@ func (t *tarFile) index(f *os.File) error {
 	}
 }
 
-// check reports what is wrong besides the contents of members.
+// check reports corruption in the tar structure. It does not verify the members' contents.
 func (t *tarFile) check() error {
 	if t.flaw != nil {
 		return t.flaw
 	}
 	for _, m := range t.members {
-		var last [1]byte // of the header's checksum field, which the sum does not cover and the reader skips
+		var last [1]byte // last byte of the checksum field, which neither the checksum nor the tar reader checks
 		if _, err := t.file.ReadAt(last[:], m.offset-tarBlock+tarSumEnd-1); err != nil {
 			return err
 		}
@@ -112,7 +112,7 @@ func (t *tarFile) check() error {
 	return nil
 }
 
-// begin takes the file for one run.
+// begin opens and locks the file for one backup.
 func (t *tarFile) begin() error {
 	if _, err := MakeDir(filepath.Dir(t.path)); err != nil {
 		return err
@@ -137,11 +137,11 @@ func (t *tarFile) begin() error {
 
 func (t *tarFile) unlock() {
 	if t.file != nil {
-		_ = unlockFile(t.file) // else it ends with the file
+		_ = unlockFile(t.file) // on failure, closing the file releases the lock
 	}
 }
 
-// undo takes away what the run has appended.
+// undo removes what the current backup has appended.
 func (t *tarFile) undo() error {
 	if t.began == 0 {
 		return os.Remove(t.path)
@@ -153,7 +153,7 @@ func (t *tarFile) locate(name string) string { return strings.TrimSuffix(t.path+
 
 func (t *tarFile) close() {
 	if t.file != nil {
-		_ = t.file.Close() // what was written is synced
+		_ = t.file.Close() // all written data is already synced
 	}
 }
 
@@ -171,7 +171,7 @@ func (d *tarDraft) commit(ctx context.Context) error {
 	t := d.in
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// A crash must leave a file that ends within this member, and not one with older bytes behind its beginning.
+	// Truncate first, so that a crash leaves a file that ends within this member, without stale bytes after it.
 	if err := cmp.Or(ctx.Err(), t.file.Truncate(t.end)); err != nil {
 		return err
 	}

@@ -12,18 +12,18 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// faultsMax bounds the faults that are named.
+// faultsMax limits the number of problems that Verify lists.
 const faultsMax = 100
 
-// Verified is what [Repository.Verify] has found.
+// Verified is the result of [Repository.Verify].
 type Verified struct {
-	Backups    int       `json:"backups"` // full ones with a manifest
+	Backups    int       `json:"backups"` // full backups that have a manifest
 	Increments int       `json:"increments"`
 	Files      int       `json:"files"`          // previews included
-	Until      time.Time `json:"until,omitzero"` // of the newest point
-	Locked     bool      `json:"locked"`         // it is encrypted and there is no key: of uploaded files, only the presence was checked
-	Cut        []string  `json:"interrupted"`    // full backups that are being made, or were interrupted
-	Faults     []string  `json:"faults"`         // none if all is sound
+	Until      time.Time `json:"until,omitzero"` // time of the latest restore point
+	Locked     bool      `json:"locked"`         // encrypted, and no secret key was given: attachments were only checked for existence
+	Cut        []string  `json:"interrupted"`    // full backups that are in progress or were interrupted
+	Faults     []string  `json:"faults"`         // empty if all backups are intact
 }
 
 type verifying struct {
@@ -31,10 +31,10 @@ type verifying struct {
 	*Catalog
 	out   Verified
 	named map[string]salt
-	salts map[string]salt // by the id of the key
+	salts map[string]salt // by key ID
 }
 
-// Verify reads all that the backups of a place name. Damage is no error of it.
+// Verify reads and checks all data that the repository's backups reference. Corruption is reported in the result, not as an error.
 func (p *Repository) Verify(ctx context.Context) (Verified, error) {
 	c, err := p.List(ctx)
 	if err != nil {
@@ -50,7 +50,7 @@ func (p *Repository) Verify(ctx context.Context) (Verified, error) {
 	return v.out, nil
 }
 
-// found notes damage, and returns other errors.
+// found records a corruption error in the result. It returns any other error.
 func (v *verifying) found(err error) error {
 	if !isDamage(err) {
 		return err
@@ -61,7 +61,7 @@ func (v *verifying) found(err error) error {
 	return nil
 }
 
-// frame checks what is no part of a backup.
+// frame checks the parts of the repository that belong to no backup: its configuration and the tar structure.
 func (v *verifying) frame(ctx context.Context) error {
 	if _, text, err := v.readLabel(ctx, opRead); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (v *verifying) fulls(ctx context.Context) error {
 	return nil
 }
 
-// snapshots checks the streams of groups in a directory, and notes the files that they need.
+// snapshots verifies the Raft group snapshots in dir, and records the attachments that they reference.
 func (v *verifying) snapshots(ctx context.Context, dir string, k *Key, names []Part, groups ...Group) error {
 	s, err := v.saltOf(k)
 	if err != nil {
@@ -141,7 +141,7 @@ func (v *verifying) group(ctx context.Context, s stream, want Group) error {
 }
 
 func (v *verifying) increments(ctx context.Context) error {
-	var reached []uint64 // by the increments so far; nil when that is not known
+	var reached []uint64 // last log index per group in the increments so far; nil if unknown
 	return v.eachHeader(ctx, v.label, v.Increments, func(inc Increment, h *header, err error) error {
 		if err != nil {
 			reached = nil
@@ -165,7 +165,7 @@ func (v *verifying) increments(ctx context.Context) error {
 	})
 }
 
-// section checks a section, and that it follows an earlier one or begins at a full backup.
+// section verifies a section, and checks that it continues from an earlier section or from a full backup.
 func (v *verifying) section(ctx context.Context, inc Increment, h *header, s *section, reached uint64) (err error) {
 	begins := func(f *Full) bool { return int(s.Group) <= len(f.Groups) && f.Groups[s.Group-1].Index == s.After }
 	switch {
@@ -206,13 +206,13 @@ func (v *verifying) files(ctx context.Context) error {
 	}, func(_ string, _ int64, err error) error { return v.found(err) })
 }
 
-// newestPoint sees that there is something to restore.
+// newestPoint checks that the repository has a usable restore point.
 func (v *verifying) newestPoint(ctx context.Context) error {
 	pt, err := v.plan(ctx, v.Catalog, time.Time{})
 	switch {
 	case err == nil:
 		v.out.Until = pt.Until
-	case len(v.out.Faults) > 0 && isDamage(err): // it was named
+	case len(v.out.Faults) > 0 && isDamage(err): // the corruption has already been reported
 		return nil
 	case chat.CodeOf(err) == chat.NotFound:
 		return damage(err.Error())

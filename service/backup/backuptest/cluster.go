@@ -1,5 +1,5 @@
-// Package backuptest has a cluster to back up that needs no network: its groups are real states on disk, with the
-// machines of the product.
+// Package backuptest provides an in-process cluster for backup tests. It needs no network. Each Raft group is a real on-disk
+// state that the production state machines update.
 package backuptest
 
 import (
@@ -29,13 +29,13 @@ const term = 3
 type Cluster struct {
 	ID    string
 	State *store.State
-	Now   func() time.Time                                       // stamps batches
-	Wrap  func(g shard.GroupID, to io.Writer) (io.Writer, error) // what becomes of a snapshot; nil for nothing
+	Now   func() time.Time                                       // returns the timestamp for each batch
+	Wrap  func(g shard.GroupID, to io.Writer) (io.Writer, error) // wraps the writer of each snapshot; may be nil
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	level   fsm.Level
 	groups  []group
-	slots   []shard.GroupID // replaced, never changed
+	slots   []shard.GroupID // copy-on-write: replaced, never modified in place
 	epoch   uint64
 	files   map[chat.Hash][]byte
 	failing map[shard.GroupID]error
@@ -44,7 +44,7 @@ type Cluster struct {
 
 type group struct {
 	machine fsm.Machine
-	cut     uint64 // the log begins behind this entry
+	cut     uint64 // the log is truncated up to and including this index
 	log     []tail.Entry
 }
 
@@ -71,7 +71,7 @@ func open(tb testing.TB, id string, groups int, level fsm.Level) *Cluster {
 	return c
 }
 
-// New makes a cluster whose groups have some rows each, which mean nothing.
+// New creates a cluster in which each Raft group has a few rows of filler data.
 func New(tb testing.TB, id string, groups int) *Cluster {
 	tb.Helper()
 	c := open(tb, id, groups, fsm.Level1)
@@ -81,7 +81,7 @@ func New(tb testing.TB, id string, groups int) *Cluster {
 	return c
 }
 
-// NewChat makes an empty cluster of the newest level, for [Cluster.Do].
+// NewChat creates an empty cluster at the latest feature level. Add data to it with [Cluster.Do].
 func NewChat(tb testing.TB, id string, groups int) *Cluster {
 	tb.Helper()
 	c := open(tb, id, groups, fsm.LevelMax)
@@ -100,7 +100,7 @@ func (c *Cluster) state(tb testing.TB, g shard.GroupID) *store.GroupState {
 	return state
 }
 
-// Put writes rows to a group as its entry with that index, of term 3.
+// Put writes filler rows to a Raft group, as if it had applied the log entry with the given index in term 3.
 func (c *Cluster) Put(tb testing.TB, g shard.GroupID, index uint64, rows int) {
 	tb.Helper()
 	b := c.state(tb, g).Begin()
@@ -115,14 +115,14 @@ func (c *Cluster) Put(tb testing.TB, g shard.GroupID, index uint64, rows int) {
 	}
 }
 
-// GroupOf is the group of a conversation or a user.
+// GroupOf returns the Raft group that owns a conversation ID or user ID.
 func (c *Cluster) GroupOf(key string) shard.GroupID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.slots[shard.SlotOf(key)]
 }
 
-// Do applies a command in the group of its key.
+// Do applies a command in the Raft group that owns the command's key.
 func (c *Cluster) Do(tb testing.TB, command fsm.Command) fsm.Result {
 	tb.Helper()
 	cmd := fsm.Encode(nil, command)
@@ -139,7 +139,7 @@ func (c *Cluster) apply(tb testing.TB, id shard.GroupID, cmd []byte) fsm.Result 
 	defer c.mu.Unlock()
 	g, state := &c.groups[id-1], c.state(tb, id)
 	index, _ := state.Applied()
-	index += 2 // as if an entry without commands were between
+	index += 2 // leave a gap, as a log entry without commands would
 	var w fsm.BatchWriter
 	w.Add(chat.Salt{byte(index)}, cmd)
 	batch, b := w.Detach(fsm.Stamp{TimeMS: c.Now().UnixMilli()}), state.Begin()
@@ -154,7 +154,7 @@ func (c *Cluster) apply(tb testing.TB, id shard.GroupID, cmd []byte) fsm.Result 
 	return results[0]
 }
 
-// Upload stores a file, whose preview is its first half.
+// Upload stores a file and returns its attachment. The first half of the content serves as the preview.
 func (c *Cluster) Upload(id chat.ClientID, content []byte) chat.Attachment {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -163,7 +163,7 @@ func (c *Cluster) Upload(id chat.ClientID, content []byte) chat.Attachment {
 	return chat.Attachment{Name: "a.bin", File: id.String(), Size: uint64(len(content)), Preview: uint64(len(content) / 2), SHA256: fmt.Sprintf("%x", sum)}
 }
 
-// CutLog removes the log of a group.
+// CutLog truncates the entire Raft log of a group.
 func (c *Cluster) CutLog(id shard.GroupID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -171,14 +171,14 @@ func (c *Cluster) CutLog(id shard.GroupID) {
 	g.cut = g.log[len(g.log)-1].Index
 }
 
-// Fail makes the log of a group answer with an error, or with nil answer again. Group 0 stands for the files.
+// Fail makes requests for a Raft group's log return err. A nil error ends the failure. Pass group 0 to fail requests for attachments.
 func (c *Cluster) Fail(g shard.GroupID, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.failing[g] = err
 }
 
-// Reports is what backups have told the cluster.
+// Reports returns the progress reports that backups have sent to the cluster.
 func (c *Cluster) Reports() []tail.Progress {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// AddGroup gives the cluster a group without slots.
+// AddGroup adds a Raft group that owns no slots.
 func (c *Cluster) AddGroup(tb testing.TB) shard.GroupID {
 	tb.Helper()
 	c.mu.Lock()
@@ -21,7 +21,7 @@ func (c *Cluster) AddGroup(tb testing.TB) shard.GroupID {
 	return id
 }
 
-// Move gives the slot of a key to another group by the commands of a real move, and calls after with each step.
+// Move moves the slot of a key to another Raft group, using the same commands as a real move. It calls after when each step completes.
 func (c *Cluster) Move(tb testing.TB, key string, to shard.GroupID, after func(fsm.Step)) {
 	tb.Helper()
 	m, err := c.Map(tb.Context())
@@ -66,7 +66,7 @@ func (c *Cluster) source(tb testing.TB, g shard.GroupID) move.Source {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	tb.Cleanup(func() { _ = v.Close() }) // a view holds nothing that could be lost
+	tb.Cleanup(func() { _ = v.Close() }) // closing a read-only view cannot lose data
 	v.ShowHidden()
 	return move.Source{View: v, Group: uint32(g), Holding: v.Holding()}
 }

@@ -1,6 +1,5 @@
-// Package tail has what a cluster and a backup that follows it say to each other: pieces of Raft logs in one
-// direction, and how far the backup is in the other. Backups keep the pieces as they come, so their bytes are frozen
-// (docs/format.md).
+// Package tail defines the messages between a cluster and a continuous backup: the cluster sends Raft log segments, and the
+// backup reports its progress. Backups store segments in this encoding, so it must never change (see docs/internals/formats.md).
 package tail
 
 import (
@@ -14,36 +13,36 @@ import (
 
 // Limits of a segment.
 const (
-	AskBytesMax     = 8 << 20         // of batches that a node is asked for; the batch that exceeds it is the last
-	SegmentBytesMax = 4 * AskBytesMax // encoded
+	AskBytesMax     = 8 << 20         // batch bytes per request; the batch that exceeds the limit is the last one returned
+	SegmentBytesMax = 4 * AskBytesMax // maximum size of an encoded segment
 )
 
 // Ask is the request for a [Segment].
 type Ask struct {
 	Group shard.GroupID `json:"group"`
-	After uint64        `json:"after"` // the last entry that the backup has
-	Term  uint64        `json:"term"`  // of that entry
+	After uint64        `json:"after"` // index of the last entry that the backup has
+	Term  uint64        `json:"term"`  // term of the entry at index After
 	Bytes int           `json:"bytes"`
 }
 
-// Entry is an entry of a Raft log that has commands.
+// Entry is a Raft log entry that contains commands.
 type Entry struct {
 	Index, Term uint64
 	Batch       []byte
 }
 
-// TimeMS is when the leader proposed it, by its own clock.
+// TimeMS returns when the leader proposed the entry, according to the leader's clock.
 func (e Entry) TimeMS() int64 {
-	batch, _ := fsm.ReadBatch(e.Batch) // as Decode did
+	batch, _ := fsm.ReadBatch(e.Batch) // Decode has validated the batch
 	return batch.Stamp.TimeMS
 }
 
-// Segment is the committed log of a group behind the entry After, up to and including the entry Last.
+// Segment holds the committed log entries of a Raft group in the index range (After, Last].
 type Segment struct {
 	Group       shard.GroupID
 	After, Last uint64
-	Term        uint64 // of Last
-	Current     bool   // it reaches to all that was acknowledged before it was asked for
+	Term        uint64 // term of the entry at index Last
+	Current     bool   // true if it includes every write acknowledged before it was requested
 	Entries     []Entry
 }
 
@@ -77,7 +76,7 @@ func (s *Segment) Encode() []byte {
 	return binary.BigEndian.AppendUint32(b, sum(b))
 }
 
-// Decode reads and checks a segment. Its batches are parts of b.
+// Decode decodes and validates a segment. The returned batches share memory with b.
 func Decode(b []byte) (Segment, error) {
 	damaged := chat.E("read log", chat.Corrupt, "a Raft log segment is corrupt", nil)
 	end := len(b) - sumBytes
@@ -108,16 +107,17 @@ func Decode(b []byte) (Segment, error) {
 	return s, nil
 }
 
-// Progress is what a backup tells the nodes of itself.
+// Progress is the status that a backup reports to the nodes.
 type Progress struct {
 	Cluster string `json:"cluster"`
 
-	// A backup that follows names its place, and the last entry that it has of each group from 1 on.
+	// A continuous backup sets Archive to the ID of its repository, and Indexes to the last backed-up log index of each Raft
+	// group, starting at group 1.
 	Archive string   `json:"archive,omitempty"`
 	Indexes []uint64 `json:"indexes,omitempty"`
 
-	// Saved says that all that was acknowledged AgeMS ago is in a backup, and Full that this is a full one. An age
-	// needs no agreement of clocks.
+	// Saved means that every write acknowledged up to AgeMS milliseconds ago is backed up. Full means that the backup is a full
+	// backup. Reporting an age instead of a time avoids the need for synchronized clocks.
 	Saved bool  `json:"saved,omitempty"`
 	Full  bool  `json:"full,omitempty"`
 	AgeMS int64 `json:"age_ms,omitempty"`
