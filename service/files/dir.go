@@ -18,26 +18,27 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Options are the limits of a directory. The zero value has none.
+// Options configures a [Dir]. The zero value sets no limits.
 type Options struct {
-	UserBytes int64                 // of one user's uploads that no message names yet
-	Room      func() (int64, error) // bytes that may still be written
+	UserBytes int64                 // limit on the total size of one user's unsent uploads; 0 = unlimited
+	Room      func() (int64, error) // returns the free disk space that may be used, in bytes
 	Buffered  bool                  // never use O_DIRECT
 }
 
-// UnsentMax is how many uploads of one user, previews included, may wait for their messages on a node.
+// UnsentMax is the maximum number of unsent uploads, including previews, that one user may have on a node.
 const UnsentMax = 2000
 
-// Dir is the directory. It is made by the first write, so that a node without files can go back to an older version.
+// Dir is a node's attachment directory. It is created on disk by the first write, so that a node without attachments can still be
+// downgraded.
 type Dir struct {
 	root     string
 	opts     Options
-	buffered atomic.Bool // also set when the file system has refused O_DIRECT
+	buffered atomic.Bool // also set once the file system has rejected O_DIRECT
 
-	mu      sync.Mutex // guards what follows; taken after the lock of an upload
+	mu      sync.Mutex // guards the fields below; acquire it after an upload's lock
 	uploads map[Key]*upload
 	unsent  map[chat.UserID]unsent
-	slots   map[uint16]bool // whose directories are known to be on disk
+	slots   map[uint16]bool // slots whose directories are known to be synced to disk
 }
 
 type unsent struct {
@@ -45,17 +46,17 @@ type unsent struct {
 	bytes int64
 }
 
-// upload is one that no message names yet.
+// upload is a file that is not yet attached to a message.
 type upload struct {
-	mu sync.Mutex // guards all that follows, and the two files
+	mu sync.Mutex // guards the fields below, and the upload's part and state files
 	State
 	touched time.Time
-	claimed bool // by a message that names it, and that may be on its way
+	claimed bool // a message that references the upload may be about to commit
 	gone    bool
 	writer  *part
 }
 
-// Open opens the directory at root, and removes what a crash has left half-written.
+// Open opens the attachment directory at root and removes files that a crash left incomplete.
 func Open(root string, opts Options) (*Dir, error) {
 	d := &Dir{root: root, opts: opts, uploads: map[Key]*upload{}, unsent: map[chat.UserID]unsent{}, slots: map[uint16]bool{}}
 	d.buffered.Store(opts.Buffered)
@@ -112,7 +113,7 @@ func (d *Dir) load(slot uint16) error {
 	return err
 }
 
-// loadUpload reads an upload, or removes it if one of its two files is missing or damaged.
+// loadUpload loads an upload from disk. It removes the upload if its part file or state file is missing or corrupt.
 func (d *Dir) loadUpload(key Key) error {
 	b, errState := os.ReadFile(d.uploadPath(key, stateSuffix))
 	info, errPart := os.Stat(d.uploadPath(key, partSuffix))
@@ -123,7 +124,7 @@ func (d *Dir) loadUpload(key Key) error {
 	if !ok || errPart != nil || r.Key != key || info.Size() < r.Mark.Offset {
 		return d.removeUploadFiles(key)
 	}
-	// Claims are not stored, so after a restart any finished upload may have one.
+	// Claims are not persisted, so after a restart every finished upload is treated as claimed.
 	d.uploads[key] = &upload{State: r, touched: info.ModTime(), claimed: r.Done}
 	d.count(&r.Upload, +1)
 	return nil
@@ -140,7 +141,7 @@ func (d *Dir) removeUploadFiles(key Key) (err error) {
 	return err
 }
 
-// count needs the directory's lock.
+// count adds an upload to its user's unsent totals (sign +1) or subtracts it (sign -1). The caller must hold d.mu.
 func (d *Dir) count(u *Upload, sign int) {
 	n := d.unsent[u.By]
 	if n = (unsent{n.count + sign, n.bytes + int64(sign)*u.Length}); n.count == 0 {
@@ -150,7 +151,7 @@ func (d *Dir) count(u *Upload, sign int) {
 	}
 }
 
-// lock returns an upload with its lock held, or nil.
+// lock returns the upload for key with its lock held, or nil if there is none.
 func (d *Dir) lock(key Key) *upload {
 	d.mu.Lock()
 	u := d.uploads[key]
@@ -166,7 +167,7 @@ func (d *Dir) lock(key Key) *upload {
 	return u
 }
 
-// remove ends an upload whose lock is held.
+// remove deletes an upload. The caller must hold u.mu.
 func (d *Dir) remove(u *upload) error {
 	err := d.removeUploadFiles(u.Key)
 	u.gone, u.writer = true, nil
@@ -177,8 +178,8 @@ func (d *Dir) remove(u *upload) error {
 	return err
 }
 
-// Stat tells what this node has of an upload. With claim its owner says that a message is about to name it, after which it
-// cannot be given up.
+// Stat returns this node's state of an upload. The uploader sets claim when a message is about to reference the upload. A claimed
+// upload can no longer be discarded.
 func (d *Dir) Stat(_ context.Context, key Key, by chat.UserID, claim bool) (State, error) {
 	u := d.lock(key)
 	if u == nil {
@@ -187,12 +188,12 @@ func (d *Dir) Stat(_ context.Context, key Key, by chat.UserID, claim bool) (Stat
 	defer u.mu.Unlock()
 	if claim && u.Done && u.By == by {
 		u.claimed, u.touched = true, time.Now()
-		_ = os.Chtimes(d.uploadPath(key, partSuffix), u.touched, u.touched) // matters only after a restart
+		_ = os.Chtimes(d.uploadPath(key, partSuffix), u.touched, u.touched) // the file's timestamp is only read after a restart
 	}
 	return u.State, nil
 }
 
-// Discard gives up an upload of a user. It is no error if there is none.
+// Discard aborts a user's upload. It succeeds if there is no such upload.
 func (d *Dir) Discard(_ context.Context, key Key, by chat.UserID) error {
 	u := d.lock(key)
 	if u == nil {
@@ -209,7 +210,7 @@ func (d *Dir) Discard(_ context.Context, key Key, by chat.UserID) error {
 	return diskError(d.remove(u))
 }
 
-// Unsent lists the uploads that no message is known to name.
+// Unsent lists the uploads that are not known to be attached to a message.
 func (d *Dir) Unsent() []Key {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -220,7 +221,7 @@ func (d *Dir) Unsent() []Key {
 	return keys
 }
 
-// Finished returns the whole uploads that were written or claimed after a time.
+// Finished returns the completed uploads that were written or claimed after the given time.
 func (d *Dir) Finished(since time.Time) map[Key]State {
 	all := map[Key]State{}
 	for _, key := range d.Unsent() {
@@ -234,12 +235,12 @@ func (d *Dir) Finished(since time.Time) map[Key]State {
 	return all
 }
 
-// DropIdle removes an upload that has been neither written nor claimed since a time.
+// DropIdle removes an upload if it has been neither written nor claimed since the given time.
 func (d *Dir) DropIdle(key Key, since time.Time) error {
 	return d.dropIf(key, func(u *upload) bool { return u.touched.Before(since) })
 }
 
-// Drop removes an upload. It is no error if there is none.
+// Drop removes an upload. It succeeds if there is no such upload.
 func (d *Dir) Drop(key Key) error { return d.dropIf(key, func(*upload) bool { return true }) }
 
 func (d *Dir) dropIf(key Key, due func(*upload) bool) error {
@@ -254,7 +255,7 @@ func (d *Dir) dropIf(key Key, due func(*upload) bool) error {
 	return d.remove(u)
 }
 
-// makeSlot makes the directory of a slot, durably, and returns it.
+// makeSlot creates the directory for a slot, syncs it to disk and returns its path.
 func (d *Dir) makeSlot(slot uint16) (string, error) {
 	dir := filepath.Join(d.root, slotName(slot))
 	d.mu.Lock()
@@ -272,7 +273,7 @@ func (d *Dir) makeSlot(slot uint16) (string, error) {
 	return dir, nil
 }
 
-// checkRoom refuses bytes that would go into the disk's reserve.
+// checkRoom returns ENOSPC if writing that many bytes would use the disk's free-space reserve.
 func (d *Dir) checkRoom(bytes int64) error {
 	if d.opts.Room == nil {
 		return nil
@@ -286,7 +287,7 @@ func (d *Dir) checkRoom(bytes int64) error {
 
 const opUpload = "upload"
 
-// diskError gives an error of the file system its code.
+// diskError wraps a file system error in a chat.Error with the matching code.
 func diskError(err error) error {
 	switch _, typed := errors.AsType[*chat.Error](err); {
 	case err == nil, typed:

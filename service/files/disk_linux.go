@@ -10,7 +10,7 @@ func openDirect(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_WRONLY|syscall.O_DIRECT, 0)
 }
 
-// allocate reserves space without changing the size of the file, where the file system can.
+// allocate preallocates disk space without changing the file's size, if the file system supports that.
 func allocate(f *os.File, offset, bytes int64) error {
 	const keepSize = 1 // FALLOC_FL_KEEP_SIZE
 	err := syscall.Fallocate(int(f.Fd()), keepSize, offset, bytes)

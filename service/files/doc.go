@@ -1,16 +1,19 @@
-// Package files owns the directory in which a node keeps uploaded files. It knows nothing of users' rights, of other
-// nodes or of the log.
+// Package files stores attachments (uploaded files) in a directory on a node's disk. It does not deal with permissions, other
+// nodes or the Raft log; its subpackages do.
 //
-// An upload is a part with a state beside it. When a message names it, it gets its final name:
+// An upload consists of a part file and a state file. When a message references the upload, the part file is renamed and becomes
+// a stored copy:
 //
-//	SLOT/PLACE-FILE[.preview].part    the bytes so far
-//	SLOT/PLACE-FILE[.preview].state   who uploads, how much, and the last [Mark]
-//	SLOT/PLACE-FILE-HASH[.preview]    a stored copy; HASH begins the SHA-256 of the file
+//	SLOT/PLACE-FILE[.preview].part    the bytes received so far
+//	SLOT/PLACE-FILE[.preview].state   the uploader, the total length, and the last checkpoint ([Mark])
+//	SLOT/PLACE-FILE-HASH[.preview]    a stored copy
+//
+// PLACE is the conversation's key prefix, FILE is the file ID, and HASH is a prefix of the file's SHA-256.
 //
 // Invariants:
 //
-//	F1  The bytes before a mark are on disk before the mark is written.
-//	F2  A finished upload is on disk, name and state included, before anybody is told, and is never written again.
-//	F3  An upload has one writer, the newest.
-//	F4  A stored copy gets its name only with the size and hash of its row.
+//	F1  The bytes before a checkpoint are on disk before the checkpoint is written.
+//	F2  A finished upload, including its name and state, is on disk before it is acknowledged, and is never modified.
+//	F3  An upload has one writer: the most recent one.
+//	F4  A stored copy gets its final name only if its size and hash match the attachment's row.
 package files

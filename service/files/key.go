@@ -11,39 +11,39 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Key names the upload of a file or of its preview.
+// Key identifies the upload of a file or of its preview.
 type Key struct {
 	rows.FileKey
 	Preview bool
 }
 
-// Walk lists the fields.
+// Walk encodes or decodes the fields.
 func (k *Key) Walk(c *flat.Codec) {
 	k.FileKey.Walk(c)
 	c.Flags(&k.Preview)
 }
 
-// Copy names bytes that a node may have.
+// Copy identifies the content of a file or preview that a node may store.
 type Copy struct {
 	Key
 	Size int64
-	Sum  chat.Hash // of the file, also for its preview; zero means the upload, however far it is
+	Sum  chat.Hash // hash of the original file, even for a preview; zero selects the upload, finished or not
 }
 
-// Walk lists the fields.
+// Walk encodes or decodes the fields.
 func (c *Copy) Walk(codec *flat.Codec) {
 	c.Key.Walk(codec)
 	flat.Uint(codec, &c.Size)
 	codec.Fixed(c.Sum[:])
 }
 
-// CopyOf names the bytes of a file.
+// CopyOf returns the Copy for a file's content.
 func CopyOf(f *rows.File) Copy { return Copy{Key{f.Key, false}, f.Size, f.Sum} }
 
-// PreviewOf names the bytes of a file's preview.
+// PreviewOf returns the Copy for a file's preview.
 func PreviewOf(f *rows.File) Copy { return Copy{Key{f.Key, true}, f.Preview, f.Sum} }
 
-// Wanted lists the copies that each replica has to keep of a file.
+// Wanted lists the copies of a file that each replica must store.
 func Wanted(f *rows.File) (list []Copy) {
 	if f.Where == rows.OnNodes {
 		list = append(list, CopyOf(f))
@@ -54,8 +54,8 @@ func Wanted(f *rows.File) (list []Copy) {
 	return list
 }
 
-// Name is what the file name of a stored copy says. It has a part of the hash so that other bytes which were
-// uploaded under the same id are never taken for it.
+// Name is the parsed file name of a stored copy. It includes a prefix of the hash, so that different content uploaded under the
+// same ID is never mistaken for the copy.
 type Name struct {
 	Key
 	Sum [8]byte
@@ -73,7 +73,7 @@ const (
 
 func slotName(slot uint16) string { return fmt.Sprintf("%03x", slot) }
 
-// path is relative to the directory.
+// path returns the key's file name, relative to the attachment directory.
 func (k Key) path(hash string) string {
 	name := hex.EncodeToString(k.Place[:]) + "-" + hex.EncodeToString(k.ID[:]) + hash
 	if k.Preview {
@@ -82,10 +82,10 @@ func (k Key) path(hash string) string {
 	return filepath.Join(slotName(k.Slot()), name)
 }
 
-// Path is relative to the directory.
+// Path returns the copy's file name, relative to the attachment directory.
 func (n Name) Path() string { return n.path("-" + hex.EncodeToString(n.Sum[:])) }
 
-// parseName reads the name of a stored copy, or without its suffix that of an upload.
+// parseName parses the file name of a stored copy, or the file name of an upload without its suffix.
 func parseName(base string) (n Name, stored, ok bool) {
 	base, n.Preview = strings.CutSuffix(base, previewSuffix)
 	fields, into := strings.Split(base, "-"), [][]byte{n.Place[:], n.ID[:], n.Sum[:]}

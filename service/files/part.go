@@ -16,12 +16,12 @@ import (
 	"github.com/chatnode/chatnode/service/files/sniff"
 )
 
-// Writer goes on with an upload on one node. It is for one goroutine.
+// Writer appends to an upload on one node. It is not safe for concurrent use.
 type Writer interface {
-	// Write appends a piece of at most [PieceBytes]. It is lost unless a Sync follows.
+	// Write appends a piece of at most [PieceBytes]. The piece is not durable until Sync succeeds.
 	Write(piece []byte) error
-	// Sync makes all pieces durable. The caller has hashed them, and gives the mark at their end. At the upload's length
-	// that finishes it.
+	// Sync makes all written pieces durable. The caller hashes the pieces and passes the checkpoint at their end. A checkpoint at
+	// the upload's full length finishes the upload.
 	Sync(m Mark) (State, error)
 	Close()
 }
@@ -29,12 +29,12 @@ type Writer interface {
 // Sizes of writes.
 const (
 	PieceBytes = 256 << 10
-	blockBytes = 4096     // to which O_DIRECT wants memory, offsets and lengths aligned
-	directFrom = 1 << 20  // smaller files are about to be read, so they go through the page cache
-	aheadBytes = 64 << 20 // allocated at a time, so that a direct write changes little metadata
+	blockBytes = 4096     // O_DIRECT requires buffers, offsets and lengths aligned to this size
+	directFrom = 1 << 20  // smaller files use the page cache, because they will be read soon
+	aheadBytes = 64 << 20 // preallocation size, so that direct writes rarely change file metadata
 )
 
-// Pieces is a pool of buffers of [PieceBytes] that suit O_DIRECT. The zero value is ready.
+// Pieces is a pool of buffers of size [PieceBytes] that are aligned for O_DIRECT. The zero value is ready to use.
 type Pieces struct{ pool sync.Pool }
 
 // Get returns a buffer.
@@ -42,14 +42,14 @@ func (p *Pieces) Get() *[PieceBytes]byte {
 	if b, ok := p.pool.Get().(*[PieceBytes]byte); ok {
 		return b
 	}
-	return new([PieceBytes]byte) // Go aligns large objects to its pages; an unaligned one would only be written more slowly
+	return new([PieceBytes]byte) // Go page-aligns large objects; an unaligned buffer would only be slower to write
 }
 
-// Put takes a buffer back.
+// Put returns a buffer to the pool.
 func (p *Pieces) Put(b *[PieceBytes]byte) { p.pool.Put(b) }
 
-// Begin makes the caller the one writer of an upload, which is created if it is new. from is this node's own last mark, or
-// zero to begin again.
+// Begin makes the caller the only writer of an upload, and creates the upload if it is new. The argument from must be this node's
+// last checkpoint, or zero to start over.
 func (d *Dir) Begin(_ context.Context, want Upload, from Mark) (Writer, error) {
 	u, isNew, err := d.lockOrAdd(want)
 	if err != nil {
@@ -81,7 +81,7 @@ func (d *Dir) Begin(_ context.Context, want Upload, from Mark) (Writer, error) {
 	return p, nil
 }
 
-// ErrTaken refuses an upload whose id another upload has.
+// ErrTaken returns the error for an upload whose ID is already in use.
 func ErrTaken() error {
 	return chat.E(opUpload, chat.Exists, "this file ID belongs to another user's upload, an upload of a different length or a deleted file: choose a new ID", nil)
 }
@@ -90,7 +90,7 @@ func errOvertaken() error {
 	return chat.E(opUpload, chat.Conflict, "a newer request has taken over this upload: query the current offset and resume from there", nil)
 }
 
-// lockOrAdd returns the upload of a key with its lock held.
+// lockOrAdd returns the requested upload with its lock held, and creates it if it does not exist.
 func (d *Dir) lockOrAdd(want Upload) (u *upload, isNew bool, err error) {
 	for {
 		if u := d.lock(want.Key); u != nil {
@@ -127,14 +127,14 @@ func (d *Dir) add(u *upload) (bool, error) {
 	return true, nil
 }
 
-// part is the [Writer] of a directory.
+// part implements [Writer] for a local [Dir].
 type part struct {
 	dir    *Dir
 	u      *upload
 	file   *os.File
 	direct *os.File // the same file opened with O_DIRECT, or nil
 	offset int64
-	ahead  int64 // space is allocated up to here
+	ahead  int64 // disk space is preallocated up to this offset
 }
 
 func (p *part) open(from Mark, isNew bool) (err error) {
@@ -146,7 +146,7 @@ func (p *part) open(from Mark, isNew bool) (err error) {
 		return err
 	}
 	if isNew || from != p.u.Mark {
-		// An old mark has to be off the disk before the bytes behind it change.
+		// The old checkpoint must be durably removed before the bytes that it covers are overwritten.
 		if err := p.setState(State{Upload: p.u.Upload}, !isNew); err != nil {
 			return err
 		}
@@ -159,14 +159,14 @@ func (p *part) open(from Mark, isNew bool) (err error) {
 	return nil
 }
 
-// refuseDirect falls back to the page cache, and for good if the file system does not know O_DIRECT. The syncs at every
-// mark keep its dirty pages few.
+// refuseDirect falls back to writing through the page cache. If the file system does not support O_DIRECT, the fallback applies
+// to all later uploads too. Syncing at every checkpoint limits the number of dirty pages.
 func (p *part) refuseDirect(err error) {
 	if errors.Is(err, syscall.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		p.dir.buffered.Store(true)
 	}
 	if p.direct != nil {
-		p.direct.Close() // the other descriptor syncs the file
+		p.direct.Close() // the file is synced through the other descriptor
 		p.direct = nil
 	}
 }
@@ -188,7 +188,7 @@ func (p *part) setState(s State, durable bool) error {
 	return err
 }
 
-// step runs fn if the part is still the upload's writer. After a failure it is not: nobody knows what a failed write has left.
+// step runs fn if p is still the upload's writer. After a failure p stops being the writer, because the file's content is then unknown.
 func (p *part) step(fn func() error) error {
 	p.u.mu.Lock()
 	defer p.u.mu.Unlock()
@@ -255,7 +255,7 @@ func (p *part) Sync(m Mark) (s State, err error) {
 		if s.Done {
 			s.Info = sniff.At(p.file)
 		}
-		// If a power cut takes an unfinished state, the one before it still holds.
+		// An unfinished state need not be synced: if a power failure loses it, the previous checkpoint is still valid.
 		return p.setState(s, s.Done)
 	})
 	return s, err
@@ -271,7 +271,7 @@ func (p *part) Close() {
 	p.closeFiles()
 }
 
-// closeFiles ignores errors: only what was synced counts.
+// closeFiles ignores errors, because only synced data is relied on.
 func (p *part) closeFiles() {
 	for _, f := range [...]*os.File{p.file, p.direct} {
 		if f != nil {

@@ -9,12 +9,12 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Salvage opens a sound copy in the directory of a node that does not run, and changes nothing there. The copy may still
-// have the name of an upload. Of a preview only the size is known. The error is [fs.ErrNotExist] if there is none.
+// Salvage opens an intact copy in the attachment directory of a stopped node, without modifying the directory. The copy may still
+// be stored as an upload. A preview is checked only by its size. Salvage returns [fs.ErrNotExist] if there is no intact copy.
 func Salvage(root string, c Copy) (*os.File, error) {
 	d := Dir{root: root}
 	paths := []string{d.storedPath(c.Name())}
-	state, _ := os.ReadFile(d.uploadPath(c.Key, stateSuffix)) // without it there is no upload
+	state, _ := os.ReadFile(d.uploadPath(c.Key, stateSuffix)) // an unreadable state file means that there is no upload
 	if s, ok := decodeState(state); ok && (&upload{State: s}).is(c) {
 		paths = append(paths, d.uploadPath(c.Key, partSuffix))
 	}

@@ -12,49 +12,49 @@ import (
 	"github.com/chatnode/chatnode/service/files/sniff"
 )
 
-// Mark is a point of an upload with the state of SHA-256 there. Equal marks mean equal bytes before them, and any node can
-// go on hashing from one. The zero mark is the beginning.
+// Mark is an upload checkpoint: an offset and the SHA-256 state at that offset. Equal checkpoints imply equal content up to the
+// offset, and any node can resume hashing from one. The zero value is the start of the file.
 type Mark struct {
 	Offset int64
 	Hash   string
 }
 
-// MarkOf takes the mark of a hash that has seen offset bytes.
+// MarkOf returns the checkpoint for a hash that has consumed offset bytes.
 func MarkOf(h hash.Hash, offset int64) Mark {
 	if offset == 0 {
 		return Mark{}
 	}
-	b, _ := h.(encoding.BinaryMarshaler).MarshalBinary() // SHA-256 never fails
+	b, _ := h.(encoding.BinaryMarshaler).MarshalBinary() // marshaling a SHA-256 state never fails
 	return Mark{offset, string(b)}
 }
 
-// Resume returns the hash of the bytes before the mark.
+// Resume returns a hash that has consumed the bytes before the checkpoint.
 func (m Mark) Resume() hash.Hash {
 	h := sha256.New()
 	if m.Offset > 0 {
-		_ = h.(encoding.BinaryUnmarshaler).UnmarshalBinary([]byte(m.Hash)) // checked when the mark was decoded
+		_ = h.(encoding.BinaryUnmarshaler).UnmarshalBinary([]byte(m.Hash)) // validated when the checkpoint was decoded
 	}
 	return h
 }
 
-// Sum is the SHA-256 of the bytes before the mark.
+// Sum returns the SHA-256 of the bytes before the checkpoint.
 func (m Mark) Sum() chat.Hash { return chat.Hash(m.Resume().Sum(nil)) }
 
-// Walk lists the fields.
+// Walk encodes or decodes the fields.
 func (m *Mark) Walk(c *flat.Codec) {
 	flat.Uint(c, &m.Offset)
 	flat.Str8(c, &m.Hash)
 	c.Require(*m == Mark{} || m.Offset > 0 && sha256.New().(encoding.BinaryUnmarshaler).UnmarshalBinary([]byte(m.Hash)) == nil)
 }
 
-// Upload is what stays the same in all requests of an upload.
+// Upload holds the properties that are the same in all requests of an upload.
 type Upload struct {
 	Key
 	By     chat.UserID
 	Length int64
 }
 
-// Walk lists the fields.
+// Walk encodes or decodes the fields.
 func (u *Upload) Walk(c *flat.Codec) {
 	u.Key.Walk(c)
 	flat.Str8(c, &u.By)
@@ -62,18 +62,18 @@ func (u *Upload) Walk(c *flat.Codec) {
 	c.Require(u.Length >= 0)
 }
 
-// State is what one node has of an upload. The zero value is nothing.
+// State is one node's state of an upload. The zero value means that the upload does not exist.
 type State struct {
 	Upload
 	Mark Mark
 	Done bool
-	Info sniff.Info // if Done
+	Info sniff.Info // set only if Done
 }
 
-// Exists reports whether the node knows the upload.
+// Exists reports whether the node has the upload.
 func (s *State) Exists() bool { return s.By != "" }
 
-// Walk lists the fields.
+// Walk encodes or decodes the fields.
 func (s *State) Walk(c *flat.Codec) {
 	s.Upload.Walk(c)
 	s.Mark.Walk(c)
@@ -87,7 +87,7 @@ func (s *State) Walk(c *flat.Codec) {
 	c.Require(s.Mark.Offset <= s.Length)
 }
 
-// A state file is one sector, so that it is replaced as a whole or not at all:
+// A state file fills one disk sector, so that it is replaced atomically:
 //
 //	crc32c u32 ‖ length u16 ‖ format u8 = 1 ‖ State ‖ zeros
 const (
@@ -103,7 +103,7 @@ func (s *State) walkFile(c *flat.Codec) {
 	s.Walk(c)
 }
 
-// Checksum is the CRC-32C of b.
+// Checksum returns the CRC-32C of b.
 func Checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
 func (s *State) encode() []byte {

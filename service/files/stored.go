@@ -16,7 +16,7 @@ import (
 
 const opRead = "read file"
 
-// ErrAbsent says that a node has no such copy.
+// ErrAbsent returns the error for a copy that this node does not have.
 func ErrAbsent() error {
 	return chat.E(opRead, chat.NotFound, "this node has no copy of the file", nil)
 }
@@ -27,13 +27,13 @@ func errDamaged() error {
 
 func (d *Dir) storedPath(n Name) string { return filepath.Join(d.root, n.Path()) }
 
-// is reports whether the upload is the finished bytes of a copy.
+// is reports whether the upload is finished and has the content of c.
 func (u *upload) is(c Copy) bool {
 	return u.Done && u.Length == c.Size && (c.Preview || u.Mark.Sum() == c.Sum)
 }
 
-// Open opens a copy at an offset. The reader is the file itself, so that sendfile can serve it: the caller stops after
-// length bytes.
+// Open opens a copy at an offset. It returns the file itself, so that it can be served with sendfile. The caller must stop
+// reading after length bytes.
 func (d *Dir) Open(_ context.Context, c Copy, offset, length int64) (io.ReadCloser, error) {
 	f, err := d.open(c, offset+length)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -49,7 +49,7 @@ func (d *Dir) Open(_ context.Context, c Copy, offset, length int64) (io.ReadClos
 }
 
 func (d *Dir) open(c Copy, end int64) (*os.File, error) {
-	// The upload comes first: it can turn into the stored copy at any moment, but not the other way round.
+	// Check the upload first: it can become the stored copy at any moment, but never the reverse.
 	if u := d.lock(c.Key); u != nil {
 		defer u.mu.Unlock()
 		if u.is(c) || c.Sum == (chat.Hash{}) && end <= u.Mark.Offset {
@@ -67,7 +67,8 @@ func (d *Dir) open(c Copy, end int64) (*os.File, error) {
 	return f, nil
 }
 
-// Adopt reports whether the directory has a copy that a row names. If the bytes are still an upload, they get their name.
+// Adopt reports whether the directory has a copy that a row references. If the content is still stored as an upload, Adopt
+// renames it to its final name.
 func (d *Dir) Adopt(c Copy) (has bool, err error) {
 	if u := d.lock(c.Key); u != nil {
 		defer u.mu.Unlock()
@@ -76,7 +77,7 @@ func (d *Dir) Adopt(c Copy) (has bool, err error) {
 			if err := os.Rename(d.uploadPath(c.Key, partSuffix), path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return false, err
 			}
-			// The new name has to be on disk before the state goes: a part without a state is removed at the next start.
+			// Sync the rename before removing the state file, because a part file without a state file is deleted at the next start.
 			if err := syncDir(filepath.Dir(path)); err != nil {
 				return false, err
 			}
@@ -89,10 +90,10 @@ func (d *Dir) Adopt(c Copy) (has bool, err error) {
 	return err == nil && info.Size() == c.Size, ignoreAbsent(err)
 }
 
-// putSyncBytes bounds the dirty pages of a copy that is being stored, which would hold up the syncs of the log.
+// putSyncBytes limits the unsynced data of a copy that is being stored. Flushing more would delay the syncs of the Raft log.
 const putSyncBytes = 8 << 20
 
-// Put stores a copy from the first c.Size bytes of r, if they have its hash. It replaces what was there.
+// Put stores the first c.Size bytes of r as a copy, provided that they match its hash. It replaces any existing copy.
 func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 	dir, err := d.makeSlot(c.Slot())
 	if err = cmp.Or(err, d.checkRoom(c.Size)); err != nil {
@@ -120,7 +121,7 @@ func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 	return diskError(cmp.Or(syncDir(dir), d.Drop(c.Key)))
 }
 
-// Verify reads a stored copy through pace, which may slow it down, and compares it with its size and hash.
+// Verify checks the size and hash of a stored copy. It reads the copy through pace, which may limit the rate.
 func (d *Dir) Verify(c Copy, pace func(io.Reader) io.Reader) error {
 	f, err := os.Open(d.storedPath(c.Name()))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -149,11 +150,11 @@ func (d *Dir) Stored(slot uint16) (stored []Name, err error) {
 	return stored, err
 }
 
-// Remove deletes a stored copy. It is no error if there is none.
+// Remove deletes a stored copy. It succeeds if the copy does not exist.
 func (d *Dir) Remove(n Name) error { return ignoreAbsent(os.Remove(d.storedPath(n))) }
 
 func syncDir(path string) error {
-	if runtime.GOOS == "windows" { // which cannot sync directories
+	if runtime.GOOS == "windows" { // Windows cannot sync directories
 		return nil
 	}
 	f, err := os.Open(path)

@@ -12,21 +12,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// accesses reads what users may do with files. A picture in a large channel is asked for by all viewers at once, and a browser
-// does not try again after busy. So each conversation has one read under way, and all who come meanwhile share the next. That
-// one begins after they have asked, and is as fresh as a read of their own.
+// accesses batches the permission checks for attachments. In a large channel, all viewers request an image at the same time, and
+// browsers do not retry after a busy error. Each conversation therefore has one read in flight, and all requests that arrive
+// meanwhile share the next read. That read starts after they arrived, so its result is as fresh as that of a separate read.
 type accesses struct {
 	ask     func(context.Context, reads.FileQuery) ([]reads.FileAccess, error)
 	running sync.WaitGroup
 
-	mu     sync.Mutex // guards queues, and the batches until they are sent
+	mu     sync.Mutex // guards queues, and each batch until it is sent
 	queues map[queueKey][]*batch
 }
 
-// Who waits holds a place among the node's requests, and a conversation without a leader must not take all of them.
+// A waiting request counts against the node's request limit. These bounds keep a conversation without a Raft leader from
+// exhausting that limit.
 const (
 	accessWait = 10 * time.Second
-	batchesMax = 4 // that wait, of one conversation
+	batchesMax = 4 // waiting batches per conversation
 )
 
 type queueKey struct {
@@ -34,14 +35,14 @@ type queueKey struct {
 	level wire.Level
 }
 
-// batch is the questions of one read.
+// batch holds the permission checks that share one read.
 type batch struct {
-	ctx     context.Context // ends when nobody waits any more
+	ctx     context.Context // canceled when no request is waiting any more
 	cancel  context.CancelFunc
 	waiting int
 	asks    []reads.FileAsk
 
-	done    chan struct{} // closed when what follows is set
+	done    chan struct{} // closed once answers and err are set
 	answers []reads.FileAccess
 	err     error
 }
@@ -71,7 +72,8 @@ func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.F
 	return b.answers[i], nil
 }
 
-// join adds a question to a batch that is not sent yet, and returns its place there. The batch is nil if there is no room.
+// join adds a permission check to an unsent batch, and returns the batch and the check's index in it. It returns a nil batch if
+// the queue is full.
 func (a *accesses) join(ctx context.Context, key queueKey, ask reads.FileAsk) (*batch, int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -13,11 +13,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Describe returns checked attachments with what the service knows of their uploads, which a majority of the replicas then
-// keeps for the message.
+// Describe fills in the size, hash and type of validated attachments from their uploads. It also claims the uploads, so that a
+// majority of the replicas keeps them for the message.
 //
-// refusal says why they cannot be those of a new message. They may still be those of a retry, which only the log can
-// tell, and are described as its first attempt was.
+// A non-nil refusal explains why a new message cannot use the attachments. The message may still be a retry, which only the Raft
+// log can determine, so the attachments are filled in as they were for the first attempt.
 func (s *Service) Describe(ctx context.Context, user chat.UserID, conv chat.ConvID, list []chat.Attachment) (_ []chat.Attachment, refusal, err error) {
 	list = slices.Clone(list)
 	refusals, errs := make([]error, len(list)), make([]error, len(list))
@@ -38,7 +38,7 @@ func (s *Service) describe(ctx context.Context, ref Ref, into *chat.Attachment) 
 		if a.File, claimed, err = s.unsent(ctx, ref, s.spread.Claim); claimed {
 			a.Reads, a.File.Type = true, sniff.Settle(a.File.Type, into.Type)
 		} else if again, failed := s.access(ctx, ref, wire.Linearizable); failed == nil && again.Sent {
-			a, err = again, nil // an earlier attempt has just been appended, and the replicas have ended the upload
+			a, err = again, nil // an earlier attempt has just committed, and the replicas have finalized the upload
 		}
 	}
 	if err != nil {
@@ -58,11 +58,11 @@ func (s *Service) describe(ctx context.Context, ref Ref, into *chat.Attachment) 
 	return nil, nil
 }
 
-// Forward is [Service.Copy] for a message that is forwarded.
+// Forward copies the attachment of a forwarded message. See [Service.Copy].
 func (s *Service) Forward(ctx context.Context, user chat.UserID, from chat.ConvID, file chat.ClientID, to chat.ConvID, newFile chat.ClientID) error {
 	_, err := s.Copy(ctx, Ref{user, from, file}, Ref{user, to, newFile})
 	return err
 }
 
-// MaxBytes is the limit of one file.
+// MaxBytes returns the maximum size of one file.
 func (s *Service) MaxBytes() int64 { return s.cfg.MaxBytes }

@@ -13,21 +13,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Found is a file, or its preview, that a user may read.
+// Found is a file or preview that a user is allowed to read.
 type Found struct {
 	Size int64
-	Sum  chat.Hash // of the file, also for its preview
-	Type string    // likewise
+	Sum  chat.Hash // hash of the original file, even for a preview
+	Type string    // media type of the original file, even for a preview
 
 	s       *Service
-	row     rows.File // of an unsent file, what it will be
+	row     rows.File // for an unsent file, the row that it will get
 	preview bool
 }
 
-// leaderWait is how long a reader waits for the group's leader before any replica's word is taken.
+// leaderWait is how long a download waits for the Raft leader before it accepts a stale read from any replica.
 const leaderWait = 2 * time.Second
 
-// reader reads the access of a user who wants to download. Without a leader nobody can be removed, so a replica's answer will do.
+// reader looks up a user's permission to download. It falls back to a stale read, which is acceptable because no member can be
+// removed while the Raft group has no leader.
 func (s *Service) reader(ctx context.Context, ref Ref) (reads.FileAccess, error) {
 	short, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
@@ -38,15 +39,15 @@ func (s *Service) reader(ctx context.Context, ref Ref) (reads.FileAccess, error)
 	if a, err := s.access(ctx, ref, wire.Stale); err == nil && a.Reads {
 		return a, nil
 	}
-	return s.access(ctx, ref, wire.Linearizable) // a replica that is behind must not say that there is no such file
+	return s.access(ctx, ref, wire.Linearizable) // a lagging replica must not cause a not_found error
 }
 
-// Find checks that a user may read a file or its preview.
+// Find looks up a file or its preview, and checks that the user may read it.
 func (s *Service) Find(ctx context.Context, ref Ref, preview bool) (*Found, error) {
 	a, err := s.reader(ctx, ref)
 	if err == nil && a.Writes && !a.Sent {
 		if a.File, a.Reads, err = s.unsent(ctx, ref, s.state); err == nil && !a.Reads {
-			a, err = s.reader(ctx, ref) // its message may have come just now
+			a, err = s.reader(ctx, ref) // the file's message may have just been committed
 		}
 	}
 	f := &Found{Size: a.File.Size, Sum: a.File.Sum, Type: a.File.Type, s: s, row: a.File, preview: preview}
@@ -69,13 +70,13 @@ func errExpired() error {
 
 type stateFunc func(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error)
 
-// state is the [stateFunc] that claims nothing.
+// state is a [stateFunc] that does not claim the upload.
 func (s *Service) state(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error) {
 	u, err := s.spread.Find(ctx, set, key, by)
 	return u.State, err
 }
 
-// unsent describes a finished upload of the user as its row will.
+// unsent returns the row that a user's finished upload will get when it is attached to a message.
 func (s *Service) unsent(ctx context.Context, ref Ref, state stateFunc) (f rows.File, ok bool, err error) {
 	set, key := s.replicas(ref.Conv), ref.key()
 	file, err := state(ctx, set, files.Key{FileKey: key}, ref.User)
@@ -97,12 +98,12 @@ func (s *Service) unsent(ctx context.Context, ref Ref, state stateFunc) (f rows.
 	return f, err == nil, err
 }
 
-// Open reads from an offset on. The caller stops after length bytes.
+// Open returns a reader that starts at offset. The caller must stop reading after length bytes.
 func (f *Found) Open(ctx context.Context, offset, length int64) (io.ReadCloser, error) {
 	return f.s.OpenStored(ctx, f.row, f.preview, offset, length)
 }
 
-// ReadAll reads a preview.
+// ReadAll reads the whole content into memory. It is meant for previews.
 func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
 	r, err := f.Open(ctx, 0, f.Size)
 	if err != nil {
@@ -116,9 +117,9 @@ func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
 	return b, nil
 }
 
-// OpenStored reads the file of a row, or its preview, from wherever it is. It checks nobody's access.
+// OpenStored opens a file or its preview, on a node or in S3. It does not check permissions.
 func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, offset, length int64) (io.ReadCloser, error) {
-	nodes := func() []quorum.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) } // replicas fetch files after a move
+	nodes := func() []quorum.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) } // new replicas may lag after a move
 	switch {
 	case f.Where == rows.Expired:
 		return nil, errExpired()
@@ -129,7 +130,7 @@ func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, off
 		if chat.CodeOf(err) != chat.Expired || s.deps.Bucket == nil {
 			return r, err
 		}
-		if r, err := s.deps.Bucket.Open(ctx, f, offset, length); chat.CodeOf(err) != chat.Expired { // it may have moved since the row was read
+		if r, err := s.deps.Bucket.Open(ctx, f, offset, length); chat.CodeOf(err) != chat.Expired { // it may have just been offloaded
 			return r, err
 		}
 		return nil, err

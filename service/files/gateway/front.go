@@ -1,11 +1,12 @@
-// Package gateway decides what users may do with files, and does it on the replicas of the conversation's group. Every
-// process that takes clients has one, with or without files of its own.
+// Package gateway handles users' attachment uploads and downloads. It checks permissions and limits, and then performs each
+// operation on the replicas of the conversation's Raft group. Every process that serves clients runs a gateway, whether or not it
+// stores files itself.
 //
 // Invariants:
 //
-//	A1  Every call reads the user's access from the conversation's group. Strangers and former members get not_found.
-//	A2  Until a message names a file, only its uploader knows of it.
-//	A3  A message gets size, hash and type from what a majority of the replicas has, never from the client.
+//	A1  Every call reads the user's permissions from the conversation's Raft group. Non-members and former members get not_found.
+//	A2  Until a file is attached to a message, only its uploader can see it.
+//	A3  A message takes a file's size, hash and type from a majority of the replicas, never from the client.
 package gateway
 
 import (
@@ -25,14 +26,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Config has the limits that an operator sets.
+// Config holds the attachment limits that an operator sets.
 type Config struct {
-	MaxBytes  int64         // of one file
-	UserBytes int64         // of all files of a user, 0 for any
-	Keep      time.Duration // 0 for good
+	MaxBytes  int64         // maximum size of one file
+	UserBytes int64         // storage quota per user; 0 = unlimited
+	Keep      time.Duration // retention period; 0 keeps files permanently
 }
 
-// Backend is the router.
+// Backend is the part of the router that the service uses.
 type Backend interface {
 	router.Reader
 	ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error
@@ -40,20 +41,20 @@ type Backend interface {
 	Level() fsm.Level
 }
 
-// Bucket reads files that have moved to the object store.
+// Bucket reads files that have been offloaded to S3.
 type Bucket interface {
 	Open(ctx context.Context, f rows.File, offset, length int64) (io.ReadCloser, error)
 }
 
-// Deps is what the service stands on.
+// Deps holds the dependencies of a [Service].
 type Deps struct {
 	Backend  Backend
-	Replicas func(g shard.GroupID) []quorum.Replica // in the order in which readers should try them
-	Others   func(g shard.GroupID) []quorum.Replica // the nodes besides, which may have what has moved to the group; may be nil
-	Bucket   Bucket                                 // nil for none
+	Replicas func(g shard.GroupID) []quorum.Replica // the group's replicas, in the order in which to try reads
+	Others   func(g shard.GroupID) []quorum.Replica // other nodes, which may have files of slots that moved to g; may be nil
+	Bucket   Bucket                                 // nil if S3 is not configured
 }
 
-// Service is the files of the cluster as users see them. It may be used from many goroutines.
+// Service gives users access to the cluster's attachments. It is safe for concurrent use.
 type Service struct {
 	cfg      Config
 	deps     Deps
@@ -62,12 +63,12 @@ type Service struct {
 	accesses *accesses
 }
 
-// New makes the service.
+// New returns a Service.
 func New(cfg Config, deps Deps) *Service {
 	return &Service{cfg: cfg, deps: deps, spread: quorum.New(), accesses: newAccesses(deps.Backend)}
 }
 
-// Close waits for calls to slow replicas. No request may be running.
+// Close waits for outstanding calls to slow replicas. All requests must have finished.
 func (s *Service) Close() {
 	s.accesses.running.Wait()
 	s.spread.Wait()
@@ -76,7 +77,7 @@ func (s *Service) Close() {
 // Config returns the limits.
 func (s *Service) Config() Config { return s.cfg }
 
-// Ref is a file as a user asks for it.
+// Ref identifies a file and the user who requests it.
 type Ref struct {
 	User chat.UserID
 	Conv chat.ConvID
@@ -91,7 +92,7 @@ func errNotFound() error {
 	return chat.E(op, chat.NotFound, "the file or conversation does not exist, or you do not have access to it", nil)
 }
 
-// CheckLevel refuses files in a cluster whose nodes may not all know them.
+// CheckLevel returns an error if the cluster's feature level is too low for attachments.
 func CheckLevel(level fsm.Level) error {
 	if level >= fsm.Level3 {
 		return nil
@@ -106,7 +107,7 @@ func (s *Service) access(ctx context.Context, ref Ref, level wire.Level) (a read
 	return s.accesses.read(ctx, ref, level)
 }
 
-// writer reads the access of a user who wants to upload.
+// writer looks up a user's permissions and fails unless the user may upload.
 func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error) {
 	a, err := s.access(ctx, ref, wire.Linearizable)
 	switch {
@@ -119,7 +120,7 @@ func (s *Service) writer(ctx context.Context, ref Ref) (reads.FileAccess, error)
 	return a, err
 }
 
-// others returns the nodes that are no replicas of a conversation's group.
+// others returns the nodes that are not replicas of the conversation's Raft group.
 func (s *Service) others(conv chat.ConvID) []quorum.Replica {
 	if s.deps.Others == nil || sabotage.FileLost() {
 		return nil
@@ -127,7 +128,8 @@ func (s *Service) others(conv chat.ConvID) []quorum.Replica {
 	return s.deps.Others(s.deps.Backend.Map().GroupOfKey(string(conv)))
 }
 
-// bring fetches an upload with its preview from where it was begun before its conversation moved, and reports whether it was there.
+// bring fetches an upload and its preview from the nodes where the upload started before the conversation moved. It reports
+// whether it found the upload.
 func (s *Service) bring(ctx context.Context, ref Ref) (bool, error) {
 	set, others := s.replicas(ref.Conv), s.others(ref.Conv)
 	brought, err := s.spread.Bring(ctx, set, others, files.Key{FileKey: ref.key()}, ref.User)
@@ -137,7 +139,8 @@ func (s *Service) bring(ctx context.Context, ref Ref) (bool, error) {
 	return brought && err == nil, err
 }
 
-// replicas returns those of a conversation's group. The map is known: a read has succeeded.
+// replicas returns the replicas of the conversation's Raft group. Call it only after a successful read, which guarantees that the
+// placement map is known.
 func (s *Service) replicas(conv chat.ConvID) []quorum.Replica {
 	set := s.deps.Replicas(s.deps.Backend.Map().GroupOfKey(string(conv)))
 	if sabotage.FileLost() {

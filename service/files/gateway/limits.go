@@ -14,16 +14,16 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Limits of the bodies that one process takes at once. A slow one holds one piece, so all of them take 128 MiB.
+// Limits on concurrent uploads per process. A slow upload holds one buffer, so all uploads together use at most 128 MiB.
 const (
 	uploadsMax      = 512
 	userUploadsMax  = 4
-	userRequestsMax = 16 // a request whose line broke silently counts until it times out, beside the one that replaces it
+	userRequestsMax = 16 // a request on a dead connection counts until it times out, in addition to its retry
 )
 
-// active counts the requests that have a body.
+// active counts the upload requests that are receiving a body.
 type active struct {
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	count int
 	users map[chat.UserID][]rows.FileKey // one key for each request
 }
@@ -62,18 +62,18 @@ func busy(msg string) error {
 	return &chat.Error{Op: op, Code: chat.Busy, Msg: msg, RetryAfter: 500 * time.Millisecond}
 }
 
-// Uploads is the number of bodies that are coming in.
+// Uploads returns the number of upload bodies that are being received.
 func (s *Service) Uploads() int {
 	s.active.mu.Lock()
 	defer s.active.mu.Unlock()
 	return s.active.count
 }
 
-// usageWait is how long the groups have to answer, once one of them has.
+// usageWait is how long to wait for the remaining Raft groups after the first one responds.
 const usageWait = 2 * time.Second
 
-// Usage adds up what the sent files of a user take in all groups. Without a user it is about all files, and names the
-// largest shares. partial says that a group did not answer.
+// Usage returns the storage that a user's sent files use across all Raft groups. If user is empty, it covers all files and lists
+// the largest users and conversations. The result partial is true if a group did not respond.
 func (s *Service) Usage(ctx context.Context, user chat.UserID) (sum reads.FileUsage, partial bool, err error) {
 	if err := CheckLevel(s.deps.Backend.Level()); err != nil {
 		return sum, false, err
@@ -113,7 +113,8 @@ func (s *Service) Usage(ctx context.Context, user chat.UserID) (sum reads.FileUs
 	return sum, partial, nil
 }
 
-// checkQuota counts the groups that answer: one without a leader should not stop uploads to the others.
+// checkQuota fails if more bytes would exceed the user's quota. It ignores Raft groups that do not respond, so that one group
+// without a leader does not block uploads to the others.
 func (s *Service) checkQuota(ctx context.Context, user chat.UserID, more int64) error {
 	if s.cfg.UserBytes == 0 {
 		return nil

@@ -15,13 +15,13 @@ import (
 	"github.com/chatnode/chatnode/service/files/sniff"
 )
 
-// Progress is how far an upload is.
+// Progress is the status of an upload.
 type Progress struct {
 	File   string `json:"file"`
 	Size   int64  `json:"size"`
 	Offset int64  `json:"offset"`
 
-	// Once it is finished.
+	// The fields below are set once the upload is finished.
 	SHA256 string `json:"sha256,omitempty"`
 	Type   string `json:"type,omitempty"`
 	Width  int    `json:"width,omitempty"`
@@ -40,14 +40,15 @@ func progressOf(s *files.State) Progress {
 	return p
 }
 
-// Body is the bytes of one request.
+// Body is the body of one upload request.
 type Body struct {
 	io.Reader
-	Bytes  int64      // -1 if unknown
-	Digest *chat.Hash // of the whole file, if the client gives it
+	Bytes  int64      // length of the body; -1 if unknown
+	Digest *chat.Hash // hash of the whole file, if the client supplied one
 }
 
-// find returns how far the user's upload is; its File is "" if there is none. The upload is nil once a message has named the file.
+// find returns the user's upload and its progress. Progress.File is empty if there is no such upload. The upload is nil once the
+// file is attached to a message.
 func (s *Service) find(ctx context.Context, ref Ref) (*quorum.Upload, Progress, error) {
 	a, err := s.writer(ctx, ref)
 	if err != nil {
@@ -63,7 +64,8 @@ func (s *Service) find(ctx context.Context, ref Ref) (*quorum.Upload, Progress, 
 	return u, progressOf(&u.State), nil
 }
 
-// findBegun is find for an upload that is said to have begun, perhaps on the replicas of another group.
+// findBegun is like find, for an upload that the client says it has started. It also looks on other nodes, in case the
+// conversation has moved to another Raft group since.
 func (s *Service) findBegun(ctx context.Context, ref Ref) (*quorum.Upload, Progress, error) {
 	u, p, err := s.find(ctx, ref)
 	if err != nil || u == nil || p.File != "" {
@@ -83,7 +85,7 @@ func sentProgress(a *reads.FileAccess, ref Ref) Progress {
 	return Progress{File: ref.ID.String(), Size: f.Size, Offset: f.Size, SHA256: hex.EncodeToString(f.Sum[:]), Type: f.Type}
 }
 
-// Status tells how far an upload is.
+// Status returns the progress of an upload.
 func (s *Service) Status(ctx context.Context, ref Ref) (Progress, error) {
 	_, p, err := s.findBegun(ctx, ref)
 	if err == nil && p.File == "" {
@@ -92,8 +94,9 @@ func (s *Service) Status(ctx context.Context, ref Ref) (Progress, error) {
 	return p, err
 }
 
-// Create begins an upload of length bytes with its first ones. If it has begun before, only its progress is told, unless
-// body is the whole file: then an unfinished upload begins again, and a finished one has to have the same bytes.
+// Create starts an upload of length bytes and writes body as its first bytes. If the upload has already started, Create only
+// returns its progress, unless body is the whole file. In that case an unfinished upload starts over, and a finished upload must
+// have the same content.
 func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) (Progress, error) {
 	if length > s.cfg.MaxBytes {
 		return Progress{}, chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil)
@@ -135,7 +138,7 @@ func errOtherBytes() error {
 	return chat.E(op, chat.Conflict, "a different file was already uploaded with this ID: choose a new ID", nil)
 }
 
-// Append goes on with an upload at an offset. With conflict it returns the right one.
+// Append continues an upload at offset. If the offset is wrong, it returns the current progress and an error with the code conflict.
 func (s *Service) Append(ctx context.Context, ref Ref, offset int64, body Body) (Progress, error) {
 	u, p, err := s.findBegun(ctx, ref)
 	switch {
@@ -172,7 +175,7 @@ func (s *Service) append(ctx context.Context, u *quorum.Upload, body Body) (Prog
 	return progressOf(&u.State), nil
 }
 
-// Discard gives up an upload with its preview.
+// Discard aborts an upload and deletes its preview.
 func (s *Service) Discard(ctx context.Context, ref Ref) error {
 	u, p, err := s.findBegun(ctx, ref)
 	switch {
@@ -192,7 +195,8 @@ func (s *Service) Discard(ctx context.Context, ref Ref) error {
 	return nil
 }
 
-// SetPreview stores the preview of an upload. The first one stays, so the call can be repeated, also after the message.
+// SetPreview stores the preview image of an upload. The first preview is kept, so the call is safe to retry, even after the
+// message is sent.
 func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error {
 	info := sniff.At(bytes.NewReader(picture))
 	switch {
@@ -222,7 +226,7 @@ func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error
 	return u.Append(ctx, bytes.NewReader(picture), nil)
 }
 
-// Copy uploads a file that the user may read, with its preview, to a conversation. It goes on where an earlier call has stopped.
+// Copy uploads a file that the user may read, and its preview, to a conversation. It resumes where an earlier call stopped.
 func (s *Service) Copy(ctx context.Context, from, to Ref) (Progress, error) {
 	source, err := s.Find(ctx, from, false)
 	if err != nil {

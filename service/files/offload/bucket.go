@@ -1,14 +1,14 @@
-// Package offload keeps large files in an object store: it owns the setting files.s3, the names of the objects, and
-// whose they are. Package duty decides when a file moves.
+// Package offload stores large attachments in an S3-compatible bucket. It parses the files.s3 setting, and defines the object
+// names and which cluster owns them. Package jobs decides when a file is offloaded.
 //
-//	PREFIX/chatnode-cluster    the id of the cluster that may write and delete here
-//	PREFIX/SLOT/PLACE-FILE     the bytes of a file
+//	PREFIX/chatnode-cluster   the ID of the cluster that may write and delete under PREFIX
+//	PREFIX/SLOT/PLACE-FILE    the content of a file
 //
 // Invariants:
 //
-//	S1  Only the cluster that the prefix names changes it. One that was restored from its backup only reads, until
-//	    an operator removes that name.
-//	S2  Objects with other names are left alone.
+//	S1  Only the cluster recorded in chatnode-cluster modifies the prefix. A cluster restored from its backup only reads
+//	    from the prefix until an operator deletes that object.
+//	S2  Objects with other names are never touched.
 package offload
 
 import (
@@ -32,13 +32,13 @@ const (
 	ownerBytesMax    = 256
 )
 
-// Setting is the value of files.s3.
+// Setting is the parsed value of files.s3.
 type Setting struct {
 	s3.Address
-	FromBytes int64 // smaller files stay on the nodes
+	FromBytes int64 // minimum size to offload; smaller files stay on the nodes
 }
 
-// ParseSetting reads s3://BUCKET/PREFIX?endpoint=URL&region=NAME&credentials=FILE&from=SIZE.
+// ParseSetting parses s3://BUCKET/PREFIX?endpoint=URL&region=NAME&credentials=FILE&from=SIZE.
 func ParseSetting(text string) (Setting, error) {
 	at, options, err := s3.ParseAddress(text)
 	s := Setting{Address: at, FromBytes: defaultFromBytes}
@@ -61,13 +61,13 @@ func parseSize(text string) (bytes int64, ok bool) {
 	return int64(n) * unit, err == nil && unit > 0
 }
 
-// Store is the files in one bucket.
+// Store holds the offloaded files in one bucket.
 type Store struct {
 	objects   *s3.Bucket
 	fromBytes int64
 }
 
-// Open makes no request, so that a node starts while the store is down.
+// Open returns a Store for a files.s3 setting. It sends no request, so that a node can start while S3 is down.
 func Open(setting string, getenv func(string) string) (*Store, error) {
 	s, err := ParseSetting(setting)
 	if err != nil {
@@ -80,13 +80,14 @@ func Open(setting string, getenv func(string) string) (*Store, error) {
 	return &Store{objects: objects, fromBytes: s.FromBytes}, nil
 }
 
-// Close ends idle connections.
+// Close closes idle connections.
 func (s *Store) Close() { s.objects.Close() }
 
-// Takes reports whether a file of this size belongs into the bucket.
+// Takes reports whether a file of this size should be offloaded.
 func (s *Store) Takes(size int64) bool { return size >= s.fromBytes && size <= s3.ObjectBytesMax }
 
-// Claim fails unless the cluster may write and delete. A prefix that names no cluster becomes this one's.
+// Claim fails unless the cluster owns the prefix and may therefore write and delete. If the prefix has no owner, the cluster
+// becomes its owner.
 func (s *Store) Claim(ctx context.Context, cluster string) error {
 	r, err := s.objects.Get(ctx, ownerKey, 0, -1)
 	if chat.CodeOf(err) == chat.NotFound {
@@ -104,12 +105,12 @@ func (s *Store) Claim(ctx context.Context, cluster string) error {
 	return err
 }
 
-// Put writes a file. The store refuses bytes that do not have the hash of the row.
+// Put uploads a file. S3 rejects content that does not match the hash in the file's row.
 func (s *Store) Put(ctx context.Context, f rows.File, data io.Reader) error {
 	return s.objects.Put(ctx, objectKey(f.Key), io.LimitReader(data, f.Size), f.Size, f.Sum)
 }
 
-// Open reads a part of a file for a user, who is not told where the bucket is.
+// Open reads a byte range of a file for a user. Its error messages do not reveal the bucket's location.
 func (s *Store) Open(ctx context.Context, f rows.File, offset, length int64) (io.ReadCloser, error) {
 	r, err := s.objects.Get(ctx, objectKey(f.Key), offset, length)
 	switch chat.CodeOf(err) {
@@ -122,12 +123,12 @@ func (s *Store) Open(ctx context.Context, f rows.File, offset, length int64) (io
 	}
 }
 
-// Delete removes a file. It is no error if there is none.
+// Delete removes a file. It succeeds if the file does not exist.
 func (s *Store) Delete(ctx context.Context, key rows.FileKey) error {
 	return s.objects.Delete(ctx, objectKey(key))
 }
 
-// List calls visit for each file, until it fails.
+// List calls visit for each file, and stops at the first error.
 func (s *Store) List(ctx context.Context, visit func(rows.FileKey) error) error {
 	return s.objects.List(ctx, func(o s3.Object) error {
 		if key, ok := parseKey(o.Key); ok {

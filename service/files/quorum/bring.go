@@ -11,11 +11,11 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// bringWait is how long nodes that are no replicas have to say whether they have an upload.
+// bringWait is the timeout for asking nodes outside the Raft group whether they have an upload.
 const bringWait = 2 * time.Second
 
-// Bring copies a user's upload to a group's replicas if other nodes have more of it, and reports whether it did. They have
-// when its conversation has moved to this group since the upload began. The others then give theirs up.
+// Bring copies a user's upload to a Raft group's replicas if other nodes have more of it, and reports whether it did. This
+// happens when the conversation moved to the group after the upload started. The other nodes then discard their copies.
 func (s *Spread) Bring(ctx context.Context, set, others []Replica, key files.Key, by chat.UserID) (bool, error) {
 	have := statAll(ctx, others, key, by)
 	if len(have) == 0 {
@@ -31,7 +31,7 @@ func (s *Spread) Bring(ctx context.Context, set, others []Replica, key files.Key
 		return false, err
 	}
 	for _, h := range have {
-		_ = h.of.Discard(ctx, key, by) // else it goes by its age
+		_ = h.of.Discard(ctx, key, by) // on failure, the upload expires eventually
 	}
 	return true, nil
 }
@@ -46,7 +46,7 @@ func compareProgress(a, b *files.State) int {
 	return -1
 }
 
-// statAll returns the nodes that say in time that they have an upload of a user.
+// statAll returns the nodes that report within bringWait that they have the user's upload.
 func statAll(ctx context.Context, nodes []Replica, key files.Key, by chat.UserID) []held {
 	ctx, cancel := context.WithTimeout(ctx, bringWait)
 	defer cancel()

@@ -7,16 +7,16 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// An upload holds a buffer while it waits for its client. Few uploads need large pieces to keep the disks busy; many do so
-// together, and most of them are slow.
+// An upload holds a buffer while it waits for its client. With few uploads, large buffers are needed to keep the disks busy. Many
+// uploads keep the disks busy together, and most of them are slow, so they get small buffers.
 const (
 	largeUsersMax = 32
 	smallBytes    = 64 << 10
 )
 
-// buffers has the memory for pieces. The zero value is ready.
+// buffers pools the memory for upload pieces. The zero value is ready to use.
 type buffers struct {
-	users atomic.Int64 // uploads that are reading their clients
+	users atomic.Int64 // number of uploads that are reading from their clients
 	large files.Pieces
 	small sync.Pool
 }

@@ -9,21 +9,22 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// answer is what one target has answered.
+// answer is the response of one target.
 type answer[T, V any] struct {
 	of    T
 	value V
 	err   error
 }
 
-// round is one call to several targets at once.
+// round is a call that is made to several targets concurrently.
 type round[T, V any] struct {
 	targets int
 	answers chan answer[T, V]
 	over    chan struct{}
 }
 
-// ask starts a round, which has to be collected. drop, if given, cleans up after a target that has failed or was too slow.
+// ask starts a round. The caller must call collect on it. If drop is not nil, it cleans up after each target that failed or
+// responded too late.
 func ask[T, V any](s *Spread, targets []T, call func(T) (V, error), drop func(T, V)) *round[T, V] {
 	r := &round[T, V]{targets: len(targets), answers: make(chan answer[T, V]), over: make(chan struct{})}
 	for _, t := range targets {
@@ -43,8 +44,8 @@ func ask[T, V any](s *Spread, targets []T, call func(T) (V, error), drop func(T,
 	return r
 }
 
-// collect returns the good answers once all targets have answered, or a grace period after need of them, or as soon as
-// enough says so. It fails if they are fewer than need.
+// collect returns the successful responses. It returns when all targets have responded, when the grace period after the need-th
+// success has passed, or when enough returns true. It fails if there are fewer than need successes.
 func (r *round[T, V]) collect(ctx context.Context, need int, enough func([]answer[T, V]) bool) (good []answer[T, V], err error) {
 	defer close(r.over)
 	timer := time.NewTimer(stepWait)
@@ -71,7 +72,7 @@ func (r *round[T, V]) collect(ctx context.Context, need int, enough func([]answe
 	return good, nil
 }
 
-// tooFew explains why there is no majority. A refusal that the user can act on goes before nodes that are away.
+// tooFew returns the error for a missing majority. It prefers a rejection that the user can act on to errors about unreachable nodes.
 func tooFew(faults []error) error {
 	for _, err := range faults {
 		if slices.Contains([]chat.Code{chat.Exists, chat.TooLarge, chat.DiskFull, chat.Conflict}, chat.CodeOf(err)) {

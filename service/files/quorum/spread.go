@@ -1,15 +1,19 @@
-// Package quorum writes one upload to all replicas of a group, and reads files from any of them. It knows no network.
+// Package quorum replicates attachment uploads to a majority of a Raft group's replicas, and reads files from any replica. It is
+// independent of the network transport.
 //
-// There is no leader and no lock. The node that has the request sends each piece to all replicas at once, and goes on
-// while a majority follows. Replicas are compared by their marks, which hold the hash of all bytes so far.
+// There is no leader and no lock. The node that receives the request sends each piece to all replicas concurrently, and continues
+// as long as a majority keeps up. Replicas are compared by their checkpoints ([files.Mark]), which hold the hash of all bytes so
+// far.
 //
 // Invariants:
 //
-//	S1  An upload is reported as finished only when a majority has it finished with the same hash.
-//	S2  A replica gets a mark only for bytes that it was sent after a mark of its own, so its marks are true.
-//	S3  An upload goes on at the furthest mark of any replica that answers. Where fewer than a majority have that mark,
-//	    others are brought up to it first.
-//	S4  A finished upload that a majority no longer has was sent, erased or given up. It is not copied back from a slower replica.
+//	S1  An upload is reported as finished only when a majority has finished it with the same hash.
+//	S2  A replica is sent a checkpoint only for bytes that it received after one of its own checkpoints, so its
+//	    checkpoints always match its data.
+//	S3  An upload resumes at the furthest checkpoint of any replica that responds. If fewer than a majority have that
+//	    checkpoint, other replicas are brought up to it first.
+//	S4  If a majority no longer has a finished upload, it was sent, deleted or aborted. It is not copied back from a
+//	    slower replica.
 package quorum
 
 import (
@@ -23,7 +27,7 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// Replica is the directory of one node, as [files.Dir] describes its methods.
+// Replica is the attachment directory of one node, local or remote. See [files.Dir] for the methods.
 type Replica interface {
 	Stat(ctx context.Context, key files.Key, by chat.UserID, claim bool) (files.State, error)
 	Begin(ctx context.Context, u files.Upload, from files.Mark) (files.Writer, error)
@@ -32,24 +36,24 @@ type Replica interface {
 }
 
 const (
-	grace     = time.Second      // that the others get once a majority has answered
-	stepWait  = 30 * time.Second // for a majority
-	markBytes = 8 << 20          // between two marks
-	markEvery = time.Second      // on a slow line
-	pieceWait = 10 * time.Second // after which a short piece is sent, so that replicas see that the upload lives
+	grace     = time.Second      // extra time for the remaining replicas once a majority has responded
+	stepWait  = 30 * time.Second // timeout for a majority to respond
+	markBytes = 8 << 20          // bytes between checkpoints
+	markEvery = time.Second      // time between checkpoints on a slow connection
+	pieceWait = 10 * time.Second // send a partial piece after this time, so that replicas see that the upload is active
 )
 
-// Spread runs the uploads of one process.
+// Spread replicates the uploads that one process receives.
 type Spread struct {
 	buffers buffers
-	running sync.WaitGroup // calls to replicas, which may outlast their request
+	running sync.WaitGroup // calls to replicas, which may outlive their request
 
-	// Tests replace these, to see that the simulation notices.
+	// Tests replace these with faulty versions, to check that the simulation detects the faults.
 	quorum func(replicas int) int
 	same   func(a, b files.Mark) bool
 }
 
-// New makes a Spread.
+// New returns a Spread.
 func New() *Spread {
 	return &Spread{
 		quorum: func(replicas int) int { return replicas/2 + 1 },
@@ -57,10 +61,10 @@ func New() *Spread {
 	}
 }
 
-// Wait waits for the calls that slow replicas have not answered yet.
+// Wait waits for outstanding calls to slow replicas.
 func (s *Spread) Wait() { s.running.Wait() }
 
-// Open reads a copy from the first replica that has it. The answer is expired if all say that they have none.
+// Open reads a copy from the first replica that has it. It fails with the code expired if all replicas report that they have none.
 func Open(ctx context.Context, set []Replica, c files.Copy, offset, length int64) (io.ReadCloser, error) {
 	var failed error
 	for _, r := range set {
@@ -78,7 +82,7 @@ func Open(ctx context.Context, set []Replica, c files.Copy, offset, length int64
 	return nil, chat.E("read file", chat.Expired, "no replica has a copy of this file", nil)
 }
 
-// Discard gives up an upload on all replicas that answer.
+// Discard aborts an upload on all replicas that respond.
 func (s *Spread) Discard(ctx context.Context, set []Replica, key files.Key, by chat.UserID) error {
 	r := ask(s, set, func(r Replica) (struct{}, error) { return struct{}{}, r.Discard(ctx, key, by) }, nil)
 	_, err := r.collect(ctx, s.quorum(len(set)), nil)

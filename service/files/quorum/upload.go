@@ -10,18 +10,18 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// Upload is an upload as one request has found it on the replicas.
+// Upload is one request's view of an upload across the replicas.
 type Upload struct {
-	files.State // the furthest; if there is none, the caller sets its Upload
+	files.State // the furthest state; for a new upload, the caller sets State.Upload
 
 	s    *Spread
 	set  []Replica
-	have []held // of those that have answered
+	have []held // the states of the replicas that responded
 }
 
 type held = answer[Replica, files.State]
 
-// Find asks the replicas how far a user's upload is.
+// Find queries the replicas for the progress of a user's upload.
 func (s *Spread) Find(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (*Upload, error) {
 	u, err := s.stat(ctx, set, key, by, false)
 	if err == nil && u.Done {
@@ -30,7 +30,8 @@ func (s *Spread) Find(ctx context.Context, set []Replica, key files.Key, by chat
 	return u, err
 }
 
-// Claim is [Spread.Find] for a message. If the upload is finished, a majority has promised to keep it.
+// Claim is like [Spread.Find], but reserves the upload for a message. If the returned state is finished, a majority of the
+// replicas will keep the upload.
 func (s *Spread) Claim(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (files.State, error) {
 	for range 2 {
 		u, err := s.stat(ctx, set, key, by, true)
@@ -46,7 +47,7 @@ func (s *Spread) Claim(ctx context.Context, set []Replica, key files.Key, by cha
 
 func (u *Upload) need() int { return u.s.quorum(len(u.set)) }
 
-// peers returns the replicas that are exactly at a state.
+// peers returns the replicas that are in exactly the given state.
 func (u *Upload) peers(have []held, at *files.State) (list []Replica) {
 	for _, h := range have {
 		if h.value.Upload == at.Upload && h.value.Done == at.Done && u.s.same(h.value.Mark, at.Mark) {
@@ -78,13 +79,13 @@ func (s *Spread) stat(ctx context.Context, set []Replica, key files.Key, by chat
 			u.State = h.value
 		}
 	}
-	if u.Done && absent >= u.need() { // S4
+	if u.Done && absent >= u.need() { // invariant S4
 		u.State = files.State{}
 	}
 	return u, nil
 }
 
-// repair returns the replicas that are at the upload's mark, and first brings as many there as a majority needs.
+// repair ensures that a majority of the replicas has reached the upload's checkpoint, and returns those replicas.
 func (u *Upload) repair(ctx context.Context) (there []Replica, err error) {
 	if u.Mark.Offset == 0 && !u.Done {
 		for _, h := range u.have {
@@ -96,7 +97,8 @@ func (u *Upload) repair(ctx context.Context) (there []Replica, err error) {
 	return u.spreadFrom(ctx, there[0], there)
 }
 
-// spreadFrom copies the upload to replicas besides those that are there already, until a majority has it, and returns these.
+// spreadFrom copies the upload from source to further replicas until a majority has it. The list there holds the replicas that
+// already have it; spreadFrom returns the extended list.
 func (u *Upload) spreadFrom(ctx context.Context, source Replica, there []Replica) ([]Replica, error) {
 	var faults []error
 	for _, h := range u.have {
@@ -108,7 +110,7 @@ func (u *Upload) spreadFrom(ctx context.Context, source Replica, there []Replica
 			from = h.value.Mark
 		}
 		err := u.catchUp(ctx, source, h.of, from)
-		if chat.CodeOf(err) == chat.Corrupt && from.Offset > 0 { // it had the beginning of other bytes
+		if chat.CodeOf(err) == chat.Corrupt && from.Offset > 0 { // the replica had different data, so start over
 			err = u.catchUp(ctx, source, h.of, files.Mark{})
 		}
 		faults = append(faults, err)
@@ -122,7 +124,7 @@ func (u *Upload) spreadFrom(ctx context.Context, source Replica, there []Replica
 	return there, nil
 }
 
-// catchUp copies the bytes between two marks from one replica to another. What it has copied stays if it is interrupted.
+// catchUp copies the bytes between two checkpoints from one replica to another. If it is interrupted, the bytes already copied are kept.
 func (u *Upload) catchUp(ctx context.Context, source, to Replica, from files.Mark) error {
 	n := u.Mark.Offset - from.Offset
 	body, err := source.Open(ctx, files.Copy{Key: u.Key}, from.Offset, n)
@@ -147,11 +149,11 @@ func (u *Upload) catchUp(ctx context.Context, source, to Replica, from files.Mar
 	return err
 }
 
-// Restart makes the next [Upload.Append] begin at the first byte.
+// Restart makes the next [Upload.Append] start at the first byte.
 func (u *Upload) Restart() { u.Mark = files.Mark{} }
 
-// Append goes on with an unfinished upload. What it has read of body is kept even if reading fails. digest, if given, is the
-// SHA-256 that the finished file must have; if it has another, the upload is given up.
+// Append continues an unfinished upload. The bytes read from body are kept even if reading fails. If digest is not nil and the
+// finished file has a different SHA-256, the upload is discarded.
 func (u *Upload) Append(ctx context.Context, body io.Reader, digest *chat.Hash) error {
 	there, err := u.repair(ctx)
 	if err != nil {
@@ -176,7 +178,7 @@ func (u *Upload) Append(ctx context.Context, body io.Reader, digest *chat.Hash) 
 	return err
 }
 
-// ErrTooLong refuses bytes beyond the length of an upload.
+// ErrTooLong returns the error for data beyond the declared length of an upload.
 func ErrTooLong() error {
 	return chat.E("upload", chat.TooLarge, "the request body extends beyond the declared length of the upload", nil)
 }

@@ -12,13 +12,13 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// writeSet is the replicas that still follow one request.
+// writeSet is the set of replicas that are still keeping up with one upload request.
 type writeSet struct {
 	s       *Spread
 	need    int
 	writers []files.Writer
-	pending *round[files.Writer, files.State] // while the next piece is read
-	state   files.State                       // that need of them have on disk
+	pending *round[files.Writer, files.State] // the write in flight while the next piece is read
+	state   files.State                       // the state that at least need replicas have on disk
 }
 
 func closeWriter(w files.Writer, _ files.State) { w.Close() }
@@ -46,8 +46,8 @@ func (t *writeSet) close() {
 	}
 }
 
-// await ends the pending round, and leaves out who has failed or is slow. It does not end with the request: what came
-// before a client's line broke is worth keeping.
+// await waits for the pending round and drops the replicas that failed or were too slow. It ignores the request's cancellation,
+// so that data received before the client disconnected is kept.
 func (t *writeSet) await(ctx context.Context) (last files.State, err error) {
 	if t.pending == nil {
 		return last, nil
@@ -60,7 +60,7 @@ func (t *writeSet) await(ctx context.Context) (last files.State, err error) {
 	return last, err
 }
 
-// write starts to send a piece, and gives its buffer back when the last replica is done with it.
+// write starts sending a piece. The buffer is returned to the pool when the last replica is done with it.
 func (t *writeSet) write(buf []byte, n int) {
 	var users atomic.Int64
 	users.Store(int64(len(t.writers)))
@@ -85,7 +85,8 @@ func (t *writeSet) sync(ctx context.Context, m files.Mark) error {
 	return err
 }
 
-// pump sends body until it ends or the offset end is reached. There check has to accept the mark before it is written.
+// pump sends body to the replicas until the body ends or the offset end is reached. At that offset, check must accept the
+// checkpoint before it is written.
 func (t *writeSet) pump(ctx context.Context, body io.Reader, end int64, check func(files.Mark) error) (err error) {
 	hash, offset, marked := t.state.Mark.Resume(), t.state.Mark.Offset, mono.Now()
 	t.s.buffers.users.Add(1)
@@ -95,7 +96,7 @@ func (t *writeSet) pump(ctx context.Context, body io.Reader, end int64, check fu
 		buf := t.s.buffers.get()
 		var n int
 		size := int64(len(buf))
-		n, broken = fill(ctx, body, buf[:min(size-offset%size, end-offset)]) // aligned again after any offset
+		n, broken = fill(ctx, body, buf[:min(size-offset%size, end-offset)]) // realign after resuming at an arbitrary offset
 		hash.Write(buf[:n])
 		if _, err := t.await(ctx); err != nil {
 			return err
@@ -125,7 +126,7 @@ func (t *writeSet) pump(ctx context.Context, body io.Reader, end int64, check fu
 	return cmp.Or(t.sync(ctx, mark), broken)
 }
 
-// fill reads until buf is full, or [pieceWait] has passed.
+// fill reads until buf is full or [pieceWait] has passed.
 func fill(ctx context.Context, r io.Reader, buf []byte) (n int, err error) {
 	for begun := mono.Now(); n < len(buf) && err == nil && mono.Since(begun) < pieceWait; {
 		var more int

@@ -15,10 +15,12 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// behindFor is how long after its last byte or claim an upload is looked for at another group. Later it goes by its age, or with its file.
+// behindFor is how long after an upload's last write or claim the keeper checks whether another Raft group has stored it. After
+// that, the upload is removed only when it expires or its file is deleted.
 const behindFor = 10 * time.Minute
 
-// dropLeftBehind ends the uploads whose rows this node will never see, once other nodes keep their bytes (K6).
+// dropLeftBehind removes uploads whose conversation has moved to a Raft group on other nodes, once those nodes have stored the
+// content (K6).
 func (k *Keeper) dropLeftBehind(ctx context.Context) {
 	for mono.Sleep(ctx, idlePause) {
 		m := k.deps.Map()
@@ -47,8 +49,9 @@ func (k *Keeper) dropLeftBehind(ctx context.Context) {
 	}
 }
 
-// dropGoneElsewhere ends the uploads whose files were erased in a group that is not here (K6). The directories of its replicas cannot
-// tell: one that has erased a file looks like one that waits for the upload to be brought.
+// dropGoneElsewhere removes uploads whose files were deleted in a Raft group that has no replica on this node (K6). It asks the
+// group's leader, because the replicas' directories are ambiguous: a replica that deleted a file looks the same as one that has
+// not received the upload yet.
 func (k *Keeper) dropGoneElsewhere(ctx context.Context) {
 	for mono.Sleep(ctx, idlePause) {
 		m := k.deps.Map()
@@ -60,7 +63,7 @@ func (k *Keeper) dropGoneElsewhere(ctx context.Context) {
 			g := m.GroupOf(shard.Slot(key.Slot()))
 			uploads[g] = append(uploads[g], key.FileKey)
 		}
-		var groups sync.WaitGroup // side by side: one without a leader must not hold up the others
+		var groups sync.WaitGroup // concurrently, so that a group without a leader does not block the others
 		for g, keys := range uploads {
 			if !k.deps.Holds(g) {
 				groups.Go(func() { k.dropGone(ctx, g, keys) })
@@ -86,7 +89,7 @@ func (k *Keeper) dropGone(ctx context.Context, g shard.GroupID, all []rows.FileK
 	}
 }
 
-// storedAt reports whether each of some replicas has a copy that is no upload, and so one that a row names.
+// storedAt reports whether every replica in set has c as a stored copy rather than as an upload, which shows that a row references it.
 func storedAt(ctx context.Context, set []quorum.Replica, c files.Copy, by chat.UserID) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
 	defer cancel()

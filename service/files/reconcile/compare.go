@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// round does what a group needs now.
+// round performs the pending reconciliation work for one Raft group.
 func (k *Keeper) round(ctx context.Context, m *shard.Map, id shard.GroupID) error {
 	if !k.deps.Holds(id) {
 		return k.clear(m, id)
@@ -47,7 +47,7 @@ func (k *Keeper) round(ctx context.Context, m *shard.Map, id shard.GroupID) erro
 	return err
 }
 
-// read runs fn on a view, and fails if the rows were replaced since the keeper caught up (K1).
+// read runs fn on a view of the group. It fails if the group's rows were replaced after the keeper caught up (K1).
 func (k *Keeper) read(id shard.GroupID, resets int, fn func(View) error) error {
 	v, err := k.deps.View(id)
 	if err != nil {
@@ -63,7 +63,7 @@ func (k *Keeper) read(id shard.GroupID, resets int, fn func(View) error) error {
 	return err
 }
 
-// follow looks at single files.
+// follow reconciles the individual files listed in events.
 func (k *Keeper) follow(id shard.GroupID, events fileSet, resets int) error {
 	found, erased := map[rows.FileKey]*rows.File{}, map[rows.FileKey]bool{}
 	err := k.read(id, resets, func(v View) error {
@@ -101,8 +101,8 @@ func (k *Keeper) follow(id shard.GroupID, events fileSet, resets int) error {
 	return nil
 }
 
-// settle takes or asks for the copies that a row names, adds them to keep, and ends the uploads that are of no more use. f
-// is nil if there is no row.
+// settle adopts or schedules a fetch of each copy that the row f references, and adds the copies to keep. It also removes uploads
+// that are no longer needed. If the file has no row, f is nil.
 func (k *Keeper) settle(id shard.GroupID, key rows.FileKey, f *rows.File, erased bool, keep map[files.Name]bool) {
 	var copies []files.Copy
 	if f != nil {
@@ -124,7 +124,7 @@ func (k *Keeper) settle(id shard.GroupID, key rows.FileKey, f *rows.File, erased
 	}
 }
 
-// obtain names the upload that a row means, or asks for a copy.
+// obtain turns the matching local upload into a stored copy, or schedules a fetch if there is none.
 func (k *Keeper) obtain(id shard.GroupID, c files.Copy, timeMS int64) {
 	has, err := k.dir.Adopt(c)
 	k.report(err)
@@ -140,7 +140,7 @@ func (k *Keeper) obtain(id shard.GroupID, c files.Copy, timeMS int64) {
 	})
 }
 
-// prune deletes the stored copies of a slot that keep does not accept, and returns the others.
+// prune deletes the stored copies of a slot for which keep returns false, and returns the others.
 func (k *Keeper) prune(slot uint16, keep func(files.Name) bool) (kept []files.Name, err error) {
 	names, err := k.dir.Stored(slot)
 	for _, n := range names {
@@ -153,7 +153,7 @@ func (k *Keeper) prune(slot uint16, keep func(files.Name) bool) (kept []files.Na
 	return kept, err
 }
 
-// pruneGroup is prune for all slots of a group.
+// pruneGroup runs prune on each slot of a Raft group that is not being moved.
 func (k *Keeper) pruneGroup(m *shard.Map, id shard.GroupID, keep func(files.Name) bool) (kept []files.Name, err error) {
 	slots, err := k.dir.Slots()
 	for _, slot := range slots {
@@ -166,7 +166,7 @@ func (k *Keeper) pruneGroup(m *shard.Map, id shard.GroupID, keep func(files.Name
 	return kept, err
 }
 
-// compare looks at all files of a group.
+// compare reconciles all files of a Raft group with the directory.
 func (k *Keeper) compare(m *shard.Map, id shard.GroupID, resets int) error {
 	named := map[files.Name]wanted{}
 	var h *fsm.SlotOwnership
@@ -185,7 +185,7 @@ func (k *Keeper) compare(m *shard.Map, id shard.GroupID, resets int) error {
 		return err
 	}
 	isNamed := func(n files.Name) bool { return named[n].Copy != files.Copy{} }
-	stored, err := k.pruneGroup(m, id, func(n files.Name) bool { return isNamed(n) || !h.Serves(shard.Slot(n.Slot())) }) // the map may be old
+	stored, err := k.pruneGroup(m, id, func(n files.Name) bool { return isNamed(n) || !h.Serves(shard.Slot(n.Slot())) }) // the map may be stale
 	if err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func (k *Keeper) compare(m *shard.Map, id shard.GroupID, resets int) error {
 		k.obtain(id, w.Copy, w.timeMS)
 	}
 	for _, key := range k.dir.Unsent() {
-		if m.GroupOf(shard.Slot(key.Slot())) == id { // it may have been sent and erased while this node was away
+		if m.GroupOf(shard.Slot(key.Slot())) == id { // it may have been sent and deleted while this node was down
 			k.look(id, key.FileKey)
 		}
 	}
@@ -211,7 +211,7 @@ func (k *Keeper) compare(m *shard.Map, id shard.GroupID, resets int) error {
 	return nil
 }
 
-// clear deletes the files of a group that has left this node, and of slots that have gone to a group which is not here.
+// clear deletes the files of a Raft group that has no replica on this node, including the files of slots that have moved to that group.
 func (k *Keeper) clear(m *shard.Map, id shard.GroupID) (err error) {
 	var done bool
 	k.with(id, func(g *group) {

@@ -17,19 +17,19 @@ import (
 
 const (
 	fetchers     = 4
-	fetchBatch   = 1000 // then the newest are chosen again
+	fetchBatch   = 1000 // copies per batch; each batch picks the most recent ones again
 	retryFirst   = time.Second
 	retryLongest = time.Minute
 )
 
-// wanted is a copy that the node has to fetch.
+// wanted is a copy that this node must fetch from another replica.
 type wanted struct {
 	files.Copy
 	group   shard.GroupID
-	timeMS  int64 // of its message
-	damaged bool  // the node has a copy with other bytes
+	timeMS  int64 // timestamp of the file's message
+	damaged bool  // the local copy is corrupt
 
-	lost  bool // at the last attempt all other replicas said that they have no good copy
+	lost  bool // in the last attempt, no other replica had an intact copy
 	pause time.Duration
 	next  int64 // when to try again, as mono.Now
 }
@@ -43,7 +43,7 @@ func (k *Keeper) want(id shard.GroupID, c files.Copy, timeMS int64, damaged bool
 	k.wanted.send()
 }
 
-// due returns the next copies to fetch, the newest first: people are looking at those.
+// due returns the next copies to fetch. The most recent come first, because users are most likely to request them.
 func (k *Keeper) due() (list []*wanted) {
 	k.mu.Lock()
 	now := mono.Now()
@@ -87,8 +87,8 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 	lost, err := k.copy(ctx, w)
 	if err == nil {
 		k.fetched.Add(1)
-		k.look(w.group, w.FileKey) // its message may have been erased meanwhile
-		// Or its slot has moved, and the other group has already put the slot's directory in order.
+		k.look(w.group, w.FileKey) // the message may have been deleted during the fetch
+		// The slot may also have moved to another Raft group that has already reconciled the slot's directory.
 		k.look(k.deps.Map().GroupOf(shard.Slot(w.Slot())), w.FileKey)
 	} else if !lost {
 		k.deps.Logger.Debug("cannot fetch an attachment from another replica; will retry", "file", w.Name().Path(), "err", err)
@@ -99,7 +99,7 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 		case err == nil:
 			delete(g.missing, w.Key)
 		default:
-			// The first such answer may only mean that the others have applied an erasure before this replica.
+			// On the first attempt, the other replicas may merely have applied a deletion before this one.
 			lost = lost && w.pause > 0
 			if lost && !w.lost {
 				k.deps.Logger.Warn("no replica has an intact copy of an attachment", "file", w.Name().Path(), "group", w.group)
@@ -110,7 +110,7 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 	})
 }
 
-// copy stores a copy from the first replica that has a good one.
+// copy fetches a file from the first replica that has an intact copy, and stores it.
 func (k *Keeper) copy(ctx context.Context, w *wanted) (lost bool, faults error) {
 	lost, faults = true, files.ErrAbsent()
 	for _, r := range k.deps.Others(w.group) {

@@ -1,17 +1,18 @@
-// Package reconcile makes a node's directory of files agree with the rows of its replicas: it names the uploads that
-// messages have taken, fetches what is missing or damaged, and deletes what no row names.
+// Package reconcile keeps a node's attachment directory consistent with the attachment rows of its Raft replicas. It finalizes
+// uploads that messages reference, fetches missing or corrupt files from other nodes, and deletes files that no row references.
 //
 // Invariants:
 //
-//	K1  Nothing is deleted because of rows that may be old. A replica that restarts or is copied anew lacks rows for a
-//	    while, so the keeper first waits until it has applied all that its leader had committed.
-//	K2  Events only make it faster. Everything is compared at the start, after a snapshot, and daily.
-//	K3  A damaged copy is replaced, never just deleted: it may be the last one.
-//	K4  An upload that no row names goes when the rows say that its file was erased, or after [UnsentLife].
-//	K5  The copies of a slot that moves stay where they are until the move has left the map. It does so when the target's nodes
-//	    have fetched them, which they begin as soon as they have the rows.
-//	K6  An upload that a message took while its slot moved away goes when all replicas of the new group have stored it.
-//	    Any upload of a group that is not here goes when that group says that its file is gone.
+//	K1  Nothing is deleted on the basis of stale rows. A replica that restarts or is re-replicated is missing rows for a
+//	    while, so the keeper first waits until the replica has applied everything that its leader had committed.
+//	K2  Change events are only an optimization. All files are compared at startup, after a snapshot, and daily.
+//	K3  A corrupt copy is replaced, never just deleted, because it may be the last copy.
+//	K4  An upload that no row references is removed when the rows show that its file was deleted, or after [UnsentLife].
+//	K5  The files of a moving slot stay in place until the move is removed from the placement map. That happens after the
+//	    target's nodes have fetched the files, which they start to do as soon as they have the rows.
+//	K6  An upload that was attached to a message while its slot was moving away is removed once all replicas of the new
+//	    Raft group have stored it. Any upload of a group with no local replica is removed when that group reports that
+//	    the file was deleted.
 package reconcile
 
 import (
@@ -31,40 +32,41 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// View is a view of a local replica.
+// View is a read-only snapshot of a local replica's state.
 type View interface {
 	fsm.Reader
 	Close() error
 }
 
-// Deps is what the keeper needs of the node.
+// Deps holds the dependencies of a [Keeper].
 type Deps struct {
-	Map     func() *shard.Map                                // nil while none is known
-	Holds   func(g shard.GroupID) bool                       // false only if the node has nothing of the group, and should have nothing
-	CatchUp func(ctx context.Context, g shard.GroupID) error // returns when the local replica has all that was committed before
-	View    func(g shard.GroupID) (View, error)              // with the rows of slots that come or go
+	Map     func() *shard.Map                                // the placement map; nil until it is known
+	Holds   func(g shard.GroupID) bool                       // false only if the node neither has nor should have a replica of g
+	CatchUp func(ctx context.Context, g shard.GroupID) error // waits until the local replica has applied all earlier commits
+	View    func(g shard.GroupID) (View, error)              // includes the rows of slots that are being moved in or out
 	Others  func(g shard.GroupID) []quorum.Replica
 	Logger  *slog.Logger
 
-	Replicas func(g shard.GroupID) []quorum.Replica // Others has further nodes
+	Replicas func(g shard.GroupID) []quorum.Replica // only the group's replicas, whereas Others includes further nodes
 
-	// Fates asks the leader of a group about at most [reads.FatesMax] files.
+	// Fates asks a Raft group's leader for the status of at most [reads.FatesMax] files.
 	Fates func(ctx context.Context, g shard.GroupID, keys []rows.FileKey) ([]reads.Fate, error)
 }
 
 const (
-	pause        = 200 * time.Millisecond // between two rounds, in which events gather
-	idlePause    = 5 * time.Second        // while nothing happens
+	pause        = 200 * time.Millisecond // delay between rounds, during which events accumulate
+	idlePause    = 5 * time.Second        // interval between rounds when there are no events
 	catchUpWait  = 5 * time.Second
 	compareEvery = 24 * time.Hour
 	sweepEvery   = 10 * time.Minute
-	eventsMax    = 100_000 // of one group; beyond them everything is compared
+	eventsMax    = 100_000 // pending events per group; more trigger a full comparison
 
-	// UnsentLife is how long an upload is kept after its last byte or claim. No message is under way for that long.
+	// UnsentLife is how long an unsent upload is kept after its last write or claim. It far exceeds the time that a message can
+	// be in flight.
 	UnsentLife = 24 * time.Hour
 )
 
-// Keeper keeps one directory.
+// Keeper reconciles one attachment directory.
 type Keeper struct {
 	dir     *files.Dir
 	deps    Deps
@@ -72,25 +74,25 @@ type Keeper struct {
 	wanted  signal
 	fetched atomic.Uint64
 
-	mu     sync.Mutex // guards groups and all in them
+	mu     sync.Mutex // guards groups and their contents
 	groups map[shard.GroupID]*group
 }
 
-// group is what the keeper knows of one replica.
+// group is the keeper's state for one local replica.
 type group struct {
 	events   fileSet
-	resets   int     // how often its rows were replaced
-	compared int     // resets+1 at the last comparison, 0 for none
-	at       int64   // of that comparison, as mono.Now
-	placing  placing // at that comparison, or when it was cleared
-	cleared  bool    // it has left this node, and its files are gone
+	resets   int     // number of times the replica's rows were replaced
+	compared int     // resets+1 as of the last full comparison; 0 if there was none
+	at       int64   // time of the last full comparison, from mono.Now
+	placing  placing // slot assignment as of the last full comparison or clearing
+	cleared  bool    // the group has left this node, and its files are deleted
 	missing  map[files.Key]*wanted
 }
 
-// fileSet has the files that are to be looked at.
+// fileSet is a set of files that are waiting to be reconciled.
 type fileSet map[rows.FileKey]struct{}
 
-// signal wakes one goroutine, and remembers one wake-up.
+// signal wakes one goroutine. It buffers one wake-up.
 type signal chan struct{}
 
 func (s signal) send() {
@@ -100,7 +102,7 @@ func (s signal) send() {
 	}
 }
 
-// wait reports false when ctx has ended.
+// wait blocks until the signal is sent or the timeout passes. It returns false if ctx is canceled.
 func (s signal) wait(ctx context.Context, most time.Duration) bool {
 	select {
 	case <-s:
@@ -110,12 +112,12 @@ func (s signal) wait(ctx context.Context, most time.Duration) bool {
 	return mono.Sleep(ctx, pause)
 }
 
-// New makes a keeper; [Keeper.Run] does its work.
+// New returns a Keeper. Start it with [Keeper.Run].
 func New(dir *files.Dir, deps Deps) *Keeper {
 	return &Keeper{dir: dir, deps: deps, changed: make(signal, 1), wanted: make(signal, 1), groups: map[shard.GroupID]*group{}}
 }
 
-// with runs fn on a group under the lock.
+// with calls fn on a Raft group's state while holding k.mu.
 func (k *Keeper) with(g shard.GroupID, fn func(*group)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -133,13 +135,13 @@ func (g *group) add(key rows.FileKey) {
 	g.events[key] = struct{}{}
 }
 
-// look has a file looked at in the next round.
+// look schedules a file for reconciliation in the next round.
 func (k *Keeper) look(g shard.GroupID, key rows.FileKey) {
 	k.with(g, func(g *group) { g.add(key) })
 	k.changed.send()
 }
 
-// Watcher returns what the machine of a group tells of its files.
+// Watcher returns the watcher that a Raft group's state machine notifies of changes to attachments.
 func (k *Keeper) Watcher(g shard.GroupID) conv.FileWatcher { return watcher{k, g} }
 
 type watcher struct {
@@ -156,17 +158,17 @@ func (w watcher) RowsReplaced() {
 	w.k.changed.send()
 }
 
-// Wake tells the keeper that the map has changed.
+// Wake notifies the keeper that the placement map has changed.
 func (k *Keeper) Wake() { k.changed.send() }
 
-// Status says what a replica lacks.
+// Status reports the attachments that a replica is missing.
 type Status struct {
-	Unknown bool // its rows have not been compared with the directory yet
-	Missing int  // copies that it has to fetch
+	Unknown bool // the replica's rows have not been compared with the directory yet
+	Missing int  // copies that still have to be fetched
 	Lost    int  // copies that no replica has
 }
 
-// Status tells of one group.
+// Status returns the status of the local replica of a Raft group.
 func (k *Keeper) Status(id shard.GroupID) (s Status) {
 	m := k.deps.Map()
 	if m == nil || fsm.Level(m.Level) < fsm.Level3 || id == shard.Meta {
@@ -184,10 +186,10 @@ func (k *Keeper) Status(id shard.GroupID) (s Status) {
 	return s
 }
 
-// Fetched counts the copies that were fetched from other nodes.
+// Fetched returns the number of copies fetched from other nodes.
 func (k *Keeper) Fetched() uint64 { return k.fetched.Load() }
 
-// Run works until ctx ends.
+// Run reconciles the directory until ctx is canceled.
 func (k *Keeper) Run(ctx context.Context) {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
@@ -205,7 +207,7 @@ func (k *Keeper) Run(ctx context.Context) {
 			swept = mono.Now()
 			k.sweep(m)
 		}
-		var groups sync.WaitGroup // side by side: one without a leader must not hold up the others
+		var groups sync.WaitGroup // concurrently, so that a group without a leader does not block the others
 		for _, g := range m.ConvGroups() {
 			groups.Go(func() {
 				if err := k.round(ctx, m, g); err != nil && ctx.Err() == nil {
@@ -218,7 +220,7 @@ func (k *Keeper) Run(ctx context.Context) {
 	}
 }
 
-// report logs a failure of the disk. The work goes on with other files, and the daily comparison tries again.
+// report logs a disk error. Reconciliation continues with other files, and the daily comparison retries the failed one.
 func (k *Keeper) report(err error) {
 	if err != nil {
 		k.deps.Logger.Error("cannot rename or delete an attachment on disk", "err", err)

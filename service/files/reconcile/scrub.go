@@ -21,7 +21,8 @@ const (
 	scrubBytesPerSecond = 16 << 20
 )
 
-// scrubAll scrubs one slot after the other. The clock says whose turn it is, so a restart does not begin again.
+// scrubAll verifies the stored copies one slot at a time. The current slot is derived from the wall clock, so a restart does not
+// start over.
 func (k *Keeper) scrubAll(ctx context.Context) {
 	turn := func() int64 { return time.Now().UnixMilli() / scrubTurn.Milliseconds() }
 	for done := turn(); mono.Sleep(ctx, scrubTurn); {
@@ -78,7 +79,7 @@ type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(b []byte) (int, error) { return f(b) }
 
-// slowly keeps a reader at the pace of the scrub.
+// slowly limits a reader to the scrub rate.
 func slowly(ctx context.Context, r io.Reader) io.Reader {
 	return readerFunc(func(b []byte) (int, error) {
 		n, err := r.Read(b)

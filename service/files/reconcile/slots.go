@@ -2,10 +2,10 @@ package reconcile
 
 import "github.com/chatnode/chatnode/shard"
 
-// placing is what a map says of a group's slots. When it changes, the group's files are looked at anew.
+// placing summarizes a Raft group's slots in the placement map. When it changes, the group's files are compared again.
 type placing struct {
-	slots uint64 // as [shard.Map.SlotSum]
-	move  uint64 // that it takes part in, 0 for none
+	slots uint64 // from [shard.Map.SlotSum]
+	move  uint64 // ID of the slot move that involves the group; 0 if there is none
 }
 
 func placingOf(m *shard.Map, id shard.GroupID) placing {
@@ -16,7 +16,7 @@ func placingOf(m *shard.Map, id shard.GroupID) placing {
 	return p
 }
 
-// settled reports whether a slot is a group's by the map, and in no move (K5).
+// settled reports whether the placement map assigns a slot to the Raft group and the slot is not being moved (K5).
 func settled(m *shard.Map, id shard.GroupID, slot shard.Slot) bool {
 	move, moving := m.MoveOf(id)
 	return m.GroupOf(slot) == id && (!moving || !move.Slots.Has(slot))

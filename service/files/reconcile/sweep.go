@@ -6,7 +6,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// sweep has the uploads looked at that nobody has sent. Those of groups that are elsewhere have no rows here, and go by their age.
+// sweep schedules all unsent uploads for reconciliation. Uploads of Raft groups with no local replica have no rows on this node,
+// so they are removed by age.
 func (k *Keeper) sweep(m *shard.Map) {
 	for _, key := range k.dir.Unsent() {
 		if g := m.GroupOf(shard.Slot(key.Slot())); k.deps.Holds(g) {

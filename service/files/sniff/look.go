@@ -1,7 +1,7 @@
-// Package sniff finds the type of a file, and the size of a picture, in its first bytes. It decodes no pixels: a small
-// picture can take gigabytes to decode.
+// Package sniff detects a file's media type, and an image's dimensions, from the file's first bytes. It does not decode pixels,
+// because a small image can need gigabytes of memory to decode.
 //
-// It knows only types that a browser shows or plays without running anything in them. All other files are downloads.
+// It recognizes only types that a browser can display or play without executing code. All other files are served as downloads.
 package sniff
 
 import (
@@ -16,22 +16,22 @@ import (
 	"strings"
 )
 
-// Opaque is the type of every file that this package does not know.
+// Opaque is the media type of any file that this package does not recognize.
 const Opaque = "application/octet-stream"
 
-// Info is what the first bytes say.
+// Info is the detected type and size of a file.
 type Info struct {
 	Type          string
-	Width, Height int // as stored, before any rotation that Exif asks for; 0 if unknown
+	Width, Height int // as stored, before any Exif rotation; 0 if unknown
 }
 
 const (
 	headBytes    = 64
-	jpegBytesMax = 4 << 20 // before the frame header: cameras put whole thumbnails and depth maps there
+	jpegBytesMax = 4 << 20 // bytes to scan for the frame header; cameras put thumbnails and depth maps before it
 	pixelsMax    = 1_000_000
 )
 
-// At looks at a file.
+// At detects the media type and dimensions of a file.
 func At(r io.ReaderAt) Info {
 	head := make([]byte, headBytes)
 	n, _ := r.ReadAt(head, 0) // a short or unreadable file is simply not recognized
@@ -56,7 +56,7 @@ func At(r io.ReaderAt) Info {
 
 func sizeOf(c image.Config, _ error) (width, height int) { return c.Width, c.Height }
 
-// webpSize reads the first chunk of the three forms of WebP (RFC 9649).
+// webpSize reads the dimensions from the first chunk of any of the three WebP variants (RFC 9649).
 func webpSize(head []byte) (width, height int) {
 	u32 := func(at int) int { return int(binary.LittleEndian.Uint32(head[at:])) }
 	switch string(head[12:16]) {
@@ -97,7 +97,7 @@ func typeOf(b []byte) string {
 	return Opaque
 }
 
-// typeOfBrand tells apart the kinds of ISO media files. HEIC is left out: most browsers cannot show it.
+// typeOfBrand returns the media type for the brand of an ISO base media file. HEIC is omitted, because most browsers cannot display it.
 func typeOfBrand(brand string) string {
 	switch {
 	case brand == "avif", brand == "avis":
@@ -110,7 +110,7 @@ func typeOfBrand(brand string) string {
 	return Opaque
 }
 
-// Inline reports whether files of a type may be shown in a browser.
+// Inline reports whether files of a media type are safe to display inline in a browser.
 func Inline(mediaType string) bool {
 	switch mediaType {
 	case "image/jpeg", "image/png", "image/gif", "image/webp", "image/avif", "audio/mpeg", "audio/wav",
@@ -120,8 +120,9 @@ func Inline(mediaType string) bool {
 	return false
 }
 
-// Settle chooses the type that a message gives its file, from what [At] found and what the sender claims. The result is
-// [Inline] only if the bytes are of that format. The sender may say whether a container holds a film or only sound.
+// Settle chooses an attachment's media type from the type that [At] detected and the type that the sender declared. The result is
+// an [Inline] type only if the content has that format. The sender may choose between the video and audio types of a container
+// format.
 func Settle(found, claimed string) string {
 	claimed, _, _ = strings.Cut(strings.ToLower(claimed), ";")
 	_, foundFormat, _ := strings.Cut(found, "/")
