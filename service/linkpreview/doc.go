@@ -1,10 +1,11 @@
-// Package linkpreview reads what web pages say about themselves, for the previews of links in messages.
+// Package linkpreview generates link previews for messages. It fetches web pages and reads their title and Open Graph metadata.
 //
-// Users choose the addresses, so:
+// Users choose the URLs, so the package guards against server-side request forgery (SSRF) and abuse:
 //
-//	P1  Every connection, also after a redirect, goes through the guard of hooks, to a port of the web, and never through a proxy.
-//	P2  A page costs at most [pageBytesMax] after unpacking, and [fetchTime]. Users and the node have limits of their own.
-//	P3  A site learns nothing about the user, and the user learns nothing about why there is no preview: an address that the
-//	    guard refuses looks like a page without a title.
-//	P4  Links and previews stay in memory, for one user and a few minutes. They are never logged.
+//	P1  Every connection, including after a redirect, passes the same address check as webhooks, uses a standard web
+//	    port, and never goes through a proxy.
+//	P2  A page is limited to [pageBytesMax] after decompression, and to [fetchTime]. Each user and each node has further limits.
+//	P3  A site learns nothing about the user, and the user does not learn why there is no preview: a blocked address
+//	    looks the same as a page without a title.
+//	P4  Links and previews are kept in memory, per user, for a few minutes. They are never logged.
 package linkpreview

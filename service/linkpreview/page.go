@@ -21,14 +21,14 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-const sniffBytes = 512 // as many as [http.DetectContentType] looks at
+const sniffBytes = 512 // the number of bytes that [http.DetectContentType] examines
 
-// readPage returns what a page says about itself, without its URL. It stops reading when it has that, and makes do with what
-// has come if the page breaks off.
+// readPage returns a preview from a page's metadata, without the URL. It stops reading once it has the metadata. If the page is
+// truncated, it uses what it has received.
 func readPage(body io.Reader, contentType string) chat.LinkPreview {
 	if contentType == "" {
 		buffered := bufio.NewReader(body)
-		first, _ := buffered.Peek(sniffBytes) // a short page has fewer
+		first, _ := buffered.Peek(sniffBytes) // a short page may have fewer bytes
 		contentType, _, _ = strings.Cut(http.DetectContentType(first), ";")
 		body = buffered
 	}
@@ -36,14 +36,14 @@ func readPage(body io.Reader, contentType string) chat.LinkPreview {
 	if mediaType, _, _ = mime.ParseMediaType(mediaType); mediaType != "text/html" && mediaType != "application/xhtml+xml" {
 		return chat.LinkPreview{}
 	}
-	// The charset may be named anywhere in the head, so the page is read twice: as it is, and decoded.
+	// The charset may be declared anywhere in the head, so the page is scanned twice: first as raw bytes, then decoded.
 	var raw bytes.Buffer
 	first := scan(io.TeeReader(body, &raw))
 	decoder := xunicode.BOMOverride(first.encoding(contentType).NewDecoder())
 	return scan(transform.NewReader(&raw, decoder)).preview()
 }
 
-// metadata has the first value of each name that a preview may use.
+// metadata holds the first value of each metadata name on a page.
 type metadata map[string]string
 
 const (
@@ -51,7 +51,7 @@ const (
 	charsetName  = "<charset>"
 )
 
-// sources are the names that may give the title, the text and the name of the site, the best first.
+// sources returns the metadata names for the title, the description and the site name, in order of preference.
 func sources() (title, text, site []string) {
 	return []string{"og:title", "twitter:title", titleElement}, []string{"og:description", "twitter:description", "description"},
 		[]string{"og:site_name", "application-name"}
@@ -59,7 +59,7 @@ func sources() (title, text, site []string) {
 
 func scan(page io.Reader) metadata {
 	m, z := make(metadata), html.NewTokenizer(page)
-	drawings := 0 // open svg elements, which have titles of their own
+	drawings := 0 // number of open svg elements, which have their own title elements
 	for {
 		kind := z.Next()
 		if kind == html.ErrorToken {
@@ -83,7 +83,7 @@ func scan(page io.Reader) metadata {
 	}
 }
 
-// complete reports whether the head has said enough. Pages that are streamed send their metadata in the body.
+// complete reports whether the head has provided enough metadata. Streamed pages send their metadata in the body.
 func (m metadata) complete() bool {
 	title, text, _ := sources()
 	return m["og:title"] != "" || m.first(title) != "" && m.first(text) != ""
@@ -101,7 +101,7 @@ func (m metadata) addMeta(z *html.Tokenizer) {
 		m.add(charsetName, charsetOf(content))
 	}
 	m.add(charsetName, attributes["charset"])
-	for _, attribute := range [...]string{"property", "name"} { // sites mix them up
+	for _, attribute := range [...]string{"property", "name"} { // sites use the two interchangeably
 		if name := strings.ToLower(strings.TrimSpace(attributes[attribute])); !strings.HasPrefix(name, "<") {
 			m.add(name, content)
 		}
@@ -133,12 +133,13 @@ func charsetOf(contentType string) string {
 	return ""
 }
 
-// encoding chooses as browsers do: by the header, else by the page. m is the metadata as its bytes came.
+// encoding selects the character encoding as browsers do: from the Content-Type header, and otherwise from the page. The metadata
+// m must come from the undecoded bytes.
 func (m metadata) encoding(contentType string) encoding.Encoding {
 	if e, _ := charset.Lookup(charsetOf(contentType)); e != nil {
 		return e
 	}
-	// A page in which the name could be read without decoding is no UTF-16, whatever it says.
+	// If the charset declaration was readable without decoding, the page cannot be UTF-16, whatever it declares.
 	if e, name := charset.Lookup(m[charsetName]); e != nil && !strings.HasPrefix(name, "utf-16") {
 		return e
 	}
@@ -161,7 +162,8 @@ func (m metadata) preview() chat.LinkPreview {
 	return p
 }
 
-// oneLine makes a line of at most runesMax characters, without those that could make it look like another one.
+// oneLine returns s as a single line of at most runesMax characters. It removes control and invisible characters that could be
+// used for spoofing.
 func oneLine(s string, runesMax int) string {
 	s = strings.Map(func(r rune) rune {
 		switch {

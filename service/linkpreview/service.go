@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	fetchesMax = 64 // of a node, at once
-	waitersMax = 64 // for one fetch
+	fetchesMax = 64 // concurrent fetches per node
+	waitersMax = 64 // callers waiting for the same fetch
 	keptMax    = 4096
-	keepTime   = 10 * time.Minute // from the paste of a link until its message is sent
-	missTime   = time.Minute      // for a link without a preview, whose site may have been down
+	keepTime   = 10 * time.Minute // cache lifetime; covers the time from pasting a link to sending the message
+	missTime   = time.Minute      // cache lifetime for a link without a preview, whose site may have been down
 	userBurst  = 10
 )
 
-// Service makes the previews of one node.
+// Service fetches and caches the link previews of one node.
 type Service struct {
 	transport *http.Transport
 	fetchTime time.Duration
@@ -31,12 +31,12 @@ type Service struct {
 	end       context.CancelFunc
 	work      sync.WaitGroup
 
-	mu      sync.Mutex // guards what follows; no callback runs under it
+	mu      sync.Mutex // guards the fields below; never held while running a callback
 	waiting map[request][]func(chat.LinkPreview)
 	kept    map[request]result
 }
 
-// request names the user too: a quick answer would otherwise tell that somebody else has sent the link.
+// request is the cache key. It includes the user, because a fast response would otherwise reveal that another user has sent the link.
 type request struct {
 	user chat.UserID
 	link string
@@ -47,7 +47,7 @@ type result struct {
 	until   time.Time
 }
 
-// New makes a service that reads at most perMinute pages for each user. ctx bounds its life.
+// New returns a service that fetches at most perMinute pages per user and minute. It stops when ctx is canceled.
 func New(ctx context.Context, guard *provider.Guard, perMinute int) *Service {
 	s := &Service{
 		transport: newTransport(*guard), fetchTime: fetchTime, perUser: ratelimit.New(perMinute, time.Minute, min(perMinute, userBurst)),
@@ -57,7 +57,7 @@ func New(ctx context.Context, guard *provider.Guard, perMinute int) *Service {
 	return s
 }
 
-// Close ends all fetches and waits for them.
+// Close cancels all fetches and waits for them to finish.
 func (s *Service) Close() {
 	s.mu.Lock()
 	s.end()
@@ -65,7 +65,7 @@ func (s *Service) Close() {
 	s.work.Wait()
 }
 
-// Lookup returns the preview of a link that was fetched for the user a short while ago. It is the zero one if the link has none.
+// Lookup returns the cached preview of a link that was recently fetched for the user. The preview is the zero value if the link has none.
 func (s *Service) Lookup(user chat.UserID, link string) (p chat.LinkPreview, known bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,14 +76,14 @@ func (s *Service) Lookup(user chat.UserID, link string) (p chat.LinkPreview, kno
 	return r.preview, true
 }
 
-// Fetch calls done once with the preview of a link, the zero one if it has none, unless it returns an error. It does not block,
-// and done must not either.
+// Fetch fetches the preview of a link and calls done once with it, or with the zero value if the link has none. If Fetch returns
+// an error, it does not call done. Fetch does not block, and done must not block either.
 func (s *Service) Fetch(user chat.UserID, link string, done func(chat.LinkPreview)) error {
 	if p, known := s.Lookup(user, link); known {
 		done(p)
 		return nil
 	}
-	r := request{chat.UserID(strings.Clone(string(user))), strings.Clone(link)} // they may be parts of a large frame
+	r := request{chat.UserID(strings.Clone(string(user))), strings.Clone(link)} // do not retain a large frame
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	waiters, begun := s.waiting[r]
@@ -118,7 +118,7 @@ func (s *Service) run(r request) {
 	}
 }
 
-// keep remembers a result, and forgets those that have expired. When there is no room, any other one gives way. The lock is held.
+// keep caches a result and drops expired ones. If the cache is full, it evicts an arbitrary entry. The caller must hold s.mu.
 func (s *Service) keep(r request, p chat.LinkPreview) {
 	now := time.Now()
 	for other, kept := range s.kept {

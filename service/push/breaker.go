@@ -11,47 +11,46 @@ import (
 )
 
 const (
-	failuresMax = 5 // in a row, before a host rests
+	failuresMax = 5 // consecutive failures before deliveries to a host are paused
 	restLeast   = time.Second
-	probeTime   = 30 * time.Second // for the one request that is to show whether a host is back
+	probeTime   = 30 * time.Second // time allowed for the probe request that tests whether a host has recovered
 	hostsMax    = 10_000
-	promptTime  = time.Second // within which a host answers that may have many requests at once
-	fullWait    = time.Second // for a place
+	promptTime  = time.Second // a host that responds within this time may have more concurrent requests
+	fullWait    = time.Second // retry delay when the concurrency limit is reached
 )
 
-// The parts of all requests at once that hosts may have: one that has answered promptly, one that has
-// not or is new, and all of these together.
+// Shares of the concurrency limit, as divisors: for one fast host, for one slow or new host, and for all slow hosts together.
 const (
 	promptPart = 4
 	slowPart   = 32
 	slowsPart  = 2
 )
 
-// Breaker keeps hosts that fail, or answer late or never, from holding up others. Each may have a few
-// requests at once. After several targets have failed in a row nothing goes there for a while, and then one request,
-// which decides.
+// Breaker is a per-host circuit breaker and concurrency limit. It keeps failing or slow hosts from delaying deliveries to other
+// hosts. After several subscriptions of a host have failed in a row, deliveries to the host are paused. A single probe request
+// then decides whether they resume.
 type Breaker struct {
-	most     int           // requests at once
-	restMost time.Duration // of a host that fails
+	most     int           // maximum number of concurrent requests
+	restMost time.Duration // maximum pause for a failing host
 	log      *slog.Logger
 	told     obs.Rarely
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	hosts map[string]*host
-	open  int // requests
-	slow  int // those of them to hosts that have not answered promptly
+	open  int // requests in flight
+	slow  int // requests in flight to slow or new hosts
 }
 
 type host struct {
 	open     int
-	prompt   bool // the last answer was
-	denied   bool // so was this node, and nothing was taken since
+	prompt   bool // the last response arrived within promptTime
+	denied   bool // the host rejected this node's credentials and has accepted nothing since
 	failures int
 	rest     time.Duration
-	until    time.Time // nothing goes there before
+	until    time.Time // end of the pause
 }
 
-// NewBreaker makes one that allows a number of requests at once, and tries a host again within restMost.
+// NewBreaker returns a Breaker with the given limit on concurrent requests. It pauses a failing host for at most restMost.
 func NewBreaker(most int, restMost time.Duration, log *slog.Logger) *Breaker {
 	return &Breaker{most: most, restMost: restMost, log: log, hosts: make(map[string]*host)}
 }
@@ -61,7 +60,7 @@ var (
 	errFull    = errors.New("too many deliveries to this host are in progress")
 )
 
-// Rests says how long nothing goes to a host.
+// Rests returns how long a request to the host must wait.
 func (b *Breaker) Rests(name string) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -69,8 +68,8 @@ func (b *Breaker) Rests(name string) time.Duration {
 	return wait
 }
 
-// Do makes a request to a host, or says when to come again. What send gives decides how the host is
-// treated from then on.
+// Do calls send to make a request to a host, and updates the host's state from the outcome. If the host is paused or at its
+// limit, Do returns [Later] with the time to wait instead.
 func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 	r, refused := b.enter(name)
 	if r.host == nil {
@@ -109,22 +108,22 @@ func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 			b.log.Warn("a push service or webhook endpoint is not responding; deliveries to it will be retried", "host", name, "err", o.Err, "not_logged", held)
 		}
 	}
-	if r.probe || h.failures == failuresMax { // the others were on their way before
+	if r.probe || h.failures == failuresMax { // other failures are from requests that started before the pause
 		h.rest = min(max(2*h.rest, restLeast), b.restMost)
-		h.until = time.Now().Add(min(max(h.rest, o.After), b.restMost)) // a longer wait may be meant for one target
+		h.until = time.Now().Add(min(max(h.rest, o.After), b.restMost)) // a longer Retry-After may apply to only one subscription
 	}
 	o.After = max(o.After, time.Until(h.until))
 	return o
 }
 
-// request is one that is under way.
+// request is a request in flight.
 type request struct {
 	host  *host
-	slow  bool // the host had not answered promptly
+	slow  bool // the host was slow or new when the request started
 	probe bool
 }
 
-// enter takes a place for a request, or says why there is none.
+// enter admits a request. If it cannot, r.host is nil and refused gives the reason.
 func (b *Breaker) enter(name string) (r request, refused Outcome) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -133,7 +132,7 @@ func (b *Breaker) enter(name string) (r request, refused Outcome) {
 		return r, Outcome{Result: Later, After: wait, Err: why}
 	}
 	if h == nil {
-		if len(b.hosts) >= hostsMax { // somebody names many: none of them is worth remembering
+		if len(b.hosts) >= hostsMax { // so many hosts suggest abuse; forget the idle ones
 			maps.DeleteFunc(b.hosts, func(_ string, h *host) bool { return h.open == 0 })
 		}
 		h = new(host)
@@ -151,7 +150,7 @@ func (b *Breaker) enter(name string) (r request, refused Outcome) {
 	return r, Outcome{}
 }
 
-// wait says how long a request has to wait, and why. The lock is held.
+// wait returns how long a request must wait, and why. The caller must hold b.mu.
 func (b *Breaker) wait(h *host) (time.Duration, error) {
 	if h == nil {
 		h = new(host)

@@ -1,19 +1,17 @@
-// Package push tells people of messages while they do not look.
+// Package push sends push notifications for unread messages, and delivers conversation entries to webhooks.
 //
-// The home of a user, the node that leads the group of his id, has a durable note of each
-// conversation that he is to be told of; package node/duty writes them. A [Worker] waits until he
-// had the time to read by himself, reads what he has not, and gives a [Notice] to the [Sender] of
-// each of his targets.
+// For each conversation that a user must be notified about, the user's Raft group stores a durable pending record, which package
+// node/jobs writes. The [Worker] on the group's leader first gives the user time to read the message. It then reads what is still
+// unread and passes a notification ([Notice]) to the [Sender] of each of the user's push subscriptions ([Target]).
 //
 // Invariants:
 //
-//	N1  A note stays until all targets have taken the notice or are gone, whatever dies: a
-//	    notice comes at least once, and a second one replaces the first on the screen.
-//	N2  Nobody is told of what he has read, has muted, has chosen not to hear of, or may not read any more.
-//	N3  A conversation gives one notice, however long a provider was out of reach: of the newest
-//	    mention that no notice has covered, or else of the newest answer in a thread that the user
-//	    follows, or else, if the user wants all, of the newest message.
-//	    What is older than [MaxAge] gives none.
-//	N4  A provider that fails is asked less and less, and holds up nobody else's notices. Nor does
-//	    one target that fails hold up the others of its provider.
+//	N1  A pending record remains until every subscription has accepted the notification or is gone, even across crashes.
+//	    A notification is delivered at least once, and a duplicate replaces the first one on the screen.
+//	N2  A user is never notified of a message that they have read, have muted, have opted out of, or may no longer read.
+//	N3  A conversation produces one notification, however long a provider was unreachable. It is for the latest mention
+//	    that no notification has covered; otherwise for the latest reply in a thread that the user follows; otherwise,
+//	    if the user wants all messages, for the latest message. Messages older than [MaxAge] produce none.
+//	N4  A failing provider is retried with backoff and does not delay notifications through other providers. A failing
+//	    subscription does not delay the other subscriptions of its provider.
 package push

@@ -18,49 +18,49 @@ import (
 )
 
 const (
-	hookEntries  = 200 // of one request
+	hookEntries  = 200 // maximum entries per request
 	hookBytes    = 256 << 10
-	hookPause    = 100 * time.Millisecond // what comes meanwhile is read together
+	hookPause    = 100 * time.Millisecond // delay between deliveries, so that new entries are batched
 	hookRetry    = time.Second
-	hookLook     = time.Minute // whether there is still a hook, and this node its home
+	hookLook     = time.Minute // interval for checking that the webhook exists and this node still serves it
 	hookPatience = 3 * 24 * time.Hour
-	clockSkew    = 5 * time.Second // between the nodes
+	clockSkew    = 5 * time.Second // assumed maximum clock skew between nodes
 
-	hooksMax = 10_000 // that one node serves
-	postsMax = 64     // requests to hooks at once
+	hooksMax = 10_000 // maximum number of webhooks that one node serves
+	postsMax = 64     // maximum number of concurrent webhook requests
 )
 
-// hookID names a hook.
+// hookID identifies a webhook.
 type hookID struct {
 	user   chat.UserID
 	device chat.DeviceID
 }
 
-// hook brings all entries of a user's conversations to a program, each conversation in order.
+// hook is the delivery state of a webhook, which receives all entries of a user's conversations, in order within each conversation.
 type hook struct {
 	target
 	id      hookID
 	group   shard.GroupID
 	cursors map[chat.ConvID]chat.Seq
-	known   map[shard.GroupID]uint64      // up to which index each group was read
-	rows    map[chat.ConvID]reads.FeedRow // that have entries behind their cursors
-	late    map[chat.ConvID]pause         // of those that could not be read, or were refused
-	failing time.Time                     // since when it takes nothing, zero while it does
-	rest    pause                         // of the whole hook
+	known   map[shard.GroupID]uint64      // the log index up to which each Raft group has been read
+	rows    map[chat.ConvID]reads.FeedRow // conversations that have entries after their cursors
+	late    map[chat.ConvID]pause         // backoff of conversations that could not be read or were rejected
+	failing time.Time                     // when the webhook started failing; zero while it works
+	rest    pause                         // backoff of the whole webhook
 }
 
-// pause is how long a conversation rests, and after how many failures.
+// pause is a backoff state: when to retry, and the number of failures so far.
 type pause struct {
 	until    time.Time
 	failures int
 }
 
-// extend gives the pause after one more failure. It lasts at least as long as the hook has asked.
+// extend returns the backoff after one more failure. The delay is at least asked, the wait that the endpoint requested.
 func (p pause) extend(asked time.Duration) pause {
 	return pause{time.Now().Add(max(asked, min(hookRetry<<min(p.failures, 6), hookLook))), p.failures + 1}
 }
 
-// serve begins to serve a hook, unless that is done already. It reports whether there is room.
+// serve starts delivering to a webhook, unless it is already being served. It returns false if the node has reached its webhook limit.
 func (w *Worker) serve(ctx context.Context, id hookID, g shard.GroupID) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -83,7 +83,8 @@ func (w *Worker) serve(ctx context.Context, id hookID, g shard.GroupID) bool {
 	return true
 }
 
-// leave ends serving a hook in a group, unless it was found in another one meanwhile, which this node leads as well.
+// leave stops serving a webhook. If the webhook has meanwhile moved to another Raft group that this node leads, leave returns
+// that group instead.
 func (w *Worker) leave(id hookID, g shard.GroupID) (home shard.GroupID, moved bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -95,7 +96,7 @@ func (w *Worker) leave(id hookID, g shard.GroupID) (home shard.GroupID, moved bo
 	return g, false
 }
 
-// follow serves a hook for as long as it is there and this node leads the group of its user.
+// follow delivers to a webhook for as long as it exists and this node leads its user's Raft group.
 func (w *Worker) follow(ctx context.Context, h *hook) {
 	moved, stop := w.moves(h.id.user)
 	defer stop()
@@ -116,7 +117,7 @@ func (w *Worker) follow(ctx context.Context, h *hook) {
 	}
 }
 
-// readHook follows whether there is a hook, and where.
+// readHook reloads the webhook's registration and reports whether it still exists.
 func (w *Worker) readHook(h *hook) (there bool, err error) {
 	v, err := w.deps.View(h.group)
 	if err != nil {
@@ -132,7 +133,7 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 	if err != nil || t.Kind != Hook || t.Notices {
 		return false, err
 	}
-	if h.setMS != all[at].SetMS { // what the old address has answered does not hold for a new one
+	if h.setMS != all[at].SetMS { // failures of the old URL do not apply to a new one
 		h.rest, h.failing = pause{}, time.Time{}
 		clear(h.late)
 	}
@@ -143,8 +144,8 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 	return err == nil, err
 }
 
-// deliver posts all that a hook lacks, and says when to look again. A conversation that cannot be read or is
-// refused holds up no other.
+// deliver posts all undelivered entries to a webhook and returns when to run again. A conversation that cannot be read or is
+// rejected does not block the others.
 func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 	if rest := max(w.posts.Rests(h.Host()), time.Until(h.rest.until)); rest > 0 {
 		return min(rest, hookLook)
@@ -180,7 +181,7 @@ func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 		if errors.Is(o.Err, errFull) {
 			return min(wait, o.After)
 		}
-		if err == nil && (o.Result != Rejected || o.After > 0) { // no other will be taken either
+		if err == nil && (o.Result != Rejected || o.After > 0) { // the endpoint would fail for other conversations too
 			h.rest = h.rest.extend(o.After)
 			return min(wait, time.Until(h.rest.until))
 		}
@@ -190,7 +191,7 @@ func (w *Worker) deliver(ctx context.Context, h *hook) time.Duration {
 	return wait
 }
 
-// deliverConv posts the entries of one conversation, in order. An error says that it could not be read.
+// deliverConv posts the entries of one conversation, in order. An error means that the conversation could not be read.
 func (w *Worker) deliverConv(ctx context.Context, h *hook, r *reads.FeedRow) (o Outcome, err error) {
 	after, known := h.cursors[r.Conv]
 	if !known {
@@ -211,12 +212,12 @@ func (w *Worker) deliverConv(ctx context.Context, h *hook, r *reads.FeedRow) (o 
 		after = next
 	}
 	if chat.CodeOf(err) == chat.NotFound {
-		return o, nil // he may see nothing of it any more
+		return o, nil // the user no longer has access to the conversation
 	}
 	return o, err
 }
 
-// deliverPage posts the next entries, and gives the number of the last.
+// deliverPage posts the next page of entries and returns the sequence number of the last one delivered.
 func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after chat.Seq) (chat.Seq, Outcome, error) {
 	q := reads.Query{
 		Conv: id, User: h.id.user, Mode: reads.After, Seq: after, Limit: hookEntries, Bytes: hookBytes, Freshness: reads.Freshness{Level: wire.Leader},
@@ -237,7 +238,7 @@ func (w *Worker) deliverPage(ctx context.Context, h *hook, id chat.ConvID, after
 	return after, Outcome{}, nil
 }
 
-// post posts a body, and ends a hook that is gone or has taken nothing for long.
+// post sends one webhook request. It removes the webhook if the endpoint is gone or has been failing for longer than hookPatience.
 func (w *Worker) post(ctx context.Context, h *hook, body []byte) (Outcome, error) {
 	asked := false
 	o := w.posts.Do(h.Host(), func() Outcome {
@@ -266,7 +267,7 @@ func (w *Worker) post(ctx context.Context, h *hook, body []byte) (Outcome, error
 	return o, nil
 }
 
-// begin finds the place in a conversation behind which everything has come since a time.
+// begin returns the initial cursor for a conversation: the sequence number of the last entry before the time sinceMS.
 func (w *Worker) begin(ctx context.Context, u chat.UserID, id chat.ConvID, sinceMS int64) (after chat.Seq, err error) {
 	q := reads.Query{Conv: id, User: u, Mode: reads.Latest, Limit: hookEntries, Freshness: reads.Freshness{Level: wire.Leader}}
 	for {

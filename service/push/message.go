@@ -17,26 +17,27 @@ import (
 )
 
 const (
-	newestMax      = 10      // messages or mentions that are read at a time
-	pagesMax       = 20      // of deleted messages that are passed over
-	textRunes      = 300     // of a message
-	sealedBytesMax = 2 << 10 // providers take 4 KB in all
+	newestMax      = 10      // messages or mentions per read
+	pagesMax       = 20      // pages of deleted messages to skip before stopping
+	textRunes      = 300     // characters of a message included in a notification
+	sealedBytesMax = 2 << 10 // providers limit the whole payload to 4 KB
 )
 
-// message is one that a user may be told of.
+// message is a message that a user may be notified of.
 type message struct {
 	Notice
 	no chat.MsgNo
 }
 
-// present is a message with its present text.
+// present is a message with its current text, after any edits.
 type present struct {
 	chat.Entry
-	edit chat.Seq // that has the text, 0 for none
+	edit chat.Seq // the edit that supplied the text; 0 if the message is unedited
 }
 
-// messages gives what a user may be told of in a conversation, the more important first: the newest mention, the newest
-// answer in a thread that the user follows, and, if they want all, the newest message. They are unread and no older notice has covered them.
+// messages returns the candidates for a conversation's notification, most important first: the latest mention, the latest reply
+// in a thread that the user follows, and, if the user wants all messages, the latest message. All are unread and not covered by
+// an earlier notification.
 func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []message, err error) {
 	var places []chat.Seq
 	if n.Mentions > 0 {
@@ -56,7 +57,7 @@ func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []me
 		if err != nil {
 			return nil, err
 		}
-		if e == nil || i < addressed && e.Seq != seq { // deleted meanwhile
+		if e == nil || i < addressed && e.Seq != seq { // the message has been deleted
 			continue
 		}
 		if e.TimeMS >= n.MutedUntilMS && time.Since(time.UnixMilli(e.TimeMS)) < MaxAge {
@@ -66,7 +67,7 @@ func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []me
 	return all, nil
 }
 
-// mention gives the place of the newest message that mentions a user, if there is one.
+// mention returns the sequence number of the latest message that mentions the user, if there is one.
 func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) ([]chat.Seq, error) {
 	q := search.Query{User: u, Conv: r.Conv, Mentions: true, Limit: newestMax}
 	req, err := q.Request()
@@ -82,18 +83,18 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 	}
 	found, err := q.Decode(one[0].Answer)
 	for _, hit := range found.Hits {
-		if hit.Seq <= r.Head { // later ones get a notice of their own
+		if hit.Seq <= r.Head { // later mentions get their own notification
 			return []chat.Seq{hit.Seq}, err
 		}
 	}
 	return nil, err
 }
 
-// newest gives the newest message up to seq that is news to a user, with its present text; nil if there is none.
-// Thread-only answers are passed over, unless the message at seq is addressed to the user.
+// newest returns the latest message up to seq that the user has neither read nor been notified of, with its current text. It
+// returns nil if there is none. Thread-only replies are skipped, unless the message at seq is addressed to the user.
 func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Seq, addressed bool) (*present, error) {
 	q := reads.Query{Conv: n.Conv, User: u, Mode: reads.Before, Seq: seq + 1, Limit: newestMax, Freshness: reads.Freshness{Level: wire.Leader}}
-	timeline := !addressed && n.Erased > 0 // with none of them unread, the older read will do, which every level has
+	timeline := !addressed && n.Erased > 0 // otherwise the older query, supported at every feature level, is enough
 	for range pagesMax {
 		p, err := router.Ask(ctx, w.deps.Reader, reads.MessagesQuery{Query: q, Timeline: timeline})
 		if err != nil {
@@ -156,7 +157,7 @@ func cut(text string) string {
 	return text
 }
 
-// name is how others see a user.
+// name returns a user's display name, or the user ID if there is none.
 func (w *Worker) name(ctx context.Context, u chat.UserID) string {
 	b, err := router.Ask(ctx, w.deps.Reader, user.ProfileQuery{User: u})
 	var p struct {
@@ -165,5 +166,5 @@ func (w *Worker) name(ctx context.Context, u chat.UserID) string {
 	if err != nil || json.Unmarshal(b, &p) != nil {
 		return string(u)
 	}
-	return cmp.Or(chat.CleanName(p.Name), string(u)) // older releases stored any name or title
+	return cmp.Or(chat.CleanName(p.Name), string(u)) // older releases stored names and titles without validation
 }

@@ -8,38 +8,38 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Notice is what a device shows of a conversation.
+// Notice is a push notification for one conversation.
 type Notice struct {
 	User   chat.UserID `json:"user"`
 	Conv   chat.ConvID `json:"conv"`
-	Seq    chat.Seq    `json:"seq"`            // of the message shown
-	Title  string      `json:"title"`          // of the conversation, or who has written
-	From   string      `json:"from,omitempty"` // in a group: who has written
-	Text   string      `json:"text,omitempty"` // none where the setting push.preview says so
+	Seq    chat.Seq    `json:"seq"`            // the message that is shown
+	Title  string      `json:"title"`          // the conversation's title, or the sender's name
+	From   string      `json:"from,omitempty"` // the sender's name, if Title is the conversation's title
+	Text   string      `json:"text,omitempty"` // empty if the push.preview setting is off
 	TimeMS int64       `json:"time"`
-	Unread uint64      `json:"unread"` // in the conversation; a thread with unread answers counts once
-	Badge  uint64      `json:"badge"`  // what is unread in all conversations and may notify the user
+	Unread uint64      `json:"unread"` // unread messages in the conversation; a thread counts once
+	Badge  uint64      `json:"badge"`  // unread messages in all conversations that may notify the user
 
-	// Thread says that the message is an answer which shows in its thread only. It is the message that began the thread.
+	// Thread is set if the message is a reply that appears only in its thread. It is the sequence number of the thread's first message.
 	Thread chat.Seq `json:"thread,omitempty"`
 
-	// Sealed stands in place of Text in a private conversation, unless it is too long for a notice.
+	// Sealed replaces Text in an end-to-end encrypted conversation. It is omitted if the ciphertext is too long for a notification.
 	Sealed *Sealed `json:"sealed,omitempty"`
 
-	// Read retracts the notices of the conversation up to Seq. Only targets that ask for it get this.
+	// Read retracts the conversation's notifications up to Seq. It is sent only to subscriptions that have set Retract.
 	Read bool `json:"read,omitempty"`
 }
 
-// Sealed is a text that only the user's devices can open, with what they need for that.
+// Sealed is an encrypted message body, with the metadata that the user's devices need to decrypt it.
 type Sealed struct {
 	Text   string      `json:"text"`
 	Sender chat.UserID `json:"sender"`
-	Type   string      `json:"type"` // message or edit
+	Type   string      `json:"type"` // "message" or "edit"
 	Target chat.Seq    `json:"target"`
-	Seq    chat.Seq    `json:"seq"` // of the entry with the text: an edit counts at its own place, not at that of its message
+	Seq    chat.Seq    `json:"seq"` // the entry that holds the text; for an edit, the edit rather than its message
 }
 
-// Line is what a device shows below the title.
+// Line returns the text that a device shows below the title.
 func (n *Notice) Line() string {
 	text := n.Text
 	switch {
@@ -55,36 +55,36 @@ func (n *Notice) Line() string {
 	return text
 }
 
-// Sender brings notices to one kind of target. It is used from many goroutines.
+// Sender delivers notifications to one kind of subscription. It must be safe for concurrent use.
 type Sender interface {
 	Send(ctx context.Context, t *Target, n *Notice) Outcome
 }
 
-// Outcome is what became of a notice.
+// Outcome is the result of one delivery attempt.
 type Outcome struct {
 	Result Result
-	After  time.Duration // of Later: when it may be tried again, 0 for not known
-	Err    error         // why it was not accepted
+	After  time.Duration // for Later: the delay before a retry; 0 if unknown
+	Err    error         // why the delivery was not accepted
 
-	// OfTarget says that Later is about this target alone: its service works.
+	// OfTarget means that a Later result applies only to this subscription, and that the provider itself works.
 	OfTarget bool
-	// repeated says that the target has failed before, so this is no new evidence against its service.
+	// repeated means that the subscription has failed before, so this failure is not counted against its provider.
 	repeated bool
 }
 
-// Result is how a notice ended.
+// Result classifies the outcome of a delivery attempt.
 type Result uint8
 
-// The results.
+// The possible results.
 const (
 	Accepted Result = iota
-	Gone            // there is no such target any more
-	Later           // the provider takes nothing now
-	Rejected        // the provider does not take this notice, whenever it comes
-	Denied          // the provider refuses the sender: an operator has to correct the settings
+	Gone            // the subscription no longer exists
+	Later           // a temporary failure; retry later
+	Rejected        // the provider will never accept this notification
+	Denied          // the provider rejects this server; an operator must correct the settings
 )
 
-// String names the result for monitoring.
+// String returns the result's name, as used in metrics.
 func (r Result) String() string {
 	return [...]string{"accepted", "gone", "later", "rejected", "denied"}[r]
 }

@@ -11,23 +11,23 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-const feedWait = 2 * time.Second // for the slowest group
+const feedWait = 2 * time.Second // how long to wait for the slowest Raft group
 
-// Reader reads from all groups. The router of a node is one.
+// Reader reads from all Raft groups. A node's router implements it.
 type Reader interface {
 	router.Reader
 	ReadEach(ctx context.Context, parts []router.GroupRead, wait time.Duration) error
 	Map() *shard.Map
 }
 
-// feed is what a user has in his feed.
+// feed is a user's conversation list.
 type feed struct {
 	rows    []reads.FeedRow
-	partial bool // some groups did not answer
+	partial bool // some Raft groups did not respond
 }
 
-// readFeed reads the conversations of a user from all groups, or what has changed since known, which
-// it moves on.
+// readFeed reads a user's conversations from all Raft groups. If known is not nil, it reads only the changes since those log
+// indexes, and advances them.
 func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.GroupID]uint64) (feed, error) {
 	var reached map[shard.GroupID]uint64
 	f, err := router.WithStableMap(r, func(m *shard.Map) (feed, error) {
@@ -41,11 +41,11 @@ func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.Grou
 }
 
 func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.UserID, known map[shard.GroupID]uint64) (f feed, err error) {
-	next := make(map[shard.GroupID]reads.FeedQuery) // for the next page of each group
+	next := make(map[shard.GroupID]reads.FeedQuery) // the query for each group's next page
 	for _, g := range groups {
 		next[g] = reads.FeedQuery{User: u, After: known[g]}
 	}
-	index := make(map[shard.GroupID]uint64) // of the first page: what has changed since may be on none
+	index := make(map[shard.GroupID]uint64) // log index of the first page; later changes may be missing from all pages
 	for len(next) > 0 {
 		var parts []router.GroupRead
 		for g, q := range next {
@@ -84,7 +84,7 @@ func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.Us
 	return f, nil
 }
 
-// moves signals now, and whenever the feed of a user may have changed.
+// moves returns a channel that is signaled immediately, and then whenever the user's feed may have changed.
 func (w *Worker) moves(u chat.UserID) (signals <-chan struct{}, stop func()) {
 	moved := make(chan struct{}, 1)
 	return moved, w.deps.Follow(u, func() {

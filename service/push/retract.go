@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	watchedMax    = 10_000      // users whose notices one node can retract
-	watchPauseMax = time.Minute // between two reads of a feed that keeps moving
+	watchedMax    = 10_000      // maximum number of users whose notifications one node tracks for retraction
+	watchPauseMax = time.Minute // maximum delay between reads of a feed that keeps changing
 )
 
-// screens are the notices that the devices of a user show. They are kept in memory only: if a retraction is
-// lost, the notice stays until the device is used again.
+// screens tracks the notifications that a user's devices are displaying. It is kept only in memory. If a retraction is lost, the
+// notification stays until the device is used again.
 type screens struct {
-	mu    sync.Mutex // guards the rest; held while a retraction is sent, so that it cannot overtake a newer notice
+	mu    sync.Mutex // guards the fields below; held while retracting, so that a newer notification is not overtaken
 	shown map[sent]shown
 	ended bool
 }
@@ -35,7 +35,7 @@ type shown struct {
 	inThread bool
 }
 
-// replace forgets a notice that is about to be replaced by a newer one.
+// replace stops tracking a notification that is about to be replaced by a newer one.
 func (w *Worker) replace(u chat.UserID, at sent) {
 	w.mu.Lock()
 	s := w.screens[u]
@@ -47,7 +47,7 @@ func (w *Worker) replace(u chat.UserID, at sent) {
 	}
 }
 
-// watch has a notice retracted once its message is read.
+// watch arranges for a notification to be retracted once its message is read.
 func (w *Worker) watch(ctx context.Context, t *task, to *target, n *Notice) {
 	for again := to.retracts(); again; {
 		s := w.screensOf(ctx, t.group, t.user)
@@ -58,12 +58,12 @@ func (w *Worker) watch(ctx context.Context, t *task, to *target, n *Notice) {
 		if len(s.shown) < user.DueMax {
 			s.shown[sent{to.device, n.Conv}] = shown{n.Seq, n.Title, n.TimeMS, n.Thread != 0}
 		}
-		again = s.ended // just now
+		again = s.ended // tracking for the user has just stopped, so start it again
 		s.mu.Unlock()
 	}
 }
 
-// screensOf begins to watch a user, unless that is done already. It gives nil if there is no room.
+// screensOf returns a user's tracked notifications, and starts tracking if necessary. It returns nil if the node tracks too many users.
 func (w *Worker) screensOf(ctx context.Context, g shard.GroupID, u chat.UserID) *screens {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -90,13 +90,13 @@ func (w *Worker) screensOf(ctx context.Context, g shard.GroupID, u chat.UserID) 
 	return s
 }
 
-// retract retracts what has been read, and reports whether any notices are left.
+// retract retracts the notifications whose messages have been read, and reports whether any remain.
 func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s *screens) bool {
-	s.mu.Lock() // before the feed is read, which must be newer than the notices
+	s.mu.Lock() // lock before reading the feed, which must be newer than the notifications
 	defer s.mu.Unlock()
 	all, err := readFeed(ctx, w.deps.Reader, u, nil)
 	whole := err == nil && !all.partial
-	state, _ := w.read(g, u) // without targets once another node leads the group
+	state, _ := w.read(g, u) // has no subscriptions if another node now leads the group
 	active := w.deps.Active(g, u)
 	maps.DeleteFunc(s.shown, func(at sent, old shown) bool {
 		i := slices.IndexFunc(state.targets, func(to target) bool { return to.device == at.device && to.retracts() })
@@ -105,11 +105,11 @@ func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s 
 			return true
 		case !whole, slices.ContainsFunc(all.rows, func(r reads.FeedRow) bool { return r.Conv == at.conv && state.isUnread(&r, old) }):
 			return false
-		case slices.Contains(active, at.device): // it sees that for itself
+		case slices.Contains(active, at.device): // an active device dismisses the notification itself
 			return true
 		}
 		n := Notice{User: u, Conv: at.conv, Seq: old.seq, Title: old.title, TimeMS: old.timeMS, Badge: state.badge(all.rows), Read: true}
-		return !errors.Is(w.sendOne(ctx, &state.targets[i], &n, true).Err, errFull) // one attempt is enough
+		return !errors.Is(w.sendOne(ctx, &state.targets[i], &n, true).Err, errFull) // a retraction is attempted only once
 	})
 	if s.ended = len(s.shown) == 0; s.ended {
 		w.mu.Lock()

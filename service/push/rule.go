@@ -11,15 +11,15 @@ import (
 
 const badgeMax = 999
 
-// GroupRule reads the value of a user's [chat.NotifySetting]. It is the default for one that is absent or malformed.
+// GroupRule parses the value of a user's [chat.NotifySetting]. It returns the default if the value is missing or malformed.
 func GroupRule(value []byte) chat.Notify {
 	var word string
-	_ = json.Unmarshal(value, &word) // older releases stored any value
+	_ = json.Unmarshal(value, &word) // older releases stored the value without validation
 	rule, _ := chat.ParseNotify(word)
 	return rule
 }
 
-// choice is what the user has chosen for a conversation, whether it is muted or not.
+// choice returns the user's notification preference for a conversation, ignoring whether it is muted.
 func (s *state) choice(r *reads.FeedRow) chat.Notify {
 	kind := chat.Group
 	if r.Card != nil {
@@ -28,7 +28,8 @@ func (s *state) choice(r *reads.FeedRow) chat.Notify {
 	return r.Notify.In(kind, s.groups)
 }
 
-// wanted counts what is unread in a conversation and may notify the user. A thread counts once. The page counts the same way.
+// wanted returns the number of unread messages in a conversation that may notify the user. A thread counts once. The web client
+// counts in the same way.
 func (s *state) wanted(r *reads.FeedRow) uint64 {
 	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > time.Now().UnixMilli() {
 		return 0
@@ -42,12 +43,12 @@ func (s *state) wanted(r *reads.FeedRow) uint64 {
 	return 0
 }
 
-// isNews reports whether a user wants to hear of a conversation.
+// isNews reports whether the user should be notified about a conversation.
 func (s *state) isNews(r *reads.FeedRow) bool {
 	return s.wanted(r) > 0 && time.Since(time.UnixMilli(r.TimeMS)) < MaxAge
 }
 
-// badge is the number for the icon of an app.
+// badge returns the number to show on the app's icon.
 func (s *state) badge(listed []reads.FeedRow) (n uint64) {
 	for i := range listed {
 		n += s.wanted(&listed[i])
@@ -55,7 +56,7 @@ func (s *state) badge(listed []reads.FeedRow) (n uint64) {
 	return min(n, badgeMax)
 }
 
-// isUnread reports whether a notice that a device shows still stands for something.
+// isUnread reports whether a displayed notification still refers to unread messages.
 func (s *state) isUnread(r *reads.FeedRow, old shown) bool {
 	if old.inThread {
 		return r.Threads > 0 && r.Answer >= old.seq

@@ -13,26 +13,26 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// news is a conversation that a user is to be told of.
+// news is a conversation that a user must be notified about.
 type news struct {
 	reads.FeedRow
-	told     chat.MsgNo  // up to which all targets have been told
-	choice   chat.Notify // all or mentions
-	messages []message   // nil while nobody needs them
-	over     bool        // there is nothing to show any more
-	waits    bool        // some target has to be told later
+	told     chat.MsgNo  // all subscriptions have been notified up to this message
+	choice   chat.Notify // all messages, or mentions only
+	messages []message   // loaded on demand
+	over     bool        // nothing is left to notify about
+	waits    bool        // at least one subscription must be retried
 }
 
-// late is a target that has to be told later.
+// late is the retry state of a subscription whose notifications are delayed.
 type late struct {
 	kind     string
-	until    time.Time // nothing goes there before
-	failures int       // in a row
-	sinceMS  int64     // of the oldest message that it has not heard of
-	setMS    int64     // when the target was set
+	until    time.Time // earliest time of the next attempt
+	failures int       // consecutive failures
+	sinceMS  int64     // timestamp of the oldest undelivered message
+	setMS    int64     // when the subscription was registered
 }
 
-// lateOf gives what is known of a target, and nothing of the one that the device had before.
+// lateOf returns the retry state of a subscription. It ignores the state of the device's previous subscription.
 func (t *task) lateOf(to *target) late {
 	if l := t.late[to.device]; l.setMS == to.setMS {
 		return l
@@ -40,13 +40,13 @@ func (t *task) lateOf(to *target) late {
 	return late{setMS: to.setMS}
 }
 
-// wants reports whether a target has not heard of a conversation.
+// wants reports whether a subscription still has to be notified about a conversation.
 func (t *task) wants(to *target, n *news) bool {
 	return !n.over && n.TimeMS >= to.setMS && t.sent[sent{to.device, n.Conv}] < n.MsgNo
 }
 
-// send tells the targets of a user, all at once and each in order, so that none waits for another. It says
-// when to go on with those that have to wait.
+// send notifies all of a user's subscriptions concurrently, so that none waits for another. Each subscription gets its
+// notifications in order. The result again is the delay until the next retry.
 func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news, badge uint64) (again time.Duration, failure error) {
 	began := time.Now()
 	rests := func(to *target) bool { return began.Before(t.lateOf(to).until) }
@@ -99,7 +99,7 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 		for j := range all {
 			if n := &all[j]; t.wants(to, n) {
 				n.waits = true
-				l.sinceMS = cmp.Or(l.sinceMS, n.TimeMS) // the oldest comes first
+				l.sinceMS = cmp.Or(l.sinceMS, n.TimeMS) // all is sorted oldest first
 			}
 		}
 		if l.sinceMS == 0 {
@@ -112,7 +112,8 @@ func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news
 	return again, failure
 }
 
-// sendTo tells one target, and gives what it has taken. It stops at the first notice that has to wait.
+// sendTo notifies one subscription and returns the conversations that need no retry. It stops at the first notification that must
+// be retried.
 func (w *Worker) sendTo(ctx context.Context, t *task, to *target, all []news) (taken []*news, o Outcome) {
 	for i := range all {
 		n := &all[i]
@@ -150,19 +151,19 @@ func (w *Worker) sendOne(ctx context.Context, to *target, n *Notice, failedBefor
 	})
 }
 
-// warn reports a single target that fails. The breaker reports only hosts where several do.
+// warn logs the failure of a single subscription. The breaker logs only hosts with several failing subscriptions.
 func (w *Worker) warn(to *Target, o Outcome) {
 	if held, ok := w.refused.Now(time.Now()); ok {
 		w.deps.Logger.Warn("cannot deliver a notification to a device or webhook; will retry", "host", to.Host(), "err", o.Err, "not_logged", held)
 	}
 }
 
-// postpone says when a target is told what it has not taken.
+// postpone returns a subscription's retry state after the given outcome.
 func (t *task) postpone(to *target, o Outcome) late {
 	l := t.lateOf(to)
 	l.kind, l.sinceMS = to.Kind, 0
 	switch {
-	case o.Result == Accepted: // it rests
+	case o.Result == Accepted: // not attempted, because it is still backing off
 	case errors.Is(o.Err, errFull):
 		l.until = time.Now().Add(o.After)
 	default:

@@ -13,15 +13,15 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Kinds of targets.
+// Kinds of push subscriptions.
 const (
-	Web  = "web"  // a browser, by the push service that it names
-	FCM  = "fcm"  // an app, by Firebase Cloud Messaging
-	APNS = "apns" // an app on one of Apple's devices
-	Hook = "hook" // a program, which gets all entries of the user's conversations
+	Web  = "web"  // a browser, through its Web Push service
+	FCM  = "fcm"  // an app, through Firebase Cloud Messaging
+	APNS = "apns" // an app on an Apple device, through APNs
+	Hook = "hook" // a webhook, which receives all entries of the user's conversations
 )
 
-// Limits of a target.
+// Limits of a subscription.
 const (
 	endpointBytesMax = 2048
 	tokenBytesMax    = 1024
@@ -30,26 +30,26 @@ const (
 	secretBytesMax   = 256
 )
 
-// Target is where a device is told of messages. It is stored as JSON.
+// Target is a device's push subscription or webhook. It is stored as JSON.
 type Target struct {
 	Kind     string `json:"kind"`
-	Endpoint string `json:"endpoint,omitempty"` // an address with https
-	Token    string `json:"token,omitempty"`    // of an app, as its system gives it
-	Keys     Keys   `json:"keys,omitzero"`      // of a browser
-	Key      string `json:"key,omitempty"`      // the service's public key that the browser takes notices from
-	Site     string `json:"site,omitempty"`     // the origin of the user's pages
-	Secret   string `json:"secret,omitempty"`   // signs what goes to a hook
-	Retract  bool   `json:"retract,omitempty"`  // it wants to hear when the message of a notice has been read
-	Notices  bool   `json:"notices,omitempty"`  // of a hook that reaches a person: it gets notices as a device does, instead of all entries
+	Endpoint string `json:"endpoint,omitempty"` // an https URL
+	Token    string `json:"token,omitempty"`    // the device token from FCM or APNs
+	Keys     Keys   `json:"keys,omitzero"`      // the browser's encryption keys
+	Key      string `json:"key,omitempty"`      // the VAPID public key that the browser subscribed with
+	Site     string `json:"site,omitempty"`     // the origin of the user's web client
+	Secret   string `json:"secret,omitempty"`   // the key for signing webhook requests
+	Retract  bool   `json:"retract,omitempty"`  // retract notifications whose messages have been read
+	Notices  bool   `json:"notices,omitempty"`  // for a webhook: send notifications instead of all entries
 }
 
-// Keys are what notices for a browser are encrypted with, as it gives them.
+// Keys are the encryption keys of a browser's push subscription, in the form that the browser provides.
 type Keys struct {
 	P256DH string `json:"p256dh"`
 	Auth   string `json:"auth"`
 }
 
-// Parse reads a stored target.
+// Parse decodes a stored subscription.
 func Parse(b []byte) (t Target, err error) {
 	if err := json.Unmarshal(b, &t); err != nil {
 		return t, chat.E("push", chat.Corrupt, "cannot decode a stored push subscription", err)
@@ -57,7 +57,7 @@ func Parse(b []byte) (t Target, err error) {
 	return t, nil
 }
 
-// Encode gives the target as it is stored.
+// Encode returns the subscription in its stored form.
 func (t Target) Encode() ([]byte, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -66,7 +66,7 @@ func (t Target) Encode() ([]byte, error) {
 	return bytes.TrimSpace(b.Bytes()), err
 }
 
-// Check reports what is wrong with a target that somebody wants to set.
+// Check validates a subscription that a user wants to register.
 func (t Target) Check() error {
 	if t.Notices && t.Kind != Hook {
 		return invalid("the notices field applies only to webhooks; other kinds of subscription always receive notifications")
@@ -120,7 +120,7 @@ func decode(s string) ([]byte, error) {
 
 func invalid(msg string) error { return chat.E("push", chat.Invalid, msg, nil) }
 
-// Host is who takes the notices.
+// Host returns the host of the subscription's endpoint, or its kind if it has no endpoint.
 func (t Target) Host() string {
 	u, err := url.Parse(t.Endpoint)
 	if err != nil || t.Endpoint == "" {
@@ -129,6 +129,6 @@ func (t Target) Host() string {
 	return u.Host
 }
 
-// retracts reports whether the target's notices are retracted. Safari's never are: each push there must show a
-// notification, and on an iPhone that would stand beside the one that it should replace.
+// retracts reports whether the subscription's notifications are retracted. Safari's never are: Safari requires every push to
+// display a notification, and on an iPhone that would appear next to the one that it should replace.
 func (t Target) retracts() bool { return t.Retract && !strings.HasSuffix(t.Host(), ".push.apple.com") }

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// target is one of a user's, as far as it is read.
+// target is a decoded subscription of a user, together with its stored form.
 type target struct {
 	Target
 	device chat.DeviceID
@@ -20,22 +20,21 @@ type target struct {
 	setMS  int64
 }
 
-// state is what the group of a user knows of him.
+// state is a user's push state, as stored in the user's Raft group.
 type state struct {
-	items   []user.DueItem             // of which he is to be told
-	told    map[chat.ConvID]chat.MsgNo // up to which he was
+	items   []user.DueItem             // pending notification records
+	told    map[chat.ConvID]chat.MsgNo // the last message notified in each conversation
 	targets []target
 	hooks   []chat.DeviceID
-	groups  chat.Notify   // the rule for groups without a choice of their own
-	later   time.Duration // until all that came since he has set a target is looked at; 0 for not
+	groups  chat.Notify   // default preference for group conversations
+	later   time.Duration // delay until the check for messages since the subscription was registered; 0 = none
 }
 
-// tell tells a user what he is to be told of, and says after which time to look at him again, 0 for
-// never.
+// tell sends a user's pending notifications. It returns the delay until the user must be processed again, or 0 if nothing is left to do.
 func (w *Worker) tell(ctx context.Context, t *task) time.Duration {
 	s, err := w.read(t.group, t.user)
 	if err != nil {
-		return 0 // who leads the group now goes on
+		return 0 // the group's new leader takes over
 	}
 	for _, device := range s.hooks {
 		if !w.serve(ctx, hookID{t.user, device}, t.group) {
@@ -44,7 +43,7 @@ func (w *Worker) tell(ctx context.Context, t *task) time.Duration {
 	}
 	if len(s.targets) == 0 || len(s.items) == 0 {
 		if s.later == 0 && !t.missed && (len(s.targets) > 0 || len(s.hooks) == 0) {
-			t.missed = true // what was announced may not be there yet
+			t.missed = true // the announced record may not be visible yet
 			return readTime
 		}
 		return s.later
@@ -71,7 +70,7 @@ func (w *Worker) tell(ctx context.Context, t *task) time.Duration {
 		}
 	}
 	if slices.ContainsFunc(listed, func(n news) bool { return n.waits }) {
-		told = slices.DeleteFunc(told, func(n user.News) bool { return n.Conv == "" }) // no other note may stand for what has failed
+		told = slices.DeleteFunc(told, func(n user.News) bool { return n.Conv == "" }) // keep the record that covers all conversations
 	}
 	if len(told) > 0 {
 		err = cmp.Or(w.deps.Propose(ctx, t.group, user.Pushed{User: t.user, News: told}), err)
@@ -89,7 +88,7 @@ func (w *Worker) tell(ctx context.Context, t *task) time.Duration {
 	return s.later
 }
 
-// sooner gives the shorter of two times, of which 0 is never.
+// sooner returns the shorter of two delays, where 0 means never.
 func sooner(a, b time.Duration) time.Duration {
 	if a == 0 || b == 0 {
 		return a + b
@@ -97,7 +96,7 @@ func sooner(a, b time.Duration) time.Duration {
 	return min(a, b)
 }
 
-// read reads what is stored of a user.
+// read loads a user's push state.
 func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	v, err := w.deps.View(g)
 	if err != nil {
@@ -111,7 +110,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	for _, one := range all {
 		parsed, err := Parse(one.JSON)
 		switch {
-		case err != nil: // of a version that knows more
+		case err != nil: // skip a subscription written by a newer version
 		case parsed.Kind == Hook && !parsed.Notices:
 			s.hooks = append(s.hooks, one.Device)
 		default:
@@ -131,7 +130,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			continue
 		}
 		if i.Conv == "" {
-			if i.Pushed+1 == i.No { // it waits for his hook alone, see choose
+			if i.Pushed+1 == i.No { // pending only to mark that the user has a webhook; see choose
 				continue
 			}
 			if s.later = time.Until(time.UnixMilli(i.TimeMS).Add(w.cfg.FirstTime)); s.later > 0 {
@@ -144,7 +143,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	return s, err
 }
 
-// rest says how long none of the targets can be reached.
+// rest returns how long it takes until at least one subscription may be tried again.
 func (w *Worker) rest(t *task, s *state) time.Duration {
 	least := time.Duration(1<<63 - 1)
 	waiting := make(map[chat.DeviceID]late)
@@ -161,15 +160,15 @@ func (w *Worker) rest(t *task, s *state) time.Duration {
 	return least
 }
 
-// postponed notes which targets are told later.
+// postponed records which subscriptions must be retried.
 func (w *Worker) postponed(t *task, waiting map[chat.DeviceID]late) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	t.late = waiting
 }
 
-// choose gives the conversations that a user is to be told of, and notes on those that he need not
-// be any more. Some may be missing where a group did not answer.
+// choose returns the conversations that a user must be notified about, and the pending records that are no longer needed. The
+// result missing is true if some could not be decided because a Raft group did not respond.
 func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News, missing bool) {
 	for _, i := range s.items {
 		if i.Conv == "" {
@@ -184,7 +183,7 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 			}
 			no := i.No
 			if len(s.hooks) > 0 {
-				no-- // so that the note waits on: by it the next leader finds who has a hook
+				no-- // keep the record pending: the next leader uses it to find users with webhooks
 			}
 			over = append(over, user.News{User: u, No: no})
 			continue
@@ -205,14 +204,14 @@ func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News
 	return slices.CompactFunc(listed, func(a, b news) bool { return a.Conv == b.Conv }), over, missing
 }
 
-// retry says when to look again at a user after something could not be read or noted.
+// retry returns the delay before processing a user again after a failed read or write.
 func (w *Worker) retry(t *task, err error) time.Duration {
 	t.retries++
 	w.deps.Logger.Debug("cannot send a user's push notifications; will retry", "user", t.user, "err", err)
 	return backoff(t.retries)
 }
 
-// backoff is the time after some failures in a row.
+// backoff returns the delay after the given number of consecutive failures.
 func backoff(failures int) time.Duration {
 	return min(retryLeast<<min(failures-1, 10), retryMost)
 }

@@ -2,13 +2,13 @@ package push
 
 import "time"
 
-// Waiting are the targets of one kind that have to be told later, because their service takes nothing.
+// Waiting summarizes the subscriptions of one kind whose deliveries are delayed by failures.
 type Waiting struct {
 	Targets int
-	Since   time.Time // of the oldest message that one of them has not heard of
+	Since   time.Time // timestamp of the oldest undelivered message
 }
 
-// Waiting gives them by their kind. A nil Worker has none.
+// Waiting returns the delayed subscriptions, by kind. A nil Worker has none.
 func (w *Worker) Waiting() map[string]Waiting {
 	all := make(map[string]Waiting)
 	if w == nil {
@@ -37,8 +37,7 @@ func (w *Worker) Waiting() map[string]Waiting {
 	return all
 }
 
-// Behind is how long the user waits whose turn is the next. It grows while there are more to be told than the
-// worker may tell.
+// Behind returns how overdue the next user in the queue is. It grows while notifications arrive faster than the worker's rate limit.
 func (w *Worker) Behind() time.Duration {
 	if w == nil {
 		return 0

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// kindOf is what people call an attachment.
+// kindOf returns the everyday name for an attachment's type.
 func kindOf(a *chat.Attachment) string {
 	switch {
 	case a.File != "" && a.Wave != "":
@@ -21,7 +21,7 @@ func kindOf(a *chat.Attachment) string {
 	return "Photo"
 }
 
-// inWords describes attachments where there is one line for them: "Photo", "3 photos", "Voice note, 0:12", or the name of a file.
+// inWords describes attachments in one line: "Photo", "3 photos", "Voice note, 0:12", or a file name.
 func inWords(files []chat.Attachment) string {
 	if len(files) == 0 {
 		return ""

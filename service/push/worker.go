@@ -18,27 +18,27 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Times of a notice.
+// Timing of notifications.
 const (
-	readTime   = 3 * time.Second  // for who is looking at the conversation
-	activeTime = 30 * time.Second // for who is at another device
+	readTime   = 3 * time.Second  // delay that lets a user who has the conversation open read the message
+	activeTime = 30 * time.Second // additional delay if the user is active on another device
 	retryLeast = 5 * time.Second
 	retryMost  = 5 * time.Minute
 	rowsAtOnce = 1000
 
-	// MaxAge is the age from which on a message is no news.
+	// MaxAge is the age at which a message no longer triggers a notification.
 	MaxAge = 24 * time.Hour
 )
 
-// Config bounds a worker.
+// Config configures a [Worker].
 type Config struct {
-	Preview   bool          // notices have the text of messages
-	PerSecond int           // users who are told
-	AtOnce    int           // of them
-	FirstTime time.Duration // within which all know that a user has set a target
+	Preview   bool          // include the message text in notifications
+	PerSecond int           // maximum number of users notified per second
+	AtOnce    int           // maximum number of users notified concurrently
+	FirstTime time.Duration // time until all nodes know of a user's new subscription
 }
 
-// Validate reports every fault at once.
+// Validate returns an error that lists all invalid settings.
 func (c Config) Validate() error {
 	var errs []error
 	if c.PerSecond < 1 {
@@ -50,62 +50,62 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// View is a view of a group.
+// View is a read-only snapshot of a Raft group's state.
 type View interface {
 	fsm.Reader
 	Close() error
 }
 
-// Deps is what a worker needs of the node.
+// Deps holds the dependencies of a [Worker].
 type Deps struct {
 	Led     func() []shard.GroupID
-	View    func(g shard.GroupID) (View, error)                  // of a group that is led here, else an error
-	Active  func(g shard.GroupID, u chat.UserID) []chat.DeviceID // whose user is there
+	View    func(g shard.GroupID) (View, error)                  // fails unless this node leads g
+	Active  func(g shard.GroupID, u chat.UserID) []chat.DeviceID // the devices on which the user is active
 	Reader  Reader
-	Propose func(ctx context.Context, g shard.GroupID, c fsm.Command) error // to a group that is led here
+	Propose func(ctx context.Context, g shard.GroupID, c fsm.Command) error // only for groups that this node leads
 	Sender  Sender
-	Follow  func(u chat.UserID, moved func()) (stop func())           // of the feed of a user
-	Post    func(ctx context.Context, t *Target, body []byte) Outcome // to a hook
-	Count   func(kind string, r Result)                               // of each notice, and each request to a hook
+	Follow  func(u chat.UserID, moved func()) (stop func())           // subscribes to a user's feed
+	Post    func(ctx context.Context, t *Target, body []byte) Outcome // sends a webhook request
+	Count   func(kind string, r Result)                               // counts each notification and webhook request
 	Logger  *slog.Logger
 }
 
-// Worker tells the users whose groups this node leads.
+// Worker sends the notifications and webhook requests of the users whose Raft groups this node leads.
 type Worker struct {
 	cfg     Config
 	deps    Deps
-	breaker *Breaker // of notices
-	posts   *Breaker // of what goes to hooks
+	breaker *Breaker // for push notifications
+	posts   *Breaker // for webhook requests
 	wake    chan struct{}
-	pages   chan struct{} // holds one for each page that is on its way to a hook
-	refused obs.Rarely    // of notices that a service refuses
-	full    obs.Rarely    // of hooks for which there is no room
+	pages   chan struct{} // semaphore for pages of entries being delivered to webhooks
+	refused obs.Rarely    // limits log messages about failed deliveries
+	full    obs.Rarely    // limits log messages about the webhook limit
 	busy    sync.WaitGroup
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	tasks   map[chat.UserID]*task
 	queue   queue
 	screens map[chat.UserID]*screens
-	hooks   map[hookID]time.Time     // that are served, and since when they take nothing
-	homes   map[hookID]shard.GroupID // in which each of these was found last
-	looking map[shard.GroupID]*scan  // groups that are looked through for notes from before
+	hooks   map[hookID]time.Time     // served webhooks, and when each started failing
+	homes   map[hookID]shard.GroupID // the Raft group in which each webhook was last found
+	looking map[shard.GroupID]*scan  // Raft groups being scanned for earlier pending records
 }
 
-// scan is one look through a group.
+// scan is the position of a scan for pending records in a Raft group.
 type scan struct{ place []byte }
 
-// task is a user who is to be told of something.
+// task is the scheduling state of a user who has pending notifications.
 type task struct {
 	group   shard.GroupID
-	home    shard.GroupID // the group of the next look: the user's slot may move during this one
+	home    shard.GroupID // the Raft group for the next run; the user's slot may move during this one
 	user    chat.UserID
-	at      time.Time           // of the next look
-	place   int                 // in the queue, -1 while it is looked at
-	again   bool                // something came meanwhile
-	missed  bool                // nothing was found at the first look
-	waited  bool                // for him to read at another device
-	retries int                 // after something could not be read
-	sent    map[sent]chat.MsgNo // what some targets have taken while others have not
+	at      time.Time           // time of the next run
+	place   int                 // index in the queue; -1 while running
+	again   bool                // a new message arrived during the current run
+	missed  bool                // the first run found no pending record
+	waited  bool                // the user has been given time to read on another device
+	retries int                 // consecutive failed reads or writes
+	sent    map[sent]chat.MsgNo // what has been delivered to some subscriptions but not yet to all
 	late    map[chat.DeviceID]late
 }
 
@@ -114,7 +114,7 @@ type sent struct {
 	conv   chat.ConvID
 }
 
-// NewWorker makes a worker; [Worker.Run] does the work.
+// NewWorker returns a Worker. Start it with [Worker.Run].
 func NewWorker(cfg Config, deps Deps) (*Worker, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("push: %w", err)
@@ -127,7 +127,7 @@ func NewWorker(cfg Config, deps Deps) (*Worker, error) {
 	}, nil
 }
 
-// Due implements [fsm.DueSink]. It does not block. A nil Worker tells nobody.
+// Due implements [fsm.DueSink]. It does not block, and does nothing on a nil Worker.
 func (w *Worker) Due(group uint32, u chat.UserID) {
 	if w == nil {
 		return
@@ -137,7 +137,7 @@ func (w *Worker) Due(group uint32, u chat.UserID) {
 	w.plan(shard.GroupID(group), u, time.Now().Add(readTime))
 }
 
-// plan has a user looked at. The lock is held.
+// plan schedules a run for a user. The caller must hold w.mu.
 func (w *Worker) plan(g shard.GroupID, u chat.UserID, at time.Time) {
 	t := w.tasks[u]
 	switch {
@@ -155,8 +155,8 @@ func (w *Worker) plan(g shard.GroupID, u chat.UserID, at time.Time) {
 	w.nudge()
 }
 
-// Leads says that this node leads a group from now on, or that one which it leads has got slots: what
-// its users are to be told of is on disk.
+// Leads reports that this node has become the leader of a Raft group, or that a group that it leads has received slots. The
+// worker then scans the group for stored pending records.
 func (w *Worker) Leads(g shard.GroupID) {
 	if w == nil {
 		return
@@ -167,7 +167,7 @@ func (w *Worker) Leads(g shard.GroupID) {
 	w.nudge()
 }
 
-// Resign drops the users of groups that this node does not lead any more.
+// Resign drops the users of Raft groups that this node no longer leads.
 func (w *Worker) Resign() {
 	if w == nil {
 		return
@@ -198,7 +198,7 @@ func (w *Worker) nudge() {
 	}
 }
 
-// Run works until ctx ends.
+// Run sends notifications until ctx is canceled.
 func (w *Worker) Run(ctx context.Context) {
 	defer w.busy.Wait()
 	slots := make(chan struct{}, w.cfg.AtOnce)
@@ -236,7 +236,7 @@ func (w *Worker) Run(ctx context.Context) {
 	}
 }
 
-// look goes on looking for notes from before this node led their groups.
+// look continues the scans for pending records that were written before this node became the leader.
 func (w *Worker) look() {
 	w.mu.Lock()
 	looking := maps.Clone(w.looking)
@@ -250,9 +250,9 @@ func (w *Worker) look() {
 		if w.looking[g] == s {
 			s.place = next
 			if err != nil || next == nil {
-				delete(w.looking, g) // who leads it now looks
+				delete(w.looking, g) // the scan is complete, or the new leader takes it over
 			} else {
-				w.nudge() // perhaps nobody was found so far
+				w.nudge() // continue the scan, even if it has found no user yet
 			}
 		}
 		w.mu.Unlock()
@@ -268,7 +268,7 @@ func (w *Worker) waiting(g shard.GroupID, place []byte) ([]chat.UserID, []byte, 
 	return user.ReadWaiting(v, uint32(g), place, rowsAtOnce)
 }
 
-// next gives the user whose turn it is, or says when somebody's will be.
+// next returns the next task that is due. If none is due, it returns the time until one will be.
 func (w *Worker) next() (*task, time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -283,7 +283,7 @@ func (w *Worker) next() (*task, time.Duration) {
 	return t, 0
 }
 
-// done plans the next look at a user, after some time, or forgets him at 0.
+// done schedules a user's next run after the given delay. A delay of 0 removes the task.
 func (w *Worker) done(t *task, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -300,7 +300,7 @@ func (w *Worker) done(t *task, after time.Duration) {
 	w.nudge()
 }
 
-// queue has the users by the time of their next look.
+// queue is a min-heap of tasks, ordered by the time of their next run.
 type queue []*task
 
 func (q queue) Len() int           { return len(q) }

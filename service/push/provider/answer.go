@@ -17,20 +17,20 @@ import (
 
 const (
 	reasonBytesMax = 200
-	retryMost      = time.Hour // whatever a provider asks for
+	retryMost      = time.Hour // upper bound on a provider's Retry-After
 	deniedRest     = 5 * time.Minute
 )
 
-// answer is what a provider has said. Its outcome goes by the status alone.
+// answer is a provider's HTTP response. Its Outcome is derived from the status code alone.
 type answer struct {
 	push.Outcome
-	status int // 0 if the request failed
+	status int // 0 if no response was received
 	body   []byte
 }
 
 func (a answer) says(words string) bool { return bytes.Contains(a.body, []byte(words)) }
 
-// post posts a body and reads the answer.
+// post sends a POST request and reads the response.
 func post(ctx context.Context, c *http.Client, address string, header http.Header, body []byte) answer {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
@@ -44,14 +44,14 @@ func post(ctx context.Context, c *http.Client, address string, header http.Heade
 	return finish(resp)
 }
 
-// finish reads the answer of a provider to its end, and gives what it says.
+// finish reads and closes a provider's response, and classifies it.
 func finish(resp *http.Response) answer {
-	b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // what is cut says enough
-	_ = resp.Body.Close()                                         // it was read
+	b, _ := io.ReadAll(io.LimitReader(resp.Body, answerBytesMax)) // a truncated body is good enough
+	_ = resp.Body.Close()                                         // the body has been read
 	return answer{judge(resp, b), resp.StatusCode, b}
 }
 
-// judge says what a status means where the provider has no words of its own for it.
+// judge maps an HTTP status to the default outcome, which provider-specific error codes may override.
 func judge(resp *http.Response, body []byte) push.Outcome {
 	if resp.StatusCode/100 == 2 {
 		return push.Outcome{Result: push.Accepted}
@@ -63,18 +63,18 @@ func judge(resp *http.Response, body []byte) push.Outcome {
 		o.Result = push.Gone
 	case resp.StatusCode == http.StatusTooManyRequests, resp.StatusCode == http.StatusRequestTimeout, resp.StatusCode >= http.StatusInternalServerError:
 		o.Result, o.After = push.Later, retryAfter(resp.Header.Get("Retry-After"))
-		// Services throttle by device. If one throttles the sender, each of its targets hears so and waits.
+		// Providers rate limit per device. If one limits the whole sender, each subscription gets its own 429 and waits.
 		o.OfTarget = resp.StatusCode == http.StatusTooManyRequests
 	}
 	return o
 }
 
-// denied is the outcome where settings have to be corrected: the target stays, and hears of the message then.
+// denied returns the outcome for a configuration error. The subscription is kept, and is notified once the settings are corrected.
 func denied(err error, hint string) push.Outcome {
 	return push.Outcome{Result: push.Denied, After: deniedRest, Err: fmt.Errorf("%w; %s", err, hint)}
 }
 
-// retryAfter reads the header, in seconds or as a date.
+// retryAfter parses a Retry-After header, which is a number of seconds or a date.
 func retryAfter(header string) time.Duration {
 	if seconds, err := strconv.Atoi(header); err == nil {
 		return time.Duration(min(max(seconds, 0), int(retryMost/time.Second))) * time.Second
@@ -85,8 +85,8 @@ func retryAfter(header string) time.Duration {
 	return 0
 }
 
-// failed is the outcome of a request without an answer. Errors of requests name the address, which no log may
-// have: whoever knows it can send to the device.
+// failed returns the outcome of a request that got no response. It strips the URL from the error. The URL must not be logged,
+// because anyone who knows it can send to the device.
 func failed(err error) push.Outcome {
 	if request, ok := errors.AsType[*url.Error](err); ok {
 		err = request.Err

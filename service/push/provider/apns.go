@@ -21,34 +21,34 @@ import (
 const (
 	apnsService = "https://api.push.apple.com"
 	apnsSandbox = "https://api.sandbox.push.apple.com"
-	apnsToken   = 40 * time.Minute // Apple takes none of over an hour
-	apnsRenewal = 20 * time.Minute // and no new one sooner than this
+	apnsToken   = 40 * time.Minute // token lifetime; Apple rejects tokens older than an hour
+	apnsRenewal = 20 * time.Minute // Apple rejects tokens that are renewed more often than this
 	apnsLife    = 24 * time.Hour
-	apnsMax     = 4096 // bytes of a notice
+	apnsMax     = 4096 // maximum payload size in bytes
 )
 
-// APNSKey is how Apple knows the sender.
+// APNSKey holds the credentials for authenticating to APNs.
 type APNSKey struct {
-	File  []byte // .p8, as Apple gives it
+	File  []byte // content of the .p8 file from Apple
 	ID    string
 	Team  string
-	Topic string // the bundle id of the app
+	Topic string // the app's bundle ID
 }
 
-// APNS brings notices to apps on Apple's devices.
+// APNS sends notifications to apps on Apple devices through the Apple Push Notification service (APNs).
 type APNS struct {
-	Service string // where it is, in tests
+	Service string // base URL; tests override it
 	client  *http.Client
 	key     APNSKey
 	private *ecdsa.PrivateKey
-	works   atomic.Bool // Apple has taken a notice, so the settings are right
+	works   atomic.Bool // APNs has accepted a notification, so the settings are correct
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	token string
 	made  time.Time
 }
 
-// NewAPNS makes a sender.
+// NewAPNS returns an APNs sender.
 func NewAPNS(key APNSKey, sandbox bool, client *http.Client) (*APNS, error) {
 	private, err := jwt.ParseECPrivateKeyFromPEM(key.File)
 	if err != nil {
@@ -84,12 +84,12 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 		return o.Outcome
 	}
 	var refusal struct{ Reason string }
-	_ = json.Unmarshal(o.body, &refusal) // an answer without a reason has its status
+	_ = json.Unmarshal(o.body, &refusal) // without a reason, the status code decides
 	switch refusal.Reason {
 	case "Unregistered", "ExpiredToken":
 		o.Result = push.Gone
 	case "BadDeviceToken", "DeviceTokenNotForTopic":
-		// Apple says so of a wrong token, and also of a good one where the environment or the topic is not that of the app.
+		// APNs returns these for an invalid device token, but also for a valid one if the environment or topic does not match the app.
 		o.Result = push.Gone
 		if !a.works.Load() {
 			return denied(o.Err, "check push.apns.topic and push.apns.sandbox")
@@ -127,13 +127,13 @@ func apnsPayload(n *push.Notice) any {
 func apnsAlert(n *push.Notice) map[string]any {
 	alert := map[string]string{"title": n.Title, "body": n.Line()}
 	aps := map[string]any{"alert": alert, "badge": n.Badge, "sound": "default", "thread-id": n.Conv}
-	if n.Sealed != nil { // for the app's extension to open
+	if n.Sealed != nil { // lets the app's notification service extension decrypt the text
 		aps["mutable-content"] = 1
 	}
 	return aps
 }
 
-// login gives a token, which is kept for a while.
+// login returns a provider token, which it caches for apnsToken.
 func (a *APNS) login() (string, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -150,7 +150,8 @@ func (a *APNS) login() (string, error) {
 	return token, err
 }
 
-// forget drops a token that Apple calls expired. If it is young, the clock is wrong and a new one would not help.
+// forget drops a token that APNs reports as expired. It keeps a recent token, because then the clock is wrong and a new token
+// would not help.
 func (a *APNS) forget(token string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -159,7 +160,7 @@ func (a *APNS) forget(token string) {
 	}
 }
 
-// collapseID has a newer notice of a conversation take the place of the one before.
+// collapseID returns the ID that makes a conversation's new notification replace its previous one.
 func collapseID(n *push.Notice) string {
 	sum := sha256.Sum256([]byte(string(n.User) + " " + string(n.Conv)))
 	return hex.EncodeToString(sum[:topicBytes])

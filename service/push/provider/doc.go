@@ -1,6 +1,6 @@
-// Package provider brings notices to those who take them to devices: the push services of browsers.
-// It knows their protocols, and nothing of who is to be told and when.
+// Package provider implements the protocols for delivering push notifications: Web Push, Firebase Cloud Messaging (FCM), the
+// Apple Push Notification service (APNs) and webhooks. Package push decides whom to notify and when.
 //
-// Users name the hosts that are called. So a [Guard] looks at each address before it is, and what
-// comes back is read up to a limit and shown to nobody.
+// Users supply the URLs that are called. To prevent server-side request forgery (SSRF), a [Guard] checks each IP address before
+// connecting. Responses are read only up to a size limit and are never shown to users.
 package provider

@@ -21,31 +21,31 @@ import (
 const (
 	fcmService = "https://fcm.googleapis.com"
 	fcmScope   = "https://www.googleapis.com/auth/firebase.messaging"
-	fcmLogin   = time.Hour // of one request for a token
+	fcmLogin   = time.Hour // lifetime of the JWT that requests an access token
 	fcmSpare   = 5 * time.Minute
-	fcmRest    = 5 * time.Second // after the service account could not sign in
-	fcmQuota   = time.Minute     // what Google asks for after a 429 without Retry-After
-	fcmMax     = 4096            // bytes of a message
+	fcmRest    = 5 * time.Second // delay after the service account failed to authenticate
+	fcmQuota   = time.Minute     // the delay that Google recommends after a 429 without Retry-After
+	fcmMax     = 4096            // maximum message size in bytes
 	fcmTTL     = "86400s"
 	fcmHint    = "check that push.fcm.key_file belongs to the app's Firebase project"
 )
 
-// FCM brings notices to Android apps, and to others that use Firebase Cloud Messaging (HTTP v1).
+// FCM sends notifications to Android and other apps through Firebase Cloud Messaging (HTTP v1 API).
 type FCM struct {
-	Service string // where it is, in tests
+	Service string // base URL; tests override it
 	client  *http.Client
 	account fcmAccount
 	key     *rsa.PrivateKey
-	works   atomic.Bool // FCM has taken a notice, so the settings are right
+	works   atomic.Bool // FCM has accepted a notification, so the settings are correct
 
-	mu      sync.Mutex // held while a token is fetched; guards what follows
+	mu      sync.Mutex // guards the fields below; held while fetching a token
 	token   string
 	ends    time.Time
-	failure error // of the last attempt to sign in
+	failure error // error of the last authentication attempt
 	failed  time.Time
 }
 
-// fcmAccount is the key file of a service account, as Google gives it.
+// fcmAccount is the content of a Google service account key file.
 type fcmAccount struct {
 	Project  string `json:"project_id"`
 	Email    string `json:"client_email"`
@@ -55,7 +55,7 @@ type fcmAccount struct {
 
 var errAccount = errors.New("cannot authenticate with the FCM service account")
 
-// NewFCM makes a sender from the key file of a service account.
+// NewFCM returns an FCM sender for a service account key file.
 func NewFCM(keyFile []byte, client *http.Client) (*FCM, error) {
 	f := &FCM{Service: fcmService, client: client}
 	if err := json.Unmarshal(keyFile, &f.account); err != nil {
@@ -91,7 +91,7 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 		f.works.Store(true)
 	case o.says("UNREGISTERED"), o.status == http.StatusBadRequest && (o.says("registration token") || o.says("message.token")):
 		o.Result = push.Gone
-	case o.says("SENDER_ID_MISMATCH"): // the app is another project's, or the key file is
+	case o.says("SENDER_ID_MISMATCH"): // the app and the key file belong to different projects
 		o.Result = push.Gone
 		if !f.works.Load() {
 			return denied(o.Err, fcmHint)
@@ -111,7 +111,7 @@ func (f *FCM) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 
 func fcmMessage(token string, n *push.Notice) map[string]any {
 	data := map[string]string{"user": string(n.User), "conv": string(n.Conv), "seq": fmt.Sprint(n.Seq), "badge": fmt.Sprint(n.Badge)}
-	if n.Sealed != nil { // without "notification": Android would show that by itself, and not let the app open the text
+	if n.Sealed != nil { // omit "notification", or Android would display it without letting the app decrypt the text
 		sealed, _ := json.Marshal(n.Sealed) // cannot fail
 		data["sealed"], data["title"], data["body"] = string(sealed), n.Title, n.Line()
 		return map[string]any{
@@ -119,7 +119,7 @@ func fcmMessage(token string, n *push.Notice) map[string]any {
 			"apns": map[string]any{"headers": map[string]string{"apns-collapse-id": collapseID(n)}, "payload": map[string]any{"aps": apnsAlert(n)}},
 		}
 	}
-	if n.Read { // at normal priority: Android demotes senders whose urgent messages show nothing
+	if n.Read { // use normal priority: Android demotes senders whose high-priority messages display nothing
 		data["read"] = "true"
 		return map[string]any{
 			"token": token, "data": data, "android": map[string]any{"ttl": fcmTTL},
@@ -128,7 +128,7 @@ func fcmMessage(token string, n *push.Notice) map[string]any {
 	}
 	return map[string]any{
 		"token": token, "data": data, "notification": map[string]string{"title": n.Title, "body": n.Line()},
-		// No collapse_key: of these FCM keeps four for a device.
+		// Do not set collapse_key, because FCM keeps only four collapse keys per device.
 		"android": map[string]any{"priority": "HIGH", "ttl": fcmTTL, "notification": map[string]any{"tag": n.Conv, "notification_count": n.Badge}},
 		"apns": map[string]any{
 			"headers": map[string]string{"apns-collapse-id": collapseID(n)},
@@ -145,8 +145,8 @@ func (f *FCM) forget(token string) {
 	}
 }
 
-// login gives a token of the service account. After a failure those who have waited for it fail, too: one after
-// the other they would hold up the notices of other services.
+// login returns an access token for the service account. After a failure, callers that were waiting fail with the same error,
+// because retrying one after another would delay notifications through other providers.
 func (f *FCM) login(ctx context.Context) (string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -162,7 +162,7 @@ func (f *FCM) login(ctx context.Context) (string, error) {
 	return f.token, f.failure
 }
 
-// signIn fetches a token.
+// signIn requests a new access token.
 func (f *FCM) signIn(ctx context.Context, now time.Time) (token string, ends time.Time, err error) {
 	claims := jwt.MapClaims{"iss": f.account.Email, "scope": fcmScope, "aud": f.account.TokenURI, "iat": now.Unix(), "exp": now.Add(fcmLogin).Unix()}
 	assertion, err := jwt.NewWithClaims(jwt.SigningMethodRS256, claims).SignedString(f.key)

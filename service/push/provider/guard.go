@@ -17,19 +17,19 @@ const (
 	pingAfter      = 5 * time.Second
 	pingTime       = 3 * time.Second
 	answerBytesMax = 64 << 10
-	idleMax        = 64 // connections
+	idleMax        = 64 // maximum number of idle connections
 )
 
-// Guard opens connections to hosts that users name. What only this machine or its network can reach
-// is none of their business, unless the operator says so.
+// Guard opens connections to user-supplied hosts. It blocks loopback, private and other non-public addresses, unless the operator
+// has allowed them.
 type Guard struct {
-	Allow   []netip.Prefix // which may be reached although they are not public
+	Allow   []netip.Prefix // non-public networks that are allowed
 	Resolve func(ctx context.Context, host string) ([]netip.Addr, error)
 	Dial    func(ctx context.Context, network, address string) (net.Conn, error)
-	Proxy   func(r *http.Request) (*url.URL, error) // for known services, nil for none
+	Proxy   func(r *http.Request) (*url.URL, error) // used only for well-known push services; may be nil
 }
 
-// NewGuard makes a guard that uses the network.
+// NewGuard returns a guard that uses the system's resolver, dialer and proxy settings.
 func NewGuard(allow []netip.Prefix) *Guard {
 	return &Guard{
 		Allow: allow,
@@ -41,7 +41,7 @@ func NewGuard(allow []netip.Prefix) *Guard {
 	}
 }
 
-// ParseAllow reads networks and single addresses.
+// ParseAllow parses CIDR networks and single IP addresses.
 func ParseAllow(list []string) (all []netip.Prefix, err error) {
 	for _, s := range list {
 		p, err := netip.ParsePrefix(s)
@@ -57,9 +57,8 @@ func ParseAllow(list []string) (all []netip.Prefix, err error) {
 	return all, nil
 }
 
-// closed are networks that are neither public nor known to [netip.Addr] by a name: of providers
-// behind one address, for documents and tests, of protocols, and those whose addresses carry an
-// IPv4 address. Of IPv6 only 2000::/3 is public.
+// closed returns the non-public networks that the methods of [netip.Addr] do not recognize: carrier-grade NAT, documentation and
+// benchmarking ranges, protocol assignments, and ranges that embed an IPv4 address. In IPv6, only 2000::/3 is public.
 func closed() []string {
 	return []string{
 		"0.0.0.0/8", "100.64.0.0/10", "192.0.0.0/24", "192.0.2.0/24", "192.88.99.0/24", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24", "240.0.0.0/4",
@@ -67,7 +66,7 @@ func closed() []string {
 	}
 }
 
-// allows reports whether users may have an address called.
+// allows reports whether a user-supplied URL may connect to the address.
 func (g *Guard) allows(a netip.Addr) bool {
 	a = a.Unmap().WithZone("")
 	if slices.ContainsFunc(g.Allow, func(p netip.Prefix) bool { return p.Contains(a) }) {
@@ -79,11 +78,11 @@ func (g *Guard) allows(a netip.Addr) bool {
 	return !slices.ContainsFunc(closed(), func(s string) bool { return netip.MustParsePrefix(s).Contains(a) })
 }
 
-// errClosed says that no address of a host may be called.
+// errClosed means that none of a host's addresses is allowed.
 var errClosed = errors.New("the host has no public IP address: an operator can allow private addresses with the push.allow setting")
 
-// DialContext is that of an [http.Transport]. The address that is called is the one that was
-// looked at: a second answer of the name service could be another one.
+// DialContext is the dial function for an [http.Transport]. It connects to the very address that it checked, because a second DNS
+// lookup could return a different one (DNS rebinding).
 func (g *Guard) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
@@ -108,13 +107,13 @@ func (g *Guard) DialContext(ctx context.Context, network, address string) (net.C
 	return nil, err
 }
 
-// Client gives what calls the hosts: by https only, without following them elsewhere.
+// Client returns an HTTP client that uses the guard. It allows only HTTPS and does not follow redirects.
 func (g *Guard) Client() *http.Client {
 	calls := func(dial func(ctx context.Context, network, address string) (net.Conn, error), proxy func(*http.Request) (*url.URL, error)) *http.Transport {
 		return &http.Transport{
 			DialContext: dial, Proxy: proxy, ForceAttemptHTTP2: true, TLSHandshakeTimeout: requestTime, MaxResponseHeaderBytes: answerBytesMax,
 			MaxIdleConns: idleMax, IdleConnTimeout: time.Minute,
-			// All requests to a service share one connection. Without pings a dead one is used until TCP gives up.
+			// All requests to a service share one connection. Without pings, a dead connection would be used until TCP times out.
 			HTTP2: &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTime},
 		}
 	}

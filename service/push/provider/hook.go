@@ -14,22 +14,22 @@ import (
 	"github.com/chatnode/chatnode/service/push"
 )
 
-// SignatureHeader has the time at which a request to a hook was signed, and the signature.
+// SignatureHeader is the header that carries the timestamp and signature of a webhook request.
 const SignatureHeader = "Chatnode-Signature"
 
-// Hook brings entries to programs.
+// Hook sends webhook requests.
 type Hook struct{ Client *http.Client }
 
-// Sign gives the header for a body.
+// Sign returns the value of [SignatureHeader] for a request body.
 func Sign(secret string, at time.Time, body []byte) string {
 	t := strconv.FormatInt(at.Unix(), 10)
 	h := hmac.New(sha256.New, []byte(secret))
-	h.Write([]byte(t + ".")) // a hash never fails
+	h.Write([]byte(t + ".")) // writing to a hash never fails
 	h.Write(body)
 	return fmt.Sprintf("t=%s,v1=%s", t, hex.EncodeToString(h.Sum(nil)))
 }
 
-// Post posts a body. What is rejected, by any status but 2xx, is tried again; 410 ends the hook.
+// Post sends a signed webhook request. Status 410 removes the webhook. After any other status except 2xx, the delivery is retried.
 func (h *Hook) Post(ctx context.Context, t *push.Target, body []byte) push.Outcome {
 	header := http.Header{"Content-Type": {"application/json"}, SignatureHeader: {Sign(t.Secret, time.Now(), body)}}
 	o := post(ctx, h.Client, t.Endpoint, header, body)
@@ -39,8 +39,8 @@ func (h *Hook) Post(ctx context.Context, t *push.Target, body []byte) push.Outco
 	return o.Outcome
 }
 
-// Send implements [push.Sender] for a hook that gets notices. As with entries, only 410 ends the hook, and a notice that
-// meets any other status but 2xx is tried again.
+// Send implements [push.Sender] for a webhook that receives notifications. As with entries, status 410 removes the webhook, and
+// any other status except 2xx causes a retry.
 func (h *Hook) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Outcome {
 	body, err := json.Marshal(n)
 	if err != nil {

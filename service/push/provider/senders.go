@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/service/push"
 )
 
-// Senders has the sender of each kind of target.
+// Senders maps each kind of subscription to its sender.
 type Senders map[string]push.Sender
 
 // Send implements [push.Sender].
@@ -23,11 +23,11 @@ func (s Senders) Send(ctx context.Context, t *push.Target, n *push.Notice) push.
 	return by.Send(ctx, t, n)
 }
 
-// nameBytesMin is what stays of a title or name that gives way to a sealed text.
+// nameBytesMin is the length below which a title or name is not shortened to make space for an encrypted text.
 const nameBytesMin = 64
 
-// fit encodes a notice in a provider's form, and shortens its longest text until it has at most so many bytes. A part of a sealed
-// text is of no use, so that comes whole or not at all.
+// fit encodes a notification in a provider's format, shortening its longest text until the result fits the size limit. An
+// encrypted text is useless when truncated, so it is included whole or not at all.
 func fit(whole push.Notice, most int, form func(*push.Notice) any) ([]byte, error) {
 	for n := whole; ; {
 		b, err := json.Marshal(form(&n))
@@ -44,5 +44,5 @@ func fit(whole push.Notice, most int, form func(*push.Notice) any) ([]byte, erro
 	}
 }
 
-// age is that of a token by the wall clock, so that it is replaced when the clock has been corrected.
+// age returns a token's age by the wall clock, so that the token is replaced after the clock is corrected.
 func age(made time.Time) time.Duration { return time.Since(made.Round(0)).Abs() }

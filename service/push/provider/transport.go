@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// services are the hosts of push services that are known to be public. One that begins with a point stands for
-// all names that end so.
+// services returns the host names of well-known public push services. A name that begins with a dot matches all subdomains.
 func services() []string {
 	return []string{
 		"fcm.googleapis.com", "oauth2.googleapis.com", "accounts.google.com", "jmt17.google.com", "android.googleapis.com",
@@ -21,8 +20,8 @@ func isService(host string) bool {
 	return slices.ContainsFunc(services(), func(s string) bool { return host == s || s[0] == '.' && strings.HasSuffix(host, s) })
 }
 
-// transport calls known services through the operator's proxy, if he has one. It calls all other hosts itself: a
-// proxy would resolve the names that users give, and may reach what they must not.
+// transport sends requests for well-known push services through the operator's proxy, if there is one. It connects to all other
+// hosts directly, because a proxy would resolve user-supplied names itself and could reach blocked addresses.
 type transport struct{ direct, proxied *http.Transport }
 
 // RoundTrip implements [http.RoundTripper].
@@ -40,7 +39,7 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return t.direct.RoundTrip(r)
 }
 
-// CloseIdleConnections is called by that of [http.Client].
+// CloseIdleConnections closes the idle connections of both transports. [http.Client] calls it.
 func (t *transport) CloseIdleConnections() {
 	t.direct.CloseIdleConnections()
 	t.proxied.CloseIdleConnections()

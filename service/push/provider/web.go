@@ -17,22 +17,22 @@ import (
 )
 
 const (
-	webTTL     = 24 * 3600 // seconds for which the service keeps a notice for a browser that is off
-	topicBytes = 24        // 32 characters
+	webTTL     = 24 * 3600 // seconds that the push service keeps a notification for an offline browser
+	topicBytes = 24        // 32 characters in base64, the limit for the Topic header
 
 	// Every body is padded to webRecordBytes. Mozilla forwards it to Android in base64, and that must fit into
 	// 4,096 bytes together with its own fields.
 	webRecordBytes = 2960
-	webBytesMax    = 2800 // of the notice in it
+	webBytesMax    = 2800 // maximum size of the notification within a record
 )
 
-// Web brings notices to browsers (RFC 8030, 8291, 8292).
+// Web sends notifications to browsers through Web Push (RFC 8030, 8291 and 8292).
 type Web struct {
-	Keys   func() []VAPID // the first is that of new subscriptions
+	Keys   func() []VAPID // new subscriptions use the first key
 	Client *http.Client
 
-	mu     sync.Mutex           // guards the rest
-	tokens map[[3]string]string // by key, site and service
+	mu     sync.Mutex           // guards the fields below
+	tokens map[[3]string]string // cached VAPID tokens, by key, site and push service host
 	since  time.Time
 }
 
@@ -63,14 +63,14 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	switch {
 	case errors.As(err, &request):
 		return failed(err)
-	case err != nil: // the keys of the browser are wrong, which says nothing of the service
+	case err != nil: // the subscription's keys are invalid; the push service is not at fault
 		return push.Outcome{Result: push.Rejected, Err: err}
 	}
 	o := finish(resp)
 	switch {
-	case o.says("VapidPkHashMismatch"), o.says("do not correspond"): // Apple, Google
-		o.Result = push.Gone // the subscription was made for another key
-	case o.status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's throttles
+	case o.says("VapidPkHashMismatch"), o.says("do not correspond"): // as worded by Apple and Google
+		o.Result = push.Gone // the subscription was created for a different VAPID key
+	case o.status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's rate limits
 		after := retryAfter(resp.Header.Get("Retry-After"))
 		return push.Outcome{Result: push.Later, OfTarget: true, After: after, Err: errors.New("the push service is rate limiting this subscription")}
 	case o.status == http.StatusForbidden, o.status == http.StatusUnauthorized:
@@ -79,14 +79,14 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	return o.Outcome
 }
 
-// Apple asks senders to renew their token no more than once an hour. The library signs one for each request,
-// good for twelve hours.
+// Apple asks senders to renew their token at most once per hour. The library signs a new token for each request, valid for twelve
+// hours, so tokens are cached here.
 const (
 	webTokenLife = 2 * time.Hour
 	webTokensMax = 1000
 )
 
-// signed is a client that reuses the first token for each service.
+// signed is an HTTP client that reuses the first VAPID token for each push service.
 type signed struct {
 	*Web
 	key, site string

@@ -31,15 +31,15 @@ const (
 	loginToken = "a token of the service account"
 )
 
-// apps is what Google and Apple know.
+// apps is the state of the fake FCM and APNs services.
 type apps struct {
 	google *rsa.PublicKey
 	apple  *ecdsa.PublicKey
-	gone   map[string]bool // tokens of apps that were removed
+	gone   map[string]bool // device tokens of uninstalled apps
 
 	throttled map[string]bool
 	skew      time.Duration
-	token     string // the newest that Apple has seen
+	token     string // the latest provider token that APNs has seen
 	renewed   time.Time
 }
 
@@ -52,10 +52,10 @@ func private(tb testing.TB, key any) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: b}))
 }
 
-// accountKey is shared by all servers, because RSA keys are slow to make.
+// accountKey is shared by all servers, because RSA keys are slow to generate.
 var accountKey = sync.OnceValues(func() (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, rsaBits) })
 
-// ServiceAccount gives the key file of an account that may send by FCM.
+// ServiceAccount returns the key file of a service account that the fake FCM accepts.
 func (s *Server) ServiceAccount(tb testing.TB) []byte {
 	tb.Helper()
 	key, err := accountKey()
@@ -74,7 +74,7 @@ func (s *Server) ServiceAccount(tb testing.TB) []byte {
 	return b
 }
 
-// AppleKey gives the key file of a team that may send by APNs.
+// AppleKey returns a .p8 key file that the fake APNs accepts.
 func (s *Server) AppleKey(tb testing.TB) []byte {
 	tb.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -87,14 +87,14 @@ func (s *Server) AppleKey(tb testing.TB) []byte {
 	return []byte(private(tb, key))
 }
 
-// RemoveApp has the token of an app end.
+// RemoveApp invalidates a device token, as if the app had been uninstalled.
 func (s *Server) RemoveApp(token string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.apps.gone[token] = true
 }
 
-// login answers a service account that asks for a token.
+// login handles a service account's request for an access token.
 func (a *apps) login(body []byte) (int, error) {
 	form, err := url.ParseQuery(string(body))
 	if err != nil {
@@ -108,7 +108,7 @@ func (a *apps) login(body []byte) (int, error) {
 	return http.StatusOK, answer(`{"access_token":"` + loginToken + `","expires_in":3600}`)
 }
 
-// answer is a body that is no error.
+// answer is a response body. It implements error only so that handlers can return it.
 type answer string
 
 func (a answer) Error() string { return string(a) }
@@ -146,14 +146,15 @@ func (a *apps) fcm(d *Delivery, r *http.Request, body []byte) (int, error) {
 	d.Path = m.Token
 	d.Notice = push.Notice{User: chat.UserID(m.Data["user"]), Read: m.Data["read"] == "true"}
 	if m.Notification != nil || m.Android.Notification != nil {
-		// Android shows it by itself, and an app in the background does not get the data: "Firebase Cloud Messaging message types".
+		// Android displays the notification itself, and a background app does not receive the data. See "Firebase Cloud Messaging
+		// message types".
 		if m.Notification != nil && m.Android.Notification != nil {
 			d.Notice.Conv, d.Notice.Title, d.Notice.Text = chat.ConvID(m.Android.Notification.Tag), m.Notification.Title, m.Notification.Body
 		}
 		return http.StatusOK, nil
 	}
 	d.Notice.Conv, d.Notice.Title, d.Notice.Text = chat.ConvID(m.Data["conv"]), m.Data["title"], m.Data["body"]
-	if m.Data["sealed"] == "" || !m.APNS.Payload.Aps.reachesExtension() { // the token may as well be that of an iPhone
+	if m.Data["sealed"] == "" || !m.APNS.Payload.Aps.reachesExtension() { // the token could also belong to an iPhone
 		return http.StatusOK, nil
 	}
 	if err := json.Unmarshal([]byte(m.Data["sealed"]), &d.Notice.Sealed); err != nil {
@@ -164,14 +165,15 @@ func (a *apps) fcm(d *Delivery, r *http.Request, body []byte) (int, error) {
 
 type alert struct{ Title, Body string }
 
-// aps is what Apple reads of a notice.
+// aps is the part of a notification payload that Apple interprets.
 type aps struct {
 	Alert   alert
 	Badge   uint64
 	Mutable int `json:"mutable-content"`
 }
 
-// reachesExtension reports whether an app may change a notice before it is shown, which takes an alert and this flag.
+// reachesExtension reports whether an app may modify a notification before it is displayed. This requires an alert and the
+// mutable-content flag.
 func (a *aps) reachesExtension() bool { return a.Mutable == 1 && a.Alert != alert{} }
 
 func (a *apps) apns(d *Delivery, r *http.Request, body []byte) (int, error) {

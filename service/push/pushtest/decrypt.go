@@ -19,7 +19,7 @@ const (
 	nonceBytes  = 12
 )
 
-// Decrypt reads the body of a notice for a browser (RFC 8291).
+// Decrypt decrypts the body of a Web Push message (RFC 8291).
 func Decrypt(key *ecdh.PrivateKey, auth, body []byte) ([]byte, error) {
 	if len(body) < headerBytes || len(body) < headerBytes+int(body[headerBytes-1]) {
 		return nil, errors.New("the body is too short")
@@ -63,7 +63,7 @@ func Decrypt(key *ecdh.PrivateKey, auth, body []byte) ([]byte, error) {
 		return nil, err
 	}
 	for i, b := range slices.Backward(text) {
-		if b == 2 { // ends the text of the last record, before the padding
+		if b == 2 { // the delimiter between the last record's text and its padding
 			return text[:i], nil
 		}
 		if b != 0 {

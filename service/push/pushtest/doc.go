@@ -1,3 +1,3 @@
-// Package pushtest plays the services that bring notices to devices, as they document themselves: it
-// checks who sends, decrypts what is for a browser, keeps a journal, and can be told to fail.
+// Package pushtest provides fake Web Push, FCM, APNs and webhook servers for tests, based on the vendors' documentation. The
+// server authenticates the sender, decrypts Web Push messages, records all requests, and can simulate failures.
 package pushtest

@@ -7,10 +7,10 @@ import (
 	"github.com/chatnode/chatnode/service/push"
 )
 
-// The vendors' limits. For browsers the server applies the strictest of all services.
+// The vendors' limits. For Web Push, the server applies the strictest limits of all push services.
 const (
-	// Mozilla's autopush-rs, autoendpoint/src/routers: max_data in fcm/settings.rs limits the JSON object that
-	// build_message_data in common.rs makes of the body in base64, the id of the channel and the encoding.
+	// From Mozilla's autopush-rs, autoendpoint/src/routers: max_data in fcm/settings.rs limits the JSON object that
+	// build_message_data in common.rs builds from the base64 body, the channel ID and the encoding.
 	bridgeBytesMax = 4096
 	bridgeEnvelope = len(`{"chid":"00000000-0000-0000-0000-000000000000","body":"","con":"aes128gcm"}`)
 
@@ -22,7 +22,7 @@ const (
 	appleTokenRenewal = 20 * time.Minute
 )
 
-// throttle answers as a vendor does when it gets too much. Only Apple says that this is about one device.
+// throttle returns a vendor's rate limit response. Only Apple's response indicates that the limit applies to one device.
 func throttle(kind string) (int, error) {
 	switch kind {
 	case push.APNS: // Apple, "Handling notification responses from APNs"
@@ -34,7 +34,7 @@ func throttle(kind string) (int, error) {
 	}
 }
 
-// Throttle refuses what comes for one device, given by its token or the name of its subscription.
+// Throttle rate limits one device, which is identified by its token or the name of its subscription.
 func (s *Server) Throttle(device string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -20,29 +20,29 @@ import (
 	"github.com/chatnode/chatnode/service/push"
 )
 
-// Server is a push service on this machine.
+// Server is a fake push service on loopback.
 type Server struct {
 	*httptest.Server
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	browsers map[string]*browser
-	hooks    map[string]string // their secrets
+	hooks    map[string]string // webhook secrets, by path
 	apps     apps
 	journal  []Delivery
 	refusal  *Refusal
-	changed  chan struct{} // closed with the next request
+	changed  chan struct{} // closed when the next request arrives
 }
 
-// Delivery is a request that has come.
+// Delivery is a request that the server received.
 type Delivery struct {
-	Path    string // of the target
+	Path    string // the subscription's path or device token
 	Notice  push.Notice
 	Payload []byte
 	Header  http.Header
-	Status  int // that was answered
+	Status  int // the status that the server returned
 }
 
-// Refusal is how the server answers while it fails.
+// Refusal is the response that the server returns while it simulates a failure.
 type Refusal struct {
 	Status     int
 	RetryAfter string
@@ -55,7 +55,7 @@ type browser struct {
 	gone bool
 }
 
-// New starts a server, which speaks HTTP/2 with a certificate of its own.
+// New starts a server that uses HTTP/2 and a self-signed certificate.
 func New(tb testing.TB) *Server {
 	tb.Helper()
 	s := &Server{browsers: make(map[string]*browser), hooks: make(map[string]string), changed: make(chan struct{})}
@@ -67,7 +67,7 @@ func New(tb testing.TB) *Server {
 	return s
 }
 
-// CertFile has the certificate, for processes that shall trust the server.
+// CertFile writes the server's certificate to a file and returns its path, for processes that must trust the server.
 func (s *Server) CertFile(tb testing.TB) string {
 	tb.Helper()
 	file := filepath.Join(tb.TempDir(), "push.pem")
@@ -77,7 +77,7 @@ func (s *Server) CertFile(tb testing.TB) string {
 	return file
 }
 
-// Subscribe makes the subscription of a browser that takes notices from a key.
+// Subscribe creates a browser subscription for the given VAPID public key.
 func (s *Server) Subscribe(tb testing.TB, name, vapid string) push.Target {
 	tb.Helper()
 	key, err := ecdh.P256().GenerateKey(rand.Reader)
@@ -96,7 +96,7 @@ func (s *Server) Subscribe(tb testing.TB, name, vapid string) push.Target {
 	}
 }
 
-// Hook makes the target of a program that checks who calls.
+// Hook creates a webhook subscription whose endpoint verifies request signatures.
 func (s *Server) Hook(name, secret string) push.Target {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -104,28 +104,28 @@ func (s *Server) Hook(name, secret string) push.Target {
 	return push.Target{Kind: push.Hook, Endpoint: s.URL + "/" + name, Secret: secret}
 }
 
-// Unsubscribe ends a subscription.
+// Unsubscribe cancels a browser subscription.
 func (s *Server) Unsubscribe(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.browsers["/"+name].gone = true
 }
 
-// Fail has all requests refused, or none with nil.
+// Fail makes the server reject all requests with r. A nil r ends the failure.
 func (s *Server) Fail(r *Refusal) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.refusal = r
 }
 
-// Journal is all that has come.
+// Journal returns all requests received so far.
 func (s *Server) Journal() []Delivery {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.journal)
 }
 
-// Await waits until something is in the journal, and gives the first.
+// Await waits for a request that satisfies is, and returns the first such request.
 func (s *Server) Await(tb testing.TB, what string, is func(Delivery) bool) Delivery {
 	tb.Helper()
 	for {
@@ -158,14 +158,14 @@ func (s *Server) take(w http.ResponseWriter, r *http.Request) {
 	}
 	w.WriteHeader(d.Status)
 	if err != nil {
-		_, _ = fmt.Fprintln(w, err) // the sender may have gone
+		_, _ = fmt.Fprintln(w, err) // the client may have disconnected
 	}
 	s.journal = append(s.journal, d)
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
 
-// answer checks a request as push services do.
+// answer validates a request as the real push services do.
 func (s *Server) answer(d *Delivery, r *http.Request, body []byte) (int, error) {
 	b := s.browsers[d.Path]
 	secret, hook := s.hooks[d.Path]

@@ -12,7 +12,7 @@ import (
 
 const signatureLife = 5 * time.Minute
 
-// checkSignature checks a request to a hook as docs/http.md tells programs to.
+// checkSignature verifies a webhook request as docs/guides/webhooks-and-bots.md describes.
 func checkSignature(secret, header string, body []byte) error {
 	at, signature, ok := strings.Cut(strings.TrimPrefix(header, "t="), ",v1=")
 	if !ok {
@@ -23,7 +23,7 @@ func checkSignature(secret, header string, body []byte) error {
 		return errors.New("the request timestamp is invalid or too old")
 	}
 	h := hmac.New(sha256.New, []byte(secret))
-	h.Write(append([]byte(at+"."), body...)) // a hash never fails
+	h.Write(append([]byte(at+"."), body...)) // writing to a hash never fails
 	if want := hex.EncodeToString(h.Sum(nil)); !hmac.Equal([]byte(want), []byte(signature)) {
 		return errors.New("the request signature does not match")
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// checkVAPID checks who sends (RFC 8292).
+// checkVAPID verifies the sender's VAPID authorization (RFC 8292).
 func checkVAPID(origin, header string) error {
 	token, key, ok := strings.Cut(strings.TrimPrefix(header, "vapid t="), ", k=")
 	if !ok {
