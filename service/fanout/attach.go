@@ -9,7 +9,7 @@ import (
 
 var _ Receiver = (*Hub)(nil)
 
-// attach attaches a topic to its conversation's leader, unless it is already.
+// attach subscribes a topic to its conversation's leader, unless it is already subscribed there.
 func (h *Hub) attach(t *topic) {
 	node, ok := h.deps.Leaders.LeaderOf(t.conv)
 	t.mu.Lock()
@@ -38,13 +38,13 @@ func (h *Hub) attach(t *topic) {
 	t.mu.Lock()
 	closed := t.closed
 	t.mu.Unlock()
-	if closed { // closed while it was being attached
+	if closed { // the topic was closed while it was being attached
 		next.Detach(t.conv, h)
 		h.reattach(t.conv)
 	}
 }
 
-// attached reads the head once per attachment (F3).
+// attached reads the conversation's head once per attachment to a leader (F3).
 func (h *Hub) attached(t *topic, attachment uint64) {
 	t.mu.Lock()
 	outdated := attachment != t.attachment || t.synced >= attachment
@@ -72,7 +72,7 @@ func (h *Hub) Deliver(e *chat.Entry) {
 	}
 }
 
-// tellRemoved tells who is no member any more after an entry.
+// tellRemoved calls Deps.Removed for each member that the entry removes.
 func (h *Hub) tellRemoved(e *chat.Entry) {
 	if e.Type == chat.MemberRemoved && h.deps.Removed != nil {
 		for _, c := range e.Body.Changes {
@@ -81,8 +81,8 @@ func (h *Hub) tellRemoved(e *chat.Entry) {
 	}
 }
 
-// Heard gives a number that stays as long as Deps.Removed is called for everybody who is removed from a
-// conversation, 0 while nobody here has it open.
+// Heard returns a number that stays the same as long as Deps.Removed has been called for every member removed from the
+// conversation. It returns 0 if no local client has the conversation open.
 func (h *Hub) Heard(conv chat.ConvID) uint64 {
 	t := h.topic(conv)
 	if t == nil {
@@ -113,10 +113,10 @@ func (h *Hub) Lost(conv chat.ConvID) {
 	t.mu.Lock()
 	t.feed = nil
 	t.mu.Unlock()
-	signal(h.retry) // and not at once: whoever lost it may not know the new leader yet
+	signal(h.retry) // retry after a delay, because the new leader may not be known yet
 }
 
-// catchUp reads what the feed has not brought. One runs per topic; a call meanwhile
+// catchUp reads the entries that the fan-out stream did not deliver. Only one catch-up runs per topic. A call during a catch-up
 // makes it run once more.
 func (h *Hub) catchUp(t *topic) {
 	t.mu.Lock()
@@ -160,7 +160,7 @@ func (h *Hub) runCatchUp(t *topic) {
 	}
 }
 
-// readToHead reads up to the head of now. timedOut tells whether a read took too long.
+// readToHead reads entries up to the conversation's current head. The result timedOut reports whether a read timed out.
 func (h *Hub) readToHead(t *topic, at *readSlots) (timedOut bool, err error) {
 	select {
 	case at.tokens <- struct{}{}:
@@ -172,7 +172,7 @@ func (h *Hub) readToHead(t *topic, at *readSlots) (timedOut bool, err error) {
 		t.mu.Lock()
 		after, known, closed := t.last, t.known, t.closed
 		t.mu.Unlock()
-		if closed { // its last viewer left while it waited
+		if closed { // the last watcher left while this call waited for a read slot
 			return false, nil
 		}
 		limit := h.cfg.PageMax
@@ -185,7 +185,7 @@ func (h *Hub) readToHead(t *topic, at *readSlots) (timedOut bool, err error) {
 		cancel()
 		if err != nil {
 			if chat.CodeOf(err) == chat.NotFound {
-				return false, nil // nothing of it exists yet; the feed tells when it does
+				return false, nil // the conversation does not exist yet; the stream will deliver its first entry
 			}
 			return timedOut, err
 		}

@@ -1,28 +1,24 @@
-// Package fanout brings committed entries from the node that leads a
-// conversation to the sessions that have it open.
+// Package fanout delivers committed entries in real time from the node that leads a conversation to the client sessions that are
+// subscribed to it. It also distributes read receipts, typing indicators and changes to users' conversation lists.
 //
-// It has two halves. The [Bus] sits where entries are applied: it takes the
-// events of the groups that this node leads and gives each to the receivers
-// attached to its conversation, which are this node's own hub and other nodes'
-// streams. The [Hub] sits where clients are connected: it knows which sessions
-// have which conversation open, stays attached to each such conversation's
-// leader, turns every entry to JSON once for all of them, and keeps a short
-// tail from which sessions take what they have not sent yet.
+// The [Bus] runs where entries are applied. It takes the events of the Raft groups that this node leads and passes each event to
+// the receivers attached to its conversation: this node's own hub, and the fan-out streams to other nodes.
+//
+// The [Hub] runs where clients are connected. It tracks which sessions have which conversation open, and stays attached to each
+// such conversation's leader. It encodes every entry as JSON once for all sessions, and keeps a short buffer of recent entries
+// (the tail) from which sessions take what they have not sent yet.
 //
 // Invariants:
 //
-//	F1  The bus never blocks who applies: its queue is bounded, and what it
-//	    drops it marks as a gap in the conversations it belonged to.
-//	F2  The tail of a conversation is contiguous: an entry is appended only as
-//	    last+1, a smaller one is dropped, a larger one makes the hub read what
-//	    lies between.
-//	F3  The hub trusts the feed for speed only. After every attach, and after
-//	    every gap, it reads the head once, so that nothing appended while it
-//	    was not attached stays unseen.
-//	F4  A conversation is attached while at least one session has it open, once.
-//	F5  Sessions see a conversation up to its last round. With few watchers every
-//	    entry is one; with many there is a pause between them, after which all are
-//	    called who have not been since.
-//	F6  A large audience is called in slices, so that other conversations never wait
-//	    behind more than a few hundred writes for each processor.
+//	F1  The bus never blocks the goroutine that applies entries. Its queue is bounded, and when it drops events it
+//	    reports a gap in the affected conversations.
+//	F2  A conversation's tail is contiguous. An entry is appended only if its sequence number is last+1. An older entry
+//	    is dropped, and a later one makes the hub read the missing entries.
+//	F3  The hub relies on the fan-out stream only for speed. After every attach and every gap it reads the head once, so
+//	    that it misses nothing that was appended while it was not attached.
+//	F4  A conversation is attached exactly once while at least one session has it open.
+//	F5  Sessions see a conversation up to its last delivery round. With few watchers, every entry is a round. With many,
+//	    there is a pause between rounds, after which all watchers that have not been notified since are notified.
+//	F6  A large audience is notified in slices, so that other conversations never wait behind more than a few hundred
+//	    writes per CPU core.
 package fanout

@@ -12,30 +12,30 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// After a change of leaders every follower looks again, so many of them at a time.
+// After a leader change, all subscribers refresh their conversation lists, in batches of renewAtOnce users.
 const (
 	renewAtOnce = 100
 	renewPause  = 100 * time.Millisecond
 )
 
-// Follows knows which users of this node follow their feeds, and has all nodes tell of
-// them: each may lead some of their conversations.
+// Follows tracks which users on this node are subscribed to their conversation list (feed). It registers each subscription with
+// all nodes, because any node may lead some of the user's conversations.
 type Follows struct {
 	local  *Moves
-	others func(user chat.UserID, on bool) // tells the other nodes; it must not block
+	others func(user chat.UserID, on bool) // updates the subscription on the other nodes; must not block
 	again  chan struct{}
 
-	mu    sync.Mutex // guards users; held while nodes are told, so that they hear it in order
+	mu    sync.Mutex // guards users; held while notifying nodes, so that they see changes in order
 	users map[chat.UserID]map[*func(shard.GroupID)]struct{}
 }
 
-// NewFollows makes the follows of a node.
+// NewFollows returns the Follows for a node.
 func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
 	return &Follows{local: local, others: others, again: make(chan struct{}, 1), users: make(map[chat.UserID]map[*func(shard.GroupID)]struct{})}
 }
 
-// Open calls moved, which must not block, now and whenever the feed of a user may have
-// changed in a group, or with [shard.Meta] in any, until stop is called.
+// Open subscribes to a user's feed until stop is called. It calls moved immediately, and then whenever the feed may have changed
+// in a Raft group. The argument [shard.Meta] stands for any group. The callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
 	f.mu.Lock()
 	if f.users[user] == nil {
@@ -45,7 +45,7 @@ func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()
 	}
 	f.users[user][&moved] = struct{}{}
 	f.mu.Unlock()
-	moved(shard.Meta) // what has changed before this is told by nobody
+	moved(shard.Meta) // changes before the subscription are not reported, so ask for a full refresh
 	return func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -71,17 +71,17 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	}
 }
 
-// Users are those who follow their feeds.
+// Users returns the users who are subscribed to their feeds.
 func (f *Follows) Users() []chat.UserID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Collect(maps.Keys(f.users))
 }
 
-// Renew lets all followers look again: a leader may have gone before it told of a move.
+// Renew makes all subscribers refresh their feeds, because a leader may have failed before it reported a change.
 func (f *Follows) Renew() { signal(f.again) }
 
-// Run does what Renew asks for until ctx ends.
+// Run performs the refreshes that Renew requests, until ctx is canceled.
 func (f *Follows) Run(ctx context.Context) {
 	for {
 		select {

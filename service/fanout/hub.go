@@ -9,60 +9,60 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Config bounds a hub. Start from [DefaultConfig].
+// Config holds the limits of a hub. Start from [DefaultConfig].
 type Config struct {
-	ReadsMax      int           // conversations that are read at once; as many again of those whose read timed out
-	FirstReadWait time.Duration // for the first read
-	ReadWait      time.Duration // for a read after one that timed out
-	RetryWait     time.Duration // before another try to attach or to read
-	PageMax       int           // entries in one read
+	ReadsMax      int           // concurrent catch-up reads; the same number again is allowed for reads after a timeout
+	FirstReadWait time.Duration // timeout of the first read
+	ReadWait      time.Duration // timeout of a read that follows a timeout
+	RetryWait     time.Duration // delay before retrying an attach or a read
+	PageMax       int           // maximum number of entries per read
 }
 
-// DefaultConfig gives the configuration of a node.
+// DefaultConfig returns the configuration that nodes use.
 func DefaultConfig() Config {
 	return Config{ReadsMax: 16, FirstReadWait: 100 * time.Millisecond, ReadWait: 5 * time.Second, RetryWait: 100 * time.Millisecond, PageMax: 200}
 }
 
-// Deps is what a hub stands on.
+// Deps holds the dependencies of a [Hub].
 type Deps struct {
 	Leaders Leaders
 	Feeds   Feeds
 	Log     Log
-	Removed func(conv chat.ConvID, user chat.UserID) // is told who is no member any more; nil for nobody
-	Lost    func()                                   // is told before attachments that were lost are tried again: the map may be old; may be nil
+	Removed func(conv chat.ConvID, user chat.UserID) // called for each removed member; may be nil
+	Lost    func()                                   // called before reattaching, because the placement map may be stale; may be nil
 }
 
-// Hub is the index of conversations that this node's clients have open.
+// Hub tracks the conversations that this node's clients have open, and delivers new entries to them.
 type Hub struct {
 	cfg  Config
 	deps Deps
 
-	// topics has a *topic for each conversation. It has no lock: after a crash thousands of clients open
-	// theirs at once, and an entry that is to be delivered would wait behind them.
+	// topics maps each conversation ID to its *topic. It is a sync.Map because thousands of clients reopen their conversations at
+	// the same time after a crash, and a mutex would make deliveries wait behind them.
 	topics sync.Map
 
-	mu     sync.Mutex // guards closed; taken alone
+	mu     sync.Mutex // guards closed; never held together with another lock
 	closed bool
 
-	reads     readSlots     // first reads of a catch-up
-	slowReads readSlots     // reads after one that timed out
-	leaders   chan struct{} // leaders changed
-	retry     chan struct{} // a topic could not be attached: try again later
+	reads     readSlots     // slots for the first read of a catch-up
+	slowReads readSlots     // slots for reads that follow a timeout
+	leaders   chan struct{} // signaled when Raft leaders change
+	retry     chan struct{} // signaled when a topic could not be attached and needs a retry
 	ctx       context.Context
 	cancel    context.CancelFunc
 	wg        sync.WaitGroup
 	stop      func()
 }
 
-// readSlots bounds the reads that run at once. A read of a group that has lost its quorum
-// takes all of its time, and there may be thousands: once one has timed out, its topic uses
-// slots of their own, so that it holds up the others for a moment only.
+// readSlots limits the number of concurrent reads. A read from a Raft group without a quorum blocks until it times out, and there
+// may be thousands of them. After one timeout a topic therefore uses a separate set of slots, so that it delays other topics only
+// briefly.
 type readSlots struct {
-	tokens chan struct{} // one per read that runs
-	wait   time.Duration // for one read
+	tokens chan struct{} // holds one token per running read
+	wait   time.Duration // timeout of one read
 }
 
-// NewHub starts a hub, which runs until ctx ends or Close.
+// NewHub starts a hub, which runs until ctx is canceled or Close is called.
 func NewHub(ctx context.Context, cfg Config, deps Deps) *Hub {
 	ctx, cancel := context.WithCancel(ctx)
 	h := &Hub{
@@ -77,8 +77,7 @@ func NewHub(ctx context.Context, cfg Config, deps Deps) *Hub {
 	return h
 }
 
-// Close stops the hub and waits for what it has started. Watches stay usable
-// and see nothing new.
+// Close stops the hub and waits for its goroutines. Existing watches remain usable but receive no new entries.
 func (h *Hub) Close() {
 	h.stop()
 	h.cancel()
@@ -97,9 +96,8 @@ func (h *Hub) Close() {
 	}
 }
 
-// Open declares interest in a conversation, live if the newest entries are enough. moved is
-// called after its head has moved, from any goroutine; it must not block and not call the
-// watch.
+// Open subscribes to a conversation. Set live if the subscriber needs only the latest entries and may skip older ones. The
+// callback moved is called, from any goroutine, after the head has advanced. It must not block or call methods of the watch.
 func (h *Hub) Open(conv chat.ConvID, live bool, moved func()) *Watch {
 	if t := h.topic(conv); t != nil {
 		if w := t.open(live, moved); w != nil {
@@ -117,7 +115,7 @@ func (h *Hub) Open(conv chat.ConvID, live bool, moved func()) *Watch {
 		if w := other.(*topic).open(live, moved); w != nil {
 			return w
 		}
-		h.topics.CompareAndDelete(conv, other) // it has just been closed
+		h.topics.CompareAndDelete(conv, other) // the existing topic has just been closed
 	}
 }
 
@@ -160,8 +158,8 @@ func (h *Hub) leave(w *Watch) {
 	}
 }
 
-// reattach attaches a conversation again that was opened anew while its former
-// topic was being detached, which may have ended the newer attachment.
+// reattach attaches a conversation again if it was reopened while its previous topic was being detached, because that detach may
+// have removed the new subscription.
 func (h *Hub) reattach(conv chat.ConvID) {
 	if t := h.topic(conv); t != nil {
 		t.mu.Lock()
@@ -171,7 +169,7 @@ func (h *Hub) reattach(conv chat.ConvID) {
 	}
 }
 
-// Len counts the open conversations.
+// Len returns the number of open conversations.
 func (h *Hub) Len() int { return len(h.all()) }
 
 func (h *Hub) all() (all []*topic) {
@@ -197,7 +195,7 @@ func signal(c chan struct{}) {
 	}
 }
 
-// goUnlessClosed runs fn on its own goroutine unless the hub stops.
+// goUnlessClosed runs fn in a new goroutine, unless the hub is closed. It reports whether it did.
 func (h *Hub) goUnlessClosed(fn func()) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -208,7 +206,7 @@ func (h *Hub) goUnlessClosed(fn func()) bool {
 	return true
 }
 
-// run attaches topics anew when leaders change, and a little after one was lost.
+// run reattaches topics when leaders change, and shortly after a topic loses its stream.
 func (h *Hub) run() {
 	var retry <-chan time.Time
 	for {

@@ -11,37 +11,37 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// The conversations of users who begin to be followed are read for so many of them at a time, in a
-// part of one processor: appends come first.
+// The memberships of newly subscribed users are loaded in batches of readAtOnce users. Loading uses only a fraction of one CPU
+// core, so that appends take priority.
 const (
 	readAtOnce = 100
-	readShare  = 4   // the reciprocal of the part
-	addAtOnce  = 256 // conversations under one lock, for which whoever applies entries may wait
+	readShare  = 4   // loading uses at most 1/readShare of a core
+	addAtOnce  = 256 // conversations added per lock acquisition; applying entries may wait for that lock
 )
 
-// ledGroup is what [Moves] knows of a group that this node leads. It is guarded by its lock.
+// ledGroup is the state that [Moves] keeps for a Raft group that this node leads. It is guarded by Moves.mu.
 type ledGroup struct {
 	id      shard.GroupID
-	index   uint64 // of the newest change that was heard of
+	index   uint64 // Raft log index of the latest change seen
 	members memberships
-	moved   map[uint32]struct{} // the places of conversations
-	told    map[uint32]struct{} // the numbers of users who have to hear, besides those of moved
-	resting map[uint32]int64    // large conversations, until when
+	moved   map[uint32]struct{} // indexes of the conversations that have changed
+	told    map[uint32]struct{} // numbers of the users to notify, in addition to the members of moved
+	resting map[uint32]int64    // for each large conversation, when it may next trigger notifications
 
 	begun  bool
-	gained bool                // slots, since unread was filled
-	unread []*followed         // whose conversations are to be read
-	left   map[uint32]struct{} // who has left one since that began
-	rested int64               // when it may go on
+	gained bool                // the group has received slots since unread was filled
+	unread []*followed         // users whose memberships still have to be loaded
+	left   map[uint32]struct{} // users who left a conversation during the current load
+	rested int64               // when loading may continue, from mono.Now
 }
 
-// GroupMoves takes the events of one group.
+// GroupMoves receives the feed events of one Raft group.
 type GroupMoves struct {
 	m *Moves
 	g *ledGroup
 }
 
-// Group gives who takes the events of a group from now on. They begin before [Moves.Lead] says so.
+// Group returns the sink for a Raft group's future events. Events start to arrive before [Moves.Lead] is called.
 func (m *Moves) Group(id shard.GroupID) GroupMoves {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -53,7 +53,7 @@ func (m *Moves) Group(id shard.GroupID) GroupMoves {
 	return GroupMoves{m, g}
 }
 
-// Lead says that this node leads a group, and hears all that happens in it.
+// Lead records that this node leads a Raft group and now receives all of its events.
 func (m *Moves) Lead(id shard.GroupID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -66,13 +66,14 @@ func (m *Moves) Lead(id shard.GroupID) {
 	signal(m.wake)
 }
 
-// readAll has the conversations of all users read. The lock is held.
+// readAll schedules loading the memberships of all subscribed users. The caller must hold m.mu.
 func (m *Moves) readAll(g *ledGroup) {
 	g.unread, g.gained = slices.Collect(maps.Values(m.users)), false
 }
 
-// Gained says that a group has got slots, and with them conversations of whose members nothing was heard here. All users
-// are read again, but only after those who wait already: moves follow each other closely.
+// Gained records that a Raft group has received slots, and with them conversations whose members are unknown here. The
+// memberships of all users are loaded again, but only after the current queue is done, because slot moves often come in quick
+// succession.
 func (m *Moves) Gained(id shard.GroupID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -82,7 +83,7 @@ func (m *Moves) Gained(id shard.GroupID) {
 	}
 }
 
-// Resign says that another node leads a group.
+// Resign records that this node no longer leads a Raft group.
 func (m *Moves) Resign(id shard.GroupID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -126,7 +127,7 @@ func (s GroupMoves) MembersChanged(index uint64, conv chat.ConvID, changes []cha
 	}
 }
 
-// Marked implements [fsm.FeedSink]: the other devices of a user show what he has read.
+// Marked implements [fsm.FeedSink]. It notifies the user, so that their other devices show the new read position.
 func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ chat.Seq) {
 	s.m.mu.Lock()
 	defer s.m.mu.Unlock()
@@ -137,7 +138,7 @@ func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ c
 	}
 }
 
-// take gives the users who have to hear of changes up to index.
+// take returns the users to notify of the changes up to index, and clears the pending set.
 func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -160,11 +161,11 @@ func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index u
 	return users, g.index
 }
 
-// tell tells the followers of whom something has changed, once they can read it.
+// tell notifies the subscribers whose feeds have changed, once the changes are visible to reads.
 func (m *Moves) tell(ctx context.Context, g *ledGroup) {
 	users, index := m.take(g, mono.Now())
 	if len(users) == 0 || m.source.WaitApplied(ctx, g.id, index) != nil {
-		return // led elsewhere by now: who leads it tells, and followers look again
+		return // leadership has moved: the new leader sends notifications, and subscribers refresh
 	}
 	for n := range users {
 		m.mu.Lock()
@@ -180,8 +181,8 @@ func (m *Moves) tell(ctx context.Context, g *ledGroup) {
 	}
 }
 
-// read reads the conversations of the next users of whom none is known, and has them told: what has
-// moved before is told by nobody.
+// read loads the memberships of the next batch of users. It then schedules a notification for them, because changes before the
+// load were not reported.
 func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	began := mono.Now()
 	m.mu.Lock()
@@ -217,8 +218,8 @@ func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	time.AfterFunc(rest, func() { signal(m.wake) })
 }
 
-// add notes the first of the conversations in which a user is, by their hashes, and gives the others.
-// His are read again if that has failed, or if he has left one meanwhile.
+// add records the first addAtOnce of a user's conversations, given as hashes, and returns the rest. If loading failed or the user
+// left a conversation meanwhile, it queues the user to be loaded again.
 func (m *Moves) add(g *ledGroup, u *followed, convs []uint64, failed bool) (rest []uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

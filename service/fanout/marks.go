@@ -8,11 +8,10 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// queuedMarksMax bounds the marks that wait in a bus.
+// queuedMarksMax limits the number of read positions queued in a bus.
 const queuedMarksMax = 16 << 10
 
-// Marked tells the receivers of a conversation how far a member has read, after the
-// entries that were appended before.
+// Marked sends a member's read position to the receivers of a conversation. It is delivered after the entries that were appended before it.
 func (b *Bus) Marked(id chat.ConvID, m reads.Mark) {
 	if m.Read == 0 && m.Delivered == 0 || !b.Listens(id) {
 		return
@@ -28,16 +27,16 @@ func (b *Bus) Marked(id chat.ConvID, m reads.Mark) {
 	signal(b.wake)
 }
 
-// marks is how far the members of an open conversation have read lately: the newest mark
-// of each. Sessions read the log when they need what is not here.
+// marks holds the recently changed read positions of an open conversation, the latest one per member. Sessions read any others
+// from storage.
 type marks struct {
-	wanted map[*Watch]struct{} // by these watchers
+	wanted map[*Watch]struct{} // the watchers that have asked for read positions
 	begins uint64
-	last   uint64 // counts the changes
+	last   uint64 // counter of changes
 	list   []numberedMark
 }
 
-// listedMarksMax is more than the members of any conversation that tells its marks.
+// listedMarksMax exceeds the member count of any conversation that has read receipts.
 const listedMarksMax = 2 * rows.MarkMembersMax
 
 type numberedMark struct {
@@ -55,15 +54,14 @@ func (k *marks) add(m reads.Mark) {
 	k.list = append(k.list, numberedMark{m, k.last})
 }
 
-// reset forgets all: marks may have been left out.
+// reset drops all read positions, because some updates may have been missed.
 func (k *marks) reset() {
 	k.last++
 	k.begins, k.list = k.last, nil
 }
 
-// Marks gives how far members have read since the place after, which an earlier call has
-// given, and the next place. ok is false when some are missing here: whoever reads them
-// all now goes on from next.
+// Marks returns the read positions that changed after the cursor after, which comes from an earlier call, and the next cursor. If
+// ok is false, some changes are no longer available: the caller must load all read positions and then continue from next.
 func (w *Watch) Marks(after uint64) (list []reads.Mark, next uint64, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
@@ -102,7 +100,7 @@ func (h *Hub) Marked(id chat.ConvID, list []reads.Mark) {
 	}
 }
 
-// marksMissing has sessions read the marks anew.
+// marksMissing makes sessions reload all read positions.
 func (t *topic) marksMissing() {
 	t.mu.Lock()
 	t.marks.reset()
@@ -113,7 +111,7 @@ func (t *topic) marksMissing() {
 	}
 }
 
-// marksMoved gives the functions to call when marks have changed. The lock is held.
+// marksMoved returns the callbacks to run when read positions have changed. The caller must hold t.mu.
 func (t *topic) marksMoved() (moved []func()) {
 	for w := range t.marks.wanted {
 		moved = append(moved, w.moved)

@@ -5,20 +5,20 @@ import (
 	"slices"
 )
 
-// membershipsMax bounds what is known of one group, about ten bytes each. Users for whom there is no
-// room are taken for members of anyConv.
+// membershipsMax limits the memberships tracked per Raft group. Each uses about ten bytes. Beyond the limit, users are treated as
+// members of anyConv.
 const membershipsMax = 4_000_000
 
-// anyConv is the place that stands for all conversations.
+// anyConv is the conversation index that stands for all conversations.
 const anyConv = 0
 
-// memberships is which followed users are in which conversations of a group. Both have small numbers,
-// since there may be millions of pairs.
+// memberships records which subscribed users are members of which conversations in a Raft group. Users and conversations are
+// represented by small integers, because there may be millions of pairs.
 type memberships struct {
 	seed   maphash.Seed
-	places map[uint64]uint32 // of conversations, by the hash of their ids
-	convs  []convUsers       // by place
-	free   []uint32          // places
+	places map[uint64]uint32 // conversation indexes, by the hash of the conversation ID
+	convs  []convUsers       // by conversation index
+	free   []uint32          // unused conversation indexes
 	of     map[uint32][]uint32
 	pairs  int
 	most   int
@@ -37,7 +37,7 @@ func newMemberships() memberships {
 
 func (m *memberships) hash(conv []byte) uint64 { return maphash.Bytes(m.seed, conv) }
 
-// add notes that a user is in a conversation.
+// add records that a user is a member of a conversation.
 func (m *memberships) add(user uint32, hash uint64) {
 	place, ok := m.places[hash]
 	if m.pairs >= m.most {
@@ -60,7 +60,7 @@ func (m *memberships) add(user uint32, hash uint64) {
 	m.pairs++
 }
 
-// remove notes that a user is in a conversation no more.
+// remove records that a user is no longer a member of a conversation.
 func (m *memberships) remove(user uint32, hash uint64) {
 	place, ok := m.places[hash]
 	i := slices.Index(m.of[user], place)

@@ -13,47 +13,47 @@ import (
 )
 
 const (
-	movesGather  = 10 * time.Millisecond // what moves within it is told together
-	largeFollows = 500                   // a conversation that more users follow tells them only every largeRest
+	movesGather  = 10 * time.Millisecond // changes within this window are combined into one notification
+	largeFollows = 500                   // a conversation with more subscribed members notifies them only every largeRest
 	largeRest    = 5 * time.Second
-	keepFollowed = time.Minute // a user whom nobody follows any more: he may come back
+	keepFollowed = time.Minute // how long to keep a user without subscribers, in case the user reconnects
 )
 
-// Follower is told that the feed of a user may have changed in a group, or with [shard.Meta] in
-// any. It must not block.
+// Follower is notified that a user's feed may have changed in a Raft group. The group [shard.Meta] stands for any group.
+// FeedMoved must not block.
 type Follower interface {
 	FeedMoved(user chat.UserID, g shard.GroupID)
 }
 
-// Source reads the groups that this node leads.
+// Source reads the Raft groups that this node leads.
 type Source interface {
-	// Conversations calls fn with the conversations in a group of which each user is a member, and
-	// his place in users. fn does not keep the id.
+	// Conversations calls fn for each conversation in the Raft group that one of the users is a member of, passing the user's
+	// index in users. The callback must not retain conv.
 	Conversations(g shard.GroupID, users []chat.UserID, fn func(user int, conv []byte)) error
-	// WaitApplied returns when whoever reads the group sees the entry of its log.
+	// WaitApplied blocks until the Raft log entry at index is visible to reads of the group.
 	WaitApplied(ctx context.Context, g shard.GroupID, index uint64) error
 }
 
-// Moves tells followers whose feeds the conversations change that this node leads. It reads in which
-// conversations a user is when somebody begins to follow him, and then hears who joins and leaves.
+// Moves notifies subscribers when a conversation that this node leads changes a user's conversation list (feed). It loads a
+// user's memberships on the first subscription, and then keeps them current from join and leave events.
 type Moves struct {
 	source Source
 	wake   chan struct{} // holds one token while there is work
 
-	mu       sync.Mutex // guards what follows and all that it holds
+	mu       sync.Mutex // guards the fields below and everything that they reference
 	users    map[chat.UserID]*followed
-	byNumber []*followed // nil for a free number
+	byNumber []*followed // indexed by user number; nil for an unused number
 	free     []uint32
-	idle     []idleUser // the longest first
+	idle     []idleUser // users without subscribers, longest idle first
 	groups   map[shard.GroupID]*ledGroup
 }
 
-// followed is a user whose feed somebody follows, or has followed lately.
+// followed is a user whose feed has subscribers, or had them recently.
 type followed struct {
 	id        chat.UserID
 	number    uint32
 	followers []Follower
-	idle      int64 // since when nobody does, as mono.Now
+	idle      int64 // when the last subscriber left, from mono.Now
 }
 
 type idleUser struct {
@@ -61,12 +61,12 @@ type idleUser struct {
 	since int64
 }
 
-// NewMoves makes the moves of a node.
+// NewMoves returns the Moves for a node.
 func NewMoves(s Source) *Moves {
 	return &Moves{source: s, wake: make(chan struct{}, 1), users: make(map[chat.UserID]*followed), groups: make(map[shard.GroupID]*ledGroup)}
 }
 
-// Follow tells f of the feed of a user: first as soon as no change is missed any more, then of each.
+// Follow subscribes f to a user's feed. It notifies f once when change tracking has started, and then after each change.
 func (m *Moves) Follow(user chat.UserID, f Follower) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -87,7 +87,7 @@ func (m *Moves) Follow(user chat.UserID, f Follower) {
 	signal(m.wake)
 }
 
-// Unfollow ends it.
+// Unfollow cancels the subscription of f to a user's feed.
 func (m *Moves) Unfollow(user chat.UserID, f Follower) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -115,7 +115,7 @@ func (m *Moves) enter(user chat.UserID) *followed {
 	return u
 }
 
-// forget drops those whom nobody has followed for long.
+// forget drops the users who have had no subscribers for keepFollowed.
 func (m *Moves) forget(now int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -134,7 +134,7 @@ func (m *Moves) forget(now int64) {
 	}
 }
 
-// Run tells followers until ctx ends.
+// Run notifies subscribers until ctx is canceled.
 func (m *Moves) Run(ctx context.Context) {
 	for {
 		select {

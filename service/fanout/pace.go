@@ -7,40 +7,40 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Calling a watcher only queues its connection for one of the goroutines that write. Whatever else
-// they have to write waits behind it, so a large audience is called in slices, with pauses between them.
+// Notifying a watcher only queues its connection for a writer goroutine, and all other writes wait behind it. A large audience is
+// therefore notified in slices, with pauses between them.
 const (
-	slicePerProc = 16 // watchers in a slice, for each processor
-	slicesAtOnce = 16 // an audience of up to so many slices is called without a pause
-	paceFactor   = 8  // an audience keeps the writers busy for one part in so many
+	slicePerProc = 16 // watchers per slice and CPU core
+	slicesAtOnce = 16 // an audience of up to this many slices is notified without pauses
+	paceFactor   = 8  // one audience may use at most 1/paceFactor of the writers' time
 
-	// Bounds of the time that one watcher is taken to cost. The upper one keeps a node that is slow for
-	// other reasons from delaying small audiences.
+	// Bounds on the estimated time to serve one watcher. The upper bound prevents a node that is slow for other reasons from
+	// delaying small audiences.
 	costLeast = 250 * time.Nanosecond
 	costMost  = 12 * time.Microsecond
 )
 
-// pace measures how fast the watchers of an audience are served, which depends on the number of
-// processors, on TLS and on the other load. It is guarded by the topic's lock.
+// pace measures how fast the watchers of an audience are served, which depends on the number of CPU cores, on TLS and on other
+// load. It is guarded by the topic's lock.
 type pace struct {
-	slice int           // watchers in a slice
-	cost  time.Duration // elapsed time for each watcher, smoothed
+	slice int           // watchers per slice
+	cost  time.Duration // moving average of the elapsed time per watcher
 
-	calledAt int64 // when the last slice was called, as mono.Now
-	called   int   // its watchers
-	served   int   // how many have taken entries since
+	calledAt int64 // when the last slice was notified, from mono.Now
+	called   int   // number of watchers in that slice
+	served   int   // number of watchers that have fetched entries since then
 }
 
 func newPace(now int64) pace {
 	procs := runtime.GOMAXPROCS(0)
-	const write = 10 * time.Microsecond // a guess for the first slices
+	const write = 10 * time.Microsecond // initial estimate, used for the first slices
 	return pace{slice: slicePerProc * procs, cost: max(write/time.Duration(procs), costLeast), calledAt: now}
 }
 
-// atOnce is the most watchers that are called without a pause.
+// atOnce returns the maximum number of watchers that are notified without a pause.
 func (p *pace) atOnce() int { return slicesAtOnce * p.slice }
 
-// call notes that n watchers are called now.
+// call records that n watchers are being notified now.
 func (p *pace) call(n int, now int64) {
 	if p.measures() && p.served < p.called/2 {
 		p.learn(costMost) // the writers have not kept up
@@ -48,22 +48,21 @@ func (p *pace) call(n int, now int64) {
 	p.calledAt, p.called, p.served = now, n, 0
 }
 
-// serve notes that a watcher takes entries. It times the first half of a slice: clients that have
-// stalled take theirs at any time, or never.
+// serve records that a watcher has fetched entries. Only the first half of a slice is timed, because stalled clients fetch late or never.
 func (p *pace) serve() {
 	if p.served++; p.measures() && p.served == p.called/2 {
 		p.learn(mono.Since(p.calledAt) / time.Duration(p.served))
 	}
 }
 
-// measures reports whether the last slice is large enough to say something about the cost.
+// measures reports whether the last slice is large enough to estimate the cost from.
 func (p *pace) measures() bool { return p.called >= slicePerProc }
 
 func (p *pace) learn(cost time.Duration) {
 	p.cost += (min(max(cost, costLeast), costMost) - p.cost) / 8
 }
 
-// nextAt is when more of so many watchers may be called.
+// nextAt returns when the next slice of an audience of the given size may be notified.
 func (p *pace) nextAt(watchers int) int64 {
 	if watchers < roundsFrom {
 		return p.calledAt

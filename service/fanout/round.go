@@ -8,32 +8,31 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A conversation with many watchers is delivered in rounds, each with all entries since the
-// last one: a delivery costs one write, whatever is in it.
+// A conversation with many watchers is delivered in rounds. Each round carries all entries since the previous one, because a
+// delivery costs one write regardless of its size.
 const (
-	roundsFrom = 50          // watchers
-	roundMax   = time.Second // from the start of a round until all are called and the next may start
-	tailFactor = 8           // by which the tail may be longer for what came since the last but one
+	roundsFrom = 50          // minimum number of watchers for delivery in rounds
+	roundMax   = time.Second // maximum duration of a round, from its start until the next may start
+	tailFactor = 8           // how much the tail may grow to hold the entries of the last two rounds
 
-	livePerSec = 20 // entries for who watches live, and as many at once after a rest
+	livePerSec = 20 // entries per second for live watchers; also the burst size
 )
 
-// audience is the watchers of a conversation that are served alike. It is guarded by the
-// topic's lock.
+// audience is a set of watchers of one conversation that are served in the same way. It is guarded by the topic's lock.
 type audience struct {
 	watchers map[*Watch]struct{}
-	moved    []func() // the watchers' functions, nil when they are to be gathered; replaced, never changed
-	told     chat.Seq // the newest entry that they may have: that of the last round
-	before   chat.Seq // that of the round before it, which nearly all have
-	roundAt  int64    // when the last round began, as mono.Now
-	size     int      // its watchers
-	uncalled []func() // those of them who have yet to be called
+	moved    []func() // cached callbacks of the watchers; nil if stale; never modified in place
+	told     chat.Seq // the latest entry that the watchers may receive: the end of the last round
+	before   chat.Seq // the end of the previous round, which nearly all watchers have received
+	roundAt  int64    // when the last round started, from mono.Now
+	size     int      // number of watchers in the last round
+	uncalled []func() // watchers in that round that have not been notified yet
 	pace     pace
 	frames   []roundFrame
 
-	live    bool     // who is behind, or gets more than livePerSec, gets the newest entries only
-	allowed float64  // entries that may come at roundAt
-	skipped chat.Seq // what is not delivered any more
+	live    bool     // skip to the latest entries when lagging or above livePerSec
+	allowed float64  // token bucket: the number of entries allowed as of roundAt
+	skipped chat.Seq // entries up to this one are skipped
 }
 
 func newAudience(live bool) *audience {
@@ -41,8 +40,8 @@ func newAudience(live bool) *audience {
 	return &audience{watchers: make(map[*Watch]struct{}), live: live, allowed: livePerSec, roundAt: now, pace: newPace(now)}
 }
 
-// functions gives the functions to call when the head has moved. It is gathered here and not
-// when a watcher comes or goes: of a conversation with thousands, all may do so at once.
+// functions returns the callbacks to run when the head has advanced. The list is built lazily rather than whenever a watcher
+// joins or leaves, because thousands of watchers may do so at the same time.
 func (a *audience) functions() []func() {
 	if a.moved == nil {
 		a.moved = make([]func(), 0, len(a.watchers))
@@ -53,10 +52,10 @@ func (a *audience) functions() []func() {
 	return a.moved
 }
 
-// behind reports whether somebody has yet to be called for the entries up to last.
+// behind reports whether any watcher has not yet been notified of the entries up to last.
 func (a *audience) behind(last chat.Seq) bool { return len(a.uncalled) > 0 || a.told != last }
 
-// dueAt is when the round goes on, or the next one begins.
+// dueAt returns when the current round continues or the next one starts.
 func (a *audience) dueAt() int64 {
 	at := a.pace.nextAt(a.size)
 	if a.live && len(a.uncalled) == 0 {
@@ -65,7 +64,7 @@ func (a *audience) dueAt() int64 {
 	return at
 }
 
-// begin begins a round with the entries of a tail, which has those above base up to last.
+// begin starts a round for a tail that holds the entries in the range (base, last].
 func (a *audience) begin(base, last chat.Seq, now int64) {
 	if a.live {
 		a.allowed = min(livePerSec, a.allowed+time.Duration(now-a.roundAt).Seconds()*livePerSec)
@@ -82,24 +81,23 @@ func (a *audience) begin(base, last chat.Seq, now int64) {
 	a.frames = slices.DeleteFunc(a.frames, func(f roundFrame) bool { return f.last <= a.before })
 }
 
-// next gives the watchers of the round who are called now: a slice of them, or all who are left.
+// next returns the callbacks to run now: one slice of the round, or all remaining watchers.
 func (a *audience) next(now int64, all bool) []func() {
 	n := len(a.uncalled)
 	if !all && a.size > a.pace.atOnce() {
-		// Timers are late on a busy node. Slices then grow, so that the round still ends in time.
+		// Timers fire late on a busy node. The slices then grow, so that the round still finishes in time.
 		late := int(time.Duration(now-a.roundAt).Seconds()/roundMax.Seconds()*float64(a.size)) - (a.size - n)
 		n = min(n, max(a.pace.slice, late), a.pace.atOnce())
 	}
 	a.pace.call(n, now)
 	called := a.uncalled[:n]
 	if a.uncalled = a.uncalled[n:]; len(a.uncalled) == 0 {
-		a.uncalled = nil // an empty slice would keep sessions that have ended in memory
+		a.uncalled = nil // an empty slice would keep closed sessions in memory
 	}
 	return called
 }
 
-// rounds goes on with the rounds that are due, and plans the next step. It gives whom to call. The
-// lock is held.
+// rounds advances the rounds that are due and schedules the next step. It returns the callbacks to run. The caller must hold t.mu.
 func (t *topic) rounds() (moved []func()) {
 	now := mono.Now()
 	for _, a := range t.audiences {
@@ -119,7 +117,7 @@ func (t *topic) rounds() (moved []func()) {
 	return moved
 }
 
-// plan has rounds called at the given time or earlier. The lock is held.
+// plan schedules a call of rounds no later than the given time. The caller must hold t.mu.
 func (t *topic) plan(at, now int64) {
 	if t.planned && t.plannedAt <= at {
 		return
@@ -132,7 +130,7 @@ func (t *topic) plan(at, now int64) {
 	t.timer.Reset(time.Duration(at - now))
 }
 
-// join puts two lists together, and changes neither.
+// join concatenates two lists without modifying either.
 func join(a, b []func()) []func() {
 	if len(a) == 0 {
 		return b
@@ -153,7 +151,7 @@ func (t *topic) plannedRound() {
 	}
 }
 
-// audience gives those who watch live, or those who get everything. The lock is held.
+// audience returns the audience of live watchers, or that of watchers who receive every entry. The caller must hold t.mu.
 func (t *topic) audience(live bool) *audience {
 	if !live {
 		return t.audiences[0]
@@ -166,19 +164,18 @@ func (t *topic) audience(live bool) *audience {
 	return t.audiences[1]
 }
 
-// filling reports whether an audience has to be called early: otherwise entries would leave the tail
-// before they are delivered, and be read from the log by everybody. The lock is held.
+// filling reports whether an audience must be notified early. Otherwise entries would drop out of the tail before they are
+// delivered, and every watcher would have to read them from storage. The caller must hold t.mu.
 func (t *topic) filling(a *audience) bool {
 	return !a.live && t.over(tailFactor/2) && (len(a.uncalled) > 0 || int(t.last-a.told) > len(t.tail)/2)
 }
 
-// delivered reports whether no round needs the oldest entry of the tail any more. The lock is held.
+// delivered reports whether no round needs the oldest entry of the tail any more. The caller must hold t.mu.
 func (t *topic) delivered() bool {
 	return !slices.ContainsFunc(t.audiences, func(a *audience) bool { return t.base >= max(a.before, a.skipped) })
 }
 
-// over reports whether the tail is longer than factor times what it may hold at rest. The
-// lock is held.
+// over reports whether the tail exceeds factor times its normal size limit. The caller must hold t.mu.
 func (t *topic) over(factor int) bool {
 	return len(t.tail) > factor*TailEntriesMax || t.bytes > factor*TailBytesMax && len(t.tail) > 1
 }

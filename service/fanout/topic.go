@@ -11,44 +11,44 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Limits of one conversation's tail.
+// Limits of a conversation's tail, the buffer of recent entries.
 const (
 	TailEntriesMax = 256
 	TailBytesMax   = 256 << 10
 )
 
-// topic is one conversation that somebody here has open.
+// topic is a conversation that at least one local client has open.
 type topic struct {
 	hub  *Hub
 	conv chat.ConvID
 
-	mu      sync.Mutex // guards what follows; no other lock is taken under it
+	mu      sync.Mutex // guards the fields below; never acquire another lock while holding it
 	tail    []tailEntry
 	bytes   int
-	dropped int      // bytes of entries that are not in tail any more, but in its memory
-	base    chat.Seq // the seq below the first of tail
+	dropped int      // bytes of entries removed from tail but still in its backing array
+	base    chat.Seq // sequence number of the entry before the first one in tail
 	last    chat.Seq // base + len(tail), or more while entries are missing
-	removal chat.Seq // the newest entry known that removes members, 0 for none
-	access  chat.Seq // the newest one that may have ended somebody's access, or that the tail never had
-	known   bool     // base and last mean something
-	heard   int64    // since when no entry was left out, as mono.Now
+	removal chat.Seq // the latest known entry that removes members; 0 if there is none
+	access  chat.Seq // the latest entry that may have revoked access, or that the tail never held
+	known   bool     // base and last are valid
+	heard   int64    // since when no entry has been missed, from mono.Now
 
 	marks marks
 
-	audiences []*audience // who gets all, then who watches live, if ever somebody has
-	timer     *time.Timer // for the next step of a round; nil until one had to wait
-	planned   bool        // it runs
-	plannedAt int64       // until then, as mono.Now
+	audiences []*audience // [0] receives every entry; [1], created on demand, has the live watchers
+	timer     *time.Timer // runs the next step of a round; created on first use
+	planned   bool        // the timer is running
+	plannedAt int64       // when the timer fires, from mono.Now
 
-	// Attachment and catch-up, driven by the hub.
+	// State of the subscription to the leader and of catch-up reads. The hub manages these fields.
 	node       shard.NodeID
-	feed       Feed   // nil while it has to be attached anew
-	attachedTo Feed   // where it may still be attached, to be detached when it moves or closes
-	attachment uint64 // counts attachments: answers to older ones are ignored
-	synced     uint64 // the round up to which the head was read
-	reading    bool   // a catch-up runs
-	readAgain  bool   // and must run once more afterwards
-	closed     bool   // nobody has it open any more
+	feed       Feed   // nil if the topic must be attached again
+	attachedTo Feed   // the stream that must be detached when the topic moves or closes
+	attachment uint64 // counts attach attempts, so that responses to older ones are ignored
+	synced     uint64 // the latest attach attempt after which the head was read
+	reading    bool   // a catch-up is running
+	readAgain  bool   // the running catch-up must run once more
+	closed     bool   // no client has the conversation open any more
 }
 
 func newTopic(h *Hub, conv chat.ConvID) *topic {
@@ -57,13 +57,12 @@ func newTopic(h *Hub, conv chat.ConvID) *topic {
 
 type tailEntry struct {
 	json    []byte
-	removed []chat.Change // of an entry that removes members
-	closes  bool          // who is no member may not read from here on: sessions ask the log
-	edits   chat.Seq      // the message that it has a text of, 0 for none but its own
+	removed []chat.Change // set if the entry removes members
+	closes  bool          // non-members lose access at this entry, so sessions must read from storage
+	edits   chat.Seq      // for an edit, the edited message; otherwise 0
 }
 
-// deliver takes an entry from the feed. missing is true when entries before it
-// have not come.
+// deliver adds an entry from the fan-out stream. The result missing is true if earlier entries have not arrived.
 func (t *topic) deliver(e *chat.Entry) (moved []func(), missing bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -81,14 +80,15 @@ func (t *topic) deliver(e *chat.Entry) (moved []func(), missing bool) {
 	return t.rounds(), false
 }
 
-// jump begins the tail anew behind last. The lock is held.
+// jump empties the tail and restarts it after the entry last. The caller must hold t.mu.
 func (t *topic) jump(last chat.Seq) {
 	t.tail, t.bytes, t.dropped = nil, 0, 0
 	t.known, t.base, t.last, t.access, t.heard = true, last, last, last, mono.Now()
 }
 
-// forget drops the tail up to the last entry with a text of a message that is erased: who is behind
-// that reads the log. The rest stays, or each deletion would send a whole audience there. The lock is held.
+// forget drops the tail up to the last entry that contains text of a deleted message. Watchers that still need those entries read
+// them from storage. The rest of the tail is kept, because otherwise every deletion would send the whole audience to storage. The
+// caller must hold t.mu.
 func (t *topic) forget(message chat.Seq) {
 	for _, a := range t.audiences {
 		a.frames = nil
@@ -106,10 +106,10 @@ func (t *topic) forget(message chat.Seq) {
 		t.bytes -= len(e.json)
 	}
 	t.base += chat.Seq(n)
-	t.tail, t.dropped = append([]tailEntry(nil), t.tail[n:]...), 0 // new memory, without the text
+	t.tail, t.dropped = append([]tailEntry(nil), t.tail[n:]...), 0 // copy, so that the deleted text is no longer referenced
 }
 
-// push appends the entry last+1. The lock is held.
+// push appends the entry with sequence number last+1. The caller must hold t.mu.
 func (t *topic) push(e *chat.Entry) {
 	if e.Type == chat.Redact {
 		t.forget(e.Target)
@@ -122,7 +122,8 @@ func (t *topic) push(e *chat.Entry) {
 	if e.Type == chat.Edit {
 		entry.edits = e.Target
 	}
-	// Other settings may stand before and after it. Within a title its quotes would be escaped.
+	// A substring match is needed because the edit may change other settings too. It is safe because the quotes would be escaped
+	// inside a title.
 	entry.closes = e.Type == chat.Edit && e.Target == 1 && (strings.Contains(e.Body.Text, `"open":false`) || e.Body.Text == `{"deleted":true}`)
 	if entry.closes || entry.removed != nil {
 		t.access = e.Seq
@@ -138,14 +139,14 @@ func (t *topic) push(e *chat.Entry) {
 		t.tail = t.tail[1:]
 	}
 	if t.dropped > max(t.bytes, TailBytesMax)/2 {
-		// The dropped ones are not cleared, since readers may be at them: with new
-		// memory they go when the last reader has gone.
+		// Dropped entries cannot be cleared, because readers may still use them. After copying the tail, they are garbage
+		// collected when the last reader is done.
 		t.tail, t.dropped = append(make([]tailEntry, 0, 2*len(t.tail)), t.tail...), 0
 	}
 }
 
-// addRead takes what was read from the log: entries above the last known one, and the
-// head at that time. known says whether there was a last one when the read began.
+// addRead adds the result of a catch-up read: the entries after the last known one, and the head at the time of the read. The
+// argument known is the value of t.known when the read started.
 func (t *topic) addRead(entries []chat.Entry, head chat.Seq, known bool) (moved []func(), more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -163,11 +164,11 @@ func (t *topic) addRead(entries []chat.Entry, head chat.Seq, known bool) (moved 
 		}
 	}
 	if t.last < head && (len(entries) == 0 || head-t.last > TailEntriesMax) {
-		// Further behind than the tail is long: sessions read the log.
+		// The gap is longer than the tail, so skip it. Sessions read it from storage.
 		t.jump(head)
 	}
 	if t.last == before {
-		return nil, !known && t.last < head // a late entry of an earlier attachment has begun the tail meanwhile
+		return nil, !known && t.last < head // a late entry from an earlier stream started the tail during the read
 	}
 	return t.rounds(), t.last < head
 }

@@ -2,12 +2,12 @@ package fanout
 
 import "github.com/chatnode/chatnode/chat"
 
-// TypingReceiver is a [Receiver] that is told who writes, too. Such news may get lost.
+// TypingReceiver is a [Receiver] that also receives typing indicators. They are delivered on a best-effort basis.
 type TypingReceiver interface {
 	Typing(conv chat.ConvID, user chat.UserID)
 }
 
-// Typing tells all who are attached to a conversation that a user writes in it.
+// Typing sends a user's typing indicator to all receivers attached to the conversation.
 func (b *Bus) Typing(conv chat.ConvID, user chat.UserID) {
 	for _, r := range b.receivers(conv) {
 		if t, ok := r.(TypingReceiver); ok {
@@ -16,8 +16,8 @@ func (b *Bus) Typing(conv chat.ConvID, user chat.UserID) {
 	}
 }
 
-// typingWatchersMax is the largest audience that is told who writes. Telling a larger one would cost as
-// much as a round, and without its pauses.
+// typingWatchersMax is the largest audience that receives typing indicators. Notifying a larger one would cost as much as a
+// delivery round, without the pacing.
 const typingWatchersMax = 500
 
 // Typing implements [TypingReceiver].
@@ -44,7 +44,7 @@ func (h *Hub) Typing(conv chat.ConvID, user chat.UserID) {
 	}
 }
 
-// HearTyping calls fn, which must not block, for who writes in the conversation.
+// HearTyping registers fn to be called for each typing indicator in the conversation. The callback must not block.
 func (w *Watch) HearTyping(fn func(user chat.UserID)) {
 	w.t.mu.Lock()
 	w.typing = fn

@@ -5,7 +5,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Watch is one session's interest in a topic. It implements the session's Tail.
+// Watch is one session's subscription to a conversation. It implements the session's Tail interface.
 type Watch struct {
 	t      *topic
 	a      *audience
@@ -13,21 +13,20 @@ type Watch struct {
 	typing func(user chat.UserID) // guarded by the topic's lock
 }
 
-// Head is the newest seq that is known, 0 while none is.
+// Head returns the latest known sequence number, or 0 if none is known yet.
 func (w *Watch) Head() chat.Seq {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
 	return w.a.told
 }
 
-// HeadFor is the newest seq that is known and that user may know of, who was a
-// member at since and has been given the entries up to after: the entry that
-// removes user, if there is one.
+// HeadFor returns the latest known sequence number that user may see. The user was a member at since and has received the entries
+// up to after. If a later entry removes the user, HeadFor returns that entry's sequence number.
 func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	t := w.t
 	t.mu.Lock()
 	told, at := w.a.told, max(after, since)
-	if t.removal <= at || at < t.base || at >= told { // nearly always the first: nothing to look for
+	if t.removal <= at || at < t.base || at >= told { // the common case: no removal to look for
 		t.mu.Unlock()
 		return told
 	}
@@ -41,9 +40,8 @@ func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	return told
 }
 
-// Append appends the JSON of the entries above after with commas between, up to
-// about bytesMax, and stops behind an entry above since that removes user. ok
-// is false when the tail does not hold the entry after+1 but the log does.
+// Append appends the entries that follow after to dst, as comma-separated JSON, up to about bytesMax bytes. It stops after an
+// entry later than since that removes user. The result ok is false if the next entry must be read from storage instead.
 func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, bytesMax int) (out []byte, last chat.Seq, removed, ok bool) {
 	t := w.t
 	t.mu.Lock()
@@ -55,7 +53,7 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 		t.mu.Unlock()
 		return dst, after, false, false
 	}
-	// The entries are never changed: only the slice is taken under the lock.
+	// Entries are immutable, so only taking the slice needs the lock.
 	run := t.tail[after-t.base : w.a.told-t.base]
 	w.a.pace.serve()
 	t.mu.Unlock()
@@ -79,8 +77,8 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 	return dst, last, false, true
 }
 
-// Skip is up to where a live watcher who has the entries up to after gets none. ok is false
-// when only the log can tell whether who was a member at since may still read.
+// Skip returns the last entry that a live watcher skips, given that it has received the entries up to after. The result ok is
+// false if only storage can determine whether a user who was a member at since still has access.
 func (w *Watch) Skip(after, since chat.Seq) (to chat.Seq, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
@@ -88,7 +86,7 @@ func (w *Watch) Skip(after, since chat.Seq) (to chat.Seq, ok bool) {
 	return to, to == after || w.t.access <= max(after, since)
 }
 
-// skip is Skip without the question of access. The lock is held.
+// skip is like Skip, without the access check. The caller must hold the topic's lock.
 func (w *Watch) skip(after chat.Seq) chat.Seq {
 	if !w.a.live || !w.t.known || after >= w.a.told {
 		return after
@@ -96,19 +94,19 @@ func (w *Watch) skip(after chat.Seq) chat.Seq {
 	return min(max(after, w.a.skipped, w.t.base), w.a.told)
 }
 
-// framesKept is how many frames a round has in common: who is slow takes them later.
+// framesKept is the number of shared frames that an audience caches for slow watchers.
 const framesKept = 8
 
-// roundFrame is a frame for all watchers who have the entries up to after.
+// roundFrame is an encoded frame shared by all watchers that have received the entries up to after.
 type roundFrame struct {
 	after, last chat.Seq
-	full        bool // more did not fit
+	full        bool // the frame reached the size limit
 	text        []byte
 }
 
-// Frame gives a whole frame with the entries above after, of about bytesMax at most, which
-// all watchers share who have the same. more says that there are others behind last. There
-// is none when few watch, or when somebody may have been removed.
+// Frame returns an encoded frame of up to about bytesMax bytes with the entries that follow after. All watchers at the same
+// position share it. The result more reports whether further entries follow last. Frame returns nil if the audience is small or a
+// member may have been removed.
 func (w *Watch) Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool) {
 	t, a := w.t, w.a
 	t.mu.Lock()
@@ -131,7 +129,7 @@ func (w *Watch) Frame(after, since chat.Seq, bytesMax int) (text []byte, last ch
 	return f.text, f.last, f.last < a.told
 }
 
-// build makes the frame with the entries above after. The lock is held.
+// build encodes the frame with the entries that follow after. The caller must hold the topic's lock.
 func (w *Watch) build(after chat.Seq, bytesMax int) roundFrame {
 	t, told := w.t, w.a.told
 	from := w.skip(after)
@@ -166,5 +164,5 @@ func removes(changes []chat.Change, user chat.UserID) bool {
 	return false
 }
 
-// Close ends the interest.
+// Close cancels the subscription.
 func (w *Watch) Close() { w.t.hub.leave(w) }

@@ -1,13 +1,13 @@
-// Package feedcache keeps the long conversation lists that a node was asked for, so that a page, a sync or a search need
-// not read all of a user's conversations again.
+// Package feedcache caches users' long conversation lists (feeds) on a node, so that pagination, incremental sync and search do
+// not have to read all of a user's conversations again.
 //
 // Invariants:
 //
-//	L1  A list equals what [reads.ReadList] gives at the caller's view. It is checked against the keys that the store has
-//	    written since, and read anew when the store cannot name them. Who leads the group plays no part.
-//	L2  All lists together take about bytesMax at most.
+//	L1  A cached list equals what [reads.ReadList] returns for the caller's view. It is updated from the keys that the
+//	    store has written since, and read again if the store cannot list them. Raft leadership is irrelevant.
+//	L2  All lists together use at most about bytesMax.
 //
-// It must never be on the way of a command: readers do all the work.
+// The cache must never add work to the write path. Readers do all the work.
 package feedcache
 
 import (
@@ -21,11 +21,11 @@ import (
 const (
 	bytesMax = 64 << 20
 
-	// Looking through so many bytes of written rows costs about as much as reading one conversation anew.
+	// Scanning this many bytes of written rows costs about as much as reading one conversation again.
 	changedBytesPerItem = 8 << 10
 )
 
-// Cache has the lists of one node.
+// Cache holds the cached conversation lists of one node.
 type Cache struct{ lists *lru.Cache[owner, kept] }
 
 type owner struct {
@@ -39,10 +39,10 @@ type kept struct {
 	holding *fsm.SlotOwnership
 }
 
-// New makes an empty cache.
+// New returns an empty cache.
 func New() *Cache { return &Cache{lru.New[owner, kept](bytesMax)} }
 
-// Over returns a reader of the same rows that takes its lists from the cache, if r is a view of the store.
+// Over returns a reader of the same rows as r that serves conversation lists from the cache. If r is not a store view, Over returns r.
 func (c *Cache) Over(r fsm.Reader) fsm.Reader {
 	if v, ok := r.(*store.View); ok {
 		return view{v, c}
@@ -71,7 +71,7 @@ func (v view) List(group uint32, user chat.UserID) (*reads.List, error) {
 }
 
 func (v view) read(key owner, old kept) (*reads.List, error) {
-	if old.List != nil && old.holding == v.Holding() { // a step of a move hides or shows rows without writing them
+	if old.List != nil && old.holding == v.Holding() { // a slot move hides or reveals rows without writing them
 		u := old.Update()
 		if v.Changes(old.at, changedBytesPerItem*old.Len(), u.Written) {
 			return u.Finish(v.View)
