@@ -1,21 +1,20 @@
-// Package presence knows who is online.
+// Package presence tracks which users are online, idle or offline, and when they were last seen.
 //
-// It has two sides. A [Tracker] is where clients are connected: it counts their
-// heartbeats, and keeps what its clients have on their screens. The [Owners] of a node
-// are the tables of the groups that it leads: a user's home is the node that leads the
-// group of his id, and it alone decides what others see of him. Both talk over a
-// stream, which is the lease: there are no others. Nothing of this is on disk but when
-// somebody was online last.
+// It has two sides. A [Tracker] runs in every process that serves clients. It monitors their heartbeats and records which users
+// they watch. [Owners] holds the presence tables of the Raft groups that a node leads. A user's owner is the leader of the user's
+// Raft group, and it alone decides which state others see. Identifiers call the tracker "front" and the owner "home".
+//
+// A tracker and an owner communicate over a stream, which also serves as the only lease. Only the last-seen time is stored on disk.
 //
 // Invariants:
 //
-//	P1  Nobody is shown as offline who was heard within the limit of the profile, unless
-//	    he has logged out or closed the connection, whichever processes die.
-//	P2  Who is not heard any more is shown as offline after the limit, or a limit later
-//	    where his front or his home has died.
-//	P3  Heartbeats end at the front. A home hears of changes only.
-//	P4  A front takes the states of a group only from the node that it takes for the
-//	    leader, and makes none up while there is no such node.
-//	P5  Nothing here waits for a client, another node or a disk while it holds a lock.
-//	P6  Whoever hides or logs out is shown as offline at once, however often the state has changed lately.
+//	P1  A user who was heard from within [Config.Limit] is never shown as offline, whichever processes crash, unless the
+//	    user signed out or closed the connection.
+//	P2  A user who is no longer heard from is shown as offline after the limit, or after twice the limit if the user's
+//	    tracker or owner crashed.
+//	P3  Heartbeats stop at the tracker. The owner receives only changes.
+//	P4  A tracker accepts a Raft group's states only from the node that it believes to be the leader, and invents none
+//	    while there is no such node.
+//	P5  No code waits for a client, another node or a disk while it holds a lock.
+//	P6  A user who becomes invisible or signs out is shown as offline immediately, however often the state changed recently.
 package presence

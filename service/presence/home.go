@@ -12,51 +12,51 @@ import (
 )
 
 const (
-	devicesMax = 16               // of a user; beyond, the oldest is forgotten
-	unknownFor = 3 * time.Second  // a new home does not take who is neither reported nor claimed for offline
-	saveSeen   = 15 * time.Minute // between two notes of when somebody was online who still is
+	devicesMax = 16               // devices per user; the oldest is evicted beyond this
+	unknownFor = 3 * time.Second  // how long a new owner shows unreported users as unknown rather than offline
+	saveSeen   = 15 * time.Minute // interval for saving the last-seen time of a user who stays online
 )
 
-// home is the table of one group on its leader.
+// home is the presence table of one Raft group, kept on the group's leader.
 type home struct {
 	*Owners
 	group shard.GroupID
 	begun int64
 
-	mu     sync.Mutex // guards all that follows
-	over   bool       // this node does not lead the group any more
+	mu     sync.Mutex // guards the fields below
+	over   bool       // this node no longer leads the group
 	users  map[chat.UserID]*record
 	fronts map[uint64]*reporter
 	due    queue
-	seen   map[chat.UserID]uint64 // minutes to be written to the log
+	seen   map[chat.UserID]uint64 // last-seen minutes waiting to be written to the Raft log
 }
 
-// record is a user in the table: he is online, lately gone, or somebody looks at him.
+// record is a user's entry in the table. It exists while the user is online, has recently left, or is being watched.
 type record struct {
 	person
 	user     chat.UserID
 	watchers []*reporter
-	known    bool // what follows was read
+	known    bool // reach and lastSeen have been loaded from storage
 	reach    Reach
-	met      bool   // a front has reported him: claims are of before that
-	lastSeen uint64 // minute
-	saved    uint64 // lastSeen as it was handed on to be written
-	save     int64  // when it is, while he is online
+	met      bool   // a tracker has reported the user, which supersedes any claim
+	lastSeen uint64 // in minutes since the Unix epoch
+	saved    uint64 // the value of lastSeen that was last queued for writing
+	save     int64  // when to save lastSeen next, while the user is online
 
-	at    int64 // of the next step, 0 for none
-	place int   // in the queue
+	at    int64 // time of the next step; 0 if none is scheduled
+	place int   // index in the queue
 }
 
-// reporter is what one front has said about the group. It outlives a broken stream as long as
-// sessions of it do: the front comes back and goes on.
+// reporter holds what one tracker has reported for the Raft group. It outlives a broken stream for as long as it has sessions, so
+// that the tracker can reconnect and resume.
 type reporter struct {
 	home     *home
 	id       uint64
-	stream   Stream // nil while there is none
+	stream   Stream // nil while the tracker is disconnected
 	sessions map[uint64]*record
 	watched  map[chat.UserID]*record
 
-	// What it has said before it began anew, less what it has repeated; nil when it is not at it.
+	// During a resync, these hold what the tracker reported earlier and has not repeated yet. Otherwise they are nil.
 	sessionsBefore map[uint64]*record
 	watchedBefore  map[chat.UserID]*record
 }
@@ -67,21 +67,21 @@ func (h *home) open(id uint64, s Stream) *reporter {
 		r = &reporter{home: h, id: id}
 		h.fronts[id] = r
 	}
-	r.abandon() // the beginning of another stream, too
+	r.abandon() // an earlier resync may be unfinished
 	r.stream = s
 	r.sessionsBefore, r.watchedBefore = r.sessions, r.watched
 	r.sessions, r.watched = make(map[uint64]*record), make(map[chat.UserID]*record)
 	return r
 }
 
-// abandon takes back what was not repeated in a beginning that has come to nothing.
+// abandon cancels an unfinished resync, and restores the sessions and watches that were not repeated.
 func (r *reporter) abandon() {
 	maps.Copy(r.sessions, r.sessionsBefore)
 	maps.Copy(r.watched, r.watchedBefore)
 	r.sessionsBefore, r.watchedBefore = nil, nil
 }
 
-// synced ends what the front has not repeated.
+// synced completes a resync, and ends the sessions and watches that the tracker did not repeat.
 func (r *reporter) synced(now int64) {
 	for id, rec := range r.sessionsBefore {
 		r.home.end(r, id, rec, now, r.home.minute(r.home.cfg.Limit))
@@ -94,11 +94,11 @@ func (r *reporter) synced(now int64) {
 	r.stream.Put(Item{Kind: Synced, Group: r.home.group})
 }
 
-// broken says that the stream of the front has ended: it may have been heard until now.
+// broken handles the end of a tracker's stream. Its devices stay online for one more limit, because they may have been active until now.
 func (r *reporter) broken(now int64) {
 	h := r.home
 	r.abandon()
-	for _, rec := range r.watched { // first, so that nothing is told to it any more
+	for _, rec := range r.watched { // unwatch first, so that nothing more is sent to the stream
 		h.unwatch(r, rec, now)
 	}
 	clear(r.watched)
@@ -116,7 +116,7 @@ func (h *home) forget(r *reporter) {
 	}
 }
 
-// find gives the record of a user, and makes one unless there are too many.
+// find returns a user's record, creating it if necessary. It returns nil if the table is full.
 func (h *home) find(user chat.UserID, now int64) *record {
 	rec := h.users[user]
 	if rec == nil && len(h.users) < h.cfg.UsersMax {
@@ -130,7 +130,7 @@ func (h *home) find(user chat.UserID, now int64) *record {
 	return rec
 }
 
-// up notes a session, new or with another state.
+// up records a new session, or a change in a session's state.
 func (h *home) up(r *reporter, it *Item, now int64) {
 	rec := h.find(it.User, now)
 	if rec == nil {
@@ -152,11 +152,11 @@ func (h *home) up(r *reporter, it *Item, now int64) {
 	h.step(rec, now)
 }
 
-// down handles the end of a session that a front reports.
+// down handles a tracker's report that a session has ended.
 func (h *home) down(r *reporter, it *Item, rec *record, now int64) {
 	seen := h.minute(it.Quiet)
 	if it.State == wire.StateInvisible && rec.shown <= wire.StateOffline {
-		seen = 0 // a device connects before it can hide; nobody has seen it, and "last seen" must not tell
+		seen = 0 // a device connects before it can go invisible; "last seen" must not reveal that
 	}
 	h.end(r, it.Session, rec, now+int64(it.Left), seen)
 	if hides(it.State) {
@@ -165,7 +165,7 @@ func (h *home) down(r *reporter, it *Item, rec *record, now int64) {
 	h.step(rec, now)
 }
 
-// end sets when a session ends, and when its user was online last as far as it tells.
+// end sets when a session expires, and advances the user's last-seen time to minute.
 func (h *home) end(r *reporter, session uint64, rec *record, until int64, minute uint64) {
 	for i := range rec.devices {
 		if d := &rec.devices[i]; d.front == r && d.session == session {
@@ -175,13 +175,13 @@ func (h *home) end(r *reporter, session uint64, rec *record, until int64, minute
 	}
 }
 
-// minute is the one in which it was that long ago.
+// minute returns the current time minus ago, in minutes since the Unix epoch.
 func (h *home) minute(ago time.Duration) uint64 {
 	return uint64(max(time.Now().Add(-ago).Unix()/60, 0))
 }
 
-// watch notes that a front shows a user. What it shows already is a claim, which counts where
-// this home is new and has not heard of him.
+// watch records that a tracker watches a user. The state that the tracker already shows is a claim, which a new owner accepts if
+// it has no report about the user yet.
 func (h *home) watch(r *reporter, it *Item, f *Facts, now int64) {
 	rec := h.find(it.User, now)
 	if rec == nil {
@@ -211,7 +211,7 @@ func (h *home) watch(r *reporter, it *Item, f *Facts, now int64) {
 	}
 	r.watched[it.User] = rec
 	delete(r.watchedBefore, it.User)
-	// A front that knows nothing yet needs the reach, even while the state is unknown.
+	// A tracker that has no state yet needs the visibility setting, even while the state is unknown.
 	if !h.step(rec, now) && (rec.shown != wire.StateUnknown || it.State == wire.StateUnknown) {
 		r.stream.Put(h.item(rec))
 	}
@@ -233,14 +233,14 @@ func (h *home) item(rec *record) Item {
 	return it
 }
 
-// tell announces what others see of a user.
+// tell sends a user's visible state to all trackers that watch the user.
 func (h *home) tell(rec *record) {
 	for _, r := range rec.watchers {
 		r.stream.Put(h.item(rec))
 	}
 }
 
-// step does what is due for a user, and plans the next step.
+// step applies the changes that are due for a user, and schedules the next step.
 func (h *home) step(rec *record, now int64) (told bool) {
 	for _, d := range rec.devices {
 		if d.until != 0 && d.until <= now && d.front != nil {
@@ -276,7 +276,7 @@ func (h *home) step(rec *record, now int64) (told bool) {
 	return told
 }
 
-// note has it written when a user was online last. Only what fronts have reported is news.
+// note queues a user's last-seen time for writing, if a tracker has reported a newer one.
 func (h *home) note(rec *record) {
 	if rec.met && rec.lastSeen > rec.saved {
 		rec.saved = rec.lastSeen
@@ -284,7 +284,7 @@ func (h *home) note(rec *record) {
 	}
 }
 
-// run does what is due in the whole table.
+// run performs all steps that are due in the table.
 func (h *home) run(now int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -7,42 +7,42 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Kind says what an item is. The numbers go between versions.
+// Kind is the type of an [Item]. The values are sent between nodes of different versions and must not change.
 type Kind uint8
 
-// The kinds. The first six go from a front to a home, and Synced both ways.
+// The item kinds. A tracker sends the first six to an owner. An owner sends Synced, Tell and Moved.
 const (
-	Open    Kind = 1 // all that the front has in a group follows; Session names the front
+	Open    Kind = 1 // starts a resync of the tracker's state for a group; Session identifies the tracker
 	Up      Kind = 2 // a device is connected
-	End     Kind = 3 // it ends after Left; State is offline or invisible if its user has asked for that
-	Watch   Kind = 4 // somebody looks at a user, whom the front shows in State
+	End     Kind = 3 // a device expires after Left; State is offline or invisible if the user chose that
+	Watch   Kind = 4 // a client watches a user; State is what the tracker currently shows
 	Unwatch Kind = 5
-	Synced  Kind = 6 // that was all; the home answers it behind the states that were asked for
-	Tell    Kind = 7 // what others see of a user
-	Moved   Kind = 8 // this node does not lead the group
+	Synced  Kind = 6 // ends a resync; the owner echoes it after sending the requested states
+	Tell    Kind = 7 // the visible state of a user
+	Moved   Kind = 8 // this node does not lead the Raft group
 )
 
-// Item is one thing that fronts and homes tell each other.
+// Item is a message between a tracker and an owner.
 type Item struct {
 	Kind    Kind
 	Group   shard.GroupID
-	Session uint64 // in Watch and Tell 0, [visibilityChanged] or [nudged]
+	Session uint64 // for Watch and Tell: 0, [visibilityChanged] or [nudged]
 	User    chat.UserID
-	Device  chat.DeviceID // of Up
+	Device  chat.DeviceID // set for Up
 	State   State
 	Reach   Reach
-	Left    time.Duration // until the device ends
-	Quiet   time.Duration // since it was heard
-	Seen    uint64        // the minute, since 1970, in which the user was online last; 0 for unknown
+	Left    time.Duration // time until the device expires
+	Quiet   time.Duration // time since the device was last heard from
+	Seen    uint64        // the user's last-seen time in minutes since the Unix epoch; 0 if unknown
 }
 
-// Reach says who may see whether a user is online.
+// Reach is a user's visibility setting: who may see the user's presence.
 type Reach uint8
 
-// Setting is the name of the user's setting that decides it.
+// Setting is the name of the user setting that holds the [Reach].
 const Setting = "presence"
 
-// The values of the setting. What is not known yet may be seen by nobody.
+// The values of the setting. The zero value is Nobody, so a user is hidden until the setting is known.
 const (
 	Nobody Reach = iota
 	Contacts
@@ -51,7 +51,7 @@ const (
 
 var reachNames = [...]string{"nobody", "contacts", "everyone"}
 
-// ParseReach reads a value of the setting; who has none is seen by everyone.
+// ParseReach parses a value of the setting. The empty value means Everyone.
 func ParseReach(s string) (Reach, bool) {
 	for i, name := range reachNames {
 		if name == s {
@@ -61,6 +61,6 @@ func ParseReach(s string) (Reach, bool) {
 	return Everyone, s == ""
 }
 
-// Stream takes items to the other side, in order. It never waits, and never calls back: it may be
-// used with a lock held. What it cannot take ends it, and its end is told.
+// Stream delivers items to the other side, in order. Put never blocks and never calls back, so it may be called with a lock held.
+// If the stream cannot accept an item, it closes, and the closing is reported.
 type Stream interface{ Put(it Item) }

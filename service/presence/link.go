@@ -7,10 +7,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// waitingMax bounds the items that wait within a process; beyond, the link begins anew.
+// waitingMax limits the items queued in an in-process link. If it is exceeded, the link is restarted.
 const waitingMax = 1 << 20
 
-// Link connects a front with the homes of the same process until ctx ends.
+// Link connects a tracker to the owners in the same process until ctx is canceled.
 func Link(ctx context.Context, node shard.NodeID, f *Tracker, h *Owners) {
 	for ctx.Err() == nil {
 		ctx, cancel := context.WithCancel(ctx)
@@ -27,12 +27,12 @@ func Link(ctx context.Context, node shard.NodeID, f *Tracker, h *Owners) {
 	}
 }
 
-// pipe is a stream within a process.
+// pipe is an in-process [Stream].
 type pipe struct {
 	full func()
 	wake chan struct{}
 
-	mu      sync.Mutex // guards waiting; taken alone
+	mu      sync.Mutex // guards waiting; never held together with another lock
 	waiting []Item
 }
 
@@ -55,7 +55,7 @@ func (p *pipe) Put(it Item) {
 	}
 }
 
-// run gives fn what comes until ctx ends.
+// run passes each queued item to fn until ctx is canceled.
 func (p *pipe) run(ctx context.Context, fn func(Item)) {
 	for {
 		select {

@@ -10,27 +10,27 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// When it is asked again who may still be seen.
+// Intervals for rechecking which watched users a client may still see.
 const (
-	lookAgain  = 5 * time.Minute // where removals are heard of they count at once
-	lookDirect = time.Hour       // in direct conversations, where [Tracker.Blocked] says what may change
-	lookSoon   = time.Second     // after nobody could say it of some users, and twice as long each time,
-	lookLatest = time.Minute     // up to this
+	lookAgain  = 5 * time.Minute // the default; a removal that is reported takes effect immediately
+	lookDirect = time.Hour       // for direct conversations, where [Tracker.Blocked] reports changes
+	lookSoon   = time.Second     // first retry if some users could not be checked; doubles each time
+	lookLatest = time.Minute     // upper bound of that backoff
 )
 
-// list is what a client shows of a conversation.
+// list is the set of users that a client watches in one conversation.
 type list struct {
-	turn    uint64 // of who has made it
+	turn    uint64 // number of the request that set the list
 	users   []chat.UserID
-	open    []chat.UserID // nobody could say yet whether they may be seen
-	asking  int           // turns that are not over
-	removed []chat.UserID // from the conversation meanwhile
-	heard   uint64        // what FrontDeps.Heard said before it was asked last
-	due     int64         // when it is asked again
-	pause   time.Duration // until then, while some are open
+	open    []chat.UserID // users whose permission check has no result yet
+	asking  int           // number of requests in progress
+	removed []chat.UserID // users removed from the conversation during those requests
+	heard   uint64        // the value of FrontDeps.Heard before the last check
+	due     int64         // time of the next check
+	pause   time.Duration // current backoff, while open is not empty
 }
 
-// Turn is a question for the users of a conversation whom a client shows.
+// Turn is a client's request to watch users in a conversation.
 type Turn struct {
 	v      *Viewer
 	conv   chat.ConvID
@@ -38,8 +38,8 @@ type Turn struct {
 	heard  uint64
 }
 
-// Turn begins to ask for the users of a conversation whom the client shows. They are looked up side by side:
-// what was asked later holds. [Turn.Watch] or [Turn.Skip] ends the turn.
+// Turn starts a request to watch users in a conversation. Requests may run concurrently, and the one that started last wins. End
+// the request with [Turn.Watch] or [Turn.Skip].
 func (v *Viewer) Turn(conv chat.ConvID) *Turn {
 	f := v.front
 	heard := f.heard(conv)
@@ -61,15 +61,15 @@ func (v *Viewer) Turn(conv chat.ConvID) *Turn {
 	return t
 }
 
-// Skip ends a turn that has come to nothing.
+// Skip ends a request without changing the watch list.
 func (t *Turn) Skip() {
 	t.v.front.mu.Lock()
 	defer t.v.front.mu.Unlock()
 	t.over()
 }
 
-// over forgets the list if it has ended, once nobody can bring an earlier one. An answer without room
-// ends its turn twice.
+// over ends a request. It deletes an empty list once no earlier request can still fill it. It may be called twice for a request
+// whose response did not fit.
 func (t *Turn) over() {
 	l := t.v.lists[t.conv]
 	if l == nil {
@@ -85,8 +85,8 @@ func (t *Turn) over() {
 	}
 }
 
-// Watch replaces the users of the conversation whom the client shows, and gives their states. It may see
-// all of them, and perhaps those that are open: they follow once it is known.
+// Watch replaces the client's watch list for the conversation and returns the users' states. The client is allowed to see all of
+// users. The check for the users in open has no result yet, so their states are pushed later if it succeeds.
 func (t *Turn) Watch(ctx context.Context, users, open []chat.UserID) ([]wire.Presence, error) {
 	v, f := t.v, t.v.front
 	f.mu.Lock()
@@ -107,12 +107,12 @@ func (t *Turn) Watch(ctx context.Context, users, open []chat.UserID) ([]wire.Pre
 		return nil, chat.E("watch", chat.TooLarge, "a connection can watch the presence of at most 200 users: close watch lists that are no longer displayed", nil)
 	}
 	l := v.lists[t.conv]
-	if l == nil { // a turn that ends once more
+	if l == nil { // the request has already been ended once
 		l = &list{}
 		v.lists[t.conv] = l
 		f.enlist(t.conv, v)
 	}
-	if len(l.removed) > 0 { // perhaps after it was said who may be seen
+	if len(l.removed) > 0 { // the removals may have happened after the permission check
 		gone := func(u chat.UserID) bool { return slices.Contains(l.removed, u) || slices.Contains(l.removed, v.user) }
 		for _, u := range users {
 			if gone(u) {
@@ -133,14 +133,14 @@ func (t *Turn) Watch(ctx context.Context, users, open []chat.UserID) ([]wire.Pre
 		}
 		v.plan(t.conv, l)
 	}
-	v.pushed = f.cfg.Now() // the answer goes before what changes from here on
+	v.pushed = f.cfg.Now() // delay pushes, so that the response is sent before later changes
 	f.mu.Unlock()
 	answer := f.answer(ctx, v, subjects)
 	f.mu.Lock()
 	v.pushed = f.cfg.Now()
 	for _, p := range answer {
 		if s := v.subject(p.User); s != nil && f.presence(s) == p {
-			delete(v.changed, p.User) // the answer says it
+			delete(v.changed, p.User) // the response already has this state
 		}
 	}
 	return answer, nil
@@ -151,7 +151,7 @@ func (l *list) add(v *Viewer, s *subject) {
 	s.viewers[v] = struct{}{}
 }
 
-// drop looks away from a user, unless he is in another list. The front's lock is held.
+// drop stops watching a user, unless the user is in another of the client's lists. The caller must hold the tracker's lock.
 func (v *Viewer) drop(u chat.UserID) {
 	for _, l := range v.lists {
 		if slices.Contains(l.users, u) {
@@ -166,7 +166,7 @@ func (v *Viewer) drop(u chat.UserID) {
 	}
 }
 
-// plan sets when it is asked next who of a list may be seen. The front's lock is held.
+// plan schedules the next permission check for a list. The caller must hold the tracker's lock.
 func (v *Viewer) plan(conv chat.ConvID, l *list) {
 	wait := lookAgain
 	if conv == "" {
@@ -180,7 +180,7 @@ func (v *Viewer) plan(conv chat.ConvID, l *list) {
 	v.wake()
 }
 
-// wake has the next look made in time. The front's lock is held.
+// wake sets the timer for the next permission check. The caller must hold the tracker's lock.
 func (v *Viewer) wake() {
 	next := int64(0)
 	for _, l := range v.lists {
@@ -198,14 +198,14 @@ func (v *Viewer) wake() {
 	}
 }
 
-// lookNow asks for the lists that are due whom the client may still see.
+// lookNow rechecks, for each list that is due, which users the client may still see.
 func (v *Viewer) lookNow() {
 	f := v.front
 	ctx, cancel := context.WithTimeout(context.Background(), lookAgain)
 	defer cancel()
 	f.mu.Lock()
 	now := f.cfg.Now()
-	due := make(map[chat.ConvID]uint64) // with the turns of the lists
+	due := make(map[chat.ConvID]uint64) // the request number of each list that is due
 	for conv, l := range v.lists {
 		if len(l.users)+len(l.open) > 0 && l.due <= now {
 			due[conv] = l.turn
@@ -220,7 +220,7 @@ func (v *Viewer) lookNow() {
 			f.mu.Unlock()
 			continue
 		}
-		if heard != 0 && heard == l.heard && len(l.open) == 0 { // nobody was removed unheard
+		if heard != 0 && heard == l.heard && len(l.open) == 0 { // every removal has been reported, so no check is needed
 			v.plan(conv, l)
 			f.mu.Unlock()
 			continue
@@ -229,7 +229,7 @@ func (v *Viewer) lookNow() {
 		l.asking++
 		f.mu.Unlock()
 		seen, open, err := v.may(ctx, v.user, conv, asked)
-		if err != nil { // nobody can say: the next look may
+		if err != nil { // no result now; the next check retries
 			open = asked
 		}
 		f.mu.Lock()
@@ -241,8 +241,8 @@ func (v *Viewer) lookNow() {
 	v.wake()
 }
 
-// looked takes whom the client may see by now. Of whom nobody can say it, he stays as he was. The front's
-// lock is held.
+// looked applies the result of a permission check. Users without a result keep their current status. The caller must hold the
+// tracker's lock.
 func (v *Viewer) looked(t *Turn, seen, open []chat.UserID) {
 	l := v.lists[t.conv]
 	if l == nil {
@@ -267,7 +267,7 @@ func (v *Viewer) looked(t *Turn, seen, open []chat.UserID) {
 		case slices.Contains(seen, u):
 			for _, s := range v.front.subjects([]chat.UserID{u}) {
 				l.add(v, s)
-				if s.told == nil { // else he is told of when he is known
+				if s.told == nil { // otherwise the state is pushed once it is known
 					v.change(s.user)
 				}
 			}
@@ -276,8 +276,8 @@ func (v *Viewer) looked(t *Turn, seen, open []chat.UserID) {
 	v.plan(t.conv, l)
 }
 
-// askAgain looks soon whether the client may still see a user in a direct conversation. The front's lock is
-// held.
+// askAgain schedules an immediate check of whether the client may still see a user in a direct conversation. The caller must hold
+// the tracker's lock.
 func (v *Viewer) askAgain(u chat.UserID) {
 	for conv, l := range v.lists {
 		if slices.Contains(l.users, u) && (conv == "" || chat.DirectPeer(conv, v.user) == u) {
@@ -287,8 +287,7 @@ func (v *Viewer) askAgain(u chat.UserID) {
 	v.wake()
 }
 
-// forget takes a user out of a list, since the client may not see him there any more. The front's
-// lock is held.
+// forget removes a user from a list, because the client may no longer see the user there. The caller must hold the tracker's lock.
 func (v *Viewer) forget(conv chat.ConvID, u chat.UserID) {
 	l := v.lists[conv]
 	if l == nil || !slices.Contains(l.users, u) {
@@ -305,7 +304,7 @@ func (v *Viewer) forget(conv chat.ConvID, u chat.UserID) {
 	v.planPush()
 }
 
-// Forget takes all users of a conversation off the screen, in which the client is no more.
+// Forget clears the watch list of a conversation that the client's user has left.
 func (v *Viewer) Forget(conv chat.ConvID) {
 	v.front.mu.Lock()
 	defer v.front.mu.Unlock()
@@ -321,8 +320,8 @@ func (v *Viewer) forgetAll(conv chat.ConvID) {
 	}
 }
 
-// Removed says that a user is no member of a conversation any more: nobody sees him there, and he sees
-// nobody.
+// Removed reports that a user is no longer a member of a conversation. The user disappears from its watch lists, and the user's
+// own lists for it are cleared.
 func (f *Tracker) Removed(conv chat.ConvID, user chat.UserID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -338,7 +337,7 @@ func (f *Tracker) Removed(conv chat.ConvID, user chat.UserID) {
 	}
 }
 
-// heard is what FrontDeps.Heard says. The lock is not held.
+// heard returns the result of FrontDeps.Heard. The caller must not hold the tracker's lock.
 func (f *Tracker) heard(conv chat.ConvID) uint64 {
 	if f.deps.Heard == nil || conv == "" {
 		return 0
@@ -346,7 +345,7 @@ func (f *Tracker) heard(conv chat.ConvID) uint64 {
 	return f.deps.Heard(conv)
 }
 
-// enlist notes who has a list of a conversation, to find him when somebody is removed from it.
+// enlist indexes a viewer by conversation, so that it can be found when a member is removed.
 func (f *Tracker) enlist(conv chat.ConvID, v *Viewer) {
 	if conv == "" {
 		return

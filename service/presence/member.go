@@ -9,8 +9,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// closedFor is how long somebody stays online who has closed the page: he may only have
-// loaded it anew.
+// closedFor is how long a user stays online after closing the web client, which may only be reloading.
 const closedFor = 10 * time.Second
 
 // Member is a connected device.
@@ -21,16 +20,16 @@ type Member struct {
 	district *groupState
 	session  uint64
 
-	heard atomic.Int64 // when anything came last, as far as the front has looked
-	quiet atomic.Bool  // nothing has come for longer than the limit; changed with the front's lock
+	heard atomic.Int64 // when the device was last heard from, as of the last check
+	quiet atomic.Bool  // not heard from for longer than the limit; changed only under the tracker's lock
 
-	// Guarded by the front's lock.
-	state State // as the client wants it: online, idle, offline or invisible
-	until int64 // when it ends, 0 while it is connected
+	// The fields below are guarded by the tracker's lock.
+	state State // the state that the client chose: online, idle, offline or invisible
+	until int64 // when the device expires; 0 while it is connected
 }
 
-// Join says that a device is connected. Where nobody can be told, for want of a front or of a map of
-// the cluster, it gives nil, for which all methods of Member do nothing.
+// Join registers a connected device. It returns nil if the tracker is nil or the placement map is not known yet. All methods of a
+// nil Member do nothing.
 func (f *Tracker) Join(user chat.UserID, device chat.DeviceID) *Member {
 	if f == nil {
 		return nil
@@ -52,19 +51,19 @@ func (f *Tracker) Join(user chat.UserID, device chat.DeviceID) *Member {
 	return m
 }
 
-// reach has a group looked after that the front has nothing of until now.
+// reach triggers a connection to a Raft group's owner, if the tracker has none yet.
 func (f *Tracker) reach(d *groupState) {
 	if d.home == nil {
 		f.LeadersChanged()
 	}
 }
 
-// there reports whether others are to see the device.
+// there reports whether other users should see the device as present.
 func (m *Member) there() bool {
 	return (m.state == wire.StateOnline || m.state == wire.StateIdle) && !m.quiet.Load()
 }
 
-// report tells the home how things stand. The front's lock is held.
+// report sends the device's state to the owner. The caller must hold the tracker's lock.
 func (m *Member) report(now int64) {
 	if !m.there() {
 		return
@@ -82,7 +81,7 @@ func (m *Member) end(now int64, left time.Duration) {
 	})
 }
 
-// Hidden reports whether the device is invisible or has logged out. Nothing may then tell others that it is there.
+// Hidden reports whether the device is invisible or has signed out. If so, nothing may reveal to others that it is connected.
 func (m *Member) Hidden() bool {
 	if m == nil {
 		return false
@@ -94,7 +93,7 @@ func (m *Member) Hidden() bool {
 
 func hides(s State) bool { return s == wire.StateOffline || s == wire.StateInvisible }
 
-// Set is what the client says of itself.
+// Set records the state that the client has chosen.
 func (m *Member) Set(state State) {
 	if m == nil {
 		return
@@ -104,7 +103,7 @@ func (m *Member) Set(state State) {
 	m.change(m.front.cfg.Now(), func() { m.state = state })
 }
 
-// change tells the home what a change comes to. The front's lock is held.
+// change applies fn and reports the resulting change to the owner. The caller must hold the tracker's lock.
 func (m *Member) change(now int64, fn func()) {
 	if m.until != 0 {
 		return
@@ -119,7 +118,7 @@ func (m *Member) change(now int64, fn func()) {
 	}
 }
 
-// Heard says when anything came from the client last. It is called about once a second.
+// Heard records when the client last sent anything. It is called about once per second.
 func (m *Member) Heard(at int64) {
 	if m == nil {
 		return
@@ -134,8 +133,8 @@ func (m *Member) Heard(at int64) {
 	m.change(m.front.cfg.Now(), func() { m.quiet.Store(quiet) })
 }
 
-// Leave says that the connection has gone, and whether the client has closed it, as a page does
-// that is left or loaded anew.
+// Leave reports that the connection has ended. Set closed if the client closed it deliberately, as a browser does when the page
+// is closed or reloaded.
 func (m *Member) Leave(closed bool) {
 	if m == nil {
 		return
@@ -155,7 +154,7 @@ func (m *Member) Leave(closed bool) {
 	if m.there() {
 		m.end(now, time.Duration(left))
 	}
-	// Until then it belongs to what a new home is told.
+	// Until the device expires, it is still reported to any new owner.
 	time.AfterFunc(time.Duration(left), func() {
 		f.mu.Lock()
 		delete(m.district.sessions, m.session)

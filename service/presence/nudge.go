@@ -2,17 +2,17 @@ package presence
 
 import "github.com/chatnode/chatnode/chat"
 
-// What [Item.Session] says in a Watch and in a Tell. A home passes it on to all fronts that watch the user.
+// Values of [Item.Session] in Watch and Tell items. The owner forwards them to all trackers that watch the user.
 const (
-	visibilityChanged = 1 // the user has changed whom they block or have as a contact
+	visibilityChanged = 1 // the user's block list or contacts have changed
 	nudged            = 2
 )
 
-// Nudge tells the devices of a user, at whichever front they listen, to read again what they share.
+// Nudge asks all of a user's listening devices, on any tracker, to reload the data that they share.
 func (f *Tracker) Nudge(user chat.UserID) { f.tell(user, nudged) }
 
-// Listen calls fn after each [Tracker.Nudge] of a user, and whenever one may have been missed, until stop is called. fn runs under
-// the front's lock: it must not block, and must not call the front.
+// Listen calls fn after each [Tracker.Nudge] for a user, and whenever a nudge may have been missed, until stop is called. The
+// callback runs under the tracker's lock, so it must not block or call the tracker.
 func (f *Tracker) Listen(user chat.UserID, fn func()) (stop func()) {
 	if f == nil {
 		return func() {}

@@ -12,47 +12,48 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Config bounds presence.
+// Config configures presence tracking.
 type Config struct {
-	Limit    time.Duration // after which somebody is offline who was not heard
-	UsersMax int           // in the table of a group
-	Begin    State         // of who connects
-	Now      func() int64  // as mono.Now
+	Limit    time.Duration // time without a heartbeat after which a user is offline
+	UsersMax int           // maximum number of users in one Raft group's table
+	Begin    State         // initial state of a new connection
+	Now      func() int64  // a monotonic clock, such as mono.Now
 }
 
-// HomesDeps is what the homes of a node stand on.
+// HomesDeps holds the dependencies of [Owners].
 type HomesDeps struct {
-	Leads func(g shard.GroupID) bool // whether this node leads a group now
-	// Facts reads what is stored of a user.
+	Leads func(g shard.GroupID) bool // reports whether this node currently leads g
+	// Facts reads a user's stored presence data.
 	Facts func(g shard.GroupID, user chat.UserID) (Facts, error)
-	// Save writes to the log of a group in which minute its users were online last. It does
-	// not wait; what is lost is written again when they go.
+	// Save writes users' last-seen minutes to the Raft group's log. It does not wait for the commit. A lost update is made up for
+	// when the user goes offline.
 	Save func(g shard.GroupID, seen map[chat.UserID]uint64)
-	// Arrived is when the slot of a user came to a group, as Config.Now. It may be nil, and is called under a table's lock.
+	// Arrived returns when a user's slot moved to the Raft group, on the clock of Config.Now. It may be nil, and is called under
+	// a table's lock.
 	Arrived func(g shard.GroupID, user chat.UserID) int64
 }
 
-// Facts is what is stored of a user about presence.
+// Facts is the stored presence data of a user.
 type Facts struct {
 	Reach Reach
-	Seen  uint64 // the minute in which he was online last, 0 for unknown
+	Seen  uint64 // last-seen time in minutes since the Unix epoch; 0 if unknown
 }
 
-// Owners are the tables of the groups that this node leads.
+// Owners holds the presence tables of the Raft groups that this node leads.
 type Owners struct {
 	cfg  Config
 	deps HomesDeps
 
-	mu     sync.Mutex // guards groups; taken alone
+	mu     sync.Mutex // guards groups; never held together with another lock
 	groups map[shard.GroupID]*home
 }
 
-// NewHomes makes the homes of a node; [Owners.Run] lets time pass for them.
+// NewHomes returns the Owners for a node. Start its timers with [Owners.Run].
 func NewHomes(cfg Config, deps HomesDeps) *Owners {
 	return &Owners{cfg: cfg, deps: deps, groups: make(map[shard.GroupID]*home)}
 }
 
-// lead gives the table of a group, nil when this node does not lead it.
+// lead returns the table of a Raft group, or nil if this node does not lead the group.
 func (h *Owners) lead(g shard.GroupID) *home {
 	if !h.deps.Leads(g) {
 		return nil
@@ -76,8 +77,7 @@ func (h *Owners) list() []*home {
 	return slices.Collect(maps.Values(h.groups))
 }
 
-// Resign drops the tables of the groups that this node does not lead any more, and says so
-// to the fronts. It is called after leadership was lost.
+// Resign drops the tables of the Raft groups that this node no longer leads, and notifies the trackers. Call it after losing leadership.
 func (h *Owners) Resign() {
 	for _, t := range h.list() {
 		if h.deps.Leads(t.group) {
@@ -99,10 +99,10 @@ func (h *Owners) Resign() {
 
 const (
 	lookEvery = 250 * time.Millisecond
-	saveEvery = time.Second // one command for a group at most
+	saveEvery = time.Second // minimum interval between last-seen writes per Raft group
 )
 
-// Run lets time pass until ctx ends.
+// Run processes timeouts and saves last-seen times until ctx is canceled.
 func (h *Owners) Run(ctx context.Context) {
 	n := 0
 	for range mono.Ticks(ctx, lookEvery) {
@@ -117,7 +117,7 @@ func (h *Owners) Run(ctx context.Context) {
 	}
 }
 
-// Active gives the devices at which a user is now, as far as the home of his group knows.
+// Active returns the devices on which a user is currently active, according to the Raft group's table.
 func (h *Owners) Active(g shard.GroupID, user chat.UserID) (devices []chat.DeviceID) {
 	t := h.lead(g)
 	if t == nil {
@@ -147,21 +147,21 @@ func (h *home) saveSeen() {
 	}
 }
 
-// Caller is a front that is connected to the homes of this node.
+// Caller is the owner's end of a stream from a tracker.
 type Caller struct {
 	homes  *Owners
 	stream Stream
 
-	mu     sync.Mutex // one item at a time
+	mu     sync.Mutex // serializes the handling of items
 	groups map[shard.GroupID]*reporter
 }
 
-// Connect begins to listen to a front.
+// Connect registers a stream to a tracker.
 func (h *Owners) Connect(s Stream) *Caller {
 	return &Caller{homes: h, stream: s, groups: make(map[shard.GroupID]*reporter)}
 }
 
-// Receive handles an item of the front.
+// Receive handles an item from the tracker.
 func (c *Caller) Receive(it Item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -174,7 +174,7 @@ func (c *Caller) Receive(it Item) {
 	}
 	var facts *Facts
 	if it.Kind == Watch && t.unknown(c.groups[it.Group], it.User) {
-		if f, err := c.homes.deps.Facts(it.Group, it.User); err == nil { // else he is seen by nobody until it can be read
+		if f, err := c.homes.deps.Facts(it.Group, it.User); err == nil { // on error, the user stays hidden until a read succeeds
 			facts = &f
 		}
 	}
@@ -187,7 +187,7 @@ func (c *Caller) Receive(it Item) {
 	}
 	r := c.groups[it.Group]
 	if r == nil || r.home != t || t.over || r.stream != c.stream {
-		return // what it said was about a table that is gone: it begins anew
+		return // the item is for a table that no longer exists; the tracker will resync
 	}
 	switch it.Kind {
 	case Up:
@@ -208,8 +208,8 @@ func (c *Caller) Receive(it Item) {
 	}
 }
 
-// unknown reports whether the facts of a user are to be read: nobody has yet, or the front asks for
-// them once more, since they have changed.
+// unknown reports whether a user's [Facts] must be read: either they have not been read yet, or the tracker repeats its watch
+// because they have changed.
 func (h *home) unknown(r *reporter, user chat.UserID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -217,7 +217,7 @@ func (h *home) unknown(r *reporter, user chat.UserID) bool {
 	return rec == nil || !rec.known || r != nil && r.watched[user] != nil
 }
 
-// Close says that the stream has ended.
+// Close reports that the stream has ended.
 func (c *Caller) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

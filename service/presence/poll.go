@@ -7,15 +7,15 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// poller is the device of a user who has no connection that stands, but asks by HTTP again and again.
+// poller is the device of a user who uses HTTP long polling instead of a persistent connection.
 type poller struct {
 	member  *Member
-	waiting int         // requests that wait for an answer
-	end     *time.Timer // when it has gone, unless another request comes
+	waiting int         // number of open poll requests
+	end     *time.Timer // expires the device unless another request arrives
 }
 
-// Poll says that a request of a user waits for what is new. He is online until the limit has passed after
-// the answer, at which answered is to be called.
+// Poll registers a user's long-poll request. Call answered when the response is sent. The user stays online for the duration of
+// the limit after that.
 func (f *Tracker) Poll(user chat.UserID) (answered func()) {
 	if f == nil {
 		return func() {}
@@ -52,7 +52,7 @@ func (f *Tracker) endPoll(p *poller) {
 	}
 }
 
-// SignedOut ends the presence that a user has by polling. Another device that still polls brings it back.
+// SignedOut ends the presence that a user has through long polling. Another device that still polls restores it.
 func (f *Tracker) SignedOut(user chat.UserID) {
 	f.pollsMu.Lock()
 	defer f.pollsMu.Unlock()

@@ -2,7 +2,7 @@ package presence
 
 import "container/heap"
 
-// queue has the records for which something is planned, the earliest first.
+// queue is a min-heap of the records that have a scheduled step, earliest first.
 type queue []*record
 
 var _ heap.Interface = (*queue)(nil)
@@ -36,7 +36,7 @@ func (q *queue) Pop() any {
 	return rec
 }
 
-// plan sets when a record is looked at next, 0 for never.
+// plan schedules the next step of a record. A time of 0 cancels it.
 func (q *queue) plan(rec *record, at int64) {
 	rec.at = at
 	switch {

@@ -5,14 +5,14 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Regroup has the front go by another map, in which the slots of some users have moved. Their new homes are told of them,
-// and of what this front shows of them, as after a change of leaders. Other users are not concerned.
+// Regroup switches the tracker to a placement map in which slots have moved. For each affected user, it reports the sessions and
+// the displayed state to the new owner, as after a leader change. Other users are not affected.
 func (f *Tracker) Regroup(m *shard.Map) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.deps.GroupOf = func(user chat.UserID) (shard.GroupID, error) { return m.GroupOfKey(string(user)), nil }
 	now := f.cfg.Now()
-	for _, old := range f.groups { // a district that is made meanwhile may be visited or not: nothing in it moves
+	for _, old := range f.groups { // a group added during the loop may be skipped, because nothing in it moves
 		for _, member := range old.sessions {
 			if m.GroupOfKey(string(member.user)) != old.group {
 				f.moveMember(member, now)
@@ -28,7 +28,7 @@ func (f *Tracker) Regroup(m *shard.Map) {
 
 func (f *Tracker) moveMember(m *Member, now int64) {
 	if m.there() && m.until == 0 {
-		m.end(now, f.cfg.Limit) // and not at once: fronts with the older map still hear of the user there (P1)
+		m.end(now, f.cfg.Limit) // not immediately: trackers with the old map still use the old owner (P1)
 	}
 	delete(m.district.sessions, m.session)
 	m.district = f.groupState(m.user)
@@ -44,13 +44,13 @@ func (f *Tracker) moveSubject(s *subject) {
 	s.district, d.watched[s.user] = d, s
 	f.reach(d)
 	d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state})
-	if s.asked != 0 { // the old home may have been told when others had left it already
+	if s.asked != 0 { // the old owner may have got the change after other trackers had left it
 		d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state, Session: visibilityChanged})
 	}
 	s.nudge()
 }
 
-// since is from when on the home of a user has been here: not every front has told of the user until a while after that.
+// since returns when this node became a user's owner. For a while after that, not every tracker has reported the user yet.
 func (h *home) since(user chat.UserID) int64 {
 	if h.deps.Arrived == nil {
 		return h.begun

@@ -8,37 +8,36 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// State is what others see of a user.
+// State is a user's presence state as others see it.
 type State = wire.PresenceState
 
-// When a change is announced.
+// Timing of state announcements, which dampens flapping.
 const (
-	onlineAfter = 3 * time.Second // that somebody is there, without a break
-	changesIn   = 5 * time.Minute // the fifth change within it brings a hold
-	holdFor     = 2 * time.Minute // for which no lower state is announced then, unless the user withdraws
+	onlineAfter = 3 * time.Second // how long a user must stay connected before being shown as online
+	changesIn   = 5 * time.Minute // a fifth change within this window starts a hold
+	holdFor     = 2 * time.Minute // during a hold, no lower state is announced unless the user hides or signs out
 )
 
-// person is what a home keeps of a user to decide what others see of him.
+// person is the state machine that decides a user's visible state.
 type person struct {
 	devices   []device
-	shown     State    // what was announced
-	rising    int64    // since when somebody is there who is shown as offline, 0 for not
-	hold      int64    // neither a lower state nor the first one is announced before
-	withdrawn bool     // since the last step
-	told      [4]int64 // the last announcements
+	shown     State    // the last announced state
+	rising    int64    // since when a user who is shown as offline has been connected; 0 if not connected
+	hold      int64    // neither a lower state nor the first state is announced before this time
+	withdrawn bool     // the user has hidden or signed out since the last step
+	told      [4]int64 // times of the last four announcements
 }
 
 // device is one connection of a user.
 type device struct {
-	front   *reporter // nil for a claim: a front has shown the user, and nobody knows yet why
-	session uint64    // of the front
+	front   *reporter // nil for a claim: a tracker showed the user as present, but no session is known yet
+	session uint64    // the tracker's session number
 	name    chat.DeviceID
-	until   int64 // when it ends, 0 while the front vouches for it
+	until   int64 // when the device expires; 0 while the tracker reports it as connected
 	idle    bool
 }
 
-// step does what is due, and says whether what others see has changed, and when to look
-// again, 0 for never.
+// step applies the changes that are due. It reports whether the visible state changed, and returns the time of the next step (0 for none).
 func (p *person) step(now int64) (changed bool, next int64) {
 	p.devices = slices.DeleteFunc(p.devices, func(d device) bool { return d.until != 0 && d.until <= now })
 	wish, next := p.wish()
@@ -63,8 +62,8 @@ func (p *person) step(now int64) (changed bool, next int64) {
 	return true, next
 }
 
-// withdraw has the next step show at once that the user hides or logs out. Connections that are only
-// waited for, such as that of a page before its reload, end too.
+// withdraw makes the next step show immediately that the user has hidden or signed out. It also expires the devices that are in
+// their grace period, such as a web client that is reloading.
 func (p *person) withdraw(now int64) {
 	p.withdrawn = true
 	for i := range p.devices {
@@ -72,9 +71,9 @@ func (p *person) withdraw(now int64) {
 	}
 }
 
-// notBefore is the earliest moment at which the pending change may be announced.
+// notBefore returns the earliest time at which the pending change may be announced.
 func (p *person) notBefore(wish State) (at int64) {
-	if wish < p.shown || p.shown == wire.StateUnknown { // holding one direction is enough to stop flapping
+	if wish < p.shown || p.shown == wire.StateUnknown { // delaying changes in one direction is enough to stop flapping
 		at = p.hold
 	}
 	if p.rising != 0 {
@@ -83,9 +82,9 @@ func (p *person) notBefore(wish State) (at int64) {
 	return at
 }
 
-// announce shows a state, and holds it for a while if the user has been flapping.
+// announce makes a state visible, and starts a hold if the user has been flapping.
 func (p *person) announce(state State, now int64) {
-	if p.shown != wire.StateUnknown { // the first state is no change
+	if p.shown != wire.StateUnknown { // the first state does not count as a change
 		flapping := p.told[0] != 0 && now-p.told[0] < int64(changesIn)
 		if flapping && state != wire.StateOffline {
 			p.hold = now + int64(holdFor)
@@ -96,8 +95,8 @@ func (p *person) announce(state State, now int64) {
 	p.rising, p.shown = 0, state
 }
 
-// wish is the highest state over all devices, and when the next of them ends. Devices that are
-// about to end keep somebody online, but do not make him so.
+// wish returns the highest state of all devices, and when the next device expires. A device in its grace period keeps a user
+// online, but cannot bring an offline user online.
 func (p *person) wish() (wish State, next int64) {
 	wish = wire.StateOffline
 	vouched := false
@@ -116,7 +115,7 @@ func (p *person) wish() (wish State, next int64) {
 	return wish, next
 }
 
-// earlier is the earlier one of two moments, of which 0 is none.
+// earlier returns the earlier of two times, where 0 means none.
 func earlier(a, b int64) int64 {
 	if a == 0 || b != 0 && b < a {
 		return b

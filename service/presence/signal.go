@@ -6,10 +6,10 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// checksMax bounds the signals that wait to learn whether they may be shown. Further ones are dropped.
+// checksMax limits the signals that are waiting for a visibility check. Further signals are dropped.
 const checksMax = 4096
 
-// Public reports whether everybody is known to be allowed to see a user online. It never waits.
+// Public reports whether a user's presence is known to be visible to everyone. It never blocks.
 func (f *Tracker) Public(user chat.UserID) bool {
 	if f == nil {
 		return true
@@ -20,8 +20,8 @@ func (f *Tracker) Public(user chat.UserID) bool {
 	return len(s) == 1 && s[0].reach == Everyone
 }
 
-// Shows reports whether a user's setting lets a viewer see that the user is online; "" stands for any viewer.
-// It waits briefly for the user's home, and says no if that does not answer.
+// Shows reports whether a user's visibility setting allows viewer to see the user's presence. An empty viewer stands for any
+// user. Shows waits briefly for the user's owner, and returns false if it does not respond.
 func (f *Tracker) Shows(ctx context.Context, user, viewer chat.UserID, knows Knows) bool {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
@@ -38,7 +38,7 @@ func (f *Tracker) Shows(ctx context.Context, user, viewer chat.UserID, knows Kno
 	return reach == Everyone || reach == Contacts && viewer != "" && knows(ctx, user, viewer)
 }
 
-// IfShown calls signal if [Tracker.Shows] agrees. It never waits, so signal may run later on another goroutine.
+// IfShown calls signal if [Tracker.Shows] returns true. It never blocks, so signal may run later in another goroutine.
 func (f *Tracker) IfShown(user, viewer chat.UserID, knows Knows, signal func()) {
 	if f.Public(user) {
 		signal()
@@ -46,7 +46,7 @@ func (f *Tracker) IfShown(user, viewer chat.UserID, knows Knows, signal func()) 
 	}
 	select {
 	case f.checks <- struct{}{}:
-		go func() { // ends within answerWait
+		go func() { // exits within answerWait
 			defer func() { <-f.checks }()
 			if f.Shows(context.Background(), user, viewer, knows) {
 				signal()

@@ -12,49 +12,49 @@ import (
 )
 
 const (
-	keepWatched = time.Minute // after the last client has looked away, so that scrolling costs nothing
-	retryAfter  = time.Second // before a home is looked for once more
+	keepWatched = time.Minute // how long a user stays watched after the last viewer left, so that scrolling is free
+	retryAfter  = time.Second // delay before trying again to reach an owner
 )
 
-// FrontDeps is what a front stands on.
+// FrontDeps holds the dependencies of a [Tracker].
 type FrontDeps struct {
-	GroupOf func(user chat.UserID) (shard.GroupID, error) // until [Tracker.Regroup]
-	Leader  func(g shard.GroupID) (shard.NodeID, bool)    // as far as this process knows
-	// Heard gives a number that stays as long as [Tracker.Removed] is called for everybody who is removed from
-	// a conversation, and 0 when it is not. It may be nil.
+	GroupOf func(user chat.UserID) (shard.GroupID, error) // replaced by [Tracker.Regroup]
+	Leader  func(g shard.GroupID) (shard.NodeID, bool)    // the group's leader, as far as this process knows
+	// Heard returns a number that stays the same as long as [Tracker.Removed] has been called for every member removed from the
+	// conversation. It returns 0 if removals are not being reported. It may be nil.
 	Heard func(conv chat.ConvID) uint64
 }
 
-// Tracker is the side of presence where clients are connected.
+// Tracker is the client-facing side of presence. It tracks the devices connected to this process and the users that they watch.
 type Tracker struct {
 	cfg    Config
 	deps   FrontDeps
 	id     uint64
 	wake   chan struct{}
-	checks chan struct{} // a token for each signal that [Tracker.IfShown] holds back
+	checks chan struct{} // semaphore for the checks that [Tracker.IfShown] runs in the background
 
-	pollsMu sync.Mutex // guards polls; mu may be taken under it
+	pollsMu sync.Mutex // guards polls; acquire it before mu
 	polls   map[chat.UserID]*poller
 
-	mu     sync.Mutex // guards all that follows, and the members and viewers
-	last   uint64     // number of the newest session
+	mu     sync.Mutex // guards the fields below, and all members and viewers
+	last   uint64     // the last session number assigned
 	links  map[shard.NodeID]Stream
 	groups map[shard.GroupID]*groupState
-	lists  map[chat.ConvID]map[*Viewer]struct{} // who has one of a conversation
+	lists  map[chat.ConvID]map[*Viewer]struct{} // the viewers that have a watch list for each conversation
 }
 
-// groupState is what a front has in one group.
+// groupState holds a tracker's sessions and watches for one Raft group.
 type groupState struct {
 	group    shard.GroupID
-	home     Stream // that was told of all, nil while there is none
-	synced   bool   // and has said so
-	lost     int64  // since when none has
-	retry    int64  // no home is looked for before
+	home     Stream // the stream to the owner that was sent the full state; nil if there is none
+	synced   bool   // the owner has confirmed the resync
+	lost     int64  // since when there has been no synced owner
+	retry    int64  // do not look for an owner before this time
 	sessions map[uint64]*Member
 	watched  map[chat.UserID]*subject
 }
 
-// subject is a user whom the front shows to somebody, or has shown lately.
+// subject is a user whom a client of this tracker watches, or watched recently.
 type subject struct {
 	user      chat.UserID
 	district  *groupState
@@ -63,12 +63,12 @@ type subject struct {
 	seen      uint64
 	viewers   map[*Viewer]struct{}
 	listeners map[*func()]struct{} // see [Tracker.Listen]
-	left      int64                // when the last one looked away
-	asked     int64                // when the home was asked to look again who may see him, 0 for never
-	told      chan struct{}        // closed when the state is known first; nil while nobody waits
+	left      int64                // when the last viewer stopped watching
+	asked     int64                // when the owner was asked to reload the user's visibility; 0 if it was not
+	told      chan struct{}        // closed, and set to nil, when the first state arrives
 }
 
-// NewFront makes the front of a process; [Tracker.Run] keeps it in touch with the homes.
+// NewFront returns the Tracker for a process. Start it with [Tracker.Run].
 func NewFront(cfg Config, deps FrontDeps) *Tracker {
 	return &Tracker{
 		cfg: cfg, deps: deps, id: rand.Uint64(), wake: make(chan struct{}, 1), checks: make(chan struct{}, checksMax),
@@ -77,7 +77,7 @@ func NewFront(cfg Config, deps FrontDeps) *Tracker {
 	}
 }
 
-// Linked says that a stream to the homes of a node has begun.
+// Linked reports that a stream to a node's owners has opened.
 func (f *Tracker) Linked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	f.links[node] = s
@@ -85,7 +85,7 @@ func (f *Tracker) Linked(node shard.NodeID, s Stream) {
 	f.LeadersChanged()
 }
 
-// Unlinked says that it has ended. What its homes have told stands until others know better.
+// Unlinked reports that a stream to a node's owners has closed. The states received from it remain until another owner replaces them.
 func (f *Tracker) Unlinked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -106,7 +106,7 @@ func (f *Tracker) lose(d *groupState) {
 	}
 }
 
-// LeadersChanged has the front look for the homes of all groups.
+// LeadersChanged makes the tracker look up the owners of all Raft groups again.
 func (f *Tracker) LeadersChanged() {
 	select {
 	case f.wake <- struct{}{}:
@@ -114,7 +114,7 @@ func (f *Tracker) LeadersChanged() {
 	}
 }
 
-// Run keeps the front in touch with the homes until ctx ends.
+// Run keeps the tracker synchronized with the owners until ctx is canceled.
 func (f *Tracker) Run(ctx context.Context) {
 	look := time.NewTicker(retryAfter)
 	defer look.Stop()
@@ -143,7 +143,7 @@ func (f *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// align tells all to the home of a group, if that is another one than before.
+// align sends the tracker's full state for a Raft group to the group's owner, if the owner has changed.
 func (f *Tracker) align(d *groupState, now int64) {
 	node, ok := f.deps.Leader(d.group)
 	next := f.links[node]
@@ -163,7 +163,7 @@ func (f *Tracker) align(d *groupState, now int64) {
 		d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state})
 	}
 	d.put(Item{Kind: Synced, Group: d.group})
-	for _, s := range d.watched { // the stream may have broken on the way
+	for _, s := range d.watched { // repeat visibility changes, which may have been lost with the old stream
 		if s.asked != 0 {
 			d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state, Session: visibilityChanged})
 		}
@@ -176,7 +176,7 @@ func (d *groupState) put(it Item) {
 	}
 }
 
-// groupState gives the group of a user, in touch with its home if there is one.
+// groupState returns the state for a user's Raft group, creating it if necessary. It returns nil if the group is not known.
 func (f *Tracker) groupState(user chat.UserID) *groupState {
 	g, err := f.deps.GroupOf(user)
 	if err != nil {
@@ -190,13 +190,13 @@ func (f *Tracker) groupState(user chat.UserID) *groupState {
 	return d
 }
 
-// Receive handles an item of the homes behind a stream.
+// Receive handles an item that an owner sent over a stream.
 func (f *Tracker) Receive(s Stream, it Item) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	d := f.groups[it.Group]
 	if d == nil || d.home != s {
-		return // another one knows better
+		return // ignore a node that is not the current owner (P4)
 	}
 	switch it.Kind {
 	case Moved:
@@ -215,15 +215,15 @@ func (f *Tracker) Receive(s Stream, it Item) {
 	}
 }
 
-// show takes the state of a user, and tells those who look at him.
+// show stores a user's new state and notifies the user's viewers.
 func (f *Tracker) show(s *subject, it *Item) {
-	if it.Session != 0 || s.told != nil { // before its first answer the home has passed nothing on
+	if it.Session != 0 || s.told != nil { // nudges before the owner's first response may have been missed
 		s.nudge()
 	}
 	if it.Session == visibilityChanged {
 		for v := range s.viewers {
 			v.askAgain(s.user)
-			if it.Reach == Contacts { // these may have changed
+			if it.Reach == Contacts { // the user's contacts may have changed
 				v.change(s.user)
 			}
 		}
@@ -242,18 +242,17 @@ func (f *Tracker) show(s *subject, it *Item) {
 	}
 }
 
-// Refresh has the home of a user look again at what is stored of him, since it has changed.
+// Refresh makes a user's owner reload the user's stored presence data after a change.
 func (f *Tracker) Refresh(user chat.UserID) { f.tell(user, 0) }
 
-// Blocked says that a user has blocked another one, or does so no more: who sees him in a direct
-// conversation asks again.
+// Blocked reports that a user has blocked or unblocked someone. Clients that watch the user in a direct conversation then recheck
+// their permission.
 func (f *Tracker) Blocked(user chat.UserID) { f.tell(user, visibilityChanged) }
 
-// ContactChanged says that a user has added or removed a contact, which may change who sees that user.
+// ContactChanged reports that a user has added or removed a contact, which may change who can see the user.
 func (f *Tracker) ContactChanged(user chat.UserID) { f.tell(user, visibilityChanged) }
 
-// tell repeats to the home of a user that he is watched. Whoever watches him, at any front, is told of it
-// when change is not 0.
+// tell sends a Watch item for a user to the owner again. If change is not 0, the owner forwards it to all trackers that watch the user.
 func (f *Tracker) tell(user chat.UserID, change uint64) {
 	if f == nil {
 		return
@@ -267,12 +266,12 @@ func (f *Tracker) tell(user chat.UserID, change uint64) {
 	}
 }
 
-// stale reports whether the home of a group has not been heard for a while.
+// stale reports whether a Raft group has had no synced owner for longer than the limit.
 func (f *Tracker) stale(d *groupState) bool {
 	return d.lost != 0 && f.cfg.Now()-d.lost > int64(f.cfg.Limit)
 }
 
-// presence is what a viewer sees of a subject.
+// presence returns a subject's state as it is sent to clients.
 func (f *Tracker) presence(s *subject) wire.Presence {
 	return wire.Presence{User: s.user, State: s.state, SeenMS: int64(s.seen) * time.Minute.Milliseconds(), Stale: f.stale(s.district)}
 }

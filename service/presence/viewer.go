@@ -12,39 +12,39 @@ import (
 )
 
 const (
-	pushEvery  = time.Second // between two frames of changes for a client
-	answerWait = time.Second // for homes that have not told yet: what they do not tell in time follows
+	pushEvery  = time.Second // minimum interval between presence updates to a client
+	answerWait = time.Second // how long a response waits for owners; later states are pushed as updates
 )
 
-// Knows asks whether a user has another one among his contacts.
+// Knows reports whether contact is among the contacts of user.
 type Knows func(ctx context.Context, user, contact chat.UserID) bool
 
-// May gives those of some users whom a user may see in a conversation, "" for direct ones, and those of
-// whom nobody can say it now.
+// May checks which of the users a viewer may see in a conversation. An empty conversation ID stands for direct conversations. It
+// returns the permitted users in seen, and those that could not be checked in open.
 type May func(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []chat.UserID) (seen, open []chat.UserID, err error)
 
-// Viewer is one client that has users on its screen.
+// Viewer is a client that watches the presence of users.
 type Viewer struct {
 	front *Tracker
 	user  chat.UserID
 	knows Knows
 	may   May
-	// push gives the client what has changed; false says that it is slow, and gets the newest later.
+	// push sends changes to the client. It returns false if the client is too slow, in which case the latest states are sent later.
 	push func([]wire.Presence) bool
 
-	// Guarded by the front's lock.
-	lists   map[chat.ConvID]*list // "" has those of direct conversations
-	turns   uint64                // of asking
-	changed map[chat.UserID]bool  // since the last push
-	hidden  map[chat.UserID]bool  // by their settings, and the client has no state of them
+	// The fields below are guarded by the tracker's lock.
+	lists   map[chat.ConvID]*list // the key "" holds the list for direct conversations
+	turns   uint64                // number of watch requests so far
+	changed map[chat.UserID]bool  // users whose state changed since the last push
+	hidden  map[chat.UserID]bool  // users hidden by their setting, for whom the client has no state
 	pushed  int64
 	planned bool
-	gone    []chat.UserID // may not be seen any more, and the client has to forget them
-	look    *time.Timer   // the next one, nil before the first list
+	gone    []chat.UserID // users who are no longer visible, and whom the client must forget
+	look    *time.Timer   // timer for the next permission check; nil before the first list
 	closed  bool
 }
 
-// View begins to follow what a client has on its screen.
+// View returns a Viewer for a client.
 func (f *Tracker) View(user chat.UserID, knows Knows, may May, push func([]wire.Presence) bool) *Viewer {
 	return &Viewer{
 		front: f, user: user, knows: knows, may: may, push: push,
@@ -52,7 +52,7 @@ func (f *Tracker) View(user chat.UserID, knows Knows, may May, push func([]wire.
 	}
 }
 
-// Look gives the states of users whom somebody may see, without following them.
+// Look returns the current states of users whom the viewer may see, without subscribing to changes.
 func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.UserID, knows Knows) []wire.Presence {
 	f.mu.Lock()
 	subjects := f.subjects(users)
@@ -60,8 +60,7 @@ func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.Use
 	return f.answer(ctx, &Viewer{front: f, user: viewer, knows: knows}, subjects)
 }
 
-// subjects gives what the front knows of users, and asks their homes about new ones. The
-// front's lock is held.
+// subjects returns the subjects for users, and starts watching new ones at their owners. The caller must hold the tracker's lock.
 func (f *Tracker) subjects(users []chat.UserID) []*subject {
 	all := make([]*subject, 0, len(users))
 	for _, u := range users {
@@ -84,7 +83,7 @@ func (f *Tracker) subjects(users []chat.UserID) []*subject {
 	return all
 }
 
-// answer waits a moment for what is not known yet.
+// answer returns the subjects' states. It waits up to answerWait for states that are not known yet.
 func (f *Tracker) answer(ctx context.Context, v *Viewer, subjects []*subject) []wire.Presence {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
@@ -94,7 +93,7 @@ func (f *Tracker) answer(ctx context.Context, v *Viewer, subjects []*subject) []
 	return v.see(context.WithoutCancel(ctx), subjects, false)
 }
 
-// await waits until the home has told of a user, or ctx ends.
+// await blocks until the owner has sent a user's state or ctx is canceled.
 func (f *Tracker) await(ctx context.Context, s *subject) {
 	f.mu.Lock()
 	told := s.told
@@ -107,7 +106,7 @@ func (f *Tracker) await(ctx context.Context, s *subject) {
 	}
 }
 
-// see gives what the viewer may see of some users. In an update, a user who has just become hidden gets an empty state.
+// see returns the subjects' states as the viewer may see them. In an update, a user who has just become hidden gets an empty state.
 func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wire.Presence {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
@@ -118,7 +117,7 @@ func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wi
 		v.front.mu.Unlock()
 		hidden := told && (reach == Nobody || reach == Contacts && s.user != v.user && !v.knows(ctx, s.user, v.user))
 		wasHidden := v.setHidden(s, hidden)
-		if hidden && (wasHidden || !update) { // even an empty state would tell that the user is doing something
+		if hidden && (wasHidden || !update) { // even an empty state would reveal that the user is active
 			continue
 		}
 		if hidden {
@@ -129,7 +128,7 @@ func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wi
 	return list
 }
 
-// setHidden notes whether a watched user is hidden from the client, and returns what held before.
+// setHidden records whether a watched user is hidden from the client, and returns the previous value.
 func (v *Viewer) setHidden(s *subject, hidden bool) (was bool) {
 	v.front.mu.Lock()
 	defer v.front.mu.Unlock()
@@ -148,7 +147,7 @@ func (v *Viewer) subject(u chat.UserID) *subject {
 	return nil
 }
 
-// change has the client told of a user. The front's lock is held.
+// change schedules pushing a user's state to the client. The caller must hold the tracker's lock.
 func (v *Viewer) change(u chat.UserID) {
 	v.changed[u] = true
 	v.planPush()
@@ -161,12 +160,12 @@ func (v *Viewer) planPush() {
 	}
 }
 
-// rest is how long the client is left in peace. The front's lock is held.
+// rest returns the time until the next push is allowed. The caller must hold the tracker's lock.
 func (v *Viewer) rest() time.Duration {
 	return time.Duration(v.pushed + int64(pushEvery) - v.front.cfg.Now())
 }
 
-// flush gives the client the newest state of each user that has changed.
+// flush pushes the latest state of each changed user to the client.
 func (v *Viewer) flush() {
 	f := v.front
 	f.mu.Lock()
@@ -201,7 +200,7 @@ func (v *Viewer) flush() {
 		v.gone = append(gone, v.gone...)
 		maps.Copy(v.changed, changed)
 		for _, p := range list {
-			delete(v.hidden, p.User) // the client has not heard it
+			delete(v.hidden, p.User) // the client did not receive the update
 		}
 	}
 	if len(v.changed)+len(v.gone) > 0 {
@@ -209,7 +208,7 @@ func (v *Viewer) flush() {
 	}
 }
 
-// State is what is known of a user whom the client watches.
+// State returns the state of a watched user. It returns the unknown state unless the user is visible to everyone and the state is current.
 func (v *Viewer) State(u chat.UserID) State {
 	v.front.mu.Lock()
 	defer v.front.mu.Unlock()
@@ -221,7 +220,7 @@ func (v *Viewer) State(u chat.UserID) State {
 	return wire.StateUnknown
 }
 
-// Close ends it.
+// Close removes all of the client's watch lists.
 func (v *Viewer) Close() {
 	v.front.mu.Lock()
 	defer v.front.mu.Unlock()
