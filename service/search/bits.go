@@ -5,7 +5,7 @@ import (
 	"math/bits"
 )
 
-// bitWriter appends bits to bytes, the lowest first.
+// bitWriter appends bits to a byte slice, least significant bit first.
 type bitWriter struct {
 	out []byte
 	pos int // in bits
@@ -29,20 +29,20 @@ func (w *bitWriter) unary(n int) {
 	w.write(1, 1)
 }
 
-// gamma appends a number above 0 in the code of Elias.
+// gamma appends a positive number in Elias gamma code.
 func (w *bitWriter) gamma(v int) {
 	n := bits.Len(uint(v)) - 1
 	w.unary(n)
 	w.write(uint64(v), n)
 }
 
-// bitReader reads what a bitWriter wrote. Zeros follow the end.
+// bitReader reads the output of a bitWriter. Reading past the end returns zeros.
 type bitReader struct {
 	in  []byte
 	pos int // in bits
 }
 
-// peekBits is how many bits peek gives at least.
+// peekBits is the minimum number of valid bits that peek returns.
 const peekBits = 64 - 7
 
 func (r *bitReader) peek() uint64 {
@@ -59,7 +59,7 @@ func (r *bitReader) peek() uint64 {
 
 func (r *bitReader) ended() bool { return r.pos >= 8*len(r.in) }
 
-// read reads up to peekBits.
+// read reads n bits. The value of n must not exceed peekBits.
 func (r *bitReader) read(n int) uint64 {
 	v := r.peek() & (1<<(n&63) - 1)
 	r.pos += n
@@ -77,7 +77,7 @@ func (r *bitReader) unary() (n int) {
 	return n
 }
 
-// gammaBits bounds what gamma reads: the slots of a block have no more.
+// gammaBits limits the size of a number that gamma reads. The positions in a block need no more bits.
 const gammaBits = entryBits + placeBits
 
 func (r *bitReader) gamma() int {
@@ -87,7 +87,7 @@ func (r *bitReader) gamma() int {
 	return int(1<<n | v>>(n+1)&(1<<n-1))
 }
 
-// passOnes goes behind the next n ones.
+// passOnes advances past the next n one bits.
 func (r *bitReader) passOnes(n int) {
 	for n > 0 && !r.ended() {
 		v := r.peek() & (1<<peekBits - 1)

@@ -13,14 +13,14 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// blockEntries is how many entries are indexed together. The newest ones are in a row of their own, the
-// tail, until there are as many as tailEntries says.
+// blockEntries is the number of entries that are indexed together in a block. The most recent entries are kept in a separate row,
+// the tail, until there are tailEntries of them.
 const (
 	blockEntries = 1 << entryBits
 	tailEntries  = blockEntries / 4
 )
 
-// Blocks and tails with more, of very long texts, are always read.
+// A block or tail with more postings than this, which takes very long texts, is not indexed. Searches always read its messages.
 const (
 	postingsMax     = 1 << 20
 	tailPostingsMax = 32 << 10
@@ -29,7 +29,7 @@ const (
 // update is one batch of changes to the index of a conversation.
 type update struct {
 	*Index
-	standing // as the batch leaves it
+	standing // the indexing progress after the batch
 	view     View
 	group    shard.GroupID
 	place    reads.Place
@@ -37,7 +37,7 @@ type update struct {
 	idle     bool // there was nothing to write
 }
 
-// change runs fn with a view and a batch, and commits the batch with the new standing.
+// change runs fn with a view and a batch, and commits the batch together with the new indexing progress.
 func (u *update) change(ctx context.Context, s *store.GroupState, fn func() error) error {
 	return u.work(ctx, u.group, func(v View) error {
 		if err := checkShown(v, u.group, u.place); err != nil {
@@ -51,12 +51,13 @@ func (u *update) change(ctx context.Context, s *store.GroupState, fn func() erro
 		if err := u.write(u.batch, u.group, u.place); err != nil {
 			return err
 		}
-		index, _ := s.Applied() // the position in the log stays
+		index, _ := s.Applied() // keep the stored log index unchanged
 		return u.batch.Commit(index, format)
 	})
 }
 
-// forget rewrites the oldest blocks if retention has removed texts from them. more says that there may be others.
+// forget rewrites the oldest blocks if message retention has removed texts from them. The result more reports whether further
+// blocks may need it.
 func (u *update) forget() (more bool, err error) {
 	in := rows.Interval{From: u.first, To: min(u.seen, u.first+partEntries)}
 	last, err := reads.FirstText(u.view, uint32(u.group), u.place, in)
@@ -65,7 +66,7 @@ func (u *update) forget() (more bool, err error) {
 		return false, err
 	}
 	u.first = last
-	if last == 0 { // no text is left in this part
+	if last == 0 { // this range has no text left
 		last, more = in.To, in.To < u.seen
 	}
 	if more {
@@ -85,7 +86,7 @@ func (u *update) forget() (more bool, err error) {
 	return more, u.writeTail(u.high + 1)
 }
 
-// writeNewer indexes the entries up to a seq, and again the messages that they edit or delete.
+// writeNewer indexes the entries up to the given sequence number, and reindexes the messages that those entries edit or delete.
 func (u *update) writeNewer(to chat.Seq) error {
 	blocks, tailStale, err := u.stale(to)
 	if err != nil {
@@ -93,7 +94,7 @@ func (u *update) writeNewer(to chat.Seq) error {
 	}
 	old := u.standing
 	u.seen, u.high = to, max(u.high, to/blockEntries*blockEntries)
-	if to >= u.high+tailEntries { // too many for a tail: they make a partial block
+	if to >= u.high+tailEntries { // too many for a tail, so write them as a partial block
 		u.high = to
 	}
 	grown := u.high > old.high
@@ -115,7 +116,7 @@ func (u *update) writeNewer(to chat.Seq) error {
 	return cmp.Or(err, u.writeTail(u.high+1))
 }
 
-// stale finds the parts of the index that the entries up to a seq make out of date.
+// stale returns the blocks that the new entries up to the given sequence number invalidate, and whether they invalidate the tail.
 func (u *update) stale(to chat.Seq) (blocks map[uint64]bool, tail bool, err error) {
 	blocks = make(map[uint64]bool)
 	err = reads.ScanChanged(u.view, uint32(u.group), u.place, rows.Interval{From: u.seen + 1, To: to}, func(seq chat.Seq) {
@@ -129,7 +130,7 @@ func (u *update) stale(to chat.Seq) (blocks map[uint64]bool, tail bool, err erro
 	return blocks, tail, err
 }
 
-// writeOlder indexes the newest part of the history that is not indexed yet.
+// writeOlder indexes the most recent range of the history that is not indexed yet.
 func (u *update) writeOlder() error {
 	last := u.low
 	u.low -= min(u.low, partEntries)
@@ -142,8 +143,8 @@ func (u *update) writeOlder() error {
 	return nil
 }
 
-// rewriteBlock replaces a block in which something was changed. What the old one knew may have been
-// erased, so it has to leave the files, with the tails that there were before the block was full.
+// rewriteBlock replaces a block whose messages have changed. The old postings may come from deleted text, so they are purged from
+// disk, together with the tails that preceded the full block.
 func (u *update) rewriteBlock(block uint64) error {
 	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), time.Now().UnixMilli())
 	for part := range byte(partCount) {
@@ -154,7 +155,7 @@ func (u *update) rewriteBlock(block uint64) error {
 	return u.writeBlock(block)
 }
 
-// writeBlock writes the index of a block from what the rows have now.
+// writeBlock indexes the current messages of a block.
 func (u *update) writeBlock(block uint64) error {
 	if err := u.collect(u.rangeOf(block)); err != nil {
 		return err
@@ -167,7 +168,7 @@ func (u *update) writeBlock(block uint64) error {
 	if len(u.postings) <= postingsMax {
 		return eachPart(u.postings, write)
 	}
-	for part := range byte(partCount) { // it may have every word
+	for part := range byte(partCount) { // an empty row matches every word
 		if err := write(part, nil); err != nil {
 			return err
 		}
@@ -175,7 +176,7 @@ func (u *update) writeBlock(block uint64) error {
 	return nil
 }
 
-// collect makes the postings of some entries of a block.
+// collect builds the postings for a range of entries within one block.
 func (u *update) collect(in rows.Interval) error {
 	u.postings = u.postings[:0]
 	return reads.ScanWritten(u.view, uint32(u.group), u.place, in, func(m *reads.Text) {
@@ -188,7 +189,7 @@ func (u *update) collect(in rows.Interval) error {
 	})
 }
 
-// dropTail deletes the tail behind an entry. Where it knew of what was erased, that leaves the files.
+// dropTail deletes the tail that follows the entry high. If it indexed deleted text, it is also purged from disk.
 func (u *update) dropTail(high chat.Seq, erased bool) error {
 	key := tailKey(u.group, u.place, high)
 	if erased {
@@ -197,7 +198,7 @@ func (u *update) dropTail(high chat.Seq, erased bool) error {
 	return u.batch.Delete(key)
 }
 
-// writeTail adds the entries from one on to the tail: those that are in no block yet.
+// writeTail adds the entries starting at from to the tail, which holds the entries that are not in a block yet.
 func (u *update) writeTail(from chat.Seq) error {
 	key := tailKey(u.group, u.place, u.high)
 	if from > u.seen {
@@ -208,7 +209,7 @@ func (u *update) writeTail(from chat.Seq) error {
 	}
 	if from > u.high+1 {
 		old, ok, err := readTail(u.batch, key)
-		if err != nil || ok && len(old) == 0 { // it may have every word
+		if err != nil || ok && len(old) == 0 { // an empty tail already matches every word
 			return err
 		}
 		u.postings = appendTail(u.postings, old)

@@ -13,49 +13,49 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ReadKind is the number of searches among all reads, see [fsm.ReadHeader].
+// ReadKind is the read kind that identifies search requests. See [fsm.ReadHeader].
 const ReadKind = 13
 
-// The wire version that each read needs. A new field raises it only for the requests that use that field.
+// The wire version that each read requires. A new field raises it only for the requests that use that field.
 const (
 	queryWire  = 2
 	prefixWire = 3
 	timeWire   = 2
 )
 
-// Query asks a group for the newest messages that a user may read and that have the terms.
+// Query asks a Raft group for the most recent messages that match the terms and that the user may read.
 type Query struct {
 	Terms
 	User   chat.UserID
 	Conv   chat.ConvID // "" for all of the user's conversations
 	Limit  int
-	Behind Place // of the last hit that the caller has
+	Behind Place // cursor: the position of the last hit that the caller has
 
-	Mentions bool // what mentions the user, whatever its words
+	Mentions bool // find messages that mention the user, ignoring the terms
 }
 
-// Place is the place of a hit among all of a search: the newest first, then by conversation.
+// Place is the position of a hit in the search results, which are ordered by descending time and then by conversation.
 type Place struct {
 	TimeMS int64
 	Conv   chat.ConvID
 	Seq    chat.Seq
 }
 
-// Compare is negative when p comes before q.
+// Compare returns a negative number if p comes before q, zero if they are equal, and a positive number otherwise.
 func (p Place) Compare(q Place) int {
 	return cmp.Or(cmp.Compare(q.TimeMS, p.TimeMS), cmp.Compare(p.Conv, q.Conv), cmp.Compare(q.Seq, p.Seq))
 }
 
-// Found is an answer: all hits of the group down to a place.
+// Found is a Raft group's response to a query: all of its hits up to some position.
 type Found struct {
 	Hits []chat.Hit
-	Next Place // where to go on; zero when there is nothing more
+	Next Place // cursor for the next page; zero if there are no more hits
 }
 
-// PlaceOf gives the place of a hit.
+// PlaceOf returns the position of a hit.
 func PlaceOf(h *chat.Hit) Place { return Place{h.TimeMS, h.Conv, h.Seq} }
 
-// Text gives the place as clients keep it.
+// Text encodes the position as a pagination cursor for clients.
 func (p Place) Text() string {
 	if p == (Place{}) {
 		return ""
@@ -63,7 +63,7 @@ func (p Place) Text() string {
 	return base64.RawURLEncoding.EncodeToString(fsm.Write(nil, p))
 }
 
-// ParsePlace reads what Text gave.
+// ParsePlace parses a cursor that [Place.Text] returned.
 func ParsePlace(text string) (p Place, err error) {
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	if err == nil {
@@ -82,7 +82,7 @@ func (p *Place) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &p.Seq, math.MaxUint64)
 }
 
-// Request encodes the query for who answers it.
+// Request encodes the query as a read request.
 func (q Query) Request() ([]byte, error) {
 	h := fsm.ReadHeader{Wire: queryWire, Kind: ReadKind, Level: wire.Leader}
 	if len(q.Prefixes) > 0 {
@@ -107,7 +107,7 @@ func (q *Query) Walk(f *fsm.Codec) {
 	fsm.Texts(f, 10, &q.Prefixes, 0)
 }
 
-// TimeQuery asks for the first entry of a conversation at or after a time, for a user.
+// TimeQuery asks for the first entry of a conversation at or after a given time, on behalf of a user.
 type TimeQuery struct {
 	reads.Freshness
 	Conv   chat.ConvID
@@ -115,10 +115,10 @@ type TimeQuery struct {
 	TimeMS int64
 }
 
-// timeOption is the first option of the header of a [TimeQuery].
+// timeOption is the value of the first header option that identifies a [TimeQuery].
 const timeOption = 1
 
-// Request encodes the query for who answers it.
+// Request encodes the query as a read request.
 func (q TimeQuery) Request() ([]byte, error) {
 	h := fsm.ReadHeader{Wire: timeWire, Kind: ReadKind, Level: q.Level, Options: [2]byte{timeOption}, Key: string(q.Conv)}
 	b, err := h.Append(make([]byte, 0, 64))
@@ -131,7 +131,7 @@ func (q *TimeQuery) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 2, &q.TimeMS, math.MaxInt64)
 }
 
-// Decode reads the answer: the seq behind the newest entry when there is none.
+// Decode decodes the response. If there is no such entry, the result is one more than the latest sequence number.
 func (TimeQuery) Decode(b []byte) (chat.Seq, error) {
 	seq, n := binary.Uvarint(b)
 	if n <= 0 || n != len(b) {
@@ -153,7 +153,7 @@ func answerTime(dst []byte, v fsm.Reader, g shard.GroupID, id chat.ConvID, rest 
 	return binary.AppendUvarint(dst, uint64(seq)), err
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (Query) Decode(b []byte) (Found, error) { return fsm.Read[Found](b) }
 
 // Walk implements [fsm.Walker].

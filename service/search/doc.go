@@ -1,20 +1,22 @@
-// Package search finds messages by their words.
+// Package search implements full-text search of messages.
 //
-// It owns what a query means, how a text is taken apart into words, and an index beside the
-// replicas of a node that spares reading most of the history.
+// It parses queries, tokenizes text, and maintains an inverted index next to a node's replicas, so that a search need not read
+// most of the history.
 //
-// The index knows no messages. For each [blockEntries] of a conversation it has postings: which of
-// them have a word, and about where, by a number made of its first letters. What may be a hit is read from the
-// rows of the conversation and compared word by word, and so is all that is not indexed yet.
+// The index stores no message text. For each block of [blockEntries] entries of a conversation, it stores postings: which
+// messages contain a word, and approximately where. A word is represented by a number derived from its first letters. The index
+// only yields candidates. They are read from the conversation's rows and compared word by word, as are all messages that are not
+// indexed yet.
 //
 // Invariants:
 //
-//	F1  A hit is a message that the user may read, with the text that he would see: hits come
-//	    from the rows, at one view of the group.
-//	F2  An index that lags, or is gone, makes a search slower and never its answer another one.
-//	F3  One request reads a bounded part of the messages and of the index. Where that is not enough
-//	    it says up to where it has come, and the next page goes on there.
-//	F4  Postings of an erased text are written anew without it. Those of a slot that has left the group are erased.
+//	F1  A hit is a message that the user may read, with the text that the user would see. Hits come from the rows, in
+//	    one consistent view of the Raft group.
+//	F2  An index that lags or is missing makes a search slower, but never changes its results.
+//	F3  One request reads a bounded amount of messages and of the index. If that is not enough, it returns a cursor at
+//	    which the next page continues.
+//	F4  When a message is deleted, its block's postings are rewritten without it. The postings of a slot that has moved
+//	    to another Raft group are purged.
 //
-// It must never be on the way of a command: the index follows the replicas when there is time.
+// Indexing must never add work to the write path. The index follows the replicas in the background.
 package search

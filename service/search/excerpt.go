@@ -8,15 +8,15 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Of a long message a hit has only the part around the first match.
+// A hit in a long message contains only an excerpt around the first match.
 const (
 	excerptRunes = 300
-	leadRunes    = 60 // of them before the match
+	leadRunes    = 60 // characters of the excerpt that precede the match
 	marksMax     = 50
 	cut          = "…"
 )
 
-// excerpt gives the part of a text around the first mark, and the marks in it.
+// excerpt returns the part of a text around the first highlight, and the highlights within that part.
 func excerpt(text []byte, marks []chat.Span) (string, []chat.Span) {
 	from := 0
 	if utf8.RuneCount(text) > excerptRunes && len(marks) > 0 {
@@ -55,8 +55,8 @@ func excerpt(text []byte, marks []chat.Span) (string, []chat.Span) {
 	return out, kept
 }
 
-// wholeCharacters moves both ends of a range back to the start of a grapheme cluster, so that no flag, emoji or
-// accented letter is cut. Clusters beyond any real character are cut all the same.
+// wholeCharacters moves both ends of a range back to the start of a grapheme cluster, so that no flag, emoji or accented letter
+// is split. Clusters longer than any real character may still be split.
 func wholeCharacters(text []byte, from, to int) (int, int) {
 	const clusterBytesMax = 64
 	if to-from == len(text) {

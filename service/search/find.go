@@ -12,17 +12,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// What one request reads at most of a group, to some hundredths of a second.
+// Limits on what one request reads from a Raft group. They keep a request within tens of milliseconds.
 const (
 	readMessagesMax = 16 << 10
-	readBlocksMax   = 32 << 10 // of the index, for each word
-	readBytes       = 4 << 10  // of a text count as one message more
-	openCost        = 16       // messages that going to another place counts as
+	readBlocksMax   = 32 << 10 // index blocks, counted once per word
+	readBytes       = 4 << 10  // each readBytes of text counts as one more message
+	openCost        = 16       // cost of a seek, in messages
 )
 
-const partLeast = 8 // entries of a conversation that are read first
+const partLeast = 8 // size of the first read in a conversation, in entries
 
-// Answer reads what an encoded request asks for, and appends the encoded answer to dst.
+// Answer executes an encoded request and appends the encoded response to dst.
 func (x *Index) Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	if err != nil {
@@ -46,7 +46,7 @@ func (x *Index) Answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([
 	return fsm.Write(dst, found), nil
 }
 
-// Find searches a group. A nil index is one that has nothing yet.
+// Find searches a Raft group. A nil Index behaves like an empty one.
 func (x *Index) Find(v reads.FeedView, g shard.GroupID, q Query) (Found, error) {
 	if q.Mentions {
 		return findMentions(v, g, q)
@@ -76,8 +76,8 @@ func (x *Index) Find(v reads.FeedView, g shard.GroupID, q Query) (Found, error) 
 	return s.result(), nil
 }
 
-// searching is one request to one group. It goes through the conversations at the same time,
-// always on in the one whose next message may be the newest of all.
+// searching is the state of one request to one Raft group. It merges the conversations by time, always advancing the one whose
+// next message may be the most recent.
 type searching struct {
 	*matcher
 	query *Query
@@ -85,40 +85,40 @@ type searching struct {
 	group shard.GroupID
 	index *lookup
 
-	waiting []*reads.Listed // conversations without a walk yet, the newest first
-	long    bool            // there are enough to use summaries
+	waiting []*reads.Listed // conversations not started yet, most recent first
+	long    bool            // the user has enough conversations to make summaries worthwhile
 
 	open     walks
 	hits     []chat.Hit
-	messages int // that may still be read
+	messages int // remaining budget of messages to read
 	blocks   int
 
-	window uint64 // blocks of the index that are looked at at once
+	window uint64 // number of index blocks to examine in one step
 }
 
-// walk is how far a conversation has been searched.
+// walk is the search's progress in one conversation.
 type walk struct {
 	conv  chat.ConvID
 	at    reads.Place
-	texts *reads.Texts // nil before the first message is read
-	later bool         // it has newer messages than those to search
-	part  chat.Seq     // entries that were read at once
+	texts *reads.Texts // nil until the first message is read
+	later bool         // the conversation has messages newer than the range to search
+	part  chat.Seq     // number of entries in the last read
 
 	entered   bool
-	low, seen chat.Seq            // the entries between are indexed,
-	high      chat.Seq            // and those behind this one are in the tail
+	low, seen chat.Seq            // the entries in the range (low, seen] are indexed
+	high      chat.Seq            // the indexed entries after this one are in the tail
 	changed   map[uint64]struct{} // blocks for which the index is out of date
-	looked    chat.Seq            // the index was looked at down to here
-	found     []chat.Seq          // and what may be hits there, the newest first
+	looked    chat.Seq            // the index has been examined down to this entry
+	found     []chat.Seq          // candidates from the examined blocks, most recent first
 
-	head   chat.Seq // the newest that the user may see
-	next   chat.Seq // all above has been searched
-	timeMS int64    // nothing from next on down is newer
+	head   chat.Seq // the latest entry that the user may see
+	next   chat.Seq // all entries after this one have been searched
+	timeMS int64    // upper bound on the timestamps of next and all earlier entries
 }
 
 func (w *walk) place() Place { return Place{w.timeMS, w.conv, w.next} }
 
-// walks are in the order of their next places.
+// walks is a heap of walks, ordered by their next position in the results.
 type walks []*walk
 
 func (w walks) Len() int           { return len(w) }
@@ -132,7 +132,7 @@ func (w *walks) Pop() any {
 	return last
 }
 
-// begin lists the conversations.
+// begin lists the conversations to search.
 func (s *searching) begin() error {
 	q := s.query
 	if q.Conv != "" {
@@ -154,7 +154,7 @@ func (s *searching) begin() error {
 	return nil
 }
 
-// admit begins walks until no waiting conversation can have a newer message than the first walk.
+// admit starts walks until no waiting conversation can have a more recent message than the first walk.
 func (s *searching) admit() {
 	for ; len(s.waiting) > 0; s.waiting = s.waiting[1:] {
 		c := s.waiting[0]
@@ -170,16 +170,16 @@ func (s *searching) admit() {
 	}
 }
 
-// begun opens one of the conversations that were listed.
+// begun opens one of the listed conversations.
 func (s *searching) begun(w *walk) error {
 	err := s.openTexts(w)
-	if chat.CodeOf(err) == chat.NotFound { // it is being deleted
+	if chat.CodeOf(err) == chat.NotFound { // the conversation is being deleted
 		w.next, err = 0, nil
 	}
 	return err
 }
 
-// newest cuts the time of a conversation's newest message at what the query asks for.
+// newest clamps the timestamp of a conversation's latest message to the query's time range and cursor.
 func (s *searching) newest(timeMS int64, id chat.ConvID) int64 {
 	if b := s.query.BeforeMS; b > 0 {
 		timeMS = min(timeMS, b-1)
@@ -193,7 +193,7 @@ func (s *searching) newest(timeMS int64, id chat.ConvID) int64 {
 	return timeMS
 }
 
-// openTexts opens a conversation to read in it, and finds the newest message that may be a hit.
+// openTexts opens a conversation for reading, and finds the most recent message that may be a hit.
 func (s *searching) openTexts(w *walk) error {
 	texts, err := reads.OpenTexts(s.view, uint32(s.group), w.conv, s.query.User)
 	if err != nil {
@@ -218,8 +218,8 @@ func (s *searching) openTexts(w *walk) error {
 	return nil
 }
 
-// step takes a conversation on: through some blocks of the index, or some messages. A conversation is
-// opened when the index has something, or does not know.
+// step advances a walk by some index blocks or some messages. A conversation is opened only when the index yields a candidate or
+// does not cover the entries.
 func (s *searching) step(w *walk) error {
 	if w.later {
 		return s.begun(w)
@@ -239,7 +239,7 @@ func (s *searching) step(w *walk) error {
 	case w.texts == nil:
 		return s.begun(w)
 	}
-	// Others may have newer messages than all but the first of these, so it begins with few.
+	// Start with a small read, because other conversations may have more recent hits than all but the first of these messages.
 	w.part = min(max(2*w.part, partLeast), blockEntries)
 	if indexed {
 		w.next = w.found[0]
@@ -252,10 +252,10 @@ func (s *searching) step(w *walk) error {
 	return s.read(w, from+1)
 }
 
-// nearEntries are read with what may be hits on both sides of them: it takes less time than to go there again.
+// nearEntries is the largest gap between two candidates that is read through, because that is faster than another seek.
 const nearEntries = 8
 
-// run gives the last of the messages found that are read at once with the first.
+// run returns the oldest candidate that is read in the same scan as the most recent one.
 func (w *walk) run() (from chat.Seq) {
 	from = w.found[0]
 	for _, seq := range w.found[1:] {
@@ -267,7 +267,7 @@ func (w *walk) run() (from chat.Seq) {
 	return from
 }
 
-// pass goes on behind the blocks that were looked at.
+// pass skips the index blocks that were examined and had no further candidates.
 func (s *searching) pass(w *walk) error {
 	if w.next = w.looked; w.next == 0 {
 		return nil
@@ -278,7 +278,7 @@ func (s *searching) pass(w *walk) error {
 	return err
 }
 
-// read compares the messages from w.next down to an entry.
+// read matches the messages from w.next down to the entry from against the query.
 func (s *searching) read(w *walk, from chat.Seq) error {
 	hits := 0
 	s.messages -= int(w.next-from) + 1 + openCost
@@ -308,7 +308,7 @@ func (s *searching) read(w *walk, from chat.Seq) error {
 	})
 }
 
-// enough reports whether no further step can change the page.
+// enough reports whether the page of results is final, so that no further step can change it.
 func (s *searching) enough() bool {
 	if len(s.hits) < s.query.Limit {
 		return false
@@ -323,13 +323,13 @@ func (s *searching) enough() bool {
 	return n >= s.query.Limit
 }
 
-// result is what is certain: the hits before the place from which on there may be others.
+// result returns the hits that are certain: those before the first position that has not been searched.
 func (s *searching) result() (f Found) {
 	slices.SortFunc(s.hits, func(a, b chat.Hit) int { return PlaceOf(&a).Compare(PlaceOf(&b)) })
 	f.Hits = s.hits
 	if len(s.open) > 0 {
 		f.Next = s.open[0].place()
-		f.Next.Seq++ // the place above: who goes on behind it begins with this one
+		f.Next.Seq++ // the cursor is exclusive, so point it just above the next entry
 		n, there := slices.BinarySearchFunc(f.Hits, f.Next, func(h chat.Hit, p Place) int { return PlaceOf(&h).Compare(p) })
 		if there {
 			n++

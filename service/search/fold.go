@@ -2,7 +2,7 @@ package search
 
 import "golang.org/x/text/unicode/norm"
 
-// Fold returns a text without case, accents and width, as a search compares it.
+// Fold normalizes text as search does, by removing differences in case, accents and character width.
 func Fold(text string) string {
 	var out []byte
 	for _, r := range norm.NFC.String(text) {

@@ -11,21 +11,21 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// One view of a group is used for a part of the work.
+// Limits on the work that is done with one view of a Raft group.
 const (
 	movedMax    = 256              // conversations
-	partEntries = 4 * blockEntries // of one conversation
+	partEntries = 4 * blockEntries // entries of one conversation
 )
 
-// follower writes the index. One goroutine uses it.
+// follower holds the state of the index writer. It is used by one goroutine.
 type follower struct {
 	pace     pace
 	split    splitter
 	postings []posting
 	packer   packer
 	value    []byte
-	whole    map[shard.GroupID]bool    // nothing older is left to index
-	kept     map[shard.GroupID]holding // the index has no other slots than these
+	whole    map[shard.GroupID]bool    // the group's history is fully indexed
+	kept     map[shard.GroupID]holding // slot ownership when the group's departed slots were last purged
 }
 
 // moved is a conversation with new entries.
@@ -34,8 +34,8 @@ type moved struct {
 	head  chat.Seq
 }
 
-// Follow indexes what is new in a group, and then a part of what is old in each conversation, the
-// newest messages first. more says that there are others.
+// Follow indexes a Raft group's new entries, and then one more range of each conversation's history, most recent first. The
+// result more reports whether unindexed history remains.
 func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	s, err := x.state.Group(g)
 	if err != nil {
@@ -55,7 +55,7 @@ func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err err
 	return x.older(ctx, g, s)
 }
 
-// newer indexes what has changed since the last time.
+// newer indexes the changes since the previous pass.
 func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState) error {
 	after, _ := s.Applied()
 	var index uint64
@@ -64,7 +64,7 @@ func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState)
 		list = list[:0]
 		more = false
 		err := x.work(ctx, g, func(v View) error {
-			if index == 0 { // what comes later is of the next time
+			if index == 0 { // later changes are left for the next pass
 				index = v.Index()
 			}
 			if index <= after {
@@ -94,7 +94,7 @@ func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState)
 	return s.Begin().Commit(index, format)
 }
 
-// work does something with a view of a group, and then lets others have the processor.
+// work runs fn with a view of a Raft group, and then pauses to limit the indexer's CPU use.
 func (x *Index) work(ctx context.Context, g shard.GroupID, fn func(v View) error) error {
 	begun := mono.Now()
 	if err := x.look(g, fn); err != nil || x.Hurry {
@@ -112,11 +112,10 @@ func (x *Index) look(g shard.GroupID, fn func(v View) error) error {
 	return fn(v)
 }
 
-// followConversation indexes what is new in a conversation, and again the blocks in which
-// something was changed.
+// followConversation indexes a conversation's new entries, and reindexes the blocks whose messages have changed.
 func (x *Index) followConversation(ctx context.Context, g shard.GroupID, s *store.GroupState, c moved) error {
 	st, err := readStanding(s, g, c.place)
-	if st.seen == 0 && c.head > partEntries { // the rest is for older
+	if st.seen == 0 && c.head > partEntries { // index only the recent entries now, and leave the history to older
 		st.seen = (c.head - partEntries) / blockEntries * blockEntries
 		st.low, st.high = st.seen, st.seen
 		x.whole[g] = false
@@ -134,7 +133,7 @@ func (x *Index) followConversation(ctx context.Context, g shard.GroupID, s *stor
 	return err
 }
 
-// older indexes a part of each conversation whose oldest messages are not indexed yet.
+// older indexes one more range of each conversation whose history is not fully indexed.
 func (x *Index) older(ctx context.Context, g shard.GroupID, s *store.GroupState) (more bool, err error) {
 	if x.whole[g] {
 		return false, nil
@@ -160,7 +159,7 @@ func (x *Index) older(ctx context.Context, g shard.GroupID, s *store.GroupState)
 	return more, err
 }
 
-// unfinished lists conversations behind a place whose oldest messages are not indexed yet.
+// unfinished lists the conversations after the given key prefix whose history is not fully indexed.
 func unfinished(s *store.GroupState, g shard.GroupID, behind reads.Place) (list []reads.Place, more bool, err error) {
 	v, err := s.View()
 	if err != nil {

@@ -17,41 +17,41 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Deps is what an index needs of its node.
+// Deps holds the dependencies of an [Index].
 type Deps struct {
 	Dir     string
-	Groups  func() (local, others []shard.GroupID) // conversation groups that have a replica here, and that have none
+	Groups  func() (local, others []shard.GroupID) // the Raft groups with and without a replica on this node
 	View    func(g shard.GroupID) (View, error)
-	Reserve *store.Reserve // of the disk
-	Within  time.Duration  // deleted texts leave the files of the index
-	Hurry   bool           // it makes no pauses
+	Reserve *store.Reserve // the disk's free-space reserve
+	Within  time.Duration  // deadline for purging deleted text from the index files
+	Hurry   bool           // index at full speed, without pauses
 	Logger  *slog.Logger
 }
 
-// View is a view of a group.
+// View is a read-only snapshot of a Raft group's state.
 type View interface {
 	reads.FeedView
 	Close() error
 }
 
-// Index is the index of a node. A nil one has nothing.
+// Index is a node's search index. A nil Index behaves like an empty one.
 type Index struct {
 	Deps
 	follower
-	damaged atomic.Bool // it has to be made anew
-	anew    bool        // it was, and has not been complete since: what is damaged may be a message
-	stuck   atomic.Bool // it cannot be written any more
+	damaged atomic.Bool // the index must be rebuilt
+	anew    bool        // a rebuild has not completed yet, so a corruption error may come from a message
+	stuck   atomic.Bool // a write has failed, so indexing has stopped
 
-	current atomic.Int64 // as mono.Now: what was written until then is indexed
-	entries atomic.Int64 // that were indexed since the start
+	current atomic.Int64 // everything written before this time is indexed; from mono.Now
+	entries atomic.Int64 // entries indexed since startup
 
 	summaries *lru.Cache[reads.Place, summary]
 
-	mu    sync.RWMutex // held while the state is read, alone while it is replaced
-	state *store.State // nil when it cannot be kept
+	mu    sync.RWMutex // read-locked while state is in use, write-locked while it is replaced
+	state *store.State // nil if the index could not be opened
 }
 
-// Open opens the index, or begins a new one where there is none that can be read.
+// Open opens the index. If it is missing or unreadable, Open starts a new one.
 func Open(d Deps) *Index {
 	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](summariesBytesMax)}
 	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
@@ -60,7 +60,7 @@ func Open(d Deps) *Index {
 	return x
 }
 
-// The index is small beside the history, and is read far less.
+// Storage settings. The index is much smaller than the message history, and is read far less often.
 const (
 	cacheBytes  = 48 << 20
 	bufferBytes = 8 << 20
@@ -74,7 +74,7 @@ func (x *Index) open() {
 		}
 		x.state, err = store.OpenState(x.Dir, store.StateOptions{
 			Logger: x.Logger, OnFatal: x.failed, CacheBytes: cacheBytes, BufferBytes: bufferBytes, TablesMax: tablesMax, Reserve: x.Reserve,
-			OnDamage: func() {}, // a damaged table then stops no writes, and the next pass sees it
+			OnDamage: func() {}, // keep writing despite a corrupt table; the next pass detects it
 		})
 		return err
 	}
@@ -91,13 +91,13 @@ func (x *Index) open() {
 	}
 }
 
-// failed is told of the first failed write. What is there can still be read.
+// failed is called for the first failed write. The existing index remains readable.
 func (x *Index) failed(err error) {
 	x.stuck.Store(true)
 	x.Logger.Error("cannot write to the search index; indexing is stopped until the node restarts", "dir", x.Dir, "err", err)
 }
 
-// Close keeps what is there for the next start.
+// Close closes the index, which is kept on disk for the next start.
 func (x *Index) Close() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -109,10 +109,10 @@ func (x *Index) Close() error {
 	return s.Close()
 }
 
-// lookEvery is the pause between two looks at the groups.
+// lookEvery is the delay between indexing passes.
 const lookEvery = 2 * time.Second
 
-// Run follows the replicas until ctx ends.
+// Run keeps the index up to date with the replicas until ctx is canceled.
 func (x *Index) Run(ctx context.Context) {
 	if x == nil {
 		return
@@ -129,8 +129,8 @@ func (x *Index) Run(ctx context.Context) {
 	}
 }
 
-// pass goes through all groups once. more says that there is work left for another one at once; ok is
-// false when the index cannot be written any more.
+// pass runs one indexing pass over all Raft groups. The result more reports whether another pass should follow immediately. The
+// result ok is false if the index can no longer be written.
 func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	if x.damaged.Swap(false) && !x.anew || x.state != nil && len(x.state.Damaged()) > 0 {
 		x.renew()
@@ -157,13 +157,13 @@ func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	return more, true
 }
 
-// Behind is how long ago the index knew everything that the replicas had.
+// Behind returns the index's lag: the time since it was last fully up to date with the replicas.
 func (x *Index) Behind() time.Duration { return mono.Since(x.current.Load()) }
 
-// Entries is how many entries of conversations were indexed since the start.
+// Entries returns the number of entries indexed since startup.
 func (x *Index) Entries() int64 { return x.entries.Load() }
 
-// purge gets postings of deleted texts out of the files, all that wait at once.
+// purge removes the postings of deleted messages from the index files. It handles all pending deletions in one batch.
 func (x *Index) purge(ctx context.Context, g shard.GroupID) error {
 	s, err := x.state.Group(g)
 	if err != nil {
@@ -176,7 +176,7 @@ func (x *Index) purge(ctx context.Context, g shard.GroupID) error {
 	return s.Purge(ctx, e.Index)
 }
 
-// renew begins a new index in place of a damaged one.
+// renew replaces a corrupt index with an empty one.
 func (x *Index) renew() {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -194,7 +194,7 @@ func (x *Index) renew() {
 	x.open()
 }
 
-// note reports whether a part of the work was done, and writes down why not.
+// note reports whether a step succeeded, and logs the error if it did not.
 func (x *Index) note(g shard.GroupID, err error) bool {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err == nil
@@ -204,15 +204,14 @@ func (x *Index) note(g shard.GroupID, err error) bool {
 	return false
 }
 
-// judge has the index made anew if an error says that it is damaged, and not only that it cannot be read
-// now.
+// judge schedules a rebuild if err indicates corruption rather than a temporary failure.
 func (x *Index) judge(err error) {
 	if chat.CodeOf(err) == chat.Corrupt {
 		x.damaged.Store(true)
 	}
 }
 
-// drop forgets a group whose replica has gone.
+// drop deletes the index of a Raft group that no longer has a replica on this node.
 func (x *Index) drop(g shard.GroupID) error {
 	s, err := x.state.Group(g)
 	if err != nil {

@@ -14,39 +14,39 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// lookup is the index of a group at one moment. A nil one has nothing.
+// lookup is a snapshot of a Raft group's index. A nil lookup behaves like an empty index.
 type lookup struct {
 	index  *Index
 	group  shard.GroupID
 	view   *store.View
-	blocks []blockPlaces // of the window under way
-	at     places        // of a term in one of them; clear between
+	blocks []blockPlaces // results for the current window of blocks
+	at     places        // scratch space for one term's positions in one block; cleared after each use
 
-	tail    []byte // of the last of them
+	tail    []byte // the tail that belongs to the window's last block
 	hasTail bool
 
-	summarized int // bytes of postings
+	summarized int // bytes of postings read for summaries so far
 }
 
-// blockPlaces is what the index says of a block.
+// blockPlaces is the result of an index lookup for one block.
 type blockPlaces struct {
-	may   [blockEntries / 64]uint64 // the messages that may be hits
-	terms int                       // of a phrase that were found
+	may   [blockEntries / 64]uint64 // bitmap of the candidate messages
+	terms int                       // number of the current clause's terms found so far
 	places
 }
 
 var everyMessage = [blockEntries / 64]uint64{math.MaxUint64, math.MaxUint64, math.MaxUint64, math.MaxUint64}
 
-// lookup gives the index of a group, and what frees it.
+// lookup returns a snapshot of a Raft group's index, and a function that releases it.
 func (x *Index) lookup(g shard.GroupID) (*lookup, func()) {
-	if x == nil || !x.mu.TryRLock() { // it is being made anew
+	if x == nil || !x.mu.TryRLock() { // the index is missing or being rebuilt
 		return nil, func() {}
 	}
 	if x.state != nil {
 		if s, err := x.state.Group(g); err == nil && current(s) {
 			if v, err := s.View(); err == nil {
 				return &lookup{index: x, group: g, view: v}, func() {
-					_ = v.Close() // it holds nothing that could be lost
+					_ = v.Close() // closing a read-only view cannot lose data
 					x.mu.RUnlock()
 				}
 			}
@@ -56,8 +56,8 @@ func (x *Index) lookup(g shard.GroupID) (*lookup, func()) {
 	return nil, func() {}
 }
 
-// enter says which entries of a conversation are indexed, and in which blocks something was
-// changed since. Where that is much to look at, none are.
+// enter determines which entries of a conversation are indexed, and which blocks have changed since. If the index lags too far
+// behind, it is not used for the conversation.
 func (l *lookup) enter(s *searching, w *walk) error {
 	w.entered = true
 	if l == nil {
@@ -81,19 +81,19 @@ func (l *lookup) enter(s *searching, w *walk) error {
 	})
 }
 
-// Blocks that are looked at in one step. The first steps are small, since the newest may do, and
-// they grow while nothing is found.
+// Number of blocks examined in one step. The window starts small, because the most recent blocks may be enough, and grows while
+// nothing is found.
 const (
 	windowFirst = 2
 	windowMax   = 128
 )
 
-// look finds the messages from w.next on down that may be hits, in some blocks.
+// look finds the candidates in the next window of blocks, from w.next downwards.
 func (l *lookup) look(s *searching, w *walk) error {
 	last := blockOf(w.next)
 	first := max(last+1, s.window) - s.window
 	first = max(first, uint64(w.low/blockEntries))
-	if w.looked < w.seen { // each conversation is looked at, or there would be no end with very many
+	if w.looked < w.seen { // the first window is free, or a search of very many conversations would never advance
 		s.blocks -= int(last-first+1) * s.terms
 	}
 	w.looked = chat.Seq(first * blockEntries)
@@ -103,7 +103,7 @@ func (l *lookup) look(s *searching, w *walk) error {
 	}
 	if err != nil {
 		l.fail(err)
-		w.low, w.seen = 0, 0 // all is read
+		w.low, w.seen = 0, 0 // fall back to reading all messages
 		return nil
 	}
 	for block := last + 1; block > first; block-- {
@@ -128,18 +128,17 @@ func (l *lookup) look(s *searching, w *walk) error {
 	return nil
 }
 
-// readTail reads the tail of a conversation if it belongs to the last of the blocks to look at.
+// readTail loads a conversation's tail if it belongs to the last block of the window.
 func (l *lookup) readTail(w *walk, last uint64) (err error) {
 	l.hasTail = false
 	if w.high < w.seen && blockOf(w.high+1) == last {
 		l.tail, l.hasTail, err = readTail(l.view, tailKey(l.group, w.at, w.high))
-		l.tail = slices.Clone(l.tail) // a view reads one row at a time
+		l.tail = slices.Clone(l.tail) // a view's row is valid only until the next read
 	}
 	return err
 }
 
-// find fills l.blocks with the messages that may have all parts of the query. What narrowed down
-// most is looked for first.
+// find fills l.blocks with the messages that may match all clauses. It evaluates the most selective clauses and terms first.
 func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	n := int(last - first + 1)
 	l.blocks = slices.Grow(l.blocks[:0], n)[:n]
@@ -164,7 +163,7 @@ func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	return nil
 }
 
-// findTerm reads where the blocks have term i of a clause.
+// findTerm reads the positions of a clause's term i in the blocks from first to last.
 func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) error {
 	t := c.terms[i].termRange
 	part, tail := t.first.part(), l.hasTail
@@ -194,12 +193,12 @@ func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) e
 	return err
 }
 
-// wants reports whether term i of a clause can change anything.
+// wants reports whether term i of a clause can still affect the block's result.
 func (b *blockPlaces) wants(c *clause, i int) bool {
 	return b.may != [len(b.may)]uint64{} && (c.any || b.terms == i)
 }
 
-// join adds where a block has term i of a clause, and clears at.
+// join merges the positions of a clause's term i into the block's result, and clears at.
 func (b *blockPlaces) join(at *places, c *clause, i int) {
 	if b.terms == 0 {
 		for k := range b.places {
@@ -219,7 +218,7 @@ func (b *blockPlaces) join(at *places, c *clause, i int) {
 	clear(at[:])
 }
 
-// narrow drops the messages that a clause rules out, and reports whether any are left.
+// narrow drops the candidates that do not satisfy a clause, and reports whether any remain.
 func (l *lookup) narrow(c *clause) (left bool) {
 	for i := range l.blocks {
 		b := &l.blocks[i]

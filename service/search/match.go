@@ -10,20 +10,20 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// matcher compares messages with terms.
+// matcher matches messages against the terms of a query.
 type matcher struct {
 	Terms
 	phrases [][]sought
-	clauses []*clause // what a message has by the index
-	terms   int       // of all of them
+	clauses []*clause // the conditions that are looked up in the index
+	terms   int       // total number of terms in all clauses
 	split   splitter
 }
 
-// sought is a word of a phrase.
+// sought is a word of a search phrase.
 type sought struct {
 	letters []byte
-	signs   string // that belong to it, as in C++ and C#
-	prefix  bool   // more letters may follow
+	signs   string // trailing symbols that are part of the word, as in C++ and C#
+	prefix  bool   // the word may be a prefix
 }
 
 func (s *sought) fits(w *word) bool {
@@ -33,10 +33,10 @@ func (s *sought) fits(w *word) bool {
 	return bytes.Equal(w.letters, s.letters)
 }
 
-// initial reports whether it is one letter that may begin a word. The index cannot tell which words these are.
+// initial reports whether s is a single-letter prefix. The index cannot look those up.
 func (s *sought) initial() bool { return s.prefix && utf8.RuneCount(s.letters) == 1 }
 
-// signsBehind gives the signs behind a word that make another word of it.
+// signsBehind returns the trailing + and # symbols that turn a word into a different word.
 func signsBehind(text []byte, at int) string {
 	end := at
 	for end < len(text) && (text[end] == '+' || text[end] == '#') {
@@ -48,21 +48,21 @@ func signsBehind(text []byte, at int) string {
 	return string(text[at:end])
 }
 
-// clause is a part of a query as the index knows it.
+// clause is a part of a query in the form that the index can evaluate.
 type clause struct {
-	terms []placed // of a phrase
-	any   bool     // or senders, one of whom will do
-	found int      // messages that had it
+	terms []placed // the words of a phrase, or a list of senders
+	any   bool     // true for senders, of which any one must match
+	found int      // number of messages that matched so far
 }
 
-// placed is a word of a clause.
+// placed is a term of a clause.
 type placed struct {
 	termRange
-	place int // in the phrase
-	found int // blocks that had it
+	place int // position in the phrase
+	found int // number of blocks that contained the term so far
 }
 
-// compile refuses terms that say nothing.
+// compile returns a matcher for the terms. It rejects a query that is empty or too large.
 func (t Terms) compile() (*matcher, error) {
 	m := &matcher{Terms: t}
 	for _, p := range t.Phrases {
@@ -94,7 +94,7 @@ func (t Terms) compile() (*matcher, error) {
 	return m, nil
 }
 
-// addPhrase adds the words of a text, unless it has none. With unfinished, the last one may be a beginning.
+// addPhrase adds the words of a text as a phrase, unless there are none. If unfinished is set, the last word may be a prefix.
 func (m *matcher) addPhrase(text []byte, unfinished bool) {
 	var phrase []sought
 	words := m.split.split(text)
@@ -109,8 +109,8 @@ func (m *matcher) addPhrase(text []byte, unfinished bool) {
 	}
 }
 
-// addClauses says what the index is asked for the phrases. A single letter is a beginning only beside a longer word, which
-// keeps down the number of messages to read.
+// addClauses builds the index clauses for the phrases. A single letter counts as a prefix only if the query also has a longer
+// word, which limits the number of messages to read.
 func (m *matcher) addClauses() {
 	longer := slices.ContainsFunc(slices.Concat(m.phrases...), func(s sought) bool { return !s.initial() })
 	for _, phrase := range m.phrases {
@@ -132,7 +132,7 @@ func (m *matcher) addClauses() {
 	}
 }
 
-// match gives where a text has the phrases; ok is false when one is missing.
+// match returns the spans of text that match the phrases. The result ok is false if the sender or any phrase does not match.
 func (m *matcher) match(sender, text []byte) (marks []chat.Span, ok bool) {
 	if len(m.Senders) > 0 && !slices.ContainsFunc(m.Senders, func(u chat.UserID) bool { return strings.EqualFold(string(u), string(sender)) }) {
 		return nil, false
@@ -165,7 +165,7 @@ func hasPhrase(text []byte, words []word, phrase []sought) bool {
 	return true
 }
 
-// mergeMarks sorts marks and makes one of those that overlap.
+// mergeMarks sorts highlights and merges those that overlap.
 func mergeMarks(marks []chat.Span) []chat.Span {
 	slices.SortFunc(marks, func(a, b chat.Span) int { return a.From - b.From })
 	out := marks[:0]

@@ -7,10 +7,10 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// readMentionsMax bounds the rows of one request: what its reader may not see any more is passed over.
+// readMentionsMax limits the mention rows that one request reads, including those skipped because the user may no longer see them.
 const readMentionsMax = 1000
 
-// findMentions gives the newest messages that mention the user and that he may read.
+// findMentions returns the most recent messages that mention the user and that the user may read.
 func findMentions(v reads.FeedView, g shard.GroupID, q Query) (f Found, err error) {
 	list, err := reads.ReadMentions(v, uint32(g), q.User, q.Conv, rows.Mention(q.Behind), readMentionsMax)
 	if err != nil {
@@ -21,14 +21,14 @@ func findMentions(v reads.FeedView, g shard.GroupID, q Query) (f Found, err erro
 			continue
 		}
 		texts, err := reads.OpenTexts(v, uint32(g), m.Conv, q.User)
-		if chat.CodeOf(err) == chat.NotFound { // it was deleted
+		if chat.CodeOf(err) == chat.NotFound { // the conversation was deleted
 			continue
 		}
 		if err != nil {
 			return f, err
 		}
 		err = texts.Descend(rows.Interval{From: m.Seq, To: m.Seq}, func(t *reads.Text) (bool, error) {
-			if string(t.Sender) == string(q.User) { // their own @all
+			if string(t.Sender) == string(q.User) { // skip the user's own @all
 				return false, nil
 			}
 			card := texts.Card()

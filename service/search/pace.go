@@ -8,28 +8,27 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// The index gets half of one processor's time while the node does nothing else, so that it catches up quickly
-// after an import, and the less the more there is to do: to index each message as it comes costs more
-// than to store it, and many together cost little.
+// On an idle node, the indexer may use half of one CPU core, so that it catches up quickly after an import. Its share shrinks as
+// the load grows. Indexing each message on arrival costs more than storing it, whereas indexing many together is cheap.
 const (
 	idleParts    = 2
-	busyParts    = 100 // when the node uses a tenth of a processor or more besides
+	busyParts    = 100 // applies when the node's other work uses a tenth of a core or more
 	lookAtNode   = 200 * time.Millisecond
 	pauseAtLeast = 10 * time.Millisecond
 )
 
-// pace makes pauses in the work for the index.
+// pace limits the indexer's CPU use by pausing it.
 type pace struct {
-	parts  int           // of the time, of which the index has one
-	worked time.Duration // since the last pause
+	parts  int           // the indexer may work for 1/parts of the time
+	worked time.Duration // work time since the last pause
 
-	// Since the last look at what the node does:
-	looked int64         // as mono.Now
-	used   time.Duration // processor time then
-	own    time.Duration // of which this was the index
+	// The fields below describe the last sample of the node's CPU use.
+	looked int64         // time of the sample, from mono.Now
+	used   time.Duration // the process's CPU time at the sample
+	own    time.Duration // the indexer's work time since the sample
 }
 
-// pause is called after each piece of work, and lets others have the processor.
+// pause is called after each unit of work, and sleeps long enough to keep the indexer within its share.
 func (p *pace) pause(ctx context.Context, worked time.Duration) error {
 	p.worked += worked
 	p.own += worked
@@ -52,8 +51,9 @@ func (p *pace) pause(ctx context.Context, worked time.Duration) error {
 	return nil
 }
 
-// partsOf divides the time for the index, which has worked for own of the processor time that the node used.
+// partsOf returns the divisor for the indexer's share of time, given the elapsed time, the process's CPU time, and the indexer's
+// part of that CPU time.
 func partsOf(elapsed, used, own time.Duration) int {
-	others := used - own*7/5 // merging and collecting garbage for the index take time, too
+	others := used - own*7/5 // compaction and garbage collection add to the indexer's cost
 	return min(max(int(10*busyParts*others/elapsed), idleParts), busyParts)
 }

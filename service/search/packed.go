@@ -5,29 +5,29 @@ import (
 	"math/bits"
 )
 
-// A row has sorted postings, packed into bits:
+// A row holds sorted postings in a bit-packed encoding:
 //
-//	row    = bytes of terms uvarint ‖ terms ‖ highs
-//	terms  = for each: digits shared with the term before, unary ‖ further digits but one, unary ‖ these digits ‖
-//	         number of postings, gamma ‖ the low bits of each gap
-//	highs  = for each posting of each term: the rest of its gap, unary
+//	row   = size of terms in bytes, uvarint ‖ terms ‖ highs
+//	terms = for each term: digits shared with the previous term, unary ‖ number of further digits minus one, unary ‖
+//	        those digits ‖ number of postings, gamma ‖ the low bits of each gap
+//	highs = for each posting of each term: the remaining bits of its gap, unary
 //
-// The digits of a term are those of digitEnds, without zeros at its end. A slot is a message and a place in it, and a gap the slots
-// between two postings. That is the code of Rice in two parts, so that the postings of other words are passed without decoding
-// them. A row without bytes may have every word.
+// A term's digits are the bit fields that digitEnds defines, without trailing zero digits. In this file, a slot is a message and
+// a word position in it, and a gap is the number of slots between two postings. The gaps use Rice coding, split into two streams
+// so that the postings of other words can be skipped without decoding them. An empty row matches every word.
 
-// scope is what all terms of a row begin with, and which the row therefore leaves out.
+// scope is the prefix that all terms of a row share, and that the row therefore omits.
 type scope struct {
-	first term // the least of them
+	first term // the smallest term with that prefix
 	bits  int
 }
 
-// tailScope is that of a tail, which has terms of all parts.
+// tailScope is the scope of a tail. It is empty, because a tail has terms from all parts.
 var tailScope scope
 
 func partScope(part byte) scope { return scope{term(part) << (termBits - partBits), partBits} }
 
-// digitAt gives the digit of a term that has a bit, counted from the highest.
+// digitAt returns the index of the digit that contains a term's bit, counted from the most significant bit.
 func digitAt(bit int) (digit int) {
 	for digitEnds[digit+1] <= bit {
 		digit++
@@ -35,8 +35,9 @@ func digitAt(bit int) (digit int) {
 	return digit
 }
 
-// slotBits gives the bits of a place in the slots of a term with so many postings, and the low bits of their gaps.
-// A word that a block has once leaves one message to read without its place. A tail keeps it, since it grows.
+// slotBits returns the number of position bits per slot, and the number of low bits per gap, for a term with count postings. A
+// word that occurs once in a block needs no position, because it yields only one candidate. A tail keeps positions anyway,
+// because it grows.
 func (in scope) slotBits(t term, count int) (place, low int) {
 	if count > 1 || t&aloneBit != 0 || in == tailScope {
 		place = t.placeBits()
@@ -44,16 +45,16 @@ func (in scope) slotBits(t term, count int) (place, low int) {
 	return place, max(entryBits+place-bits.Len(uint(count)), 0)
 }
 
-// packer packs rows, and keeps its memory for the next one.
+// packer encodes rows. It reuses its buffers.
 type packer struct{ terms, highs bitWriter }
 
-// appendRow appends the row of postings that are sorted and differ.
+// appendRow appends the encoded row for postings, which must be sorted and unique.
 func (p *packer) appendRow(dst []byte, in scope, postings []posting) []byte {
 	if len(postings) == 0 {
 		return dst
 	}
 	p.terms, p.highs = bitWriter{out: p.terms.out[:0]}, bitWriter{out: p.highs.out[:0]}
-	for before := ^postings[0].term() & (1<<termBits - 1); len(postings) > 0; { // the first one shares nothing
+	for before := ^postings[0].term() & (1<<termBits - 1); len(postings) > 0; { // the first term shares no digits
 		t, count := postings[0].term(), 1
 		for count < len(postings) && postings[count].term() == t {
 			count++
@@ -78,14 +79,14 @@ func (p *packer) appendRow(dst []byte, in scope, postings []posting) []byte {
 	return append(append(dst, p.terms.out...), p.highs.out...)
 }
 
-// unpacker goes through the terms of a row. Rows have checksums: of other bytes it reads nonsense, but it ends.
+// unpacker iterates over the terms of a row. Rows are protected by checksums. On invalid input it returns garbage, but always terminates.
 type unpacker struct {
 	terms, highs   bitReader
 	in             scope
 	term           term
-	count          int // of its postings
+	count          int // number of the current term's postings
 	placeBits, low int // see [scope.slotBits]
-	passed         int // postings up to those of the term whose highs were not read
+	passed         int // postings, up to and including the current term's, whose high bits are unread
 }
 
 func unpack(row []byte, in scope) unpacker {
@@ -97,13 +98,13 @@ func unpack(row []byte, in scope) unpacker {
 	return unpacker{terms: bitReader{in: row[n:end]}, highs: bitReader{in: row[end:]}, in: in, term: in.first}
 }
 
-// next goes to the next term, and reports whether there is one.
+// next advances to the next term, and reports whether there is one.
 func (u *unpacker) next() bool {
 	v := u.terms.peek()
 	shared := bits.TrailingZeros64(v)
 	v >>= (shared + 1) & 63
 	last := shared + bits.TrailingZeros64(v)
-	if last >= len(digitEnds)-1 { // only zeros are left
+	if last >= len(digitEnds)-1 { // only zero padding remains
 		return false
 	}
 	from, to := max(digitEnds[shared], u.in.bits), digitEnds[last+1]
@@ -117,7 +118,7 @@ func (u *unpacker) next() bool {
 	return true
 }
 
-// postings calls fn with those of the term, once at most.
+// postings calls fn for each posting of the current term. Call it at most once per term.
 func (u *unpacker) postings(fn func(entry, place int)) {
 	u.highs.passOnes(u.passed - u.count)
 	u.passed = 0
@@ -128,12 +129,12 @@ func (u *unpacker) postings(fn func(entry, place int)) {
 	}
 }
 
-// likeFirst gives the places that the postings of the term do not tell from place 0, a bit for each.
+// likeFirst returns a bitmap of the positions that the current term's postings cannot distinguish from position 0.
 func (u *unpacker) likeFirst() uint32 {
 	return [placeBits + 1]uint32{0xffffffff, 0x55555555, 0x11111111, 0x01010101, 0x00010001, 1}[u.placeBits]
 }
 
-// appendTail appends the postings of a tail.
+// appendTail decodes a tail and appends its postings to dst.
 func appendTail(dst []posting, tail []byte) []posting {
 	for u := unpack(tail, tailScope); u.next(); {
 		u.postings(func(entry, place int) { dst = append(dst, postingOf(u.term, entry, place)) })

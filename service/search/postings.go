@@ -5,17 +5,17 @@ import (
 	"slices"
 )
 
-// A posting says which message of a block has a word, and at which place of its text: the word's [term] ‖ message ‖ the lowest
-// bits of the place. So most messages that have the words of a phrase in another order need not be read. A sender is a word at
-// place 0.
+// A posting records that a message in a block contains a word at some position. Its layout is the word's [term] ‖ the message's
+// index ‖ the low bits of the position. With positions, a phrase search can skip most messages that have the words in a different
+// order. The sender is indexed as a word at position 0.
 type posting uint64
 
 const (
 	entryBits  = 8
-	placeBits  = 5 // for a character that is a word of its own: what people take for a word is a phrase of these
+	placeBits  = 5 // position bits for single-character words, as in Chinese, where real words are phrases of them
 	placeCount = 1 << placeBits
 
-	wordPlaceBits = 2 // for other words, which are seldom asked for as phrases
+	wordPlaceBits = 2 // position bits for other words, which are rarely searched as phrases
 )
 
 func postingOf(t term, entry, place int) posting {
@@ -26,7 +26,7 @@ func (p posting) term() term { return term(p >> (entryBits + placeBits)) }
 func (p posting) entry() int { return int(p >> placeBits % blockEntries) }
 func (p posting) place() int { return int(p % placeCount) }
 
-// The postings of a block are in several rows, by the first bits of the term: a search reads those of its words.
+// The postings of a block are partitioned into rows by the first bits of the term, so that a search reads only the rows for its words.
 const (
 	partBits  = 5
 	partCount = 1 << partBits
@@ -34,7 +34,7 @@ const (
 
 func (t term) part() byte { return byte(t >> (termBits - partBits)) }
 
-// appendPostings appends those of the message at a place of its block.
+// appendPostings appends the postings of one message. The argument entry is the message's index within its block.
 func appendPostings(dst []posting, entry int, sender term, words []word) []posting {
 	dst = append(dst, postingOf(sender, entry, 0))
 	for i := range words {
@@ -45,13 +45,13 @@ func appendPostings(dst []posting, entry int, sender term, words []word) []posti
 	return dst
 }
 
-// sorted sorts postings in place, and drops those that are there twice.
+// sorted sorts postings in place and removes duplicates.
 func sorted(postings []posting) []posting {
 	slices.Sort(postings)
 	return slices.Compact(postings)
 }
 
-// eachPart calls fn with the parts of postings, which it sorts.
+// eachPart sorts postings and calls fn for each partition.
 func eachPart(postings []posting, fn func(part byte, postings []posting) error) error {
 	for postings = sorted(postings); len(postings) > 0; {
 		part := postings[0].term().part()
@@ -67,10 +67,10 @@ func eachPart(postings []posting, fn func(part byte, postings []posting) error) 
 	return nil
 }
 
-// places are where the messages of a block may have something: a bit for each place of the text, modulo 32.
+// places holds, for each message of a block, a bitmap of the word positions (modulo 32) at which a term may occur.
 type places [blockEntries]uint32
 
-// read adds where a row has one of the terms, and reports whether it has.
+// read adds the positions at which a row has any term in the range, and reports whether it found one.
 func (p *places) read(row []byte, in scope, want termRange) (found bool) {
 	if len(row) == 0 {
 		for i := range p {
@@ -88,14 +88,14 @@ func (p *places) read(row []byte, in scope, want termRange) (found bool) {
 	return found
 }
 
-// add joins the places with others.
+// add sets p to the union of p and other.
 func (p *places) add(other *places) {
 	for i := range p {
 		p[i] |= other[i]
 	}
 }
 
-// follow keeps the places that are so far before one of next.
+// follow keeps only the positions that precede a position in next by exactly the given number of words.
 func (p *places) follow(next *places, by int) {
 	for i := range p {
 		p[i] &= bits.RotateLeft32(next[i], -by)

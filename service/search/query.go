@@ -17,25 +17,25 @@ const (
 	QueryBytesMax = 1000
 	WordsMax      = 40
 	SendersMax    = 10
-	HitsMax       = 100 // of one page
+	HitsMax       = 100 // hits per page
 )
 
-// Terms are what a message must have to be found.
+// Terms are the conditions that a message must satisfy to be a hit.
 type Terms struct {
-	Phrases  []string      // all of them
-	Prefixes []string      // and all of these, which are phrases whose last word may go on
-	Senders  []chat.UserID // one of them; none for any
-	AfterMS  int64         // at this time or later
-	BeforeMS int64         // before this time; 0 for any
+	Phrases  []string      // all must match
+	Prefixes []string      // all must match; the last word of each may be a prefix
+	Senders  []chat.UserID // one must match; empty for any sender
+	AfterMS  int64         // inclusive lower bound on the timestamp
+	BeforeMS int64         // exclusive upper bound on the timestamp; 0 for none
 }
 
-// Parse reads a query as people write it: words and "phrases", from:USER, after:DATE and
-// before:DATE. A date is 2026-03-01, 2026-03 or 2026 in the given zone, or a time of RFC 3339:
-// a message of that day is after it, and not before it.
+// Parse parses a search query, which consists of words, "phrases", from:USER, after:DATE and before:DATE. A date is 2026-03-01,
+// 2026-03 or 2026 in the given time zone, or an RFC 3339 timestamp. The operator after includes the given day, and before
+// excludes it.
 func Parse(text string, zone *time.Location) (Terms, error) { return parse(text, zone, false) }
 
-// ParsePrefixes is [Parse] for a query that is still being typed. Every word may be the beginning of one, so that hits do
-// not vanish when the next word is begun. Words in quotes are whole, but for the last one while the closing quote is missing.
+// ParsePrefixes is like [Parse], for search as you type. Every word is treated as a prefix, so that hits do not disappear when
+// the user starts the next word. Quoted words must match exactly, except for the last one while the closing quote is missing.
 func ParsePrefixes(text string, zone *time.Location) (Terms, error) { return parse(text, zone, true) }
 
 func parse(text string, zone *time.Location, prefixes bool) (t Terms, err error) {
@@ -62,7 +62,7 @@ func parse(text string, zone *time.Location, prefixes bool) (t Terms, err error)
 			continue
 		}
 		part, rest = cutAt(rest, unicode.IsSpace)
-		end := strings.IndexByte(part, ':') + 1 // without a colon, "after" is a word like any other
+		end := strings.IndexByte(part, ':') + 1 // without a colon, "after" is an ordinary word
 		value := part[end:]
 		switch strings.ToLower(part[:end]) {
 		case "from:":
@@ -81,10 +81,10 @@ func parse(text string, zone *time.Location, prefixes bool) (t Terms, err error)
 	return t, nil
 }
 
-// isQuote reports whether a character begins or ends a phrase, as keyboards and phones write them.
+// isQuote reports whether r delimits a phrase. It accepts the typographic quotes that keyboards and phones insert.
 func isQuote(r rune) bool { return strings.ContainsRune("\"“”„‟«»「」『』", r) }
 
-// cutAt cuts around the first character of a kind.
+// cutAt splits s around the first character for which of returns true.
 func cutAt(s string, of func(rune) bool) (before, after string) {
 	i := strings.IndexFunc(s, of)
 	if i < 0 {
@@ -94,7 +94,7 @@ func cutAt(s string, of func(rune) bool) (before, after string) {
 	return s[:i], s[i+size:]
 }
 
-// AddSender asks for the messages of a user, besides those of others that were added.
+// AddSender adds a user to the senders whose messages match.
 func (t *Terms) AddSender(user string) error {
 	user = strings.TrimPrefix(user, "@")
 	if !chat.ValidUserID(user) {
@@ -106,14 +106,14 @@ func (t *Terms) AddSender(user string) error {
 	return nil
 }
 
-// After asks for messages of a date and later.
+// After restricts the search to messages from the given date or later.
 func (t *Terms) After(date string, zone *time.Location) error {
 	ms, err := parseDate("after", date, zone)
 	t.AfterMS = max(t.AfterMS, ms)
 	return err
 }
 
-// Before asks for messages before a date.
+// Before restricts the search to messages before the given date.
 func (t *Terms) Before(date string, zone *time.Location) error {
 	ms, err := parseDate("before", date, zone)
 	if err == nil && (t.BeforeMS == 0 || ms < t.BeforeMS) {

@@ -11,17 +11,17 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// The rows of the index. Those of a part lie together, so that a search reads few of them.
+// The key layout of the index. The rows of one partition are adjacent, so that a search reads few rows.
 //
-//	AreaFeed ‖ place of a conversation                        see standing
-//	AreaConv ‖ place of a conversation ‖ part ‖ block u64     postings
-//	AreaConv ‖ place of a conversation ‖ 32 ‖ block u64       the tail: postings of all parts
+//	AreaFeed ‖ conversation key prefix                      indexing progress; see standing
+//	AreaConv ‖ conversation key prefix ‖ part ‖ block u64   postings
+//	AreaConv ‖ conversation key prefix ‖ 32 ‖ block u64     the tail: postings of all partitions
 
-// format is that of all rows, and stored as the term of a group. Rows of others are dropped, so it
-// has another number, too, when texts are taken apart into other words.
+// format is the version of the row format. It is stored in place of a group's Raft term. An index with another version is dropped
+// and rebuilt, so increase it whenever the tokenization changes too.
 const format = 6
 
-// current reports whether a group has rows of this format.
+// current reports whether a Raft group's index has the current format.
 func current(s *store.GroupState) bool {
 	_, has := s.Applied()
 	return has == format
@@ -36,7 +36,7 @@ func partKey(g shard.GroupID, p reads.Place, part byte, block uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(key, part), block)
 }
 
-// tailKey gives that of the entries behind one.
+// tailKey returns the key of the tail that holds the entries after high.
 func tailKey(g shard.GroupID, p reads.Place, high chat.Seq) []byte {
 	return partKey(g, p, partCount, blockOf(high+1))
 }
@@ -52,15 +52,15 @@ func readTail(r fsm.Reader, key []byte) (tail []byte, ok bool, err error) {
 
 func blockOf(seq chat.Seq) uint64 { return uint64(seq-1) / blockEntries }
 
-// standing is how far a conversation is indexed. It is stored as these numbers, as uvarints.
+// standing is the indexing progress of a conversation. Its fields are stored as uvarints.
 type standing struct {
-	seen  chat.Seq // the index knows of all changes up to this entry
-	low   chat.Seq // the entries behind this one, where a block ends,
-	high  chat.Seq // up to this one are in blocks, and the others up to seen in the tail
-	first chat.Seq // the first that is indexed and has a text; 0 for none
+	seen  chat.Seq // the index reflects all changes up to this entry
+	low   chat.Seq // entries after this one are indexed; always at a block boundary
+	high  chat.Seq // entries up to this one are in blocks; those in (high, seen] are in the tail
+	first chat.Seq // the first indexed entry that has text; 0 if there is none
 }
 
-// rangeOf gives the entries of a block that are indexed.
+// rangeOf returns the indexed entries of a block.
 func (st *standing) rangeOf(block uint64) rows.Interval {
 	from := chat.Seq(block * blockEntries)
 	return rows.Interval{From: from + 1, To: min(from+blockEntries, st.high)}

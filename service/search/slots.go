@@ -12,12 +12,13 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A slot that comes to a group needs nothing special: its heads have a new index, so its conversations are found like new ones.
+// A slot that moves into a Raft group needs no special handling. Its conversations' heads get a new log index, so they are found
+// like new conversations.
 
-// forgetMax is how many rows of the index one batch deletes.
+// forgetMax is the maximum number of index rows that one batch deletes.
 const forgetMax = 4096
 
-// errLeft ends the work on a conversation whose slot has left the group: what a view shows of it is no longer all.
+// errLeft stops the indexing of a conversation whose slot has left the Raft group, because the view of it is no longer complete.
 var errLeft = errors.New("the slot has moved to another Raft group")
 
 func checkShown(v View, g shard.GroupID, p reads.Place) error {
@@ -37,7 +38,8 @@ func unlessLeft(err error) error {
 
 func slotAt(place []byte) shard.Slot { return shard.Slot(binary.BigEndian.Uint16(place) >> 4) }
 
-// forgetLeft erases what the index has of slots that have left a group. It would not hear of texts that are deleted there.
+// forgetLeft purges the index rows of slots that have left a Raft group, because this index would not learn of later message
+// deletions in them.
 func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 	var h *fsm.SlotOwnership
 	err := x.look(g, func(v View) (err error) {
@@ -57,7 +59,7 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 			left.Add(slot)
 		}
 	}
-	// Standings go first: postings that a crash leaves without one are never read.
+	// Delete the progress rows first. If a crash leaves postings without a progress row, they are never read.
 	for _, area := range [...]byte{fsm.AreaFeed, fsm.AreaConv} {
 		for first, last := range left.Runs() {
 			if err := erase(s, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
@@ -69,13 +71,13 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 	return nil
 }
 
-// holding is what a group showed, and in which move: a slot may come and go between two looks.
+// holding is a Raft group's visible slots and its move ID. The ID detects a slot that came and went between two passes.
 type holding struct {
 	shown shard.SlotSet
 	move  uint64
 }
 
-// slotKey is the first key of a slot in an area, and for the one behind the last slot that of the next area.
+// slotKey returns the first key of a slot in an area. For [shard.Slots], it returns the first key of the next area.
 func slotKey(g shard.GroupID, area byte, slot shard.Slot) []byte {
 	if slot == shard.Slots {
 		return fsm.AppendPrefix(nil, uint32(g), area+1)
@@ -100,7 +102,7 @@ func erase(s *store.GroupState, lower, upper []byte) error {
 		}
 		lower = keys[len(keys)-1]
 		b.Erase(keys[0], lower, time.Now().UnixMilli())
-		index, _ := s.Applied() // the position in the log stays
+		index, _ := s.Applied() // keep the stored log index unchanged
 		if err := b.Commit(index, format); err != nil {
 			return err
 		}

@@ -9,24 +9,24 @@ import (
 )
 
 const (
-	summariesBytesMax = 64 << 20         // of a node
-	summaryEntriesMax = 2 * blockEntries // of a conversation that gets one
-	summarizeBytesMax = 384 << 10        // of postings that one request turns into summaries
+	summariesBytesMax = 64 << 20         // size of a node's summary cache
+	summaryEntriesMax = 2 * blockEntries // only conversations up to this length get a summary
+	summarizeBytesMax = 384 << 10        // bytes of postings that one request may turn into summaries
 )
 
-// summary lists the terms of a short conversation. With thousands of conversations, going to the index for each takes
-// most of a search, and summaries in memory rule out nearly all. One says nothing about later entries, so it is never
-// wrong, only old.
+// summary lists the terms of a short conversation. With thousands of conversations, index lookups dominate the search time, and
+// in-memory summaries rule out nearly all of them. A summary covers only the entries up to seen, so it can be outdated but never
+// wrong.
 type summary struct {
 	seen  chat.Seq
-	terms []uint32 // their upper bits, ascending; nil if it may have every word
+	terms []uint32 // the terms' upper 32 bits, sorted; nil matches every word
 }
 
 func (m summary) Bytes() int { return 96 + 4*len(m.terms) }
 
 func (t term) upper() uint32 { return uint32(t >> (termBits - 32)) }
 
-// lacks reports whether no message can satisfy a clause.
+// lacks reports whether the summary proves that no message satisfies a clause.
 func (m summary) lacks(c *clause) bool {
 	found := 0
 	for _, t := range c.terms {
@@ -55,7 +55,7 @@ func (l *lookup) rulesOut(clauses []*clause, c *reads.Listed) bool {
 	return m.seen >= c.Head && m.terms != nil && slices.ContainsFunc(clauses, m.lacks)
 }
 
-// summarize reads all postings of a conversation, if the index has them.
+// summarize builds a conversation's summary from its postings, if the conversation is fully indexed.
 func (l *lookup) summarize(c *reads.Listed) (summary, error) {
 	st, err := standingOf(l.view, l.group, c.At)
 	if err != nil || st.low > 0 || st.seen < c.Head || st.seen > summaryEntriesMax {
@@ -70,7 +70,7 @@ func (l *lookup) summarize(c *reads.Listed) (summary, error) {
 	return m, nil
 }
 
-// termsOf lists the upper bits of the terms of a conversation. known is false if its texts are too long for that.
+// termsOf returns the upper bits of a conversation's terms. The result known is false if its texts are too long to summarize.
 func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool, err error) {
 	end := l.summarized + summarizeBytesMax
 	tail, hasTail, err := readTail(l.view, tailKey(l.group, p, st.high))
@@ -82,7 +82,7 @@ func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool
 		}
 	}
 	add(tail, tailScope)
-	// Part by part, since a scan across parts has the store sort all rows that it has in memory.
+	// Scan one partition at a time, because a scan across partitions makes the store sort all of its in-memory rows.
 	for part := byte(0); st.high > 0 && part < partCount && known && err == nil; part++ {
 		err = l.view.Scan(partKey(l.group, p, part, 0), partKey(l.group, p, part, blockOf(st.high)+1), false, func(k, val []byte) (bool, error) {
 			row, err := fsm.VerifyChecksum(k, val)

@@ -10,31 +10,32 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// term is what the index knows of a word. It is built from the word's start on, so that all words with the same
-// beginning are one range of terms, and a beginning needs no postings of its own:
+// term is the index's representation of a word. It is built from the start of the word, so that all words with the same prefix
+// form one range of terms and prefixes need no postings of their own:
 //
-//	hash of letters 1 and 2 ‖ whether letter 1 is a word of its own ‖ letters 3, 4, 5, 6 ‖ hash of a longer word
+//	hash of letters 1 and 2 ‖ whether letter 1 is a word by itself ‖ letters 3, 4, 5, 6 ‖ hash of a longer word
 //
-// Each of these parts but the second begins a digit. A shorter word has zeros in the digits that it lacks, which take no room in
-// a row. A single character that is a word of its own has a hash in place of letters 3 and 4: there are thousands of these.
+// Each of these parts, except the second, starts a bit field called a digit. A shorter word has zeros in its missing digits,
+// which take no space in a row. A single character that is a word by itself has a hash instead of letters 3 and 4, because there
+// are thousands of such characters.
 type term uint64
 
 const (
 	termBits = 37
-	headBits = 15 // for the first two letters
+	headBits = 15 // bits for the first two letters
 
 	aloneBit term = 1 << (termBits - headBits)
 	hashBits      = 4
 )
 
-// digitEnds are the bits of a term before each digit, and all. Five bits tell all letters of most alphabets apart, and four all
-// decimal digits.
+// digitEnds holds the bit offset of each digit in a term, followed by the total size. Five bits distinguish all letters of most
+// alphabets, and four bits all decimal digits.
 var digitEnds = [...]int{0, headBits, 20, 25, 29, termBits - hashBits, termBits}
 
-// spelled is how many letters a term spells.
+// spelled is the number of letters that a term encodes.
 const spelled = 6
 
-// placeBits is how many bits of a place the postings of a term have.
+// placeBits returns the number of position bits in the term's postings.
 func (t term) placeBits() int {
 	if t&aloneBit != 0 {
 		return placeBits
@@ -42,12 +43,12 @@ func (t term) placeBits() int {
 	return wordPlaceBits
 }
 
-// termRange is the terms from first to last. They all have the same head.
+// termRange is the inclusive range of terms from first to last. All of them share their first headBits bits.
 type termRange struct{ first, last term }
 
 func only(t term) termRange { return termRange{t, t} }
 
-// termOf gives the term of the folded letters of a word.
+// termOf returns the term for the normalized letters of a word.
 func termOf(letters []byte) term {
 	t, _, rest := spell(letters)
 	switch {
@@ -59,22 +60,22 @@ func termOf(letters []byte) term {
 	return t
 }
 
-// hashed gives a term of three digits that are a hash.
+// hashed returns a term whose first three digits are a hash of b.
 func hashed(b []byte) term {
 	return term(xxhash.Sum64(b)) >> (64 - digitEnds[3]) << (termBits - digitEnds[3])
 }
 
-// digitOf gives a digit that is not 0.
+// digitOf maps v to a nonzero digit of the given width.
 func digitOf(v uint64, bits int) term { return term(v%(1<<bits-1) + 1) }
 
-// termsBeginning gives the terms of all words that begin with two or more letters.
+// termsBeginning returns the range of terms for all words with a prefix of two or more letters.
 func termsBeginning(letters []byte) termRange {
 	t, free, _ := spell(letters)
 	return termRange{t, t | (1<<free - 1)}
 }
 
-// spell sets the bits of a term that the first letters decide. free is how many bits are left below these, and rest the letters
-// that found no room.
+// spell sets the bits of a term that the word's first letters determine. It also returns the number of unset low bits, and the
+// letters that did not fit.
 func spell(letters []byte) (t term, free int, rest []byte) {
 	take := func() uint64 {
 		r, size := utf8.DecodeRune(letters)
@@ -96,11 +97,11 @@ func spell(letters []byte) (t term, free int, rest []byte) {
 	return t, free, letters
 }
 
-// piecesMax bounds the terms of one word.
+// piecesMax is the maximum number of terms per word.
 const piecesMax = 3
 
-// pieces yields what is indexed of a word. Ids and numbers often differ only far from their start, so for a word with a digit
-// what follows the letters of one term is indexed as one more word at the same place.
+// pieces yields the parts of a word that are indexed. IDs and numbers often differ only near their end. For a word that contains
+// a digit, the letters beyond one term are therefore indexed as a further word at the same position.
 func pieces(letters []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		if !yield(letters) || len(letters) <= spelled || !slices.ContainsFunc(letters, func(c byte) bool { return '0' <= c && c <= '9' }) {
@@ -118,7 +119,7 @@ func pieces(letters []byte) iter.Seq[[]byte] {
 	}
 }
 
-// senderOf gives the term of a sender, whose name people write with capitals or without.
+// senderOf returns the term for a sender. It ignores the case of the user ID.
 func senderOf[T ~string | ~[]byte](user T) term {
 	name := make([]byte, 0, chat.UserIDBytesMax)
 	for _, c := range []byte(user) {

@@ -7,22 +7,22 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// word is a word of a text: letters and digits without anything between them. Where a script
-// has no spaces between words, each character is one, and so is each picture.
+// word is a token of a text: an unbroken run of letters and digits. In scripts without spaces between words, each character is a
+// token. So is each emoji.
 type word struct {
-	letters    []byte // without case, accents and width
-	start, end int    // in bytes of the text
+	letters    []byte // normalized for case, accents and width
+	start, end int    // byte offsets in the text
 }
 
-// splitter takes texts apart. It keeps its memory for the next one.
+// splitter tokenizes texts. It reuses its buffers.
 type splitter struct {
 	words []word
-	fold  []byte // the folded letters of all of them
-	from  int    // where the word under way begins in fold
-	start int    // and in the text
+	fold  []byte // the normalized letters of all words
+	from  int    // start of the current word in fold
+	start int    // start of the current word in the text
 }
 
-// split gives the words of a text, valid until the next call.
+// split returns the words of a text. The result is valid until the next call.
 func (s *splitter) split(text []byte) []word {
 	s.words, s.fold, s.from = s.words[:0], s.fold[:0], 0
 	for i := 0; i < len(text); {
@@ -81,22 +81,21 @@ func (s *splitter) end(at int) {
 	}
 }
 
-// ignored are accents, and characters without a look of their own: a word with them is the
-// same as without.
+// ignored reports whether r is an accent or an invisible character. Such characters are dropped when words are compared.
 func ignored(r rune) bool {
 	switch {
-	case 0x0300 <= r && r <= 0x036f, // accents of Latin, Greek and Cyrillic
-		0x0591 <= r && r <= 0x05c7 && unicode.IsMark(r),      // points of Hebrew
-		0x064b <= r && r <= 0x065f, r == 0x0640, r == 0x0670, // vowels of Arabic, and the line that widens it
+	case 0x0300 <= r && r <= 0x036f, // Latin, Greek and Cyrillic accents
+		0x0591 <= r && r <= 0x05c7 && unicode.IsMark(r),      // Hebrew points
+		0x064b <= r && r <= 0x065f, r == 0x0640, r == 0x0670, // Arabic vowel marks and tatweel
 		r == 0x00ad, r == 0x061c, 0x200b <= r && r <= 0x200f,
-		0x202a <= r && r <= 0x202e, 0x2060 <= r && r <= 0x2069, // hyphens that show where a line ends, directions
-		r == 0x20e3, 0xfe00 <= r && r <= 0xfe0f, r == 0xfeff: // how a character is drawn
+		0x202a <= r && r <= 0x202e, 0x2060 <= r && r <= 0x2069, // soft hyphen, zero-width and bidirectional controls
+		r == 0x20e3, 0xfe00 <= r && r <= 0xfe0f, r == 0xfeff: // keycap, variation selectors and byte order mark
 		return true
 	}
 	return false
 }
 
-// alone are the characters that are words of their own.
+// alone reports whether r is a word by itself.
 func alone(r rune) bool {
 	switch {
 	case r < 0x0e00:
@@ -108,8 +107,8 @@ func alone(r rune) bool {
 		unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.So)
 }
 
-// boldWithin counts the asterisks that make a part of a word bold: those with a letter on both sides,
-// as in **ket**tle and not in 2*3.
+// boldWithin returns the number of asterisks at the offset if they are Markdown emphasis inside a word, and otherwise 0. They
+// must have a letter on both sides, as in **ket**tle but not in 2*3.
 func boldWithin(text []byte, at int) int {
 	end := at
 	for end < len(text) && text[end] == '*' {
@@ -123,8 +122,8 @@ func boldWithin(text []byte, at int) int {
 	return end - at
 }
 
-// composed gives the size of a character of size bytes with the sound marks of Japanese, or the other
-// letters of a Korean syllable, behind it: written apart they are the same character.
+// composed extends the byte size of a character to include any following Japanese voicing marks or Korean jamo, which belong to
+// the same character in decomposed form.
 func composed(text []byte, size int) int {
 	for {
 		r, n := utf8.DecodeRune(text[size:])
@@ -137,8 +136,8 @@ func composed(text []byte, size int) int {
 	}
 }
 
-// toned gives the size of a picture of size bytes with the tone of its skin: it is found without one, and
-// marked with it.
+// toned extends the byte size of an emoji to include its skin tone modifier. The emoji matches without the modifier, but is
+// highlighted with it.
 func toned(text []byte, size int) int {
 	if r, n := utf8.DecodeRune(text[size:]); 0x1f3fb <= r && r <= 0x1f3ff {
 		size += n
@@ -146,7 +145,7 @@ func toned(text []byte, size int) int {
 	return size
 }
 
-// folded gives a character without case, accents and width.
+// folded returns a character normalized for case, accents and width.
 func folded(char []byte) []byte {
 	r, size := utf8.DecodeRune(char)
 	if 0x4e00 <= r && r <= 0x9fff || 0xac00 <= r && r <= 0xd7a3 {
@@ -171,8 +170,8 @@ func folded(char []byte) []byte {
 	return out
 }
 
-// letters are those that people write without their strokes where the keyboard has none, or that
-// have another code on keyboards for Persian.
+// letters maps letters that Unicode normalization leaves unchanged to the form that users type when their keyboard has no such
+// key. It also unifies Persian and Arabic variants.
 var letters = map[rune]string{
 	'ی': "ي", 'ى': "ي", 'ک': "ك", 'ة': "ه",
 	'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'đ': "d", 'ð': "d", 'þ': "th", 'ħ': "h", 'ł': "l", 'ı': "i", 'ς': "σ",
