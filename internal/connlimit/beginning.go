@@ -6,22 +6,22 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// beginning are the connections that have been accepted and have brought no request yet. With TLS each costs
-// a handshake, so that thousands at once would hold up those who are served. The others wait in the kernel's
-// queue. The listener's lock guards it.
+// beginning tracks the connections that have been accepted but have not sent a request yet. Each may need a TLS handshake, and
+// thousands of concurrent handshakes would delay established clients, so excess connections wait in the kernel's accept queue. It
+// is guarded by the listener's mutex.
 type beginning struct {
 	count int
-	queue []*Conn // the oldest first, and some that have begun
+	queue []*Conn // oldest first; may include connections that no longer count
 }
 
-// add counts a connection.
+// add starts counting a connection.
 func (b *beginning) add(c *Conn) {
 	c.begins = true
 	b.count++
 	b.queue = append(b.queue, c)
 }
 
-// end counts it no more.
+// end stops counting a connection.
 func (b *beginning) end(c *Conn) {
 	if c.begins {
 		c.begins = false
@@ -29,8 +29,8 @@ func (b *beginning) end(c *Conn) {
 	}
 }
 
-// wait is how long the next one waits at most when only so many may begin; 0 for any number. Each counts
-// for a time at most: one that does not speak must not hold up others.
+// wait returns how long the next accept must wait because the limit most is reached (0 = unlimited). A connection counts only for
+// the duration each, so that an idle client cannot block others.
 func (b *beginning) wait(most int, each time.Duration) time.Duration {
 	for len(b.queue) > 0 && (!b.queue[0].begins || mono.Since(b.queue[0].since) >= each) {
 		b.end(b.queue[0])

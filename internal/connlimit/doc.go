@@ -1,9 +1,10 @@
-// Package connlimit bounds the connections of a port, so that clients cannot take the file
-// descriptors that storage and other nodes need.
+// Package connlimit limits the number of connections on a port, so that clients cannot exhaust the file descriptors that storage
+// and peer connections need. A seat is one unit of that limit.
 //
-//	P1  Of a port as many connections are open as it has seats, and one that waits for one.
-//	P2  A connection that asks for nothing gives way to a newcomer, the one first that has
-//	    been silent for longest. One with a request, or with a protocol of its own, stays.
-//	P3  Requests never take all seats: in the last ones newcomers are told that the node is
-//	    busy, and whoever supervises it is served.
+// Invariants:
+//
+//	P1  A port has at most one open connection per seat, plus one that is waiting for a seat.
+//	P2  Idle connections are evicted for new ones, longest idle first. A connection with an active request, or one that
+//	    has switched to another protocol, is never evicted.
+//	P3  Requests never occupy all seats. The remaining seats are used to return busy errors and to serve health checks.
 package connlimit

@@ -8,14 +8,14 @@ import (
 
 type connKey struct{}
 
-// Bound lets the connections of s, which serves l, keep their seats while they have a
-// request. No more than requestsMax have one that counts: see [Listener.Admit].
+// Bound configures s, which serves l, so that a connection is not evicted while it has an active request. At most requestsMax
+// requests are admitted at a time; see [Listener.Admit].
 func (l *Listener) Bound(s *http.Server, requestsMax int) {
 	s.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, connKey{}, below(c))
 	}
 	s.ConnState = func(c net.Conn, state http.ConnState) {
-		if state == http.StateIdle { // the answer has gone
+		if state == http.StateIdle { // the response has been sent
 			below(c).release()
 		}
 	}
@@ -23,7 +23,7 @@ func (l *Listener) Bound(s *http.Server, requestsMax int) {
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.Context().Value(connKey{}).(*Conn).hold(requestsMax) {
 		case gone:
-			panic(http.ErrAbortHandler) // nobody would get the answer
+			panic(http.ErrAbortHandler) // the connection was evicted, so no response can be sent
 		case extra:
 			w.Header().Set("Connection", "close")
 		}
@@ -31,8 +31,8 @@ func (l *Listener) Bound(s *http.Server, requestsMax int) {
 	})
 }
 
-// Admit reports whether a request may be served: it counts, or is served always, as those
-// that ask how the node is. The caller answers the others at once that it is busy.
+// Admit reports whether a request may be served: either it is within the request limit, or always is set, as for health checks.
+// Otherwise the caller must immediately respond with a busy error.
 func (l *Listener) Admit(r *http.Request, always bool) bool {
 	c := r.Context().Value(connKey{}).(*Conn)
 	l.mu.Lock()

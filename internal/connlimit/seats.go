@@ -9,60 +9,59 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Config bounds the connections of one port.
+// Config holds the connection limits of one port.
 type Config struct {
-	Port      string // its name in the log
-	Max       int    // connections
-	SilentMax int    // of these, without a request
-	BeginMax  int    // of these, accepted within BeginFor and without their first request; 0 for any
+	Port      string // name of the port in log messages
+	Max       int    // maximum number of open connections
+	SilentMax int    // maximum number of idle connections
+	BeginMax  int    // maximum number accepted within BeginFor that have sent no request yet; 0 = unlimited
 	BeginFor  time.Duration
 	Logger    *slog.Logger
 }
 
 const (
-	// silentLeast is how long a connection may be silent in any case: its first bytes are on
-	// their way.
+	// silentLeast is the minimum idle time before a connection can be evicted. It allows the first bytes to arrive.
 	silentLeast = 250 * time.Millisecond
-	// reportEvery is the least time between two lines in the log.
+	// reportEvery is the minimum interval between log messages.
 	reportEvery = 10 * time.Second
 )
 
-// Listener gives seats to the connections of another one.
+// Listener wraps a [net.Listener] and enforces connection limits.
 type Listener struct {
 	net.Listener
 	cfg    Config
-	freed  chan struct{} // holds one; sent to when there may be a seat
+	freed  chan struct{} // capacity 1; signaled when a seat may have become free
 	once   sync.Once
 	closed chan struct{}
 
-	mu       sync.Mutex // guards what follows, and the fields of connections
+	mu       sync.Mutex // guards the fields below, and the fields of each Conn
 	open     int
 	silent   int
-	busy     int // with requests that count
+	busy     int // connections with an admitted request
 	begin    beginning
-	oldest   Conn // the ring of silent ones: next is the one that fell silent first
+	oldest   Conn // sentinel of the ring of idle connections; oldest.next has been idle longest
 	stats    Stats
 	reported Stats
-	last     int64 // when that was, as mono.Now; 0 for never
+	last     int64 // time of the last log message, from mono.Now; 0 if there was none
 }
 
 // Stats are the counters of a [Listener].
 type Stats struct {
 	Open    int
 	Max     int
-	GaveWay uint64 // connections that were closed for newer ones
-	Refused uint64 // requests that were told that the node is busy
-	Late    uint64 // connections whose client had given up before they were accepted
+	GaveWay uint64 // idle connections that were evicted for new ones
+	Refused uint64 // requests that were rejected as busy
+	Late    uint64 // connections that the client closed before they were accepted
 }
 
-// New bounds the connections of l, which gives TCP connections.
+// New returns a Listener that limits the connections of l, which must be a TCP listener.
 func New(l net.Listener, cfg Config) *Listener {
 	p := &Listener{Listener: l, cfg: cfg, freed: make(chan struct{}, 1), closed: make(chan struct{})}
 	p.oldest.next, p.oldest.prev = &p.oldest, &p.oldest
 	return p
 }
 
-// Accept implements [net.Listener]: it waits for a connection, and then for a seat.
+// Accept implements [net.Listener]. It waits for a connection, and then for a free seat.
 func (l *Listener) Accept() (net.Conn, error) {
 	raw, err := l.next()
 	if err != nil {
@@ -72,19 +71,19 @@ func (l *Listener) Accept() (net.Conn, error) {
 	for {
 		wait, old := l.enter(c)
 		if old != nil {
-			_ = old.TCPConn.Close() // it returns when the descriptor is free
+			_ = old.TCPConn.Close() // Close returns once the file descriptor is free
 		}
 		if wait == 0 {
 			return c, nil
 		}
 		if !l.pause(wait) {
-			_ = raw.Close() // nobody wants it any more
+			_ = raw.Close() // the listener is closed
 			return nil, net.ErrClosed
 		}
 	}
 }
 
-// next waits until another connection may begin, and accepts one whose client is still there.
+// next waits until another new connection is allowed, and then accepts one that its client has not abandoned.
 func (l *Listener) next() (*net.TCPConn, error) {
 	for {
 		l.mu.Lock()
@@ -104,14 +103,14 @@ func (l *Listener) next() (*net.TCPConn, error) {
 		if !deserted(c) {
 			return c, nil
 		}
-		_ = c.Close() // nobody is there
+		_ = c.Close() // the client has already disconnected
 		l.mu.Lock()
 		l.stats.Late++
 		l.mu.Unlock()
 	}
 }
 
-// pause waits for d at most, or until there may be a seat. It reports false when the port is closed.
+// pause waits until a seat may be free or d has passed. It returns false if the listener is closed.
 func (l *Listener) pause(d time.Duration) bool {
 	select {
 	case <-time.After(d):
@@ -122,8 +121,8 @@ func (l *Listener) pause(d time.Duration) bool {
 	return true
 }
 
-// enter gives c a seat, that of old if need be, which is to be closed. Or it says how long
-// to wait at most.
+// enter gives c a seat. If it evicts a connection to do so, it returns that connection, which the caller must close. If no seat
+// is available, it returns how long to wait before trying again.
 func (l *Listener) enter(c *Conn) (wait time.Duration, old *Conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -151,7 +150,7 @@ func (l *Listener) Close() error {
 	return l.Listener.Close()
 }
 
-// Stats samples the counters.
+// Stats returns a snapshot of the counters.
 func (l *Listener) Stats() Stats {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -160,7 +159,7 @@ func (l *Listener) Stats() Stats {
 	return s
 }
 
-// report says that seats are short, once in a while; mu is held.
+// report logs that the limit was reached, at most once per reportEvery. The caller must hold l.mu.
 func (l *Listener) report() {
 	if l.last != 0 && mono.Since(l.last) < reportEvery {
 		return
@@ -170,7 +169,7 @@ func (l *Listener) report() {
 	l.last, l.reported = mono.Now(), l.stats
 }
 
-// fallSilent puts c at the end of the ring; mu is held.
+// fallSilent marks c as idle and appends it to the ring. The caller must hold l.mu.
 func (l *Listener) fallSilent(c *Conn) {
 	c.state, c.since = silent, mono.Now()
 	c.prev, c.next = l.oldest.prev, &l.oldest
@@ -178,14 +177,14 @@ func (l *Listener) fallSilent(c *Conn) {
 	l.silent++
 }
 
-// speak takes c out of the ring; mu is held.
+// speak removes c from the ring of idle connections. The caller must hold l.mu.
 func (l *Listener) speak(c *Conn) {
 	c.prev.next, c.next.prev = c.next, c.prev
 	c.prev, c.next = nil, nil
 	l.silent--
 }
 
-// leave frees the seat of c; mu is held.
+// leave frees the seat of c. The caller must hold l.mu.
 func (l *Listener) leave(c *Conn) {
 	l.begin.end(c)
 	switch c.state {
@@ -210,31 +209,31 @@ func (l *Listener) wake() {
 type state uint8
 
 const (
-	silent state = iota // it gives way
-	busy                // it has a request that counts, or a protocol of its own
-	extra               // it has a request that does not count
+	silent state = iota // idle; may be evicted
+	busy                // has an admitted request, or has switched to another protocol
+	extra               // has a request beyond the request limit
 	gone
 )
 
-// Conn is a connection with a seat.
+// Conn is a connection that holds a seat.
 type Conn struct {
 	*net.TCPConn
 	l *Listener
 
-	prev, next *Conn // in the ring of silent ones
-	since      int64 // of its silence, as mono.Now
+	prev, next *Conn // links in the ring of idle connections
+	since      int64 // when the connection became idle, from mono.Now
 	state      state
-	begins     bool // see beginning
+	begins     bool // true while the connection is counted in Listener.begin
 }
 
-// Hold keeps the seat of a connection, if it has one, for as long as it is open. It reports
-// whether the connection had not given way yet. c may be one on top, such as of TLS.
+// Hold protects a connection from eviction until it is closed. It returns false if the connection has already been evicted. The
+// argument may be a wrapper, such as a TLS connection.
 func Hold(c net.Conn) bool {
 	own := below(c)
 	return own == nil || own.hold(own.l.cfg.Max) != gone
 }
 
-// below finds the connection that has a seat, nil for none.
+// below unwraps c to the underlying [Conn]. It returns nil if there is none.
 func below(c net.Conn) *Conn {
 	for {
 		switch on := c.(type) {
@@ -248,7 +247,7 @@ func below(c net.Conn) *Conn {
 	}
 }
 
-// hold lets c have a request that counts, when fewer than limit have one. It gives the new state.
+// hold marks c as having a request, which is admitted if fewer than limit requests are active. It returns the new state.
 func (c *Conn) hold(limit int) state {
 	c.l.mu.Lock()
 	defer c.l.mu.Unlock()
@@ -268,7 +267,7 @@ func (c *Conn) hold(limit int) state {
 	return c.state
 }
 
-// release lets c be silent again.
+// release marks c as idle again.
 func (c *Conn) release() {
 	c.l.mu.Lock()
 	defer c.l.mu.Unlock()

@@ -4,5 +4,5 @@ package cputime
 
 import "time"
 
-// Used is 0: this system does not tell the processor time of the process.
+// Used returns 0, because the CPU time of the process is not available on this platform.
 func Used() time.Duration { return 0 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Used is the processor time of this process, 0 where the system does not tell it.
+// Used returns the CPU time (user plus system) that this process has used, or 0 if it is unavailable.
 func Used() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

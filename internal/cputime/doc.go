@@ -1,2 +1,2 @@
-// Package cputime tells how much processor time this process has used.
+// Package cputime reports the CPU time that this process has used.
 package cputime

@@ -1,7 +1,7 @@
-// Package emoji knows emoji by their names, such as :tada:.
+// Package emoji expands emoji shortcodes such as :tada:.
 //
-// It owns emoji.txt, which the page loads, too. The page has the same rules in web/static/js/lazy/shortcodes.js, and both are
-// tested with testdata/names.json.
+// The web client loads the same table, emoji.txt, and implements the same rules in web/static/js/lazy/shortcodes.js. Both
+// implementations are tested against testdata/names.json.
 package emoji
 
 import (
@@ -26,7 +26,7 @@ var byName = sync.OnceValue(func() map[string]string {
 	return signs
 })
 
-// All gives the emoji of the table, in its order. The slice is shared.
+// All returns all emoji in table order. The caller must not modify the slice.
 func All() []string { return all() }
 
 var all = sync.OnceValue(func() (signs []string) {
@@ -39,16 +39,17 @@ var all = sync.OnceValue(func() (signs []string) {
 })
 
 var (
-	// piece matches code, closed or not, or else a run of names at the start of a word. Times and addresses have something before their colons.
+	// piece matches either Markdown code (even if unterminated) or a run of shortcodes at the start of a word. Times and URLs do
+	// not match, because other characters precede their colons.
 	piece = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`?|" + `(?:^|[\s(\p{So}\x{fe0f}])(?::[a-z\d_+-]+:)+[\w/:]?`)
 	name  = regexp.MustCompile(`:[a-z\d_+-]+:`)
 )
 
-// Expand replaces the names in a text by their emoji, except in code.
+// Expand replaces the shortcodes in text with emoji, except inside Markdown code.
 func Expand(text string) string {
 	return piece.ReplaceAllStringFunc(text, func(part string) string {
 		if part[0] == '`' || !strings.HasSuffix(part, ":") || strings.Count(part, ":")%2 != 0 {
-			return part // code, or the word goes on
+			return part // code, or a shortcode that is only part of a word
 		}
 		return name.ReplaceAllStringFunc(part, func(written string) string {
 			if sign, ok := byName()[strings.Trim(written, ":")]; ok {

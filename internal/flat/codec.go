@@ -1,6 +1,6 @@
-// Package flat encodes records whose fields follow each other without tags, such as the rows of conversations and the
-// answers to their reads. A record lists its fields once, in a function that takes a [Codec], and that list both writes
-// and reads it. Malformed input is reported at the end and never panics.
+// Package flat implements a binary encoding for records whose fields are stored in sequence, without tags. It is used for
+// conversation rows and for the responses to reads. A record lists its fields once, in a function that takes a [Codec], and that
+// function serves for both encoding and decoding. Malformed input is reported at the end and never causes a panic.
 package flat
 
 import (
@@ -8,18 +8,18 @@ import (
 	"math"
 )
 
-// Codec either writes or reads the fields that it is shown.
+// Codec either encodes or decodes the fields that are passed to it.
 type Codec struct {
 	in    Cursor[[]byte]
 	out   []byte
-	text  string // if set, a copy of the input that all strings share
+	text  string // if set, a copy of the input that all decoded strings share
 	reads bool
 }
 
 // Writer returns a codec that appends to dst.
 func Writer(dst []byte) *Codec { return &Codec{out: dst} }
 
-// Reader returns a codec that reads b and keeps nothing of it.
+// Reader returns a codec that decodes b. The decoded values do not share memory with b.
 func Reader(b []byte) *Codec { return &Codec{in: Cursor[[]byte]{Rest: b}, reads: true} }
 
 // Encode appends a record to dst.
@@ -37,7 +37,7 @@ func Decode(b []byte, walk func(*Codec)) bool {
 	return c.OK()
 }
 
-// Bytes returns what was written.
+// Bytes returns the encoded data.
 func (c *Codec) Bytes() []byte { return c.out }
 
 // OK reports whether every field was well-formed and no input is left.
@@ -46,7 +46,8 @@ func (c *Codec) OK() bool { return !c.in.Bad && len(c.in.Rest) == 0 }
 // Require marks the record as malformed unless ok is true.
 func (c *Codec) Require(ok bool) { c.in.Bad = c.in.Bad || !ok }
 
-// More reports whether an optional end of the record follows. A writer adds it only if it is needed.
+// More reports whether the record has optional trailing fields. When decoding, it reports whether input remains. When encoding,
+// it returns needed.
 func (c *Codec) More(needed bool) bool {
 	if c.reads {
 		return len(c.in.Rest) > 0 && !c.in.Bad
@@ -54,7 +55,7 @@ func (c *Codec) More(needed bool) bool {
 	return needed
 }
 
-// Fixed is a field of len(v) bytes.
+// Fixed encodes or decodes exactly len(v) bytes.
 func (c *Codec) Fixed(v []byte) {
 	if c.reads {
 		copy(v, c.in.Take(len(v)))
@@ -63,7 +64,7 @@ func (c *Codec) Fixed(v []byte) {
 	}
 }
 
-// Flags is one byte, the first flag in its lowest bit. Unknown bits are malformed.
+// Flags encodes or decodes flags as one byte, with the first flag in the lowest bit. Unknown bits make the record malformed.
 func (c *Codec) Flags(flags ...*bool) {
 	var b byte
 	for i, f := range flags {
@@ -78,7 +79,7 @@ func (c *Codec) Flags(flags ...*bool) {
 	}
 }
 
-// Byte is a field of one byte.
+// Byte encodes or decodes one byte.
 func Byte[T ~uint8](c *Codec, v *T) {
 	if c.reads {
 		*v = T(c.in.U8())
@@ -87,7 +88,7 @@ func Byte[T ~uint8](c *Codec, v *T) {
 	}
 }
 
-// Uint is a uvarint.
+// Uint encodes or decodes a uvarint.
 func Uint[T ~uint64 | ~int64](c *Codec, v *T) {
 	if c.reads {
 		*v = T(c.in.Uvarint())
@@ -96,7 +97,7 @@ func Uint[T ~uint64 | ~int64](c *Codec, v *T) {
 	}
 }
 
-// Count is a uvarint with an upper limit.
+// Count encodes or decodes a uvarint. A decoded value greater than most makes the record malformed.
 func Count[T ~int | ~uint32](c *Codec, v *T, most T) {
 	if c.reads {
 		*v = T(c.in.atMost(uint64(most)))
@@ -105,7 +106,7 @@ func Count[T ~int | ~uint32](c *Codec, v *T, most T) {
 	}
 }
 
-// Str8 is a string after one byte of length.
+// Str8 encodes or decodes a string with a one-byte length prefix.
 func Str8[T ~string](c *Codec, v *T) {
 	if c.reads {
 		*v = T(c.keep(c.in.Str8()))
@@ -115,7 +116,7 @@ func Str8[T ~string](c *Codec, v *T) {
 	}
 }
 
-// Str is a string after its length as a uvarint.
+// Str encodes or decodes a string with a uvarint length prefix.
 func Str(c *Codec, v *string, most int) {
 	if c.reads {
 		*v = c.keep(c.in.Str(most))
@@ -133,7 +134,7 @@ func (c *Codec) keep(b []byte) string {
 	return c.text[end-len(b) : end]
 }
 
-// List is the length of a list as a uvarint, which it returns. The caller goes on with the elements.
+// List encodes or decodes the length of a list as a uvarint, and returns it. The caller then encodes or decodes the elements.
 func List[S ~[]T, T any](c *Codec, list *S, most int) int {
 	n := len(*list)
 	Count(c, &n, min(most, len(c.in.Rest)))
@@ -143,21 +144,21 @@ func List[S ~[]T, T any](c *Codec, list *S, most int) int {
 	return n
 }
 
-// Uints is a [List] of [Uint].
+// Uints encodes or decodes a [List] of [Uint] values.
 func Uints[S ~[]T, T ~uint64](c *Codec, list *S, most int) {
 	for i := range List(c, list, most) {
 		Uint(c, &(*list)[i])
 	}
 }
 
-// Str8s is a [List] of [Str8].
+// Str8s encodes or decodes a [List] of [Str8] values.
 func Str8s[T ~string](c *Codec, list *[]T, most int) {
 	for i := range List(c, list, most) {
 		Str8(c, &(*list)[i])
 	}
 }
 
-// Hashes is a [List] of SHA-256 values.
+// Hashes encodes or decodes a [List] of SHA-256 hashes.
 func Hashes(c *Codec, list *[][32]byte, most int) {
 	for i := range List(c, list, most) {
 		c.Fixed((*list)[i][:])

@@ -5,12 +5,10 @@ import (
 	"math"
 )
 
-// Bytes is what the rows can be read from: bytes, where the parts are used
-// at once, or a string, where entries keep parts of it.
+// Bytes is the input type of a [Cursor]. Use []byte if the decoded fields are used immediately, and string if they are retained.
 type Bytes interface{ ~string | ~[]byte }
 
-// Cursor reads fields one after the other. After the first fault it is bad and
-// returns zero values.
+// Cursor reads fields in sequence. After the first error, it sets Bad and returns only zero values.
 type Cursor[T Bytes] struct {
 	Rest T
 	Bad  bool
@@ -37,7 +35,7 @@ func (c *Cursor[T]) U8() byte {
 	return v
 }
 
-// Uvarint reads a number.
+// Uvarint reads an unsigned varint.
 func (c *Cursor[T]) Uvarint() uint64 {
 	if c.Bad {
 		return 0
@@ -59,10 +57,10 @@ func (c *Cursor[T]) Uvarint() uint64 {
 	return 0
 }
 
-// Count reads a number of at most most.
+// Count reads a uvarint that must not exceed most.
 func (c *Cursor[T]) Count(most int) int { return int(c.atMost(uint64(most))) }
 
-// U32 reads a number of 32 bits, which an int need not hold.
+// U32 reads a uvarint of up to 32 bits, which may not fit in an int.
 func (c *Cursor[T]) U32() uint32 { return uint32(c.atMost(math.MaxUint32)) }
 
 func (c *Cursor[T]) atMost(most uint64) uint64 {
@@ -74,10 +72,10 @@ func (c *Cursor[T]) atMost(most uint64) uint64 {
 	return n
 }
 
-// Str8 reads a short string: a u8 length and its bytes.
+// Str8 reads a string with a one-byte length prefix.
 func (c *Cursor[T]) Str8() T { return c.Take(int(c.U8())) }
 
-// Str reads a string behind a varint length of at most most.
+// Str reads a string with a uvarint length prefix. The length must not exceed most.
 func (c *Cursor[T]) Str(most int) T { return c.Take(c.Count(most)) }
 
 // AppendStr8 appends what [Cursor.Str8] reads.

@@ -1,4 +1,5 @@
-// Package gcpace lets a busy process collect garbage less often, where there is memory for that.
+// Package gcpace tunes the garbage collector's target percentage (GOGC) at run time, so that a busy process collects less often
+// when memory is available.
 package gcpace
 
 import (
@@ -8,18 +9,18 @@ import (
 	"time"
 )
 
-// A collection takes both the processors and the time of requests that allocate. How often it
-// comes depends on the load, so the heap may grow with that, within what the machine has.
+// Garbage collection costs CPU time and delays requests that allocate. Its frequency depends on the load, so the heap is allowed
+// to grow with the load, within the machine's memory.
 const (
-	interval   = 20 * time.Second // between two collections, if there is room for it
-	roomShare  = 16               // of the memory
+	interval   = 20 * time.Second // target time between collections, if memory permits
+	roomShare  = 16               // extra heap growth is limited to 1/roomShare of the memory
 	roomMax    = 1 << 30
-	percentMax = 1000 // what lives may have grown by the next look
+	percentMax = 1000 // cap on GOGC, because the live heap may grow before the next sample
 	look       = 2 * time.Second
-	calm       = 10 * time.Minute // of less load, before the heap grows less: what was given back is slow at first
+	calm       = 10 * time.Minute // duration of lower load before GOGC is reduced; reusing released memory is slow
 )
 
-// Run lets the heap grow until ctx ends: by percent, or more while there is load.
+// Run adjusts GOGC until ctx is canceled. It uses percent as the minimum and raises it under load.
 func Run(ctx context.Context, percent int) {
 	room := min(memory()/roomShare, roomMax)
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
@@ -42,15 +43,14 @@ func Run(ctx context.Context, percent int) {
 		} else if time.Since(needed) < calm {
 			next = min(now, growth(percent, room, live, room))
 		}
-		if next*4 > now*5 || next*5 < now*4 { // each change stops the process for a moment
+		if next*4 > now*5 || next*5 < now*4 { // skip small changes, because each one briefly stops the world
 			debug.SetGCPercent(next)
 			now = next
 		}
 	}
 }
 
-// growth is how much a heap may grow, in percent of what lives, when so many bytes were allocated
-// since the last look.
+// growth returns the GOGC value to use, given the bytes allocated since the last sample and the size of the live heap.
 func growth(percent int, allocated, live, room uint64) int {
 	wanted := min(allocated*uint64(interval/look), room)
 	return max(percent, min(int(100*wanted/max(live, 1)), percentMax))

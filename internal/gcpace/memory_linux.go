@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// memory is what this process may use: that of the machine, or of its container.
+// memory returns the memory available to this process: the machine's memory, or the cgroup limit if that is lower.
 func memory() uint64 {
 	var info unix.Sysinfo_t
 	if unix.Sysinfo(&info) != nil {
@@ -21,11 +21,11 @@ func memory() uint64 {
 		if err != nil {
 			return
 		}
-		if n, err := strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64); err == nil { // "max" is none
+		if n, err := strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64); err == nil { // "max" means no limit
 			least = min(least, n)
 		}
 	}
-	limit("/sys/fs/cgroup/memory/memory.limit_in_bytes") // of the first version
+	limit("/sys/fs/cgroup/memory/memory.limit_in_bytes") // cgroup v1
 	groups, err := os.ReadFile("/proc/self/cgroup")
 	if err != nil {
 		return least

@@ -2,5 +2,5 @@
 
 package gcpace
 
-// memory is not known here, so the heap grows as it is told.
+// memory returns 0, because the available memory is unknown on this platform. GOGC then stays at the configured value.
 func memory() uint64 { return 0 }

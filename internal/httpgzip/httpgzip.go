@@ -1,7 +1,7 @@
-// Package httpgzip compresses whole HTTP answers for clients that ask for it.
+// Package httpgzip compresses complete HTTP response bodies for clients that accept gzip.
 //
-// It is not a middleware, so streams stay as they are and a slow client holds no compressor. Answers with a secret must
-// not go through it: their compressed length can give the secret away.
+// It is not a middleware, so streamed responses are unaffected and a slow client does not hold a compressor. Do not use it for
+// responses that contain a secret, because the compressed length can leak the secret.
 package httpgzip
 
 import (
@@ -13,16 +13,16 @@ import (
 	"sync"
 )
 
-// bytesMin is about one packet, below which compression saves no time.
+// bytesMin is the smallest body to compress. It is about one packet; compressing less saves no time.
 const bytesMin = 1024
 
 var writers = sync.Pool{New: func() any {
-	w, _ := gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is valid
+	w, _ := gzip.NewWriterLevel(nil, gzip.BestSpeed) // cannot fail for a valid level
 	return w
 }}
 
-// Body returns what to send as the answer to r, and sets the headers that go with it. It compresses only answers to GET
-// and HEAD: the others are short, or hand out tokens.
+// Body returns the response body to send for r, compressed if appropriate, and sets the matching headers. It compresses only
+// responses to GET and HEAD, because other responses are short or contain tokens.
 func Body(h http.Header, r *http.Request, body []byte) []byte {
 	if len(body) < bytesMin || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return body
@@ -42,7 +42,7 @@ func Body(h http.Header, r *http.Request, body []byte) []byte {
 	return packed.Bytes()
 }
 
-// Accepted reports whether the client takes gzip (RFC 9110, section 12.5.3).
+// Accepted reports whether the client accepts gzip (RFC 9110, section 12.5.3).
 func Accepted(r *http.Request) bool {
 	wildcard := false
 	for part := range strings.SplitSeq(strings.ToLower(strings.Join(r.Header.Values("Accept-Encoding"), ",")), ",") {

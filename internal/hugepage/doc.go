@@ -1,8 +1,9 @@
-// Package hugepage lets the Go heap use huge pages where Linux gives them on
-// request only, which is the default of most distributions. Memory that is touched
-// for the first time then costs one page fault for 2 MiB instead of 512, and less to
-// translate later: docs/adr/0009-huge-pages-for-the-heap.md has what that saves.
+// Package hugepage enables transparent huge pages for the Go heap on Linux systems that provide them only on request (madvise),
+// which is the default in most distributions. Touching 2 MiB of new memory then costs one page fault instead of 512, and address
+// translation is cheaper. ADR 0009 has the measurements.
 //
-//	P1  It is a wish: where it cannot be had everything works as without it.
-//	P2  No memory is taken for it.
+// Invariants:
+//
+//	P1  Huge pages are best effort. If they are unavailable, everything works as it would without them.
+//	P2  Enabling them commits no memory.
 package hugepage

@@ -2,7 +2,7 @@ package humanize
 
 import "fmt"
 
-// Bytes writes a size for a person.
+// Bytes formats a size in binary units, such as "1.5 MiB".
 func Bytes(n int64) string {
 	const unit = 1024
 	if n < unit {

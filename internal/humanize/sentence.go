@@ -1,5 +1,5 @@
-// Package humanize puts errors into one sentence for a person, who is not helped by the
-// chain of operations that a log wants.
+// Package humanize formats errors, sizes and untrusted text for display to users. It reduces an error to one sentence, without
+// the chain of operations that is useful in logs.
 package humanize
 
 import (
@@ -11,8 +11,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Reason is what the innermost cause of err says, with the file or the host that it is
-// about; "" for nil.
+// Reason returns the message of the innermost cause of err, including the file or host involved. It returns "" for nil.
 func Reason(err error) string {
 	for err != nil {
 		switch e := err.(type) { //nolint:errorlint // the loop unwraps
@@ -46,8 +45,7 @@ func said(e *chat.Error) string {
 	return e.Msg
 }
 
-// New makes an error whose text is msg, the reason and the code; programs find the code and
-// the whole cause in it.
+// New returns an error whose text consists of msg, the [Reason] of cause, and the code. The error wraps the full cause.
 func New(op string, code chat.Code, msg string, cause error) *chat.Error {
 	if r := Reason(cause); r != "" {
 		msg += ": " + r
@@ -55,7 +53,7 @@ func New(op string, code chat.Code, msg string, cause error) *chat.Error {
 	return chat.Plain(op, code, msg, cause)
 }
 
-// Of is the text of any error, in which that of the service reads as a sentence.
+// Of returns the text of err, with any [chat.Error] in it rewritten as one sentence.
 func Of(err error) string {
 	text := err.Error()
 	e, ok := errors.AsType[*chat.Error](err)
@@ -64,7 +62,7 @@ func Of(err error) string {
 	}
 	cause := e.Err
 	if e.Code == chat.Invalid {
-		cause = nil // the message says already what is wrong with what was given
+		cause = nil // the message already explains what is wrong with the input
 	}
 	plain := New(e.Op, e.Code, said(e), cause)
 	if before, after, ok := strings.Cut(text, e.Error()); ok {

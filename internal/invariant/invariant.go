@@ -1,10 +1,8 @@
-// Package invariant names what must never be false.
+// Package invariant reports violated invariants (failed assertions) as errors.
 //
-// A broken invariant is a fault of the program or of the disk, not of a caller:
-// the code that finds one returns [Broken], and whoever runs that code stops
-// the group or the process with it (nothing is skipped, nothing is repaired by
-// guessing). It is an error and not a panic, so that a replica stops with its
-// batch uncommitted and its other groups closed in order.
+// A violated invariant indicates a bug or disk corruption, not a mistake by a caller. The code that detects one returns [Broken],
+// and its caller stops the Raft group or the process. Nothing is skipped or repaired by guessing. It is an error rather than a
+// panic, so that a replica stops without committing its batch and the node closes its other Raft groups cleanly.
 package invariant
 
 import (

@@ -1,22 +1,22 @@
-// Package lru has a cache that is bounded by the bytes of its values, not by their number.
+// Package lru provides an approximate least-recently-used cache that is bounded by the total size of its values, not by their number.
 package lru
 
 import "sync"
 
-// Sized is a value that knows about how much memory it takes, with its key. The answer must not change.
+// Sized is a value that reports its approximate memory use, including its key. The reported size must not change.
 type Sized interface{ Bytes() int }
 
-// Cache keeps what was used lately, in two generations: when the young one is full, the old one is dropped. So most hits
-// write nothing. Goroutines may share it.
+// Cache keeps recently used values in two generations. When the young generation is full, the old one is dropped, so most hits
+// modify nothing. It is safe for concurrent use.
 type Cache[K comparable, V Sized] struct {
 	half int
 
-	mu         sync.Mutex // guards what follows
+	mu         sync.Mutex // guards the fields below
 	young, old map[K]V
-	bytes      int // of young
+	bytes      int // total size of the values in young
 }
 
-// New makes a cache of at most bytesMax.
+// New returns a cache that holds at most bytesMax bytes.
 func New[K comparable, V Sized](bytesMax int) *Cache[K, V] {
 	return &Cache[K, V]{half: bytesMax / 2, young: make(map[K]V)}
 }
@@ -35,7 +35,7 @@ func (c *Cache[K, V]) Get(key K) (V, bool) {
 	return v, ok
 }
 
-// Put replaces the value of a key. A value of more than half the cache is not kept.
+// Put sets the value of a key. A value larger than half the cache is not stored.
 func (c *Cache[K, V]) Put(key K, v V) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -1,10 +1,11 @@
-// Package mono tells time that nobody sets. A wall clock that is put right, or
-// wrong, jumps; what is kept as a number of nanoseconds of it is then a moment
-// hours ahead, and whoever waits for that moment waits for hours.
+// Package mono provides a monotonic clock as a number of nanoseconds. The wall clock can jump when it is set, so a deadline
+// stored as wall-clock nanoseconds can suddenly be hours away.
 //
-//	M1  Now never goes back within a process, whatever happens to the clock.
-//	M2  Now is above an hour's nanoseconds, so that 0 can mean never and is long ago.
-//	M3  The numbers mean nothing to another process.
+// Invariants:
+//
+//	M1  Now never decreases within a process, whatever happens to the wall clock.
+//	M2  Now is always greater than one hour, so that 0 can mean "never" and is also far in the past.
+//	M3  The values are meaningless in another process.
 package mono
 
 import (

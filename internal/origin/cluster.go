@@ -9,19 +9,19 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A page outlives the process that served it, so an address counts for a while after it was last seen.
+// A loaded web client outlives the process that served it, so an origin stays allowed for a while after it was last seen.
 const (
 	rememberFor = 24 * time.Hour
 	rememberMax = 4096
 )
 
-// Cluster holds the origins at which the processes of this cluster serve pages. The zero value is empty.
+// Cluster holds the origins from which the processes of this cluster serve the web client. The zero value is empty.
 type Cluster struct {
 	mu   sync.Mutex       // guards seen
-	seen map[Origin]int64 // when, as mono.Now
+	seen map[Origin]int64 // when each origin was last seen, from mono.Now
 }
 
-// Remember notes the origins that are in use now, and forgets those that have not been for a day.
+// Remember records the origins that are currently in use, and forgets those that have not been in use for a day.
 func (c *Cluster) Remember(origins []Origin) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -36,7 +36,7 @@ func (c *Cluster) Remember(origins []Origin) {
 	}
 }
 
-// Has reports whether a page of this origin was served by the cluster itself.
+// Has reports whether the origin belongs to a process of this cluster.
 func (c *Cluster) Has(page string) bool {
 	o, err := Parse(page)
 	if err != nil {

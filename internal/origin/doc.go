@@ -1,11 +1,11 @@
-// Package origin decides which web pages may use a node. A browser names the
-// place that a page came from in the header Origin, which the page cannot
-// change. App shells send origins of schemes of their own.
+// Package origin decides which web origins may make cross-origin (CORS and WebSocket) requests to a node. A browser sends a
+// page's origin in the Origin header, which the page cannot change. Native app shells send origins with custom schemes.
 //
-//	O1  Two spellings of one origin are equal (RFC 6454): scheme and host without
-//	    case, default ports, names as IDNA writes them, IPv6 in any form.
-//	O2  What no page can send is refused as a setting, with what to write instead; where it
-//	    has the form of an origin, it is only reported.
-//	O3  Headers that any client or proxy may add, such as X-Forwarded-Host, decide
-//	    nothing.
+// Invariants:
+//
+//	O1  Origins are compared in normalized form (RFC 6454): scheme and host are case-insensitive, default ports are
+//	    ignored, names are converted with IDNA, and all spellings of an IPv6 address are equal.
+//	O2  A configured entry that no page could send is rejected with a suggested correction. If the entry has the form of
+//	    an origin, it is only reported.
+//	O3  Headers that any client or proxy can add, such as X-Forwarded-Host, never affect the decision.
 package origin

@@ -1,5 +1,4 @@
-// Package permanent tells errors that stay until somebody changes something from those
-// that may have passed by the next attempt.
+// Package permanent classifies errors as permanent (they persist until an operator changes something) or transient (a retry may succeed).
 package permanent
 
 import (
@@ -9,22 +8,22 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// marked is an error that is a second one, too, and does not say so.
+// marked wraps an error so that it also matches a second error in errors.Is, without changing its text.
 type marked struct {
 	error
 	as error
 }
 
-// Unwrap gives both.
+// Unwrap returns the original error and the marker.
 func (m marked) Unwrap() []error { return []error{m.error, m.as} }
 
-// Marks of errors whose code does not say it.
+// Markers for errors that cannot be classified by their code.
 var (
 	errPermanent = errors.New("permanent")
 	errTransient = errors.New("transient")
 )
 
-// Mark gives err the mark of a second error, which its text does not have.
+// Mark returns an error with the same text as err that also matches the error as. It returns nil if err is nil.
 func Mark(err, as error) error {
 	if err == nil {
 		return nil
@@ -32,17 +31,17 @@ func Mark(err, as error) error {
 	return marked{err, as}
 }
 
-// Error marks an error as one that stays.
+// Error marks err as permanent.
 func Error(err error) error { return Mark(err, errPermanent) }
 
-// Transient marks one that may pass, whatever errors it holds.
+// Transient marks err as transient, even if it wraps permanent errors.
 func Transient(err error) error { return Mark(err, errTransient) }
 
-// Marked reports whether err has passed through [Error].
+// Marked reports whether err was marked with [Error].
 func Marked(err error) bool { return errors.Is(err, errPermanent) }
 
-// Is reports whether a node that ended with err will end so again until somebody changes
-// its settings, its directory or its place in the cluster.
+// Is reports whether a node that exited with err will fail in the same way until an operator changes its settings, its data
+// directory or its cluster membership.
 func Is(err error) bool {
 	if errors.Is(err, errTransient) {
 		return false
@@ -51,7 +50,7 @@ func Is(err error) bool {
 	return Marked(err) || Refusal(err) || slices.Contains(damaged, chat.CodeOf(err))
 }
 
-// Refusal reports whether err is the answer of another node that asking again will not change.
+// Refusal reports whether err is a rejection by another node that a retry will not change.
 func Refusal(err error) bool {
 	return slices.Contains([]chat.Code{chat.BadToken, chat.WrongClust, chat.Invalid, chat.Exists, chat.Conflict,
 		chat.Forbidden, chat.UnsupportedVer, chat.TooLarge},

@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// Proxies are the networks of proxies whose word is taken for where a request comes from.
+// Proxies lists the networks of trusted reverse proxies, whose X-Forwarded-For headers are believed.
 type Proxies []netip.Prefix
 
-// ParseProxies reads networks as 10.0.0.0/8, and single addresses.
+// ParseProxies parses CIDR networks, such as 10.0.0.0/8, and single IP addresses.
 func ParseProxies(list []string) (all Proxies, err error) {
 	for _, text := range list {
 		p, err := netip.ParsePrefix(text)
@@ -31,9 +31,8 @@ func (p Proxies) trusts(a netip.Addr) bool {
 	return slices.ContainsFunc(p, func(net netip.Prefix) bool { return net.Contains(a) })
 }
 
-// Address is where a request comes from: the other end of its connection, or, as long as that is
-// a proxy, the next address in X-Forwarded-For from the right. What is further left anybody may
-// have written.
+// Address returns the client IP address of a request. It starts with the connection's remote address and, while that is a trusted
+// proxy, takes the next address from the right of X-Forwarded-For. Addresses further left may be forged.
 func (p Proxies) Address(r *http.Request) string {
 	at, ok := addrOf(r.RemoteAddr)
 	if !ok {
@@ -50,7 +49,7 @@ func (p Proxies) Address(r *http.Request) string {
 	return at.String()
 }
 
-// addrOf reads an address with or without a port: some proxies add one.
+// addrOf parses an IP address with an optional port, which some proxies add.
 func addrOf(text string) (netip.Addr, bool) {
 	if host, _, err := net.SplitHostPort(text); err == nil {
 		text = host
@@ -59,8 +58,8 @@ func addrOf(text string) (netip.Addr, bool) {
 	return a.Unmap().WithZone(""), err == nil
 }
 
-// Host is the address in RemoteAddr without a port. Where there is a proxy, [Proxies.Address]
-// has been put there before.
+// Host returns the IP address in r.RemoteAddr, without the port. Behind a proxy, RemoteAddr must already have been set to the
+// result of [Proxies.Address].
 func Host(r *http.Request) string {
 	if a, ok := addrOf(r.RemoteAddr); ok {
 		return a.String()
@@ -68,12 +67,12 @@ func Host(r *http.Request) string {
 	return r.RemoteAddr
 }
 
-// Network is the key of an address: that of IPv6 is the network that one customer has.
+// Network returns the rate limit key for an IP address. For IPv6 this is the /64 network, because one customer typically has all of it.
 func Network(address string) string {
 	a, err := netip.ParseAddr(address)
 	if err != nil || a.Is4() {
 		return address
 	}
-	p, _ := a.Prefix(64) // it is long enough
+	p, _ := a.Prefix(64) // cannot fail for an IPv6 address
 	return p.String()
 }

@@ -1,8 +1,9 @@
-// Package ratelimit bounds how often something may happen for a user or an address, and finds out
-// which address a request is from.
+// Package ratelimit provides rate limits per user or IP address, and determines the client IP address of a request behind trusted proxies.
 //
-//	L1  A limit that is not set costs nothing and refuses nothing.
-//	L2  A key takes some tens of bytes, and there are at most a million; beyond, the oldest are
-//	    forgotten, so that strangers cannot fill the memory.
-//	L3  An address in a header counts only when a proxy that the operator has named wrote it.
+// Invariants:
+//
+//	L1  A limit that is not configured costs nothing and rejects nothing.
+//	L2  Each key uses a few dozen bytes, and at most about a million keys are tracked. Beyond that the oldest are
+//	    dropped, so that unauthenticated clients cannot exhaust the memory.
+//	L3  An address in a header is used only if a proxy that the operator trusts added it.
 package ratelimit

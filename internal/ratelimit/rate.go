@@ -9,14 +9,14 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Rate bounds events of each key, by the generic cell rate algorithm: of each key it knows only
-// when it will be as if it had never come. A nil Rate refuses nothing.
+// Rate limits the events per key with the generic cell rate algorithm (GCRA). For each key, it stores only the time at which the
+// key's full burst is available again. A nil Rate allows everything.
 type Rate struct {
-	every  time.Duration // between two events of a key, in the long run
-	burst  time.Duration // how far ahead of that a key may be
+	every  time.Duration // sustained interval between two events of a key
+	burst  time.Duration // how far a key may run ahead of the sustained rate
 	text   string
 	seed   maphash.Seed
-	most   int // keys in each half of a shard
+	most   int // maximum number of keys in each generation of a shard
 	shards [shards]shard
 }
 
@@ -26,12 +26,13 @@ const (
 )
 
 type shard struct {
-	mu         sync.Mutex // guards what follows
+	mu         sync.Mutex // guards the fields below
 	young, old map[uint64]int64
-	since      int64 // when young was begun, as mono.Now
+	since      int64 // when the young generation was created, from mono.Now
 }
 
-// New makes a rate of so many events in a time, and as many at once as burst; nil for none.
+// New returns a Rate that allows the given number of events per interval, in bursts of up to burst. It returns nil (no limit) if
+// events is not positive.
 func New(events int, in time.Duration, burst int) *Rate {
 	if events <= 0 {
 		return nil
@@ -41,13 +42,13 @@ func New(events int, in time.Duration, burst int) *Rate {
 	return &Rate{text: text, every: every, burst: every * time.Duration(max(burst, 1)), seed: maphash.MakeSeed(), most: keysMax / shards / 2}
 }
 
-// String states the limit for a refusal.
+// String describes the limit for use in error messages.
 func (r *Rate) String() string { return r.text }
 
-// Take counts an event of key, or says after which time there is room for it.
+// Take records an event for key and returns 0. If the limit is exceeded, it records nothing and returns how long to wait.
 func (r *Rate) Take(key string) (wait time.Duration) { return r.look(key, true) }
 
-// Wait says the same without counting one.
+// Wait is like [Rate.Take], but never records an event.
 func (r *Rate) Wait(key string) time.Duration { return r.look(key, false) }
 
 func (r *Rate) look(key string, count bool) time.Duration {
@@ -70,7 +71,7 @@ func (r *Rate) look(key string, count bool) time.Duration {
 		return time.Duration(wait)
 	}
 	if count {
-		if s.young == nil || len(s.young) >= r.most || now-s.since > int64(r.burst) { // those of before the last burst are free by now
+		if s.young == nil || len(s.young) >= r.most || now-s.since > int64(r.burst) { // keys older than one burst period have expired
 			s.old, s.young, s.since = s.young, make(map[uint64]int64), now
 		}
 		s.young[h] = free

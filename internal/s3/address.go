@@ -10,20 +10,20 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
-// Role is the value of [Address.Credentials] that takes the keys from the role of the machine or pod.
+// Role is the value of [Address.Credentials] that selects the IAM role of the machine or pod.
 const Role = "role"
 
-// Address says where objects are kept, and with which keys.
+// Address is a parsed S3 URL: the location of the objects and the source of the credentials.
 type Address struct {
 	Bucket      string
-	Prefix      string   // of all keys: empty, or with a slash at its end
-	Endpoint    *url.URL // Amazon's unless the address names another
-	Region      string   // that requests are signed for
+	Prefix      string   // prefix of all object keys; empty, or ends with a slash
+	Endpoint    *url.URL // defaults to Amazon S3
+	Region      string   // region used to sign requests
 	Credentials string   // "" for the environment, [Role], or the path of a file in the format of ~/.aws/credentials
 }
 
-// ParseAddress reads s3://BUCKET/PREFIX?endpoint=URL&region=NAME&credentials=FILE. It returns the options that it
-// does not know for the caller to judge. Its errors never repeat the address, which may hold a secret by mistake.
+// ParseAddress parses s3://BUCKET/PREFIX?endpoint=URL&region=NAME&credentials=FILE. It returns unknown options for the caller to
+// validate. Its errors never quote the URL, which may contain a secret by mistake.
 func ParseAddress(s string) (a Address, rest url.Values, err error) {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "s3" || u.Host == "" || u.Fragment != "" {
@@ -68,13 +68,13 @@ func parseEndpoint(s string) (*url.URL, error) {
 	return u, nil
 }
 
-// String names the place for messages.
+// String returns the location for use in messages.
 func (a Address) String() string {
 	return fmt.Sprintf("s3://%s/%s at %s", a.Bucket, a.Prefix, a.Endpoint.Host)
 }
 
-// url is the address of an object, or for "" of the bucket. The bucket is in the host's name where the store is
-// known to want that, and else in the path, which needs no DNS entry.
+// url returns the URL of an object, or of the bucket if key is empty. It uses virtual-hosted style for providers that are known
+// to support it. Otherwise it uses path style, which needs no DNS entry.
 func (a Address) url(key string, query url.Values) string {
 	host, path := a.Endpoint.Host, "/"+a.Bucket+"/"+key
 	if s3utils.IsVirtualHostSupported(*a.Endpoint, a.Bucket) {

@@ -1,12 +1,13 @@
-// Package s3 keeps objects in a store that speaks the S3 protocol. Signatures and keys are minio-go's. The four
-// requests are made here, because that library's whole client would add 2 MB to the memory of every node.
+// Package s3 is a minimal client for S3-compatible object storage. It uses minio-go only for request signing and credentials. It
+// implements the four requests (put, get, delete and list) itself, because the full minio-go client would add 2 MB to every
+// node's memory use.
 //
 // Invariants:
 //
-//	O1  Keys come from the one source that the address names. No metadata service is asked unless it says [Role].
-//	O2  An object is written by one request whose signature covers its SHA-256. The store thus refuses other bytes,
-//	    and an upload that breaks off leaves no parts behind.
-//	O3  No call waits longer than [Config.Patience] for a store that says nothing.
+//	O1  Credentials come only from the source that the URL specifies. A metadata service is contacted only for [Role].
+//	O2  An object is written by a single request whose signature covers its SHA-256. The server therefore rejects
+//	    corrupted content, and an interrupted upload leaves no parts behind.
+//	O3  No call waits longer than [Config.Patience] for an unresponsive server.
 package s3
 
 import (
@@ -27,24 +28,23 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// ObjectBytesMax is the most that S3 takes in one request.
+// ObjectBytesMax is the largest object that S3 accepts in one request.
 const ObjectBytesMax = 5 << 30
 
 const (
 	defaultPatience = 20 * time.Second
-	pageBytesMax    = 8 << 20 // of a listing: 1,000 keys of at most 1,024 bytes
+	pageBytesMax    = 8 << 20 // one page of a listing: 1,000 keys of at most 1,024 bytes
 	idleConnsMax    = 64
 )
 
-// Config says which bucket to open.
+// Config specifies the bucket to open.
 type Config struct {
 	Address  Address
 	Getenv   func(string) string
-	Patience time.Duration // for the next byte from or to the store; 0 for 20 s
+	Patience time.Duration // idle timeout for sending or receiving data; 0 means 20 seconds
 }
 
-// Bucket is the objects below one prefix. Its errors have the code not_found for an object that is not there, and
-// unavailable for all else.
+// Bucket gives access to the objects under one prefix. Its errors have the code not_found for a missing object, and unavailable otherwise.
 type Bucket struct {
 	at        Address
 	keys      *credentials.Credentials
@@ -52,14 +52,14 @@ type Bucket struct {
 	patience  time.Duration
 }
 
-// Object is one line of a listing.
+// Object is one entry of a listing.
 type Object struct {
 	Key      string    `xml:"Key"` // without the prefix
 	Size     int64     `xml:"Size"`
 	Modified time.Time `xml:"LastModified"`
 }
 
-// Open checks that there are keys. It makes no request, so that a node starts while the store is down.
+// Open returns a Bucket after checking that credentials are configured. It sends no request, so that a node can start while S3 is down.
 func Open(cfg Config) (*Bucket, error) {
 	keys, err := keysOf(cfg)
 	if err != nil {
@@ -84,20 +84,20 @@ func keysOf(cfg Config) (*credentials.Credentials, error) {
 		profile := cmp.Or(cfg.Getenv("AWS_PROFILE"), "default")
 		keys := credentials.NewFileAWSCredentials(source, profile)
 		if v, err := keys.GetWithContext(nil); err != nil || v.AccessKeyID == "" || v.SecretAccessKey == "" {
-			// The library's error may quote a line of the file.
+			// Omit the library's error, because it may quote a secret from the file.
 			return nil, fmt.Errorf("cannot load S3 credentials: %s must be readable and set aws_access_key_id and aws_secret_access_key under [%s]", source, profile)
 		}
 		return keys, nil
 	}
 }
 
-// Close ends idle connections.
+// Close closes idle connections.
 func (b *Bucket) Close() { b.transport.CloseIdleConnections() }
 
-// String names the place for messages.
+// String returns the location for use in messages.
 func (b *Bucket) String() string { return b.at.String() }
 
-// Put writes an object of at most [ObjectBytesMax], in place of one with the same key.
+// Put writes an object of at most [ObjectBytesMax] bytes, replacing any object with the same key.
 func (b *Bucket) Put(ctx context.Context, key string, data io.Reader, size int64, sum [sha256.Size]byte) error {
 	answer, err := b.do(ctx, request{verb: "write to", method: http.MethodPut, key: b.at.Prefix + key, body: data, size: size, sum: sum})
 	if err != nil {
@@ -106,7 +106,7 @@ func (b *Bucket) Put(ctx context.Context, key string, data io.Reader, size int64
 	return answer.Close()
 }
 
-// Get reads length bytes of an object from offset on, or with a length of -1 all of it.
+// Get reads length bytes of an object, starting at offset. A length of -1 reads the whole object.
 func (b *Bucket) Get(ctx context.Context, key string, offset, length int64) (io.ReadCloser, error) {
 	if length == 0 {
 		return http.NoBody, nil
@@ -126,11 +126,11 @@ func (b *Bucket) Get(ctx context.Context, key string, offset, length int64) (io.
 	return answer, nil
 }
 
-// Delete removes an object. It is no error if there is none.
+// Delete removes an object. It succeeds if the object does not exist.
 func (b *Bucket) Delete(ctx context.Context, key string) error {
 	answer, err := b.do(ctx, request{verb: "delete from", method: http.MethodDelete, key: b.at.Prefix + key})
 	switch {
-	case chat.CodeOf(err) == chat.NotFound: // S3 says 204, some others 404
+	case chat.CodeOf(err) == chat.NotFound: // Amazon S3 returns 204 for a missing object, but some providers return 404
 		return nil
 	case err != nil:
 		return err
@@ -138,7 +138,7 @@ func (b *Bucket) Delete(ctx context.Context, key string) error {
 	return answer.Close()
 }
 
-// List calls visit for each object, in the order of the keys, until it fails.
+// List calls visit for each object in key order, and stops at the first error.
 func (b *Bucket) List(ctx context.Context, visit func(Object) error) error {
 	return b.ListBelow(ctx, "", visit)
 }
@@ -164,7 +164,7 @@ func (b *Bucket) ListBelow(ctx context.Context, prefix string, visit func(Object
 	}
 }
 
-// listing is one answer of ListObjectsV2.
+// listing is one page of a ListObjectsV2 response.
 type listing struct {
 	Objects   []Object `xml:"Contents"`
 	Truncated bool     `xml:"IsTruncated"`

@@ -21,16 +21,16 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// S3 answers a small share of requests with 500 or 503, and asks clients to repeat them.
+// S3 fails a small share of requests with status 500 or 503, and expects clients to retry them.
 const (
-	attemptsMax   = 3 // of a request without a body; callers repeat the others
+	attemptsMax   = 3 // for requests without a body; callers retry the others themselves
 	pauseFirst    = 100 * time.Millisecond
 	errorBytesMax = 64 << 10
 )
 
-// request is one call of the store.
+// request describes one S3 request.
 type request struct {
-	verb        string // for errors: cannot VERB the bucket
+	verb        string // used in error messages: "cannot VERB BUCKET"
 	method, key string
 	query       url.Values
 	byteRange   string
@@ -40,10 +40,10 @@ type request struct {
 	sum  [sha256.Size]byte
 }
 
-// ErrRefused is in the errors that will come again when the request is repeated.
+// ErrRefused matches the errors that a retry will not fix.
 var ErrRefused = errors.New("the S3 server rejected the request")
 
-// refusal is an [ErrRefused] in the store's words.
+// refusal is an [ErrRefused] that carries the server's message.
 type refusal string
 
 func (r refusal) Error() string        { return string(r) }
@@ -51,13 +51,13 @@ func (r refusal) Is(target error) bool { return target == ErrRefused }
 
 var errSilent = errors.New("the S3 server is not responding")
 
-// exchange is one attempt at a request. Once that has succeeded, it is the body of the answer.
+// exchange is one attempt at a request. After a successful attempt, it serves as the response body.
 type exchange struct {
 	request
 	b      *Bucket
 	ctx    context.Context //nolint:containedctx // Read has no parameter for it
 	cancel context.CancelCauseFunc
-	silent *time.Timer // runs while the store's next byte is waited for
+	silent *time.Timer // idle timeout; runs only while waiting for the server
 
 	answer io.ReadCloser
 	length int64
@@ -69,7 +69,7 @@ func (b *Bucket) newExchange(ctx context.Context, r request) *exchange {
 	return &exchange{request: r, b: b, ctx: ctx, cancel: cancel, silent: silent, answer: http.NoBody}
 }
 
-// do makes a request. The caller closes the answer.
+// do sends a request. The caller must close the returned exchange.
 func (b *Bucket) do(ctx context.Context, r request) (*exchange, error) {
 	for attempt := 1; ; attempt++ {
 		x := b.newExchange(ctx, r)
@@ -91,7 +91,7 @@ func (b *Bucket) do(ctx context.Context, r request) (*exchange, error) {
 	}
 }
 
-// send signs and sends the request. passing says whether its error may be gone in a moment.
+// send signs and sends the request. The result passing reports whether the error is transient.
 func (x *exchange) send() (passing bool, err error) {
 	keys, err := x.b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: x.b.transport, Timeout: x.b.patience}})
 	if err != nil {
@@ -123,7 +123,7 @@ func (x *exchange) send() (passing bool, err error) {
 
 func (x *exchange) refusal(resp *http.Response) error {
 	var said struct{ Code, Message string }
-	_ = xml.NewDecoder(io.LimitReader(x, errorBytesMax)).Decode(&said) // a proxy's answer has only its status
+	_ = xml.NewDecoder(io.LimitReader(x, errorBytesMax)).Decode(&said) // a proxy's error response may have no XML body
 	text := fmt.Sprintf("%.200s (%.50s)", cmp.Or(said.Message, resp.Status), cmp.Or(said.Code, "no S3 error code"))
 	if region := resp.Header.Get("X-Amz-Bucket-Region"); region != "" && region != x.b.at.Region {
 		text += "; the bucket is in another region: set region=" + region
@@ -141,7 +141,7 @@ func (x *exchange) fail(code chat.Code, err error) error {
 	return humanize.New("bucket", code, fmt.Sprintf("cannot %s %s", x.verb, x.b), cmp.Or(context.Cause(x.ctx), err))
 }
 
-// Read implements [io.Reader]. Only the time within it counts as silence, since the caller may be slow.
+// Read implements [io.Reader]. The idle timeout runs only during the call, because the caller may be slow.
 func (x *exchange) Read(p []byte) (int, error) {
 	x.silent.Reset(x.b.patience)
 	n, err := x.answer.Read(p)
@@ -159,7 +159,7 @@ func (x *exchange) Close() error {
 	return x.answer.Close()
 }
 
-// sending is the body of a request. The store has taken the last bytes when the next are asked for.
+// sending wraps a request body. Each Read shows that the server accepted the previous bytes, so it resets the idle timeout.
 type sending struct{ x *exchange }
 
 // Read implements [io.Reader].

@@ -2,7 +2,7 @@
 
 package sabotage
 
-// Built says whether this binary can be sabotaged.
+// Built reports whether this binary was built with the sabotage switches.
 const Built = false
 
 const chosen = ""

@@ -4,7 +4,7 @@ package sabotage
 
 import "os"
 
-// Built says whether this binary can be sabotaged.
+// Built reports whether this binary was built with the sabotage switches.
 const Built = true
 
 var chosen = os.Getenv("CHATNODE_SABOTAGE")

@@ -1,71 +1,69 @@
-// Package sabotage is the switch of the negative controls: a binary built with
-// the tag chaoscontrol breaks one guarantee on purpose, chosen by the environment
-// variable CHATNODE_SABOTAGE, and the chaos harness or a test has to notice. A
-// suite that never fails proves nothing.
+// Package sabotage injects deliberate bugs, to prove that the test suites detect them (negative controls). A binary built with
+// the tag chaoscontrol breaks the one guarantee that the environment variable CHATNODE_SABOTAGE selects, and the chaos harness or
+// a test must then fail.
 //
-// In every other build the functions are constants, so that the hooks cost
-// nothing, and the variable is not read.
+// In all other builds, the functions return constants, so they cost nothing, and the variable is not read.
 package sabotage
 
-// NoFsync makes the log answer before its bytes are on disk.
+// NoFsync makes the Raft log acknowledge writes before they are on disk.
 func NoFsync() bool { return chosen == "nofsync" }
 
-// NoDedup makes the conversation machine append a retried message again.
+// NoDedup makes the conversation state machine append a retried message a second time.
 func NoDedup() bool { return chosen == "nodedup" }
 
-// StaleRead makes a default read skip the quorum round.
+// StaleRead makes linearizable reads skip the quorum check.
 func StaleRead() bool { return chosen == "staleread" }
 
-// NoAccess shows the whole of a conversation to whoever was a member once.
+// NoAccess lets former members read the whole conversation.
 func NoAccess() bool { return chosen == "noaccess" }
 
-// NoOrder makes the SDK forget a message when its sender was told that it failed.
+// NoOrder makes the SDK forget a message after reporting to the sender that it failed.
 func NoOrder() bool { return chosen == "noorder" }
 
 // NewField adds a field to the record of a node.
 func NewField() bool { return chosen == "newfield" }
 
-// FeedSkip leaves some changes out of the rows that feeds are read from.
+// FeedSkip omits some changes from the rows that conversation lists are read from.
 func FeedSkip() bool { return chosen == "feedskip" }
 
-// FeedToken makes the token of a feed cover one change more than the answer.
+// FeedToken makes a feed's sync token cover one more change than the response contains.
 func FeedToken() bool { return chosen == "feedtoken" }
 
-// MarkBack lets a later mark of less read replace an earlier one.
+// MarkBack lets a read position move backwards.
 func MarkBack() bool { return chosen == "markback" }
 
-// Miscount counts messages behind a read mark as read.
+// Miscount counts messages after the read position as read.
 func Miscount() bool { return chosen == "miscount" }
 
-// NoBlock takes messages from who is blocked.
+// NoBlock accepts messages from blocked users.
 func NoBlock() bool { return chosen == "noblock" }
 
-// TwoAccounts lets a name be registered again.
+// TwoAccounts allows a user name to be registered twice.
 func TwoAccounts() bool { return chosen == "twoaccounts" }
 
-// DeafSession takes sessions that have ended.
+// DeafSession accepts sessions that have been revoked.
 func DeafSession() bool { return chosen == "deafsession" }
 
-// ByVersion writes rows for feeds whatever the level of the group.
+// ByVersion writes feed rows regardless of the Raft group's feature level.
 func ByVersion() bool { return chosen == "byversion" }
 
-// FeedEarly makes live rows of feeds show the next entry before it is committed.
+// FeedEarly makes live feed updates show the next entry before it is committed.
 func FeedEarly() bool { return chosen == "feedearly" }
 
-// SilentSkip leaves entries out of a live subscription without saying so.
+// SilentSkip omits entries from a live subscription without reporting the gap.
 func SilentSkip() bool { return chosen == "silentskip" }
 
-// KeepBody keeps from the storage that a text was erased.
+// KeepBody hides the deletion of a message from the storage layer, so that its body stays on disk.
 func KeepBody() bool { return chosen == "keepbody" }
 
-// EarlyActivate lets the target of a move take the slots before the source has frozen them.
+// EarlyActivate lets the target of a slot move activate the slots before the source has frozen them.
 func EarlyActivate() bool { return chosen == "earlyactivate" }
 
-// FileLost keeps an upload on one replica, and lets no other fetch it.
+// FileLost stores an upload on only one replica, and prevents the others from fetching it.
 func FileLost() bool { return chosen == "filelost" }
 
-// FileLeak gives files to former members.
+// FileLeak lets former members download attachments.
 func FileLeak() bool { return chosen == "fileleak" }
 
-// FileStays deletes no stored file.
+// FileStays prevents stored files from being deleted.
 func FileStays() bool { return chosen == "filestays" }

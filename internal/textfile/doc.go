@@ -1,11 +1,10 @@
-// Package textfile reads text as people save it: with a byte-order mark, in UTF-16 or
-// UTF-32, with the line ends of any system. Whatever reads a file of an operator, or
-// standard input, reads it through this package.
+// Package textfile decodes text files as editors save them: with or without a byte order mark, in UTF-8, UTF-16 or UTF-32, and
+// with any line endings. All code that reads an operator's files or standard input uses this package.
 //
 // Invariants:
 //
-//	T1  What is UTF-8 without a mark comes out as it went in.
-//	T2  What cannot be read is refused by its name; nothing is guessed that would make
-//	    another text of it, and a code page is never guessed.
-//	T3  Bytes drawn at random stay the bytes that they are.
+//	T1  UTF-8 without a byte order mark is returned unchanged.
+//	T2  Unsupported input is rejected with an error that names its format. The package makes no guess that could change
+//	    the text, and never guesses a legacy code page.
+//	T3  Random bytes, such as a generated secret, are returned unchanged.
 package textfile

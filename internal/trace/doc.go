@@ -1,13 +1,14 @@
-// Package trace follows some requests through the cluster, and exports their spans by OTLP.
+// Package trace implements distributed tracing with OpenTelemetry. It samples requests, follows them through the cluster and
+// exports their spans over OTLP.
 //
-// A write has no context on its way: it is bytes and a callback. So a traced command is tied to its span by the
-// address of those bytes, and each stage that it passes asks [Tracer.Of] for it.
+// The write path has no context.Context: a write is a byte slice and a callback. A traced command is therefore associated with
+// its span by the address of its bytes, and each stage looks the span up with [Tracer.Of].
 //
 // Invariants:
 //
 //	T1  A nil [Tracer] and a nil [Span] do nothing and allocate nothing. A request that is not sampled has no span.
-//	T2  Nothing of a trace gets into a Raft log.
-//	T3  No span has a user, a conversation or a text.
-//	T4  Neither clients nor the collector can slow the process down: traces a second are bounded, and spans that
-//	    cannot be sent are dropped.
+//	T2  No trace data is written to a Raft log.
+//	T3  No span contains a user ID, a conversation ID or message text.
+//	T4  Neither clients nor the collector can slow the process down. The number of traces per second is limited, and
+//	    spans that cannot be exported are dropped.
 package trace

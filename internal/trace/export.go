@@ -14,16 +14,16 @@ import (
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 )
 
-// Config says where traces go.
+// Config configures the export of traces.
 type Config struct {
 	Endpoint string `json:"endpoint" help:"OpenTelemetry collector (OTLP over gRPC), such as http://127.0.0.1:4317 (default: no tracing)"`
 	OneIn    int    `json:"one_in" help:"trace one in this many requests"`
 }
 
-// DefaultConfig makes no traces.
+// DefaultConfig returns the default configuration, in which tracing is disabled.
 func DefaultConfig() Config { return Config{OneIn: 1000} }
 
-// Validate reports every fault under its key.
+// Validate returns an error for each invalid setting, prefixed with the setting's name.
 func (c Config) Validate() error {
 	var errs []error
 	if c.OneIn < 1 {
@@ -31,7 +31,7 @@ func (c Config) Validate() error {
 	}
 	u, err := url.Parse(c.Endpoint)
 	if c.Endpoint != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Port() == "" || u.User != nil || len(u.Path) > 1) {
-		// Without the value, which may hold a password.
+		// Do not quote the value, which may contain a password.
 		errs = append(errs, errors.New("trace.endpoint: must be http://HOST:PORT or https://HOST:PORT, with the collector's gRPC port (usually 4317)"))
 	}
 	return errors.Join(errs...)
@@ -44,7 +44,7 @@ const (
 	closeTimeout  = 2 * time.Second
 )
 
-// New makes the tracer of a process, nil without an endpoint. It does not wait for the collector.
+// New returns the tracer for a process, or nil if no endpoint is configured. It does not wait for a connection to the collector.
 func New(ctx context.Context, c Config, node, version string, log *slog.Logger) (*Tracer, error) {
 	if c.Endpoint == "" {
 		return nil, nil
@@ -54,32 +54,32 @@ func New(ctx context.Context, c Config, node, version string, log *slog.Logger) 
 	if err != nil {
 		return nil, fmt.Errorf("trace.endpoint: %w", err)
 	}
-	// What OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES say goes first. Without schemas there is no conflict.
+	// OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES take precedence. Merging schemaless resources cannot fail.
 	own, _ := resource.Merge(resource.NewSchemaless(
 		attribute.String("service.name", "chatnode"), attribute.String("service.instance.id", node), attribute.String("service.version", version),
 	), resource.Environment())
 	provider := sdk.NewTracerProvider(
-		sdk.WithResource(own), sdk.WithSampler(sdk.AlwaysSample()), // [Tracer.Sampled] has decided
+		sdk.WithResource(own), sdk.WithSampler(sdk.AlwaysSample()), // [Tracer.Sampled] has already made the sampling decision
 		sdk.WithBatcher(&quiet{SpanExporter: exporter, log: log}, sdk.WithBatchTimeout(exportEvery)),
 	)
 	return &Tracer{oneIn: c.OneIn, provider: provider, spans: provider.Tracer("chatnode")}, nil
 }
 
-// Close sends what is left, if the collector takes it soon.
+// Close exports the remaining spans, waiting at most closeTimeout.
 func (t *Tracer) Close(ctx context.Context) {
 	if t == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout) // with one that has ended, the SDK would stop nothing
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout) // the SDK would not shut down with a canceled context
 	defer cancel()
-	_ = t.provider.Shutdown(ctx) // lost spans are no reason for a stop to fail
+	_ = t.provider.Shutdown(ctx) // lost spans should not fail the shutdown
 }
 
-// quiet logs when exports begin to fail and when they work again. The SDK would print each failure.
+// quiet wraps an exporter and logs only when exports start failing and when they recover. The SDK would print every failure.
 type quiet struct {
 	sdk.SpanExporter
 	log     *slog.Logger
-	failing bool // the SDK exports one batch at a time
+	failing bool // needs no lock, because the SDK exports one batch at a time
 }
 
 // ExportSpans implements [sdk.SpanExporter].

@@ -18,27 +18,27 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// perSecondMax bounds the traces that begin at one process. Any client can ask for one.
+// perSecondMax limits the traces that one process starts per second, because any client can request tracing.
 const perSecondMax = 100
 
-// Tracer makes the spans of a process.
+// Tracer creates the spans of a process.
 type Tracer struct {
 	oneIn    int
 	provider *sdk.TracerProvider
 	spans    otel.Tracer
 
-	tied  sync.Map     // from the first byte of a command to its *Span
-	count atomic.Int64 // of these; nobody looks into the map while there is none
+	tied  sync.Map     // maps the address of a command's first byte to its *Span
+	count atomic.Int64 // number of entries in tied; lookups are skipped while it is 0
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	second int64
-	begun  int // in that second
+	begun  int // traces started in that second
 }
 
-// Parent is a span of another process.
+// Parent identifies a parent span in another process.
 type Parent struct{ of otel.SpanContext }
 
-// ParseParent reads a traceparent of W3C Trace Context. One that is malformed or not sampled gives nil.
+// ParseParent parses a W3C Trace Context traceparent header. It returns nil if the header is malformed or the trace is not sampled.
 func ParseParent(traceparent string) *Parent {
 	if traceparent == "" {
 		return nil
@@ -50,7 +50,8 @@ func ParseParent(traceparent string) *Parent {
 	return nil
 }
 
-// Sampled decides whether a client's request is traced: one with a parent is, and some of the others.
+// Sampled decides whether to trace a client's request. It selects every request that has a parent and a random sample of the
+// others, up to perSecondMax.
 func (t *Tracer) Sampled(parent *Parent) bool {
 	if t == nil || parent == nil && rand.IntN(t.oneIn) != 0 {
 		return false
@@ -64,7 +65,7 @@ func (t *Tracer) Sampled(parent *Parent) bool {
 	return t.begun <= perSecondMax
 }
 
-// Serve begins the span of a request that was sampled, here or by the process that has sent it.
+// Serve starts the server span of a request that this process or the calling process has sampled.
 func (t *Tracer) Serve(name string, parent *Parent) *Span {
 	if t == nil {
 		return nil
@@ -81,7 +82,7 @@ func (t *Tracer) start(name string, parent otel.SpanContext, options ...otel.Spa
 	return &Span{t, span}
 }
 
-// Of gives the span that a command is tied to, nil for none.
+// Of returns the span associated with a command, or nil if there is none.
 func (t *Tracer) Of(cmd []byte) *Span {
 	if t == nil || t.count.Load() == 0 {
 		return nil
@@ -97,7 +98,7 @@ type Span struct {
 	span otel.Span
 }
 
-// Tie makes this the span of a command until untie is called. It holds for these very bytes, not for a copy.
+// Tie associates the span with a command until untie is called. The association applies to this byte slice only, not to copies of it.
 func (s *Span) Tie(cmd []byte) (untie func()) {
 	key := unsafe.SliceData(cmd)
 	s.t.count.Add(1)
@@ -108,7 +109,7 @@ func (s *Span) Tie(cmd []byte) (untie func()) {
 	}
 }
 
-// Child begins a stage within this one.
+// Child starts a child span.
 func (s *Span) Child(name string) *Span {
 	if s == nil {
 		return nil
@@ -116,7 +117,7 @@ func (s *Span) Child(name string) *Span {
 	return s.t.start(name, s.span.SpanContext())
 }
 
-// Call begins a stage in which another process is asked.
+// Call starts a client span for a request to another process.
 func (s *Span) Call(name, peer string) *Span {
 	if s == nil {
 		return nil
@@ -124,7 +125,7 @@ func (s *Span) Call(name, peer string) *Span {
 	return s.t.start(name, s.span.SpanContext(), otel.WithSpanKind(otel.SpanKindClient)).Text("chatnode.peer", peer)
 }
 
-// Past adds a stage that is over. Its attributes are counts.
+// Past records a child span that has already ended, with counts as its attributes.
 func (s *Span) Past(name string, began, ended time.Time, counts map[string]int64) *Span {
 	past := s.t.start(name, s.span.SpanContext(), otel.WithTimestamp(began))
 	for key, n := range counts {
@@ -134,7 +135,7 @@ func (s *Span) Past(name string, began, ended time.Time, counts map[string]int64
 	return past
 }
 
-// Text adds an attribute.
+// Text adds a string attribute.
 func (s *Span) Text(key, value string) *Span {
 	if s != nil {
 		s.span.SetAttributes(attribute.String(key, value))
@@ -142,7 +143,7 @@ func (s *Span) Text(key, value string) *Span {
 	return s
 }
 
-// Count adds an attribute.
+// Count adds an integer attribute.
 func (s *Span) Count(key string, n int64) *Span {
 	if s != nil {
 		s.span.SetAttributes(attribute.Int64(key, n))
@@ -150,7 +151,7 @@ func (s *Span) Count(key string, n int64) *Span {
 	return s
 }
 
-// End ends the stage; a further call does nothing. Of an error it keeps the code alone: its text may name people.
+// End ends the span. Further calls do nothing. It records only the code of an error, because the text may identify users.
 func (s *Span) End(err error) {
 	if s == nil {
 		return
@@ -161,7 +162,7 @@ func (s *Span) End(err error) {
 	s.span.End()
 }
 
-// Traceparent names the span for another process.
+// Traceparent returns the traceparent header that propagates the span to another process.
 func (s *Span) Traceparent() string {
 	carrier := propagation.MapCarrier{}
 	propagation.TraceContext{}.Inject(otel.ContextWithSpanContext(context.Background(), s.span.SpanContext()), carrier)
@@ -170,7 +171,7 @@ func (s *Span) Traceparent() string {
 
 type spanKey struct{}
 
-// In gives a context that carries the span.
+// In returns a context that carries the span.
 func (s *Span) In(ctx context.Context) context.Context {
 	if s == nil {
 		return ctx
@@ -178,7 +179,7 @@ func (s *Span) In(ctx context.Context) context.Context {
 	return context.WithValue(ctx, spanKey{}, s)
 }
 
-// From gives the span that a context carries, nil for none.
+// From returns the span that ctx carries, or nil if there is none.
 func From(ctx context.Context) *Span {
 	s, _ := ctx.Value(spanKey{}).(*Span)
 	return s

@@ -1,5 +1,5 @@
-// Package s3test runs an S3 server for tests: gofakes3 in memory, with the checks and failures that it lacks.
-// Statuses and codes are those of "Error responses" in the Amazon S3 API Reference.
+// Package s3test runs an in-memory S3 server for tests. It adds request validation and fault injection to gofakes3. Statuses and
+// error codes follow "Error responses" in the Amazon S3 API Reference.
 package s3test
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 )
 
-// The bucket that the server has, and the keys that it takes.
+// The server's bucket and the credentials that it accepts.
 const (
 	Bucket = "media"
 	KeyID  = "test-key"
@@ -28,16 +28,16 @@ const (
 
 const putBytesMax = 5 << 30
 
-// Fault is a way in which the server fails.
+// Fault is a failure that the server can simulate.
 type Fault int32
 
-// The faults.
+// The supported faults.
 const (
 	Healthy       Fault = iota
-	InternalError       // 500
-	SlowDown            // 503
-	Hang                // takes the request and never answers
-	HangInBody          // begins to answer a GET and then says no more
+	InternalError       // respond with status 500
+	SlowDown            // respond with status 503
+	Hang                // accept the request and never respond
+	HangInBody          // send half of the response body and then stall
 )
 
 // Server is a running S3 server on loopback.
@@ -67,23 +67,23 @@ func Start(tb testing.TB) *Server {
 	return s
 }
 
-// Address is that of a prefix in the bucket.
+// Address returns the S3 URL of a prefix in the server's bucket.
 func (s *Server) Address(prefix string) string {
 	return "s3://" + Bucket + "/" + prefix + "?region=us-east-1&endpoint=" + s.URL
 }
 
-// Getenv is an environment with the keys.
+// Getenv is a replacement for os.Getenv that provides the server's credentials.
 func Getenv(name string) string {
 	return map[string]string{"AWS_ACCESS_KEY_ID": KeyID, "AWS_SECRET_ACCESS_KEY": Secret}[name]
 }
 
-// Fail makes all requests from now on meet a fault.
+// Fail applies a fault to all subsequent requests.
 func (s *Server) Fail(f Fault) { s.fault.Store(int32(f)) }
 
-// Failed counts the requests that have met a fault.
+// Failed returns the number of requests that a fault was applied to.
 func (s *Server) Failed() int64 { return s.failed.Load() }
 
-// Objects returns all that the bucket holds, by key.
+// Objects returns the contents of all objects, by key.
 func (s *Server) Objects(tb testing.TB) map[string][]byte {
 	tb.Helper()
 	list, err := s.objects.ListBucket(Bucket, nil, gofakes3.ListBucketPage{})
