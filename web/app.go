@@ -16,18 +16,18 @@ import (
 //go:embed manifest.webmanifest
 var manifest []byte
 
-// appFiles make the page an app that can be installed. Their addresses have no version: browsers take a new address for a
-// new icon, and ask the user about it. They are made at first use.
+// appFiles are the files that make the web client an installable progressive web app (PWA). Their URLs have no version, because
+// browsers treat a new URL as a new icon and prompt the user. They are generated on first use.
 var appFiles = map[string]func() *file{
 	"/manifest.webmanifest": sync.OnceValue(func() *file { return newFile("manifest.webmanifest", manifest) }),
 	"/icons/192.png":        icon{pixels: 192, scale: 1, corner: 9}.once(),
 	"/icons/512.png":        icon{pixels: 512, scale: 1, corner: 9}.once(),
-	// Systems cut these two into a shape of their own, and show black where they are transparent.
+	// Operating systems crop these two icons to their own shape, and show transparent areas as black.
 	"/icons/maskable.png":   icon{pixels: 512, scale: 0.8}.once(),
 	"/apple-touch-icon.png": icon{pixels: 180, scale: 1}.once(),
 }
 
-// fillWorkers tells the service workers which files they have to keep.
+// fillWorkers inserts the version and the list of files to cache into the service workers.
 func (p *Pages) fillWorkers() {
 	workers := []string{worker, privateWorker}
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(p.files)), func(name string) bool {
@@ -39,17 +39,17 @@ func (p *Pages) fillWorkers() {
 	}
 }
 
-// icon is static/icon.svg as pixels. Lengths are in the units of that file, where it is 40 wide.
+// icon renders static/icon.svg as a bitmap. Lengths are in the units of that file, which is 40 units wide.
 type icon struct {
 	pixels int
-	scale  float64 // of the four tiles
-	corner float64 // radius
+	scale  float64 // scale factor of the four tiles
+	corner float64 // corner radius
 }
 
 func (i icon) once() func() *file {
 	return sync.OnceValue(func() *file {
 		var b bytes.Buffer
-		_ = png.Encode(&b, i.draw()) // a valid image and a buffer: nothing can fail
+		_ = png.Encode(&b, i.draw()) // encoding a valid image to a buffer cannot fail
 		return newFile("icon.png", b.Bytes())
 	})
 }
@@ -57,12 +57,12 @@ func (i icon) once() func() *file {
 func (i icon) draw() image.Image {
 	const half, tileCorner, tileRadius = 20, 12, 11
 	unit := float64(i.pixels) / (2 * half)
-	// covered is the part of a pixel that lies in a shape whose edge is this far outside its centre.
+	// covered returns the fraction of a pixel inside a shape, given the distance from the pixel's center to the shape's edge.
 	covered := func(distance float64) float64 { return min(max(distance*unit+0.5, 0), 1) }
 	img := image.NewNRGBA(image.Rect(0, 0, i.pixels, i.pixels))
 	for row := range i.pixels {
 		for column := range i.pixels {
-			// The picture is symmetric, so only the distance from each axis counts.
+			// The icon is symmetric, so only the distance from each axis matters.
 			x, y := math.Abs((float64(column)+0.5)/unit-half), math.Abs((float64(row)+0.5)/unit-half)
 			dx, dy := tileCorner*i.scale-x, tileCorner*i.scale-y
 			white := covered(min(dx, dy, tileRadius*i.scale-math.Hypot(dx, dy)))

@@ -1,16 +1,15 @@
-// Package web is what people open in a browser, the chat client and the operators' console. Their source
-// is in static; `make pages` bundles it into dist, which is committed, embedded and served.
+// Package web serves the web client and the admin console. Their source is in the static directory. `make pages` bundles it into
+// the dist directory, which is committed and embedded in the binary.
 //
-//	W1  The policy of the pages allows scripts, styles and connections of the node itself, and
-//	    nothing that is written into the markup.
-//	W2  An address with the version of the files never changes its content, so that a browser
-//	    asks for it once; another version gets the present file, and asks again next time.
-//	W3  The modules of a page come as one script and its styles as one, without comments and long
-//	    names. The client loads a second script when somebody first opens a panel, a dialog or the
-//	    settings.
-//	W4  What a page knows of the cluster before anybody signs in stands in its head: a
-//	    fingerprint for the sign-in page, and who may register.
-//	W5  The service worker keeps the files of one version, and uses its copy of the page only when
-//	    the network fails or is slow.
-//	W6  Through a [Relay], nothing that the service sends runs as code of the page.
+// Invariants:
+//
+//	W1  The Content Security Policy allows scripts, styles and connections from the node itself, and no inline code.
+//	W2  The content of a URL with the current version never changes, so browsers cache it permanently. A URL with another
+//	    version returns the current file, which is not cached.
+//	W3  Each page loads one minified script and one minified style sheet. The web client loads a second script when the
+//	    user first opens a panel, a dialog or the settings.
+//	W4  The page's HTML head contains what the client needs before sign-in: a cluster fingerprint for the sign-in page,
+//	    and the registration policy.
+//	W5  The service worker caches the files of one version. It serves the cached page only when the network fails or is slow.
+//	W6  Behind a [Relay], nothing that the remote server sends can run as code in the page.
 package web

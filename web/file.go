@@ -13,26 +13,27 @@ import (
 	"github.com/chatnode/chatnode/internal/httpgzip"
 )
 
-const gzipLeast = 512 // bytes; below it gzip gains nothing
+const gzipLeast = 512 // smallest file to compress, in bytes; gzip gains nothing below it
 
-// Not package mime: it reads the system's tables, which is slow, and some of them are wrong about scripts.
+// contentTypes is used instead of package mime, which is slow to load the system's tables. Some of those tables also have the
+// wrong type for scripts.
 var contentTypes = map[string]string{
 	".html": "text/html; charset=utf-8", ".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml",
 	".png": "image/png", ".webmanifest": "application/manifest+json", ".txt": "text/plain; charset=utf-8",
 }
 
-// file is what a browser gets for one address.
+// file is the response for one URL.
 type file struct {
 	kind, tag string
 	plain     []byte
-	gzip      func() []byte // compresses on first use
+	gzip      func() []byte // returns the compressed content, computed on first use
 }
 
 func newFile(name string, body []byte) *file {
 	sum := sha256.Sum256(body)
 	return &file{plain: body, kind: contentTypes[path.Ext(name)], tag: hex.EncodeToString(sum[:8]), gzip: sync.OnceValue(func() []byte {
 		var packed bytes.Buffer
-		w, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // a valid level and a buffer: nothing can fail
+		w, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // cannot fail for a valid level and a buffer
 		_, _ = w.Write(body)
 		_ = w.Close()
 		return packed.Bytes()

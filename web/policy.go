@@ -9,13 +9,14 @@ import (
 // peerBytesMax keeps the headers of a page within the 4 KiB that nginx buffers by default.
 const peerBytesMax = 3000
 
-// mediaPolicy lets a page play what the user has chosen to send.
+// mediaPolicy lets the web client play local media that the user has selected for sending.
 const mediaPolicy = "; media-src 'self' blob:"
 
-// hostSource matches the origins that a policy can name. It has no syntax for IPv6 addresses.
+// hostSource matches the origins that a Content Security Policy can list. Its syntax does not support IPv6 addresses.
 var hostSource = regexp.MustCompile(`^https?://[a-z0-9.-]+(:\d+)?$`)
 
-// policyFor adds the other nodes to the policy of a page. It may connect to them and play their films, but load no code from there.
+// policyFor returns the Content Security Policy for a request. The page may connect to the other nodes and play media from them,
+// but may not load code from them.
 func (s Site) policyFor(r *http.Request) string {
 	if s.Peers == nil || strings.HasPrefix(r.URL.Path, assets) {
 		return policy + mediaPolicy

@@ -8,15 +8,16 @@ import (
 	"strings"
 )
 
-// Relay serves the pages of this binary at an address of this machine, and passes only the API on to a service. So whoever
-// runs the service cannot change the code that holds the keys of private conversations. host is the relay's own HOST:PORT.
+// Relay serves this binary's web client on a local address, and proxies only API requests to a remote server. The server's
+// operator therefore cannot modify the code that holds the end-to-end encryption keys. The argument host is the relay's own
+// HOST:PORT.
 func Relay(pages *Pages, host string, service *url.URL) http.Handler {
 	api := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(service)
 			r.Out.Header.Del("Origin")
 			r.Out.Header.Del("Referer")
-			r.Out.Header.Del("Cookie") // browsers send those of all programs on this machine, whatever their port
+			r.Out.Header.Del("Cookie") // browsers send the cookies of all local applications, regardless of port
 		},
 		ModifyResponse: func(r *http.Response) error { disarm(r); return nil },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) {
@@ -26,7 +27,7 @@ func Relay(pages *Pages, host string, service *url.URL) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch from := r.Header.Get("Origin"); {
-		case r.Host != host || from != "" && from != "http://"+host: // any page can reach this port, also under a name of its own
+		case r.Host != host || from != "" && from != "http://"+host: // any web page can reach this port, including through DNS rebinding
 			http.Error(w, "unexpected host or origin: open http://"+host, http.StatusForbidden)
 		case !strings.HasPrefix(r.URL.Path, "/v1/"):
 			pages.ServeHTTP(w, r)
@@ -38,13 +39,14 @@ func Relay(pages *Pages, host string, service *url.URL) http.Handler {
 	})
 }
 
-// passedHeaders begin the names of those that the page needs. Others could clear its storage, or send the browser elsewhere.
+// passedHeaders lists the name prefixes of the response headers that the web client needs. Other headers could clear its storage
+// or redirect the browser.
 var passedHeaders = []string{
 	"Accept-Ranges", "Cache-Control", "Chatnode-", "Connection", "Content-Disposition", "Content-Encoding", "Content-Length", "Content-Range",
 	"Content-Type", "Date", "Etag", "Repr-Digest", "Retry-After", "Sec-Websocket-", "Tus-", "Upgrade", "Upload-", "Vary", "X-Request-Id",
 }
 
-// disarm keeps an answer of the service from acting as a page of the relay's origin.
+// disarm sanitizes the headers of a response from the remote server, so that the response cannot act as a page of the relay's origin.
 func disarm(r *http.Response) {
 	for name := range r.Header {
 		created := name == "Location" && r.StatusCode == http.StatusCreated

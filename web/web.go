@@ -17,8 +17,7 @@ import (
 //go:embed dist
 var dist embed.FS
 
-// The policy of all pages. Styles are set as properties by the scripts, and no script makes
-// markup from text.
+// policy is the Content Security Policy of all pages. Scripts set styles as DOM properties, and never build markup from strings.
 const policy = "default-src 'self'; img-src 'self' blob:; object-src 'none'; base-uri 'none'; form-action 'self'; " +
 	"frame-ancestors 'none'; require-trusted-types-for 'script'"
 
@@ -30,41 +29,41 @@ const (
 	assets      = "/assets/"
 	versionLen  = 12
 
-	privateWorker = "sw-private.js" // it can open the notices of private conversations
+	privateWorker = "sw-private.js" // the service worker that can decrypt push notifications of encrypted conversations
 	privatePath   = "/c/d~~"
 )
 
-// privateParts are what a private conversation needs before it can show anything.
+// privateParts preloads the files that an end-to-end encrypted conversation needs before it can be displayed.
 const privateParts = `<link rel="modulepreload" href="/assets/js/lazy/private/index.js">
 <link rel="modulepreload" href="/assets/js/lazy/icons.js">
 <link rel="preload" as="style" href="/assets/css/lazy.css">
 `
 
-// Site is what the pages say of the cluster to everybody.
+// Site is the public information about the cluster that is embedded in the pages.
 type Site struct {
-	Cluster      string // its id, of which the pages get a hash
-	Registration string // who may make an account
-	SignIn       any    // the ways to sign in, which the pages get as JSON
+	Cluster      string // the cluster ID; the pages get only a hash of it
+	Registration string // who may register an account
+	SignIn       any    // the available sign-in methods, embedded as JSON
 
-	// Peers gives the origins of the other nodes that the requested page may connect to. It may be nil.
+	// Peers returns the origins of the other nodes that the requested page may connect to. It may be nil.
 	Peers func(*http.Request) []string
 }
 
-// Paths are the routes that the handler serves.
+// Paths returns the routes that [Pages] serves.
 func Paths() []string {
 	return slices.AppendSeq([]string{"/", "/" + worker, "/c/*", consolePath, consolePath + "/*", assets + "*"}, maps.Keys(appFiles))
 }
 
-// Pages serves the client and the operators' console. It has no state.
+// Pages is the HTTP handler for the web client and the admin console. It is immutable after [New].
 type Pages struct {
 	site          Site
 	version       string
 	chat, console *file
-	private       *file // chat, for the address of a private conversation
+	private       *file // the chat page with preloads, served for URLs of encrypted conversations
 	files         map[string]*file
 }
 
-// New reads the embedded files.
+// New loads the embedded files and returns the handler.
 func New(site Site) (*Pages, error) {
 	p := &Pages{site: site, files: make(map[string]*file)}
 	sum := sha256.New()
@@ -89,12 +88,12 @@ func New(site Site) (*Pages, error) {
 	return p, nil
 }
 
-// page takes a template out of the assets, and fills in this version's addresses and the facts of the site.
+// page removes an HTML template from the assets and returns it with versioned URLs and the site information filled in.
 func (p *Pages) page(name string, site Site) *file {
 	mark := sha256.Sum256([]byte("tiles of the sign-in page " + site.Cluster))
 	var ways []byte
 	if site.SignIn != nil {
-		ways, _ = json.Marshal(site.SignIn) // without them the pages offer passwords
+		ways, _ = json.Marshal(site.SignIn) // on failure, the pages offer password sign-in
 	}
 	text := strings.NewReplacer(
 		"{{mark}}", hex.EncodeToString(mark[:]),
@@ -111,14 +110,14 @@ func (p *Pages) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", p.site.policyFor(r))
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Referrer-Policy", "same-origin") // links of invitations are nobody else's
+	h.Set("Referrer-Policy", "same-origin") // do not leak invitation links to other sites
 	name, ok := strings.CutPrefix(r.URL.Path, assets)
 	if !ok {
 		h.Set("Cache-Control", "no-cache")
 		switch path := r.URL.Path; {
 		case path == "/"+worker && r.URL.RawQuery == "private":
 			p.files[privateWorker].serve(w, r)
-		case path == "/"+worker: // its place decides which pages it is for
+		case path == "/"+worker: // served at the root, because a service worker's path determines its scope
 			p.files[worker].serve(w, r)
 		case appFiles[path] != nil:
 			appFiles[path]().serve(w, r)

@@ -9,17 +9,17 @@ import (
 	"github.com/evanw/esbuild/pkg/api"
 )
 
-// The oldest versions that the pages work in (ADR 0031).
+// browsersJSON lists the oldest supported browser versions (ADR 0031).
 //
 //go:embed browsers.json
 var browsersJSON []byte
 
 var oldest = func() (versions struct{ Safari, Firefox, Chrome string }) {
-	_ = json.Unmarshal(browsersJSON, &versions) // esbuild refuses an empty version
+	_ = json.Unmarshal(browsersJSON, &versions) // on failure the versions are empty, which esbuild rejects
 	return versions
 }()
 
-// engines has esbuild rewrite newer syntax and add vendor prefixes.
+// engines makes esbuild transpile newer syntax and add vendor prefixes for the oldest supported browsers.
 var engines = []api.Engine{
 	{Name: api.EngineSafari, Version: oldest.Safari}, {Name: api.EngineIOS, Version: oldest.Safari},
 	{Name: api.EngineFirefox, Version: oldest.Firefox}, {Name: api.EngineChrome, Version: oldest.Chrome},
@@ -27,7 +27,8 @@ var engines = []api.Engine{
 
 var lightDark = regexp.MustCompile(`light-dark\((#\w+), ?(#\w+)\)`)
 
-// forOldBrowsers replaces light-dark(), which esbuild cannot, by the switches of tokens.css, and names the versions in the pages.
+// forOldBrowsers replaces the CSS function light-dark(), which esbuild cannot transpile, with the variables from tokens.css. It
+// also fills in the list of supported browsers.
 func forOldBrowsers(text string) string {
 	text = lightDark.ReplaceAllString(text, "var(--light,$1) var(--dark,$2)")
 	return strings.ReplaceAll(text, "{{browsers}}", "Safari "+oldest.Safari+", Firefox "+oldest.Firefox+", Chrome "+oldest.Chrome)

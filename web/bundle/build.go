@@ -19,7 +19,7 @@ var (
 	entries = []string{"sw.js", "sw-private.js", "js/app.js", "css/app.css", "css/lazy.css", "js/console/app.js", "css/console.css"}
 	copied  = []string{"index.html", "console.html", "icon.svg", "emoji.txt", "icon-unread.svg"}
 
-	// Minified code has it only in templates of view.js, for which all space around a line break is the same.
+	// Minified code has indentation only inside view.js templates, where whitespace around a line break is insignificant.
 	indentation  = regexp.MustCompile(`\n +`)
 	sharedImport = regexp.MustCompile(`import(?:\{([^}]*)\}from)?"shared:([^"]+)";`)
 )
@@ -52,7 +52,7 @@ func build(source string) (map[string]string, error) {
 	return files, nil
 }
 
-// buildEntry adds an entry and its parts to files.
+// buildEntry compiles an entry point and its lazily loaded parts, and adds them to files.
 func buildEntry(root, entry string, files map[string]string) error {
 	alone, err := compile(root, entry, "", output{})
 	if err != nil {
@@ -72,7 +72,7 @@ func buildEntry(root, entry string, files map[string]string) error {
 		files[name] = sharedImport.ReplaceAllStringFunc(part.text, func(statement string) string {
 			m := sharedImport.FindStringSubmatch(statement)
 			if m[1] == "" {
-				return "" // imported for its effect, which it has had
+				return "" // imported only for side effects, which the entry point has already run
 			}
 			for binding := range strings.SplitSeq(m[1], ",") {
 				exports[fmt.Sprintf("export { %s } from %q;\n", strings.Fields(binding)[0], "./"+m[2])] = true
@@ -80,7 +80,8 @@ func buildEntry(root, entry string, files map[string]string) error {
 			return fmt.Sprintf("import{%s}from%q;", m[1], up(name)+entry)
 		})
 	}
-	// The page takes the SDK's functions from its index, and the SDK's own parts take the same ones from their modules.
+	// The web client imports SDK functions from the SDK's index, while the SDK's own parts import them from individual modules.
+	// Export each name only once.
 	for statement := range exports {
 		if name, module, ok := strings.Cut(statement, `"./sdk/`); ok && !strings.HasPrefix(module, "index.js") {
 			delete(exports, name+"\"./sdk/index.js\";\n")
@@ -91,10 +92,10 @@ func buildEntry(root, entry string, files map[string]string) error {
 	return err
 }
 
-// up is the relative path from a file to the root.
+// up returns the relative path from a file to the root directory.
 func up(name string) string { return strings.Repeat("../", strings.Count(name, "/")) }
 
-// output is a compiled file, with what esbuild's metafile says about it.
+// output is a compiled file and its entry in esbuild's metafile.
 type output struct {
 	text    string
 	Inputs  map[string]struct{ BytesInOutput int }
@@ -120,7 +121,7 @@ func compile(root, name, exports string, shared output) (output, error) {
 			return api.OnResolveResult{Path: up(name) + module, External: true}, err
 		case shared.Inputs[module].BytesInOutput > 0:
 			return api.OnResolveResult{Path: "shared:" + module, External: true}, err
-		case strings.HasPrefix(module, "sdk/"): // as its package.json says
+		case strings.HasPrefix(module, "sdk/"): // the SDK's package.json declares that it has no side effects
 			return api.OnResolveResult{Path: filepath.Join(root, module), SideEffects: api.SideEffectsFalse}, err
 		}
 		return api.OnResolveResult{}, err

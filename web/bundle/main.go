@@ -1,9 +1,8 @@
-// Command bundle builds web/dist, which the service embeds, from web/static. `make pages` runs it.
+// Command bundle builds web/dist, which the server embeds, from web/static. Run it with `make pages`.
 //
-// A page gets one script and one style sheet. A module that a script loads with import() becomes a
-// part: a file of its own, which imports from the script whatever the script already contains. File
-// names and exported names are stable, unlike those of esbuild's code splitting, so that a page
-// survives getting its files from nodes of different versions during an upgrade.
+// Each page gets one script and one style sheet. A module that a script loads with import() becomes a part: a separate file that
+// imports shared code from the main script. Unlike with esbuild's code splitting, file names and exported names are stable. A
+// page therefore keeps working during a rolling upgrade, when it may load files from nodes of different versions.
 package main
 
 import (
