@@ -1,26 +1,25 @@
-// Package fsm holds the format of the replicated log and the contract of the
-// machines that run on it. The machine of a group is made of parts ([Part]): fsm/conv,
-// fsm/user and fsm/move in the groups of conversations, fsm/meta in the meta group.
+// Package fsm defines the format of the commands in the Raft log and the interfaces of the replicated state machines
+// that apply them. The state machine of a Raft group is composed of parts (see [Part]): fsm/conv, fsm/user and fsm/move
+// in the groups that store conversations, and fsm/meta in the meta group.
 //
-// A machine is a function from (state, stamp, commands) to (state, results,
-// events). Nothing in this tree reads a clock, draws a random number, lets the
-// order of a map reach an output, starts a goroutine or does I/O besides the
-// transaction it is given. What a command needs from the world, the leader
-// stamps into the batch before proposing it.
+// A state machine is a deterministic function from (state, stamp, commands) to (state, results, events). Code in this
+// package and its subpackages never reads a clock, generates a random number, lets map iteration order affect an
+// output, starts a goroutine, or does I/O outside the transaction that it is given. If a command needs an external
+// input such as the time, the leader stamps that input into the batch before proposing it.
 //
 // Invariants:
 //
-//	F1  Equal prefixes of a group's log give equal state on every replica, in
-//	    whatever batches, caches and restarts they were applied.
-//	F2  A refused command leaves no trace in the state, unless the machine says
-//	    that it keeps the answer.
-//	F3  A command that this binary does not know, or cannot read, is refused
-//	    before it reaches a log ([CheckCommand]); one that is in the log halts
-//	    the group. To skip an entry is to diverge silently.
-//	F4  An encoded command has one form: fields ascending, no unknown field.
-//	F5  A tag, once released, keeps its meaning; a new one has a higher level.
+//	F1  Replicas that have applied the same prefix of a group's log have the same state, regardless of
+//	    batching, caching and restarts.
+//	F2  A rejected command does not change the state, unless the state machine documents that it stores
+//	    the rejection.
+//	F3  A command that this binary does not know or cannot decode is rejected before it reaches the log
+//	    (see [CheckCommand]). If such a command is already in the log, the group halts, because skipping
+//	    it would make replicas diverge silently.
+//	F4  A command has exactly one encoding: its fields are in ascending order, and there are no unknown
+//	    fields.
+//	F5  A released command tag never changes its meaning. A new tag requires a higher feature level.
 //
-// Log entries outlive the binary that wrote them. Add a command by taking the
-// next free tag of its range, with a level that no release has yet, and adding
-// golden bytes.
+// Raft log entries outlive the binary that wrote them. To add a command, take the next free tag in its range, assign it
+// a feature level that has not been released yet, and add a golden test for its encoding.
 package fsm

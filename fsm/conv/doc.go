@@ -1,31 +1,29 @@
-// Package conv is the conversation machine: the rules by which entries are
-// appended to conversations. Its subpackages store them (rows), remember client
-// ids (ids), answer readers (reads) and check what is stored (verify).
+// Package conv is the replicated state machine for conversations. It validates conversation commands, such as sending a
+// message or changing members, and appends the resulting entries. Its subpackages define the storage format (rows),
+// deduplicate requests by client ID (ids), serve queries (reads) and check the consistency of stored data (verify).
 //
-// It owns the meaning of the conversation commands. It must never read a clock, draw a
-// random number, start a goroutine or let the order of a map reach a row or a
-// result.
+// The package must be deterministic. It never reads a clock, generates a random number, starts a goroutine, or lets map
+// iteration order affect a row or a result.
 //
 // Invariants:
 //
-//	V1  The entries of a conversation have the sequence numbers 1, 2, 3, …; the
-//	    entry rows are the truth, everything else but the refusals can be
-//	    rebuilt from them or is written in the same transaction as the entry
-//	    that changed it.
-//	V2  Times of entries never decrease; msg_no counts messages.
-//	V3  What is written is a function of the log alone, never of the cache: two
-//	    replicas at the same index hold the same bytes behind the group prefix.
-//	V4  (sender, client id) is in a conversation at most once within the memory
-//	    of ids, and an id that may have been forgotten is refused.
-//	V5  An entry is visible to a user iff its seq is within one of the user's
-//	    intervals [joined, left].
-//	V6  The Merkle root of size n is that of RFC 6962 over the leaves 1..n.
-//	V7  A refused command appends nothing. Where the state refused it, not the
-//	    command itself, the refusal is kept, and each later attempt under the
-//	    same client id gets the same answer, for the newest [rows.RefusalsMax] of a
-//	    user and [rows.RefusersMax] users of a conversation.
-//	V8  Who never was a member of a conversation is told the same, whatever he
-//	    sends or reads, as where there is none.
-//	V9  A text of a private conversation names the newest key before it, and
-//	    nobody has left between the two.
+//	V1  The entries of a conversation have the sequence numbers 1, 2, 3 and so on. The entry rows are
+//	    the source of truth. All other rows, except stored rejections, can be rebuilt from them or are
+//	    written in the same transaction as the entry that changes them.
+//	V2  Entry timestamps never decrease, and msg_no counts the messages.
+//	V3  The stored rows depend only on the Raft log, never on the cache. Two replicas at the same index
+//	    store the same bytes, apart from the group prefix of the keys.
+//	V4  A pair (sender, client ID) occurs at most once in a conversation within the deduplication
+//	    window. A client ID that may already have left the window is rejected.
+//	V5  An entry is visible to a user if and only if its sequence number is in one of the user's
+//	    membership intervals [joined, left].
+//	V6  The Merkle root of size n is the RFC 6962 root over the leaves 1..n.
+//	V7  A rejected command appends nothing. If the rejection depends on the conversation's state and not
+//	    only on the command, it is stored, and every retry with the same client ID gets the same
+//	    rejection. A conversation stores the latest [rows.RefusalsMax] rejections of each user, for up
+//	    to [rows.RefusersMax] users.
+//	V8  A user who has never been a member of a conversation gets the same response to every request as
+//	    if the conversation did not exist.
+//	V9  A message in an end-to-end encrypted conversation uses the latest key that precedes it, and no
+//	    member has left between that key and the message.
 package conv

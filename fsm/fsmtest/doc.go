@@ -1,6 +1,6 @@
-// Package fsmtest helps to test the machines: rows in memory, batches from
-// commands, a dumb reference model of conversations and a seeded generator of
-// commands that both the model and the machine are given.
+// Package fsmtest provides helpers for testing the state machines: an in-memory row store, functions that build batches
+// from commands, a simple reference model of conversations, and a seeded generator of random commands. Tests apply the
+// same commands to the model and to the real state machine and compare the results.
 //
-// It is for tests and benchmarks only.
+// Use this package only in tests and benchmarks.
 package fsmtest

@@ -1,17 +1,21 @@
-// Package move is the part of a group that gives slots to another group and takes them from one, while both run.
-// Package shard/mover proposes its commands; [fsm.SlotOwnership] is the state that they change.
+// Package move is the state machine part that moves slots from one Raft group (the source) to another (the target)
+// while both keep serving requests. Package shard/mover proposes its commands, which change the group's
+// [fsm.SlotOwnership]. See ADR 0072 and ADR 0073 for the design.
 //
-// The source's rows go into the target's log page by page, and to their final keys, where [fsm.SlotOwnership.Hides] keeps them
-// from readers. What changes meanwhile follows by the source's journal. The source then freezes the slots, a last page
-// brings the rest, and the target activates them if its [Sum] of rows equals the source's.
+// The source's rows are copied through the target's Raft log, one page at a time. The target writes them to their final
+// keys, where [fsm.SlotOwnership.Hides] hides them from readers. The source records in a journal which rows change
+// during the copy, and those rows are sent again. The source then freezes the slots, and a last page carries the
+// remaining changes. The target activates the slots if its checksum of the rows, a [Sum], equals the source's.
 //
 // Invariants:
 //
-//	X1  A slot is served by one group at most: the target activates only what the source has frozen, and a frozen
-//	    source thaws only after the target has aborted. The mover sees to that order.
-//	X2  The target's log decides a move: it is activated or aborted, never both.
-//	X3  Rows arrive as they were, but for the log indexes in heads and marks. So a retry gets its first answer.
-//	X4  Every command may be repeated, come late or come from a former leader: it names its move and the step or page that it
-//	    follows, and otherwise changes nothing.
-//	X5  Whatever is dropped, overwritten or refused here is erased from the replica's files.
+//	X1  At most one group serves a slot. The target activates only slots that the source has frozen, and
+//	    a frozen source thaws only after the target has aborted. The mover enforces this order.
+//	X2  The target's Raft log decides the outcome of a move: it is either activated or aborted, never
+//	    both.
+//	X3  Rows are copied unchanged, except for the Raft log indexes in head rows and read state rows. A
+//	    request that is retried after a move therefore gets its original response.
+//	X4  Any command may be duplicated, delayed or sent by a former leader. Each command specifies its
+//	    move and the step or page that it follows, and has no effect in any other state.
+//	X5  Data that this package deletes, overwrites or rejects is purged from the replica's files.
 package move

@@ -1,17 +1,19 @@
-// Package user is the part of a group that holds accounts: passwords, sessions, profiles,
-// settings and contacts. It knows no conversation.
+// Package user is the state machine part that stores user accounts: passwords, sessions, profiles, settings and
+// contacts. It does not depend on conversations.
 //
-// A user is in the group of the slot of his id, and so is everything about him alone. Those
-// who sign in by tokens of others have an account without a password once something is kept
-// of them, and with it their name.
+// All data that concerns only one user is stored in the Raft group that owns the slot of the user's ID. A user who
+// authenticates with externally issued tokens gets an account without a password as soon as any data is stored for
+// them. That account also reserves the user name.
 //
 // Invariants:
 //
-//	U1  A name is given once. Registered again with the same request it gets the first
-//	    answer.
-//	U2  A session ends for good: its epoch, counted by the account, is never used again.
-//	U3  The refresh token before the newest one is answered again for [RepeatMS], since an
-//	    answer may have been lost; an older one was copied, and ends the session.
-//	U4  Nothing here is a secret that would let anybody in: passwords are hashed, and tokens
-//	    are signed by a secret that is not replicated.
+//	U1  A user name is assigned only once. A retry of the same registration request gets the original
+//	    response.
+//	U2  A session that has ended cannot be resumed. Each session has an epoch from a counter in the
+//	    account, and an epoch is never reused.
+//	U3  The previous refresh token is still accepted for [RepeatMS], because the response with the new
+//	    token may have been lost. Use of an older token means that the token was copied, and ends the
+//	    session.
+//	U4  The stored data is not sufficient to sign in as a user. Passwords are hashed, and tokens are
+//	    signed with a secret that is not replicated.
 package user

@@ -1,16 +1,20 @@
-// Package mover carries out the moves of slots that the map lists. Package fsm/move has the protocol; which slots move is
-// decided elsewhere.
+// Package mover executes the slot moves that are listed in the placement map. Package fsm/move defines the protocol,
+// and package shard/placement decides which slots to move.
 //
-// A move is driven by the leader of its source, which reads its own replica. It keeps nothing that matters in memory: each
-// attempt asks both groups where they are and goes on from there, so the next leader takes a move up at any step.
+// The leader of the source Raft group coordinates a move and reads the rows from its own replica. It keeps no essential
+// state in memory. Each attempt queries both groups for their current step and continues from there, so a new leader
+// can resume a move at any step.
 //
 // Invariants:
 //
-//	O1  It asks the target to activate only after the source has answered that it is frozen, and with the sum of a view
-//	    from after that.
-//	O2  It thaws a frozen source only after the target has answered that it has aborted.
-//	O3  It freezes only when the copy has caught up and the meta group has just answered. Whatever keeps the target from
-//	    activating then gives the move up. Frozen slots wait for nothing but leaders.
-//	O4  It holds a view for one page, or while it counts; never while it is paused or waits for the next attempt.
-//	O5  The journal loses the changes that the target has. A move whose target lacks too many is given up.
+//	O1  The mover asks the target to activate the slots only after the source has confirmed that they
+//	    are frozen. The checksum in that request comes from a view taken after the freeze.
+//	O2  The mover thaws a frozen source only after the target has confirmed that it has aborted.
+//	O3  The mover freezes the slots only when the copy has caught up and the meta group has just
+//	    responded. After that, any failure to activate the target aborts the move. Frozen slots
+//	    therefore wait for nothing except leader elections.
+//	O4  The mover holds a view of the state for one page, or while it computes the checksum. It never
+//	    holds one while the move is paused or between attempts.
+//	O5  Journal records are deleted once the target has the corresponding changes. A move is aborted if
+//	    too many records accumulate.
 package mover

@@ -1,39 +1,36 @@
-// Package placement decides which nodes hold replicas of which groups and who
-// leads them, and carries it out one small step after another.
+// Package placement is the cluster's rebalancer. It decides which nodes hold the replicas of each Raft group and which
+// replica leads it, and applies those decisions in small steps.
 //
-// [Plan] is pure: from what the nodes report it gives the next steps. [Loop]
-// runs on every node and acts on the one that leads the meta group: it asks the
-// nodes, plans, and carries the steps out. It keeps nothing that matters: a new
-// leader of the meta group goes on from what it sees.
+// [Plan] is a pure function that computes the next steps from the status that the nodes report. [Loop] runs on every
+// node, but acts only on the leader of the meta group, where it polls the nodes, plans, and executes the steps. The
+// loop keeps no essential state, so a new leader of the meta group continues from what it observes.
 //
-// A replica comes in this order: the map assigns it (its node starts it, empty),
-// the group's leader adds it as a non-voter, it catches up, it is promoted. It
-// goes in this order: out of the group's configuration, out of the map (its node
-// wipes it).
+// A replica is added in four steps. The placement map assigns it to a node, which starts it empty. The group's leader
+// adds it as a non-voter. The replica catches up. Finally, it is promoted to a voter. A replica is removed first from
+// the group's Raft configuration and then from the map, after which its node deletes its data.
 //
-// [PlanSlots] is pure, too: it gives the moves of slots that operators have asked for.
-// The loop only begins them; the leader of the source carries each out.
+// [PlanSlots] is also pure. It computes the slot moves that fulfil an operator's request to rebalance. The loop only
+// starts these moves, and the leader of each source group executes them.
 //
 // Invariants:
 //
-//	L1  At most one change of a group's configuration per round, made by the
-//	    group's leader, and none while no leader reports.
-//	L2  No step leaves a group with fewer live voters than the quorum it will
-//	    then have, nor takes a live voter away while the one that shall take its
-//	    place is only away for the moment.
-//	L3  A node holds at most one replica of a group; the map refuses more. Where
-//	    there are zones enough, no zone does.
-//	L4  A replica leaves the configuration before it leaves the map, and enters
-//	    the map before it enters the configuration.
-//	L5  Growing, the number of voters goes from odd to odd as fast as the new
-//	    ones have caught up: two voters are worse than one.
-//	L6  Leaders are spread by one transfer at a time, only while nothing else
-//	    is to be done and nothing has changed for a while: a crash is not
-//	    followed by pauses of our own making.
-//	L7  The same reports give the same steps.
-//	L8  Loads are counted as the moves under way will leave them, and whom a move
-//	    has dropped it does not take in again: moves of other groups do not turn
-//	    it round.
-//	L9  No slot moves unless the map asks for it. Each move brings two groups closer
-//	    by weights that stay the same meanwhile, so balancing ends.
+//	L1  Each round changes a group's configuration at most once. The group's leader makes the change, so
+//	    nothing changes while no leader reports.
+//	L2  No step leaves a group with fewer running voters than its resulting quorum. No step removes a
+//	    running voter while its replacement is temporarily down.
+//	L3  A node holds at most one replica of a group, which the map enforces. If there are enough zones,
+//	    a zone also holds at most one.
+//	L4  A replica is added to the map before the Raft configuration, and removed from the Raft
+//	    configuration before the map.
+//	L5  A growing group goes from one odd number of voters to the next as soon as the new replicas have
+//	    caught up, because two voters are less available than one.
+//	L6  Leaders are rebalanced one transfer at a time, and only when no other step is pending and the
+//	    cluster has been stable for a while. Rebalancing therefore adds no further pauses right after a
+//	    crash.
+//	L7  The same status reports always produce the same steps.
+//	L8  The load of a node is computed as it will be after the replica moves in progress. A move does
+//	    not add back a node that it has dropped, so moves of other groups cannot reverse it.
+//	L9  Slots move only if the map records a request for it. Each move reduces the difference between
+//	    two groups, measured by weights that stay fixed during the rebalancing, so rebalancing
+//	    terminates.
 package placement

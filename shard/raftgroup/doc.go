@@ -1,25 +1,23 @@
-// Package raftgroup runs many Raft groups in one process: the node's replicas
-// of them, on one log, one state and one connection to each other node. It is
-// alone in knowing hashicorp/raft.
+// Package raftgroup runs many Raft groups in one process (multi-Raft). The replicas on a node share one log store, one
+// state store and one connection to each other node. The package hides hashicorp/raft from the rest of the server.
 //
-// A [Host] proposes commands, tells when a local read is linearizable, moves
-// leaderships and changes memberships. It decides nothing about placement.
+// A [Host] proposes commands, confirms that a local read is linearizable, transfers leadership and changes group
+// membership. It makes no placement decisions.
 //
 // Invariants:
 //
-//	R1  A proposal is acknowledged only when its entry is durable on the leader
-//	    and on a quorum, and applied (docs/adr/0002).
-//	R2  An error of a proposal either says that it is in no log, or wraps
-//	    [ErrAmbiguous].
-//	R3  A group applies each entry once, in order, in one transaction with its
-//	    index. An entry that cannot be applied ends the process by Deps.Fatal, or
-//	    only halts the replica if a damaged table is the cause.
-//	R4  Duties of a leader (sink, proposals, reads) begin when an entry of its
-//	    own term is applied here, and end when leadership is lost.
-//	R5  A read is confirmed by a quorum round that began after it was asked for.
-//	R6  Log entries are cut only when the state that contains them is durable.
-//	R7  After the first failed write nothing is acknowledged any more.
+//	R1  A proposal is acknowledged only after its log entry is durable on the leader and on a quorum,
+//	    and has been applied (ADR 0002).
+//	R2  If a proposal fails, either it is in no replica's log or the error wraps [ErrAmbiguous].
+//	R3  A group applies each log entry once, in order, and in the same transaction that records the
+//	    entry's index. If an entry cannot be applied, the process exits through Deps.Fatal. If the cause
+//	    is a corrupt table, only the replica halts.
+//	R4  A leader starts its duties (feeding the sink, accepting proposals and confirming reads) once it
+//	    has applied an entry of its own term. It stops them when it loses leadership.
+//	R5  A read is confirmed by a quorum round that started after the read was requested.
+//	R6  Log entries are truncated only after the state that contains their effects is durable.
+//	R7  After the first failed write, nothing more is acknowledged.
 //
-// The order of locks: Host.mu, group.life, then any one of Host.watch, proposer.mu, readers.mu,
-// machine.mu, logSize.mu; none of these four is held while another is taken.
+// Lock order: Host.mu, then group.life, then at most one of Host.watch, proposer.mu, readers.mu, machine.mu and
+// logSize.mu.
 package raftgroup

@@ -1,37 +1,35 @@
-// Package router brings every request to the replica that can serve it: key →
-// slot → group → leader, here or on another node.
+// Package router routes each request to the replica that can serve it. It maps the request's key to a slot, the slot to
+// a Raft group, and the group to its leader, which may be this node or another.
 //
-// It owns the knowledge of who leads what, the retrying of proposals over
-// leader changes, and the reading of conversations through a linearizable
-// round. It reaches Raft through [Local] and other nodes through [Remote].
+// The router tracks the leader of each group, retries proposals across leader changes, and performs linearizable reads.
+// It accesses the local Raft groups through [Local] and other nodes through [Remote]. One background goroutine per
+// router, the keeper, expires deadlines, detects new leaders and sends waiting proposals.
 //
 // Invariants:
 //
-//	R1  done of a proposal is called exactly once, soon after its deadline at the
-//	    latest: a sweep, or where the keeper was idle, a quarter of a second.
-//	R2  A proposal is repeated with the same bytes only, unless the log says that
-//	    its id is taken: then once in the words that the log may have for the
-//	    same. Its answer is a refusal of this package (busy, disk_full, …) only
-//	    when no attempt can have been appended; else it is unavailable, which
-//	    says so.
-//	R3  Proposals of one group are sent, and sent again, in the order in which
-//	    they came, as far as one node can know: while some wait for a leader,
-//	    newer ones wait behind them. What must hold is decided at apply, by
-//	    `after`.
-//	R4  In flight and waiting together stay within ProposalsMax and BytesMax,
-//	    reads within ReadsMax, and what one group has of it within what is left
-//	    for the others; beyond comes busy.
-//	R5  A proposal costs no goroutine and no timer, but for one of members whose
-//	    id is taken: one keeper per router sweeps deadlines, notices new leaders
-//	    and sends what waits.
-//	R6  A request that came from another node is served here or refused; it is
-//	    never forwarded a second time.
-//	R7  Proposals of a slot that moves wait until a map names its new group, and
-//	    go there in their order. No caller gets the result moved for a key.
-//	R8  A group answers for all its slots at once only to a node whose map gives
-//	    it the same slots as its own.
+//	R1  The done callback of a proposal is called exactly once, at the latest shortly after the
+//	    deadline. The delay is at most one sweep interval, or a quarter of a second if the keeper was
+//	    idle.
+//	R2  A proposal is retried only with the same bytes. The exception is a proposal whose client ID the
+//	    state machine reports as already used: it is retried once in an equivalent encoding that the
+//	    original request may have had. The router returns its own rejections (busy, disk_full and
+//	    others) only if no attempt can have been appended. Otherwise it returns unavailable, with a
+//	    message that the outcome is unknown.
+//	R3  The proposals of one group are sent and retried in the order in which they reached this node.
+//	    While some wait for a leader, newer ones queue behind them. Strict ordering is enforced when the
+//	    command is applied, by its `after` field.
+//	R4  In-flight and waiting proposals together stay within ProposalsMax and BytesMax, and reads stay
+//	    within ReadsMax. One group can use no more of these limits than remains for the others. Requests
+//	    beyond the limits are rejected as busy.
+//	R5  A proposal needs no goroutine and no timer of its own, except for a member change whose client
+//	    ID is already used.
+//	R6  A request that was forwarded by another node is served or rejected here. It is never forwarded
+//	    again.
+//	R7  Proposals for a slot that is moving wait until a placement map shows the slot's new group, and
+//	    are then sent there in order. A caller that proposes by key never receives the result moved.
+//	R8  A group serves a read that covers all its slots only if the requesting node's map and its own
+//	    node's map assign it the same slots.
 //
-// Order of locks: group.mu alone, but for the keeper, which takes that of a slot's
-// new group under that of its old one. done, Local and Remote are never called with
-// one held.
+// Lock order: only one group.mu is held at a time, except by the keeper, which locks a slot's new group while it holds
+// the lock of the old group. done, Local and Remote are never called with a group.mu held.
 package router

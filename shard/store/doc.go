@@ -1,35 +1,33 @@
-// Package store owns what a node keeps on disk: the log and the stable values
-// of all Raft groups, the replicated state of all groups, and the directory
-// they live in.
+// Package store is a node's storage engine. It stores the Raft logs and Raft metadata (stable values) of all groups and
+// their replicated state, and it manages the data directory.
 //
-// The package root declares [Log] and [GroupLog], which have three
-// implementations: store/seglog, one append-only segment log (the default),
-// store/pebblelog, a Pebble, and store/boltlog, a Bolt file for each group. All
-// pass the suite in store/storetest. [State] is
-// the replicated state: rows in memory (store/rowbuf), written as sorted tables
-// into a Pebble of its own; [Dir] is the data directory with
-// its lock, its identity and the promises its replicas made.
+// This package declares the interfaces [Log] and [GroupLog], which have three implementations. The default, seglog,
+// uses one append-only segment log. pebblelog uses one Pebble database, and boltlog uses one Bolt file per group. All
+// three pass the test suite in storetest.
+//
+// [State] is the replicated state. It buffers rows in memory (see package rowbuf) and flushes them as sorted tables
+// into a separate Pebble database. [Dir] is the data directory, with its lock, its identity file and its promises file,
+// which records the term and index that each replica has acknowledged.
 //
 // Invariants:
 //
-//	S1  Log entries of a group have consecutive indexes. An append that would
-//	    leave a gap or overwrite an entry is refused.
-//	S2  What DurableIndex covers, and every stable value whose Set returned,
-//	    survives a power cut. Entries above it may survive it, in order.
-//	S3  The state of a group on disk is the result of a prefix of its batches,
-//	    with the index and term of the last one; [GroupState.Barrier] makes that
-//	    prefix reach the applied index. Log entries are cut only behind a barrier.
-//	    A table with rows also has the position that belongs to them, and is
-//	    ingested as a whole.
-//	S4  An install replaces the whole state of a group or nothing of it.
-//	S5  Bytes that come from disk are checked before they are believed. A bad
-//	    byte is an error of code corrupt, never a value and never silence.
-//	S6  After the first failed write nothing is written again: the failure is
-//	    reported once to the owner, who ends the process, and every later call
-//	    answers it. A failed fsync is never retried.
-//	S7  A view is the state at one applied index: what was in memory then, and
-//	    tables that have nothing newer.
-//	S8  Rows in memory are bounded: batches wait while there are too many.
+//	S1  The log entries of a group have consecutive indexes. An append that would leave a gap or
+//	    overwrite an entry is rejected.
+//	S2  Entries up to DurableIndex survive a power failure, as does every stable value whose Set has
+//	    returned. Later entries may survive too, but only in order.
+//	S3  The on-disk state of a group is the result of a prefix of its batches, and includes the index
+//	    and term of the last one. [GroupState.Barrier] extends that prefix to the applied index. Log
+//	    entries are truncated only after a barrier. A table contains both rows and the log position that
+//	    they correspond to, and is ingested atomically.
+//	S4  Installing a snapshot replaces the whole state of a group atomically.
+//	S5  Data read from disk is verified before it is used. Corruption always results in an error with
+//	    the code corrupt. It is never returned as data or ignored.
+//	S6  After the first failed write, nothing more is written. The failure is reported once to the
+//	    store's owner, which exits the process, and every later call returns the same error. A failed
+//	    fsync is never retried.
+//	S7  A view is the state at one applied index. It consists of the rows that were in memory at that
+//	    index and of tables that contain nothing newer.
+//	S8  The memory for buffered rows is bounded. Batches wait while the limit is exceeded.
 //
-// Must never happen here: a decision about Raft, and an import of it.
+// This package must not import the Raft library or make consensus decisions.
 package store

@@ -1,23 +1,22 @@
-// Package transport carries the Raft messages of all groups between nodes: one
-// TCP connection per pair of nodes and direction, and one more per snapshot.
+// Package transport multiplexes the Raft messages of all groups over TCP. It uses one connection for each pair of nodes
+// and direction, plus a separate connection for each snapshot transfer.
 //
-// A [Hub] belongs to a node. A [Group] is one group's raft.Transport on it, with
-// pre-vote and pipelining. Servers are addressed by their node id; where a node
-// listens is asked of the owner at every dial.
+// Each node has one [Hub]. A [Group] implements raft.Transport for one Raft group on that hub, and supports pre-vote
+// and pipelining. Raft servers are addressed by node ID. The hub asks its owner for a node's network address each time
+// it dials.
 //
 // Invariants:
 //
-//	T1  A success answer to AppendEntries leaves a follower only when its own log
-//	    is durable up to the entries it acknowledges, and reaches Raft at the
-//	    leader only when the leader's log is, too (docs/adr/0002).
-//	T2  A failed exchange never enters a pipeline's Consumer: Raft would take it
-//	    for contact with the peer.
-//	T3  Every frame is bounded and checked before it is believed. What does not
-//	    hold ends the connection, never the process.
-//	T4  A read loop serves all groups, so nothing that it calls waits for a disk
-//	    or for a group.
-//	T5  A connection belongs to one cluster and names both its ends; others are
-//	    refused with a typed answer.
+//	T1  A follower sends a successful response to AppendEntries only after its log is durable up to the
+//	    entries that it acknowledges. The leader passes that response to Raft only after its own log is
+//	    durable up to the same entries (ADR 0002).
+//	T2  A failed exchange is never delivered to a pipeline's Consumer, because Raft would count it as
+//	    contact with the peer.
+//	T3  Every frame has a size limit and is validated before use. An invalid frame closes the connection
+//	    and never crashes the process.
+//	T4  One read loop serves all groups, so nothing that it calls may block on a disk or on a group.
+//	T5  The handshake of a connection identifies the cluster and both nodes. A connection that does not
+//	    match is rejected with an error code.
 //
-// The order of locks is Group.mu, pipeline.mu, peer.mu, then link.mu or Hub.mu.
+// Lock order: Group.mu, pipeline.mu, peer.mu, then link.mu or Hub.mu.
 package transport

@@ -1,5 +1,5 @@
-// Package boltlog keeps the log of every group in a Bolt file of its own: small,
-// synced with each write, and readable with Bolt's tools. It is a [store.Log].
+// Package boltlog implements [store.Log] with one Bolt database file for each Raft group. The files are small, are
+// synced on every write, and can be inspected with Bolt's tools.
 //
-// A group's file is made by the first write, so what has a file has been written.
+// A group's file is created by its first write, so the existence of a file shows that the group has been written to.
 package boltlog

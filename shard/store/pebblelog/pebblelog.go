@@ -1,4 +1,4 @@
-// Package pebblelog keeps the log of all Raft groups of a node in one Pebble.
+// Package pebblelog implements [store.Log] by storing the Raft logs of all groups of a node in one Pebble database.
 package pebblelog
 
 import (

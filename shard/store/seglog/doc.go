@@ -1,25 +1,23 @@
-// Package seglog is the segment log: one append-only log for all Raft groups of
-// a node, which shares one fsync among whatever the groups have waiting.
+// Package seglog implements [store.Log] as one append-only, segmented write-ahead log for all Raft groups of a node.
+// The pending writes of all groups share one fsync (group commit). See ADR 0001.
 //
-// Appends of all groups go, in order, into blocks in memory. One goroutine
-// writes the blocks that have gathered and syncs once; while it does, the next
-// ones gather. A segment file is preallocated with written zeros, or re-used,
-// so that a sync writes data and no metadata of the file system. Segments in
-// which no entry lives are re-used; what a slow group still has in an old one
-// is copied forward.
+// Appends from all groups are collected, in order, into blocks in memory. One goroutine writes the collected blocks and
+// syncs once, while the next blocks accumulate. A segment file is either prefilled with zeros or recycled, so a sync
+// writes only data and no file system metadata. A segment is recycled when it has no live entries. Live entries that a
+// slow group still has in an old segment are copied to the end of the log.
 //
 // Invariants:
 //
-//	L1  Block numbers rise along the log. A block says up to which number
-//	    blocks were durable when it was closed.
-//	L2  A bad block is the torn end of the log only if no block anywhere says
-//	    that it was durable. Otherwise bytes were damaged and Open refuses.
-//	L3  A segment begins with a checkpoint of everything but the entries, so
-//	    any segment without a live entry can go as soon as the next
-//	    checkpoint and the records that made its entries dead are durable.
-//	L4  Checksums are seeded with a random number of the segment's present
-//	    use: what its earlier use left behind is never taken for content.
-//	L5  Bytes handed to the writer never change again; readers share them.
+//	L1  Block numbers increase along the log. Each block records the highest block number that was
+//	    durable when the block was closed.
+//	L2  An invalid block is treated as a torn write at the end of the log only if no other block records
+//	    it as durable. Otherwise the log is corrupt and Open fails.
+//	L3  Each segment begins with a checkpoint of all state except the entries. A segment without live
+//	    entries can therefore be removed as soon as the next checkpoint, and the records that made its
+//	    entries obsolete, are durable.
+//	L4  Checksums are seeded with a random number that changes each time a segment is recycled, so stale
+//	    data from an earlier use is never mistaken for valid content.
+//	L5  Bytes that have been passed to the writer are never modified, so readers can share them.
 //
-// Locks: one mutex guards everything in memory. It is never held during I/O.
+// One mutex guards all in-memory state. It is never held during I/O.
 package seglog

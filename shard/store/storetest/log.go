@@ -1,5 +1,5 @@
-// Package storetest holds the suite that every log of package store passes, a
-// model to compare with, and a file system that loses what was not synced.
+// Package storetest provides the conformance test suite for implementations of [store.Log], a reference model to
+// compare them with, and a file system that simulates a crash by discarding unsynced writes.
 package storetest
 
 import (
