@@ -2,8 +2,8 @@ package fsm
 
 import "encoding/binary"
 
-// journal stands between the parts and the rows while a group is [Sending], and notes which rows of the moving slots each log entry
-// writes. So no command can change a row behind the copy's back, whatever it is about.
+// journal wraps the Writer of a group that is [Sending] slots, and records which rows of those slots each Raft log
+// entry writes. Every part writes through it, so no command can change a row without the slot move noticing.
 type journal struct {
 	Writer
 	tx       *Tx
@@ -12,15 +12,17 @@ type journal struct {
 
 var _ Eraser = (*journal)(nil)
 
-// JournalKeyBytes is the length of a [JournalKey]. The key of the written row follows, without its group.
+// JournalKeyBytes is the length of a [JournalKey]. In a journal record, it is followed by the key of the written row
+// without its group prefix.
 const JournalKeyBytes = GroupBytes + 1 + 1 + 8
 
-// JournalKey appends what the journal's keys for an entry of the log begin with. Its rows have no content.
+// JournalKey appends the key prefix of the journal records for the Raft log entry at index. Journal records have empty
+// values.
 func JournalKey(dst []byte, group uint32, index uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(AppendPrefix(dst, group, AreaMove), 'j'), index)
 }
 
-// writeTo sets where the parts write.
+// writeTo sets the Writer that the parts use, and wraps it in the journal if the group is sending slots.
 func (b *Tx) writeTo(w Writer) {
 	b.W, b.journal.Writer, b.journal.tx = w, w, b
 	if w != nil && b.holding != nil && b.holding.Step == Sending {
@@ -51,7 +53,8 @@ func (j *journal) Erase(first, last []byte, timeMS int64) {
 	}
 }
 
-// note also takes a row whose slot is not known: the target refuses it, which ends the move before it is lost.
+// note adds a journal record for key if the row belongs to a moving slot. It also records a row whose slot cannot be
+// determined. The target rejects such a row, which aborts the move instead of losing the row.
 func (j *journal) note(key []byte) error {
 	if slot, moves, err := SlotOfRow(key[GroupBytes:]); err == nil && (!moves || !j.tx.holding.Slots.Has(slot)) {
 		return nil

@@ -8,31 +8,34 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Step is how far a group is with its part of a move of slots.
+// Step is a Raft group's progress in a slot move.
 type Step uint8
 
-// The steps. A source goes Sending, Frozen, Released, Cleaned; a target Receiving, Activated. When the move is given up,
-// the source goes on to Thawed and the target to Aborted, and both then to Cleaned.
+// The steps of a slot move. The source goes through Sending, Frozen, Released and Cleaned, and the target through
+// Receiving and Activated. If the move is aborted, the source goes to Thawed and the target to Aborted, and then both
+// go to Cleaned.
 const (
-	Sending   Step = 1 // it serves the slots, and notes in a journal which of their rows change
-	Frozen    Step = 2 // it answers moved for them; their rows stay as they are
-	Released  Step = 3 // their rows are hidden, and being dropped
-	Thawed    Step = 4 // it serves them again, and the journal is being dropped
-	Receiving Step = 5 // it gets their rows, which are hidden
-	Activated Step = 6 // it serves them
-	Aborted   Step = 7 // it will never activate them, and what it got is being dropped
-	Cleaned   Step = 8 // nothing is left to drop
+	Sending   Step = 1 // the source serves the slots and records changed rows in a journal
+	Frozen    Step = 2 // the source rejects requests for the slots with the code moved, so their rows no longer change
+	Released  Step = 3 // the source hides the slots' rows and is deleting them
+	Thawed    Step = 4 // the source serves the slots again and is deleting the journal
+	Receiving Step = 5 // the target imports the slots' rows and hides them from readers
+	Activated Step = 6 // the target serves the slots
+	Aborted   Step = 7 // the target will never activate the slots, and is deleting the imported rows
+	Cleaned   Step = 8 // the group has deleted all rows left over from the move
 )
 
-// SlotOwnership says which slots a group serves, by its own log. It is not changed once it is made. A group that never took
-// part in a move has none, and serves whatever the map sends to it: the methods take nil for that.
+// SlotOwnership records which slots a Raft group serves according to its own log. A value is immutable once it has been
+// created. A group that has never been involved in a slot move has a nil SlotOwnership and serves every request that is
+// routed to it. The query methods accept a nil receiver.
 type SlotOwnership struct {
 	Served shard.SlotSet
 
-	// Base plus an index of the group's log is greater than every such sum that the rows of its slots had in earlier groups.
+	// Base is an offset that keeps versions increasing across slot moves. Base plus an index of this group's Raft log
+	// is greater than any such sum that the rows of its slots had in their previous groups.
 	Base uint64
 
-	// The newest move that the group took part in.
+	// The most recent slot move that the group was involved in.
 	Move  uint64
 	Step  Step
 	Slots shard.SlotSet
@@ -47,7 +50,7 @@ func (h *SlotOwnership) Walk(f *Codec) {
 	Slots(f, 5, &h.Slots)
 }
 
-// Slots is a field with a set of slots.
+// Slots encodes or decodes a field that holds a set of slots.
 func Slots(c *Codec, num int, v *shard.SlotSet) {
 	b := v.Append(nil)
 	Bytes(c, num, &b)
@@ -60,22 +63,23 @@ func Slots(c *Codec, num int, v *shard.SlotSet) {
 	}
 }
 
-// Serves reports whether the group takes commands and answers reads about a slot.
+// Serves reports whether the group accepts commands and reads for a slot.
 func (h *SlotOwnership) Serves(s shard.Slot) bool { return h == nil || h.Served.Has(s) }
 
-// ServesKey is [SlotOwnership.Serves] for the slot of an id.
+// ServesKey reports whether the group serves the slot that id hashes to.
 func (h *SlotOwnership) ServesKey(id string) bool { return h == nil || h.Served.Has(shard.SlotOf(id)) }
 
-// Moving reports whether the group has yet to finish its part of a move.
+// Moving reports whether the group is involved in a slot move and has not finished its part.
 func (h *SlotOwnership) Moving() bool { return h != nil && h.Step != Activated && h.Step != Cleaned }
 
-// HidesSlots reports whether the group may have rows of the move's slots that are not its own.
+// HidesSlots reports whether the group may store rows of the moving slots that it does not own, and must therefore hide
+// them.
 func (h *SlotOwnership) HidesSlots() bool {
 	return h != nil && (h.Step == Receiving || h.Step == Aborted || h.Step == Released)
 }
 
-// Hides reports whether readers must not see a row: it is one of the move itself, or of a slot that is not the group's.
-// The key begins with the group.
+// Hides reports whether a row must be hidden from readers, because it is bookkeeping for a slot move or belongs to a
+// slot that the group does not own. The key includes the group prefix.
 func (h *SlotOwnership) Hides(key []byte) bool {
 	if !h.Moving() || len(key) <= GroupBytes {
 		return false
@@ -86,11 +90,11 @@ func (h *SlotOwnership) Hides(key []byte) bool {
 	if !h.HidesSlots() {
 		return false
 	}
-	slot, moves, _ := SlotOfRow(key[GroupBytes:]) // a row that is of no known slot came with no move
+	slot, moves, _ := SlotOfRow(key[GroupBytes:]) // a row with an unknown slot cannot have been imported
 	return moves && h.Slots.Has(slot)
 }
 
-// HoldingKey is the key of a group's [SlotOwnership].
+// HoldingKey returns the key of the row that stores a group's [SlotOwnership].
 func HoldingKey(group uint32) []byte { return append(AppendPrefix(nil, group, AreaGroup), 'M') }
 
 // IsHoldingKey reports whether key is the [HoldingKey] of some group.
@@ -98,7 +102,7 @@ func IsHoldingKey(key []byte) bool {
 	return len(key) == GroupBytes+2 && bytes.Equal(key[GroupBytes:], []byte{AreaGroup, 'M'})
 }
 
-// DecodeHolding decodes the stored row.
+// DecodeHolding decodes a stored [SlotOwnership] row.
 func DecodeHolding(key, val []byte) (*SlotOwnership, error) {
 	body, err := VerifyChecksum(key, val)
 	if err != nil {
@@ -111,7 +115,8 @@ func DecodeHolding(key, val []byte) (*SlotOwnership, error) {
 	return &h, nil
 }
 
-// ReadHolding reads which slots a group serves. It costs nothing where r is a view of the store, which keeps it at hand.
+// ReadHolding returns the slot ownership of a group, or nil if it has none. If r is a view of the store, the value is
+// cached and no row is read.
 func ReadHolding(r Reader, group uint32) (*SlotOwnership, error) {
 	if v, ok := r.(interface{ Holding() *SlotOwnership }); ok {
 		return v.Holding(), nil
@@ -126,40 +131,43 @@ func ReadHolding(r Reader, group uint32) (*SlotOwnership, error) {
 
 const movedText = "the requested data is moving or has moved to another Raft group: try again"
 
-// ErrMoved refuses a read about a slot that the group does not serve.
+// ErrMoved returns the error for a read of a slot that the group does not serve.
 func ErrMoved() error { return chat.E("read", chat.Moved, movedText, nil) }
 
-// SlotChange says that a group has taken a step of a move.
+// SlotChange describes a step that a Raft group has taken in a slot move.
 type SlotChange struct {
 	Group uint32
-	Index uint64 // of the log entry; views show the change from this index on
+	Index uint64 // of the Raft log entry; views at this index or later include the change
 	Move  uint64
 	Step  Step
-	Slots *shard.SlotSet // of the move; read-only
+	Slots *shard.SlotSet // the moving slots; read-only
 }
 
-// SlotPart is a [Part] that counts rows, or keeps them in memory.
+// SlotPart is a [Part] that must be notified of slot moves, because it maintains counters or caches rows.
 type SlotPart interface {
 	Part
-	// SlotsChanged is called after each step. At [Activated] and [Released] all rows of the slots are there.
+	// SlotsChanged is called after each step of a slot move. At [Activated] and [Released], the group still stores all
+	// rows of the slots.
 	SlotsChanged(b *Tx, c SlotChange) error
 }
 
-// SlotOwnership is the present one of the group, which may be nil.
+// Holding returns the group's current slot ownership, which may be nil.
 func (b *Tx) Holding() *SlotOwnership { return b.holding }
 
-// Serves reports whether the group takes commands about an id. The key of a command is checked before a part gets it; one that
-// changes the rows of other ids, too, asks for each of them first.
+// Serves reports whether the group accepts commands for id. The key of a command is checked before the command reaches
+// a part. A command that also changes the rows of other IDs must first call Serves for each of them.
 func (b *Tx) Serves(id string) bool { return b.holding.ServesKey(id) }
 
-// Moved refuses a command about a slot that the group does not serve.
+// Moved returns the rejection of a command for a slot that the group does not serve, and schedules the command for
+// purging from the Raft log.
 func (b *Tx) Moved() Result {
 	b.EraseCommand()
 	return Refuse(chat.Moved, movedText)
 }
 
-// EraseCommand says that the present command may have texts that are in no row of the group. When they are deleted, in another
-// group, nothing would take them out of this log.
+// EraseCommand schedules the current command for purging from the Raft log. Call it if the command may contain user
+// content that is not stored in any row of this group. Otherwise, deleting that content later in another group would
+// leave a copy in this group's log.
 func (b *Tx) EraseCommand() {
 	if b.erasedAt != b.Index {
 		b.erasedAt = b.Index
@@ -168,9 +176,9 @@ func (b *Tx) EraseCommand() {
 	}
 }
 
-// Hold makes h the group's holding, and tells the parts.
+// Hold stores h as the group's slot ownership and notifies every [SlotPart].
 func (b *Tx) Hold(h *SlotOwnership) error {
-	if err := b.end(); err != nil { // what they have yet to write belongs to the step before
+	if err := b.end(); err != nil { // flush the parts' pending writes, which belong to the previous step
 		return err
 	}
 	key := HoldingKey(b.Group)
@@ -189,7 +197,8 @@ func (b *Tx) Hold(h *SlotOwnership) error {
 	return nil
 }
 
-// servesCommand reports whether the group serves the key of a command. Its part refuses one that lacks its key.
+// servesCommand reports whether the group serves the key of a command. It returns true if the key is missing, because
+// the command's part rejects that case.
 func (b *Tx) servesCommand(tag Tag, body []byte) bool {
 	if commands[tag].about != keyed {
 		return true

@@ -9,14 +9,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// slotRule says how the rows of an area or a letter name their slot. The zero value is for rows that nobody knows.
+// slotRule describes how to derive the slot of a row from its key, for one key area or one letter of [AreaGroup]. The
+// zero value means that the kind of row is unknown.
 type slotRule struct {
-	slot   func(rest []byte) (slot shard.Slot, ok bool) // by what follows the area or letter; ok is false for a malformed key
-	placed bool                                         // the key begins with the slot, so that a slot is one range
-	stays  bool                                         // the row is about the group itself
+	slot   func(rest []byte) (slot shard.Slot, ok bool) // parses the key after the area or letter; ok is false for a malformed key
+	placed bool                                         // the key starts with the slot, so each slot is one contiguous key range
+	stays  bool                                         // the row describes the group itself and never moves
 }
 
-// areas has the rule of each area that a group of conversations may have rows in, but for [AreaGroup].
+// areas holds the rule for each key area of a conversation group, except [AreaGroup].
 var areas = [256]slotRule{
 	AreaConv:    {slot: byPlace, placed: true},
 	AreaFeed:    {slot: byPlace, placed: true},
@@ -31,23 +32,24 @@ var areas = [256]slotRule{
 	AreaSummary: {slot: byPlace, placed: true},
 }
 
-// letters has the rule of each row of [AreaGroup].
+// letters holds the rule for each kind of row in [AreaGroup].
 var letters = [256]slotRule{
 	'D': {slot: byID},     // a deleted user
 	'E': {slot: byID},     // a deleted conversation
 	'R': {slot: byID},     // a conversation with limited retention
 	'F': {slot: byPlace},  // a file to be deleted from the bucket
-	'I': {slot: bySignIn}, // the indexes of sign-ins
-	'V': {slot: byID},     // the files of a conversation
-	'U': {stays: true},    // the files of a user in the group
-	'L': {stays: true},    // the level
-	'M': {stays: true},    // the holding
-	'B': {stays: true},    // the backfill
-	'T': {stays: true},    // the number of push targets
-	'P': {stays: true},    // the cursor of push
+	'I': {slot: bySignIn}, // the indexes of SSO sign-ins
+	'V': {slot: byID},     // the storage usage of a conversation
+	'U': {stays: true},    // the storage usage of a user in this group
+	'L': {stays: true},    // the feature level
+	'M': {stays: true},    // the slot ownership
+	'B': {stays: true},    // the progress of the backfill job
+	'T': {stays: true},    // the number of push subscriptions
+	'P': {stays: true},    // the log position of push notifications
 }
 
-// SlotOfRow gives the slot of a row by its key, which begins with the area. A row about its group has none, and does not move.
+// SlotOfRow returns the slot of a row, given its key without the group prefix. moves is false for a row that describes
+// the group itself. SlotOfRow returns an error if this version does not know the kind of row.
 func SlotOfRow(key []byte) (slot shard.Slot, moves bool, err error) {
 	var rule slotRule
 	var rest []byte
@@ -67,14 +69,14 @@ func SlotOfRow(key []byte) (slot shard.Slot, moves bool, err error) {
 	return slot, moves, nil
 }
 
-// Range is the keys from Lower up to, but without, Upper.
+// Range is the half-open key range [Lower, Upper).
 type Range struct {
 	Lower, Upper []byte
-	Shared       bool // rows of other slots lie between: [SlotOfRow] tells them apart
+	Shared       bool // the range also contains rows of other slots; use [SlotOfRow] to filter them
 }
 
-// RangesOf gives the ranges in which a group may have rows of some slots, in ascending order. Areas that nobody knows are among them,
-// so that a row there is noticed.
+// RangesOf returns, in ascending order, the key ranges in which a group may store rows of the given slots. The ranges
+// include unknown key areas, so that a row in such an area is detected and not silently left behind.
 func RangesOf(group uint32, slots *shard.SlotSet) (ranges []Range) {
 	for area := AreaGroup; area < AreaEnd; area++ {
 		lower, upper := AppendPrefix(nil, group, area), AppendPrefix(nil, group, area+1)
@@ -104,7 +106,8 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 	return ranges
 }
 
-// ScanSlots visits the rows of some slots in an area whose keys begin with a place. fn may not use r.
+// ScanSlots calls fn for each row of the given slots in an area whose keys start with the hashed key prefix of an ID.
+// fn must not use r.
 func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(key, val []byte) error) error {
 	for _, in := range appendPlaced(nil, group, area, slots) {
 		if err := r.Scan(in.Lower, in.Upper, false, func(key, val []byte) (bool, error) { return true, fn(key, val) }); err != nil {
@@ -114,7 +117,8 @@ func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(
 	return nil
 }
 
-// placeBytes is the length of a place: two hashes of an id, whose first 12 bits are its slot.
+// placeBytes is the length of place(id), the key prefix of an ID. It consists of two hashes of the ID, and its first 12
+// bits are the slot.
 const placeBytes = 16
 
 func byPlace(rest []byte) (shard.Slot, bool) {
@@ -126,13 +130,14 @@ func byPlace(rest []byte) (shard.Slot, bool) {
 
 func byID(id []byte) (shard.Slot, bool) { return shard.SlotOfBytes(id), len(id) > 0 }
 
-// byMark reads place(user) ‖ user str8 ‖ conv. Marks are sorted by user, and lie in the group of the conversation.
+// byMark returns the slot of a read state row, whose key is place(user) ‖ user str8 ‖ conv. These rows are sorted by
+// user, but belong to the slot of the conversation.
 func byMark(rest []byte) (shard.Slot, bool) {
 	_, conv, _ := CutUser(rest)
 	return byID(conv)
 }
 
-// byMention reads place(user) ‖ user str8 ‖ time u64 ‖ conv ‖ 0 ‖ seq u64.
+// byMention returns the slot of a mention row, whose key is place(user) ‖ user str8 ‖ time u64 ‖ conv ‖ 0 ‖ seq u64.
 func byMention(rest []byte) (shard.Slot, bool) {
 	const before, behind = 8, 1 + 8
 	if _, rest, _ = CutUser(rest); len(rest) < before+behind {
@@ -141,13 +146,15 @@ func byMention(rest []byte) (shard.Slot, bool) {
 	return byID(rest[before : len(rest)-behind])
 }
 
-// bySignIn reads the indexes of sign-ins by an identity provider: kind ‖ time or hash 8 ‖ user, and maybe 0 ‖ device.
+// bySignIn returns the slot of an index row for SSO sign-ins. The key is kind ‖ 8 bytes of time or hash ‖ user,
+// optionally followed by 0 ‖ device.
 func bySignIn(rest []byte) (shard.Slot, bool) {
 	user, _, _ := bytes.Cut(rest[min(len(rest), 1+8):], []byte{0})
 	return byID(user)
 }
 
-// CutUser reads place(user) ‖ user str8, with which the keys of marks and mentions begin behind their area.
+// CutUser parses place(user) ‖ user str8, which follows the area byte in the keys of read state rows and mention rows.
+// It returns the user ID and the rest of the key.
 func CutUser(b []byte) (user, rest []byte, ok bool) {
 	if len(b) <= placeBytes {
 		return nil, nil, false

@@ -2,7 +2,8 @@ package fsm
 
 import "github.com/chatnode/chatnode/shard"
 
-// Shown is the slots whose rows a group's views show: those that it serves, and frozen ones. h is not nil.
+// Shown returns the slots whose rows are visible in the group's views: the slots that it serves and those that are
+// frozen. h must not be nil.
 func (h *SlotOwnership) Shown() shard.SlotSet {
 	if h.Step == Frozen {
 		return h.Served.Union(h.Slots)
@@ -10,13 +11,14 @@ func (h *SlotOwnership) Shown() shard.SlotSet {
 	return h.Served
 }
 
-// Shows reports whether a slot is one of these.
+// Shows reports whether the rows of a slot are visible in the group's views.
 func (h *SlotOwnership) Shows(s shard.Slot) bool {
 	return h.Serves(s) || h.Step == Frozen && h.Slots.Has(s)
 }
 
-// Age orders copies of groups from different moments that show the same slot: the greatest has its newest rows. A group gets a
-// slot by a later move than any that its former holder had taken part in, or by the very move in which that one is the source.
+// Age orders copies of groups, taken at different times, that contain the same slot. The copy with the greatest age has
+// the slot's latest rows. This holds because a group receives a slot either in a later move than any of the previous
+// owner's, or in the very move in which that owner is the source.
 func (h *SlotOwnership) Age() uint64 {
 	switch {
 	case h == nil:

@@ -8,19 +8,20 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Balance is what operators have asked of the slots. With its zero value the placement begins no move.
+// Balance records the rebalancing and the slot reservations that operators have requested. With the zero value, the
+// placement loop starts no slot moves.
 type Balance struct {
-	Wanted   bool          // slots move until the groups are even
-	Reserved []Reservation // by slot
+	Wanted   bool          // move slots until the groups are balanced
+	Reserved []Reservation // sorted by slot
 }
 
-// Reservation keeps a group for one slot alone.
+// Reservation dedicates a Raft group to a single slot.
 type Reservation struct {
 	Slot  Slot
 	Group GroupID
 }
 
-// GroupFor is the group that is reserved for a slot.
+// GroupFor returns the Raft group that is reserved for a slot, if there is one.
 func (b *Balance) GroupFor(s Slot) (GroupID, bool) {
 	if i := slices.IndexFunc(b.Reserved, func(r Reservation) bool { return r.Slot == s }); i >= 0 {
 		return b.Reserved[i].Group, true
@@ -28,7 +29,7 @@ func (b *Balance) GroupFor(s Slot) (GroupID, bool) {
 	return 0, false
 }
 
-// SlotFor is the slot that a group is reserved for.
+// SlotFor returns the slot that a Raft group is reserved for, if there is one.
 func (b *Balance) SlotFor(g GroupID) (Slot, bool) {
 	if i := slices.IndexFunc(b.Reserved, func(r Reservation) bool { return r.Group == g }); i >= 0 {
 		return b.Reserved[i].Slot, true
@@ -36,7 +37,7 @@ func (b *Balance) SlotFor(g GroupID) (Slot, bool) {
 	return 0, false
 }
 
-// SlotCounts gives the number of slots of each group.
+// SlotCounts returns the number of slots in each Raft group, indexed by group ID.
 func (m *Map) SlotCounts() []int {
 	counts := make([]int, len(m.Groups))
 	for _, g := range m.slots {
@@ -45,7 +46,8 @@ func (m *Map) SlotCounts() []int {
 	return counts
 }
 
-// check wants a group left for the slots without a reservation. groups includes the meta group.
+// check validates the reservations. At least one group must remain for the slots without a reservation. The count
+// groups includes the meta group.
 func (b *Balance) check(groups int) error {
 	if len(b.Reserved) > groups-2 {
 		return fmt.Errorf("%w: too many reserved groups (%d of %d)", errMap, len(b.Reserved), groups)
@@ -70,7 +72,7 @@ func (b *Balance) Append(dst []byte) []byte {
 	return dst
 }
 
-// DecodeBalance reads what [Balance.Append] wrote.
+// DecodeBalance decodes the output of [Balance.Append].
 func DecodeBalance(data []byte) (b Balance, err error) {
 	err = EachField(data, func(num protowire.Number, v uint64, _ []byte) error {
 		switch num {

@@ -2,11 +2,11 @@ package shard
 
 import "slices"
 
-// slotSums gives each group a number that stands for the set of its slots.
+// slotSums returns a checksum of each group's set of slots, indexed by group ID.
 func slotSums(groups int, slots *[Slots]GroupID) []uint64 {
 	sums := make([]uint64, groups)
 	for s, g := range slots {
-		x := uint64(s+1) * 0x9e3779b97f4a7c15 // the mix of SplitMix64: nodes of all versions have to agree on it
+		x := uint64(s+1) * 0x9e3779b97f4a7c15 // the SplitMix64 mixing function; it must be the same in all versions
 		x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 		x = (x ^ x>>27) * 0x94d049bb133111eb
 		sums[g] += x ^ x>>31
@@ -14,7 +14,8 @@ func slotSums(groups int, slots *[Slots]GroupID) []uint64 {
 	return sums
 }
 
-// SlotSum is equal in two maps that give a group the same slots, and 0 for a group without any.
+// SlotSum returns a checksum of the slots that the map assigns to a group, or 0 if the group has none. Nodes compare it
+// to find out whether their maps agree on that group.
 func (m *Map) SlotSum(g GroupID) uint64 {
 	if int64(g) >= int64(len(m.sums)) {
 		return 0
@@ -27,7 +28,8 @@ func (m *Map) SameSlots(other *Map) bool {
 	return m == other || m != nil && other != nil && m.slots == other.slots
 }
 
-// Holders returns the groups that have slots: those that a list of all conversations or users has to ask.
+// Holders returns the Raft groups that own at least one slot. A query over all conversations or users must ask each of
+// them.
 func (m *Map) Holders() []GroupID {
 	return slices.DeleteFunc(m.ConvGroups(), func(g GroupID) bool { return m.SlotSum(g) == 0 })
 }

@@ -1,21 +1,22 @@
 package shard
 
-// Load is what a node has measured of the slots. Rates fade over about a minute, and count the commands that the node took as a
-// leader. Their sum over all nodes therefore stays the same when a leadership or a slot moves.
+// Load holds one node's measurements of the traffic and size of slots. Rates are moving averages over about a minute,
+// and count only the commands that the node accepted as a leader. Their sum over all nodes therefore does not change
+// when leadership or a slot moves.
 type Load struct {
-	Rates  []float64   `json:"rates,omitempty"`  // commands a second, by group as the node's map has the slots
-	Stored []int64     `json:"stored,omitempty"` // bytes of history on its disk, by group; 0 without a replica
+	Rates  []float64   `json:"rates,omitempty"`  // commands per second for each group, according to this node's map
+	Stored []int64     `json:"stored,omitempty"` // bytes of history on this node's disk for each group; 0 without a replica
 	Hot    []SlotRate  `json:"hot,omitempty"`    // the slots with the highest rates
-	Large  []SlotBytes `json:"large,omitempty"`  // the slots that have a notable part of a group's bytes
+	Large  []SlotBytes `json:"large,omitempty"`  // the slots that hold a significant share of their group's bytes
 }
 
-// SlotRate is the commands a second of one slot.
+// SlotRate is the rate of one slot, in commands per second.
 type SlotRate struct {
 	Slot Slot    `json:"slot"`
 	Rate float64 `json:"rate"`
 }
 
-// SlotBytes is the size of one slot's history on a disk.
+// SlotBytes is the on-disk size of one slot's history on one node.
 type SlotBytes struct {
 	Slot  Slot  `json:"slot"`
 	Bytes int64 `json:"bytes"`

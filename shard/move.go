@@ -7,41 +7,43 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// MovesMax bounds the moves that are under way in a cluster. A group takes part in one at most.
+// MovesMax limits the number of concurrent slot moves in a cluster. Each Raft group is involved in at most one.
 const MovesMax = 4
 
-// MoveState is what the meta group knows of a move. The two groups themselves may be a step ahead.
+// MoveState is the state of a slot move as recorded by the meta group. The source and the target may already be one
+// step further.
 type MoveState uint8
 
-// The states of a move.
+// The states of a slot move.
 const (
-	MoveCopying  MoveState = 1 // the slots are the source's
-	MoveSwitched MoveState = 2 // they are the target's, and the source drops its rows
-	MoveAborting MoveState = 3 // it is given up, unless the target has taken the slots already
+	MoveCopying  MoveState = 1 // the source owns the slots
+	MoveSwitched MoveState = 2 // the target owns the slots, and the source is deleting its rows
+	MoveAborting MoveState = 3 // the move is being aborted, unless the target has already activated the slots
 )
 
-// Move carries slots from one group to another. It stays in the map until neither has a row too many.
+// Move is a transfer of slots from one Raft group to another. It stays in the map until both groups have deleted the
+// rows that they no longer need.
 type Move struct {
-	ID       uint64 // the epoch of the first map that had it
+	ID       uint64 // the epoch of the first map that contained the move
 	From, To GroupID
 	Slots    SlotSet
 	State    MoveState
 }
 
-// MoveStatus is what the leader of a move's source tells of it.
+// MoveStatus is the progress of a slot move, as reported by the leader of its source group.
 type MoveStatus struct {
 	ID         uint64  `json:"id"`
 	From       GroupID `json:"from"`
 	To         GroupID `json:"to"`
 	Slots      int     `json:"slots"`
 	Step       string  `json:"step"`                  // beginning, copying, paused, frozen, switching, aborting or cleaning
-	Bytes      int64   `json:"bytes,omitempty"`       // of the rows that the target has
-	BytesTotal int64   `json:"bytes_total,omitempty"` // of the rows of the slots; 0 until they are counted
-	PauseMS    int64   `json:"pause_ms,omitempty"`    // from the freeze to the switch
-	Waits      string  `json:"waits,omitempty"`       // why it does not go on
+	Bytes      int64   `json:"bytes,omitempty"`       // size of the rows that the target has received
+	BytesTotal int64   `json:"bytes_total,omitempty"` // size of all rows of the slots; 0 until they have been counted
+	PauseMS    int64   `json:"pause_ms,omitempty"`    // time from the freeze to the switch
+	Waits      string  `json:"waits,omitempty"`       // why the move is blocked, if it is
 }
 
-// MoveOf is the move of which a group is the source or the target.
+// MoveOf returns the slot move in which a group is the source or the target, if there is one.
 func (m *Map) MoveOf(g GroupID) (*Move, bool) {
 	for i := range m.Moves {
 		if mv := &m.Moves[i]; mv.From == g || mv.To == g {
@@ -51,7 +53,7 @@ func (m *Map) MoveOf(g GroupID) (*Move, bool) {
 	return nil, false
 }
 
-// SlotsOf is the slots of a group.
+// SlotsOf returns the slots that the map assigns to a group.
 func (m *Map) SlotsOf(g GroupID) (set SlotSet) {
 	for s, of := range &m.slots {
 		if of == g {
@@ -82,7 +84,8 @@ func (m *Map) checkMoves() error {
 	return nil
 }
 
-// AppendMoves appends the encoded moves, and whether they are paused. For none that are not, that is nothing.
+// AppendMoves appends the encoding of the slot moves and the paused flag. It appends nothing if there are no moves and
+// paused is false.
 func AppendMoves(dst []byte, moves []Move, paused bool) []byte {
 	for i := range moves {
 		mv := &moves[i]
@@ -96,7 +99,7 @@ func AppendMoves(dst []byte, moves []Move, paused bool) []byte {
 	return dst
 }
 
-// DecodeMoves reads what [AppendMoves] wrote.
+// DecodeMoves decodes the output of [AppendMoves].
 func DecodeMoves(b []byte) (moves []Move, paused bool, err error) {
 	err = EachField(b, func(num protowire.Number, v uint64, data []byte) error {
 		switch {

@@ -11,13 +11,13 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// SlotOfBytes is [SlotOf] without a copy of the key.
+// SlotOfBytes is like [SlotOf], but takes the key as a byte slice to avoid a copy.
 func SlotOfBytes(key []byte) Slot { return Slot(xxhash.Sum64(key) >> slotShift) }
 
 // SlotSet is a set of slots. The zero value is empty, and sets can be compared with ==.
 type SlotSet [Slots / 64]uint64
 
-// SlotSetOf makes a set.
+// SlotSetOf returns the set of the given slots.
 func SlotSetOf(slots ...Slot) (set SlotSet) {
 	for _, s := range slots {
 		set.Add(s)
@@ -31,7 +31,7 @@ func (set *SlotSet) Has(s Slot) bool { return set[s%Slots/64]>>(s%64)&1 != 0 }
 // Add adds a slot.
 func (set *SlotSet) Add(s Slot) { set[s%Slots/64] |= 1 << (s % 64) }
 
-// Len is the number of slots.
+// Len returns the number of slots in the set.
 func (set SlotSet) Len() (n int) {
 	for _, word := range set {
 		n += bits.OnesCount64(word)
@@ -39,7 +39,7 @@ func (set SlotSet) Len() (n int) {
 	return n
 }
 
-// Union is the slots of both sets.
+// Union returns the slots that are in either set.
 func (set SlotSet) Union(other SlotSet) SlotSet {
 	for i := range set {
 		set[i] |= other[i]
@@ -47,7 +47,7 @@ func (set SlotSet) Union(other SlotSet) SlotSet {
 	return set
 }
 
-// Minus is the slots that are not in the other set.
+// Minus returns the slots of set that are not in other.
 func (set SlotSet) Minus(other SlotSet) SlotSet {
 	for i := range set {
 		set[i] &^= other[i]
@@ -55,7 +55,7 @@ func (set SlotSet) Minus(other SlotSet) SlotSet {
 	return set
 }
 
-// All visits the slots in ascending order.
+// All returns an iterator over the slots in ascending order.
 func (set SlotSet) All() iter.Seq[Slot] {
 	return func(yield func(Slot) bool) {
 		for s := range Slot(Slots) {
@@ -66,7 +66,7 @@ func (set SlotSet) All() iter.Seq[Slot] {
 	}
 }
 
-// Runs visits the first and the last slot of each run of neighbours, in ascending order.
+// Runs returns an iterator over the first and last slot of each run of consecutive slots, in ascending order.
 func (set SlotSet) Runs() iter.Seq2[Slot, Slot] {
 	return func(yield func(first, last Slot) bool) {
 		for s := Slot(0); s < Slots; s++ {
@@ -84,7 +84,7 @@ func (set SlotSet) Runs() iter.Seq2[Slot, Slot] {
 	}
 }
 
-// String lists the slots for people: "0-15,99".
+// String formats the set as a list of ranges, such as "0-15,99".
 func (set SlotSet) String() string {
 	var runs []string
 	for first, last := range set.Runs() {
@@ -105,7 +105,7 @@ func (set SlotSet) Append(dst []byte) []byte {
 	return dst
 }
 
-// DecodeSlotSet reads what [SlotSet.Append] wrote, and no other form of it.
+// DecodeSlotSet decodes the output of [SlotSet.Append]. It rejects non-canonical encodings.
 func DecodeSlotSet(b []byte) (set SlotSet, err error) {
 	for least := Slot(0); len(b) >= 4; b = b[4:] {
 		first, last := Slot(binary.BigEndian.Uint16(b)), Slot(binary.BigEndian.Uint16(b[2:]))

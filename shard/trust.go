@@ -8,16 +8,17 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// TLSMode says how far a cluster uses its own certificates between nodes. It only rises, one
-// step at a time, and processes that are one step apart can talk to each other.
+// TLSMode is the stage that a cluster has reached in enabling mutual TLS between nodes with its own certificate
+// authority (CA). The mode only increases, one step at a time. Processes whose modes differ by one step can
+// communicate.
 type TLSMode uint8
 
-// The modes.
+// The TLS modes, in the order in which a cluster goes through them.
 const (
-	TLSOff       TLSMode = 0 // the cluster has no authority
-	TLSOffered   TLSMode = 1 // processes get certificates and accept TLS; they dial without
-	TLSPreferred TLSMode = 2 // they dial with TLS, and accept both
-	TLSRequired  TLSMode = 3 // they refuse connections without
+	TLSOff       TLSMode = 0 // the cluster has no CA
+	TLSOffered   TLSMode = 1 // processes obtain certificates and accept TLS, but dial without it
+	TLSPreferred TLSMode = 2 // processes dial with TLS, and still accept plaintext connections
+	TLSRequired  TLSMode = 3 // processes reject connections without TLS
 )
 
 // Limits of a [Trust].
@@ -26,21 +27,21 @@ const (
 	AuthorityBytesMax = 2 << 10
 )
 
-// Trust says whose certificates open the peer ports. It has no secret.
+// Trust lists the certificate authorities (CAs) whose certificates the peer ports accept. It contains no private keys.
 type Trust struct {
-	Version     uint64 // grows with every change
+	Version     uint64 // increases with every change
 	Mode        TLSMode
-	Authorities [][]byte // certificates as DER, the older one first; two while it is replaced
-	Signer      int      // index of the one that signs
-	Exposed     bool     // the signer's key went to the replicas without TLS, so it has to be replaced
+	Authorities [][]byte // CA certificates in DER form, oldest first; there are two during a rotation
+	Signer      int      // index in Authorities of the CA that signs new certificates
+	Exposed     bool     // the signing CA's key was replicated without TLS, so the CA must be rotated
 }
 
-// Steady reports whether no change is under way.
+// Steady reports whether no change of the TLS mode or of the CA is in progress.
 func (t *Trust) Steady() bool {
 	return t.Mode == TLSOff || t.Mode == TLSRequired && len(t.Authorities) == 1 && !t.Exposed
 }
 
-// SigningAuthority is the certificate of the authority that signs, nil when there is none.
+// SigningAuthority returns the certificate of the CA that signs new certificates, or nil if there is none.
 func (t *Trust) SigningAuthority() []byte {
 	if t.Signer >= len(t.Authorities) {
 		return nil

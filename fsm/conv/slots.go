@@ -15,14 +15,14 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	case fsm.Activated:
 		return m.countFilesOf(c.Slots, +1)
 	case fsm.Released:
-		m.hot.forget(c.Slots) // they will be others if they come back
+		m.hot.forget(c.Slots) // the cached state would be stale if the slots moved back
 		return m.countFilesOf(c.Slots, -1)
 	}
 	return nil
 }
 
-// countFilesOf adds the files of some slots to what users have in the group, or takes them out. The count of a
-// conversation moves with it.
+// countFilesOf adds the files of the given slots to the group's storage usage counters, or subtracts them if sign is
+// negative. It skips the counters of conversations, which move with their slots.
 func (m *Machine) countFilesOf(slots *shard.SlotSet, sign int64) error {
 	var files []rows.File
 	err := fsm.ScanSlots(m.tx.W, m.tx.Group, fsm.AreaFile, slots, func(key, val []byte) error {
@@ -38,7 +38,7 @@ func (m *Machine) countFilesOf(slots *shard.SlotSet, sign int64) error {
 	return err
 }
 
-// forget drops the conversations of some slots.
+// forget evicts the conversations of the given slots from the cache.
 func (c *cache) forget(slots *shard.SlotSet) {
 	all := c.all
 	c.slots, c.all, c.hand = nil, nil, 0

@@ -11,44 +11,45 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// AddGroups makes groups without slots, and has slots move until all groups are even. First is the number that the first
-// of them gets, so that a repeated command adds no more.
+// AddGroups creates Raft groups without slots and requests a rebalancing of slots. First is the ID of the first new
+// group, which makes the command idempotent.
 type AddGroups struct {
 	First  shard.GroupID
 	Groups []NewGroup
 }
 
-// NewGroup names the nodes that begin a group together, as its voters.
+// NewGroup lists the nodes that are the initial voters of a new Raft group.
 type NewGroup struct {
 	Founders []shard.NodeID
 }
 
-// Reserve keeps a group for one slot alone. With Founders it makes the group, whose number must then be the next one.
+// Reserve dedicates a Raft group to a single slot. If Founders is set, it also creates the group, and Group must be the
+// next unused ID.
 type Reserve struct {
 	Slot     shard.Slot
 	Group    shard.GroupID
 	Founders []shard.NodeID
 }
 
-// Release ends the reservation of a slot, and has slots move until all groups are even.
+// Release removes the reservation of a slot and requests a rebalancing of slots.
 type Release struct {
 	Slot shard.Slot
 }
 
-// SteerBalance starts or ends the moving of slots. Moves that are under way go on.
+// SteerBalance starts, finishes or cancels the rebalancing of slots. Slot moves that are in progress continue.
 type SteerBalance struct {
 	Action BalanceAction
-	Epoch  uint64 // for FinishBalance: of the map that was found even
+	Epoch  uint64 // for FinishBalance: the epoch of the map that was found to be balanced
 }
 
-// BalanceAction is what a [SteerBalance] does.
+// BalanceAction selects what a [SteerBalance] command does.
 type BalanceAction uint8
 
-// The actions.
+// The actions of a [SteerBalance] command.
 const (
 	StartBalance  BalanceAction = 1
-	FinishBalance BalanceAction = 2 // unless the map has changed since
-	CancelBalance BalanceAction = 3 // also ends the reservations of slots that are not in their groups yet
+	FinishBalance BalanceAction = 2 // rejected if the map has changed since Epoch
+	CancelBalance BalanceAction = 3 // also removes the reservations of slots that have not reached their groups yet
 )
 
 // Tag implements [fsm.Command].
@@ -102,14 +103,14 @@ func readBalance(r fsm.Reader) (shard.Balance, error) {
 	return b, err
 }
 
-// growth is what one of this file's commands makes of a map.
+// growth accumulates the changes that a command of this file makes to the placement map.
 type growth struct {
 	m       *shard.Map
 	balance shard.Balance
 	added   []NewGroup
 }
 
-// applyGrowth decides a command by the whole map, and writes what it changes.
+// applyGrowth validates a command against the whole placement map and writes the resulting changes.
 func applyGrowth(w fsm.Writer, cmd fsm.Command) (res fsm.Result, changed bool, err error) {
 	m, _, err := Read(w)
 	if err != nil {
@@ -145,13 +146,13 @@ func (g *growth) add(d AddGroups) fsm.Result {
 		return fsm.Refuse(chat.Invalid, "the number of Raft groups to add must be at least 1")
 	}
 	if int64(d.First)+int64(len(d.Groups)) == int64(len(g.m.Groups)) {
-		return fsm.Result{} // repeated, or another has asked for as many at the same moment
+		return fsm.Result{} // a retry, or a concurrent request for the same number of groups
 	}
 	g.balance.Wanted = true
 	return g.found(d.First, d.Groups)
 }
 
-// found checks new groups, and notes them.
+// found validates new Raft groups and records them in g.added.
 func (g *growth) found(first shard.GroupID, groups []NewGroup) fsm.Result {
 	if int64(first) != int64(len(g.m.Groups)) {
 		return fsm.Refuse(chat.Conflict, "the number of Raft groups changed during the request: try again")

@@ -10,22 +10,25 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// BeginMove begins to move slots of one group to another. Repeated while that move is under way, it is accepted again.
+// BeginMove starts moving slots from one Raft group to another. A retry while the move is in progress succeeds without
+// effect.
 type BeginMove struct {
 	From, To shard.GroupID
 	Slots    shard.SlotSet
 }
 
-// AbortMove asks to give a move up, or with 0 all of them. One whose target has taken the slots goes on.
+// AbortMove requests that a slot move be aborted, or all moves if ID is 0. A move whose target has already activated
+// the slots continues.
 type AbortMove struct{ ID uint64 }
 
-// SwitchMove gives the slots of a move to its target, whose log has activated them.
+// SwitchMove assigns the slots of a move to the target group in the placement map. It is proposed after the target has
+// activated them.
 type SwitchMove struct{ ID uint64 }
 
-// EndMove takes a move out of the map, after both groups have dropped what they do not keep.
+// EndMove removes a slot move from the placement map, after both groups have deleted the rows that they no longer need.
 type EndMove struct{ ID uint64 }
 
-// PauseMoves stops the copying and refuses new moves, or takes that back.
+// PauseMoves pauses or resumes slot moves. While they are paused, copying stops and new moves are rejected.
 type PauseMoves struct{ Paused bool }
 
 // Tag implements [fsm.Command].
@@ -86,7 +89,7 @@ func readMoves(r fsm.Reader) (moves []shard.Move, paused bool, err error) {
 	return moves, paused, corrupt(err)
 }
 
-// applyMoves applies one of the commands of this file. One about a move that has ended changes nothing.
+// applyMoves applies a command that changes the slot moves. A command for a move that has already ended has no effect.
 func applyMoves(w fsm.Writer, cmd fsm.Command) (res fsm.Result, changed bool, err error) {
 	m, _, err := Read(w)
 	if err != nil {

@@ -7,66 +7,70 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// rowsMax bounds the rows of one [Import] and the keys of one [Drop]: other commands wait for them.
+// rowsMax limits the rows in one [Import] and the keys in one [Drop], because other commands wait while these are
+// applied.
 const rowsMax = 4096
 
-// Begin makes a group the source or the target of a move. With [fsm.Cleaned] it ends the move in a group that has not begun it, so
-// that it never will.
+// Begin makes a Raft group the source or the target of a slot move. If Step is [fsm.Cleaned], it marks the move as
+// finished in a group that has not started it, so that a delayed Begin cannot start it later.
 type Begin struct {
 	Move  uint64
 	Step  fsm.Step // [fsm.Sending], [fsm.Receiving] or [fsm.Cleaned]
 	Slots shard.SlotSet
-	Held  shard.SlotSet // by the group before the move, as the map says
+	Held  shard.SlotSet // the slots that the group owned before the move, according to the placement map
 }
 
-// Advance takes a group from one step to the next, if it is at that one.
+// Advance changes a group's step in a slot move from From to To. It has no effect if the group is at another step.
 type Advance struct {
 	Move     uint64
 	From, To fsm.Step
 }
 
-// Import gives the target a page of rows.
+// Import delivers a page of rows to the target group.
 type Import struct {
 	Move uint64
-	To   Position // how far the copy is with it
+	To   Position // the position of the copy after this page
 	Rows []Row
 }
 
-// Row is a row as it is stored, checksum included.
+// Row is a row in its stored form, including the checksum.
 type Row struct {
-	Key   []byte // without the group
-	Value []byte // empty for one that was deleted
+	Key   []byte // without the group prefix
+	Value []byte // empty if the row was deleted
 }
 
-// Activate makes the target serve the slots, if it has exactly the rows that the frozen source has.
+// Activate makes the target group serve the slots, provided that its rows match Sum, the checksum of the frozen
+// source's rows.
 type Activate struct {
 	Move  uint64
 	Sum   Sum
-	Clock uint64 // the source's [fsm.SlotOwnership.Base] plus an index of its log that is not before the freeze
+	Clock uint64 // the source's [fsm.SlotOwnership.Base] plus a Raft log index of the source at or after the freeze
 }
 
-// Drop deletes rows that the group hides.
+// Drop deletes hidden rows: journal records, or rows of slots that the group does not serve.
 type Drop struct {
 	Move uint64
-	Keys []string // without the group
+	Keys []string // without the group prefix
 }
 
-// Position is how far a copy is. Its keys are the source's, without the group.
+// Position is the progress of a copy. Its keys are keys in the source group, without the group prefix.
 type Position struct {
 	Pages   uint64
-	Index   uint64 // of the source's view that the last page was read from
-	Row     []byte // the rows before this key are copied
-	Journal []byte // the changes before this key of the journal are followed
+	Index   uint64 // Raft log index of the source view that the last page was read from
+	Row     []byte // all rows before this key have been copied
+	Journal []byte // all journal records before this key have been replayed
 }
 
-// State is where a group is with a move. Each command that is not refused answers with it, whether it has changed something or not.
+// State is a group's progress in a slot move. Every command that is not rejected returns it, even if the command had no
+// effect.
 type State struct {
 	Step fsm.Step
-	At   Position // while it is receiving
-	Sum  Sum      // of what it has received
+	At   Position // set only while the group is receiving
+	Sum  Sum      // checksum of the rows received so far
 }
 
-// StateOf decodes the answer to a command.
+// StateOf decodes the State from the result of a command. If the command was rejected, it returns the rejection as an
+// error.
 func StateOf(res fsm.Result) (State, error) {
 	if res.Refused() {
 		return State{}, res.Err("move slots")

@@ -8,22 +8,22 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// The rows of [fsm.AreaMove], besides the journal of a source. A group that is in no move has none.
+// The kinds of rows in [fsm.AreaMove], in addition to the source's journal. These rows exist only during a slot move.
 const (
-	rowState  byte = 'p' // one row: the [State] of a target
-	rowFormer byte = 'f' // ‖ the key of a former member's mark, without its group; no content
+	rowState  byte = 'p' // a single row with the target's [State]
+	rowFormer byte = 'f' // followed by the key of a former member's read state row, without the group prefix; the value is empty
 )
 
 func moveKey(group uint32, kind byte) []byte {
 	return append(fsm.AppendPrefix(nil, group, fsm.AreaMove), kind)
 }
 
-// inGroup puts the group before a key.
+// inGroup returns key with the group prefix prepended.
 func inGroup[T ~string | ~[]byte](group uint32, key T) []byte {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, fsm.GroupBytes+len(key)), group), key...)
 }
 
-// spans has the first and the last of some keys, for each area.
+// spans tracks the lowest and the highest of a set of keys, separately for each key area.
 type spans []span
 
 type span struct{ first, last []byte }

@@ -8,23 +8,24 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Machine applies the commands of moves. It keeps nothing in memory.
+// Machine applies the commands of slot moves. It has no in-memory state.
 type Machine struct {
 	watcher func(fsm.SlotChange)
 	files   func(rows.FileKey)
 }
 
-// New makes the part.
+// New returns a Machine without watchers.
 func New() Machine { return Machine{} }
 
-// Watch returns a machine that tells fn of each step, on every replica and before a view shows it. fn must not block. Nothing is
-// told of steps that come within a snapshot.
+// Watch returns a Machine that calls fn for each step of a slot move. fn is called on every replica before the step is
+// visible in a view, and must not block. It is not called for steps that a replica receives as part of a snapshot.
 func (m Machine) Watch(fn func(fsm.SlotChange)) Machine {
 	m.watcher = fn
 	return m
 }
 
-// WatchFiles returns a machine that tells fn, in the same way, of each row of a file that arrives or is dropped.
+// WatchFiles returns a Machine that calls fn for each file row that a slot move imports or deletes. The rules of
+// [Machine.Watch] apply.
 func (m Machine) WatchFiles(fn func(rows.FileKey)) Machine {
 	m.files = fn
 	return m
@@ -38,7 +39,8 @@ func (Machine) Reset() {}
 // End implements [fsm.Part].
 func (Machine) End(*fsm.Tx) error { return nil }
 
-// Raise implements [fsm.Part]. Rows of two levels must not meet in one group, so the level waits for the move.
+// Raise implements [fsm.Part]. It rejects a change of the feature level during a slot move, so that a group never mixes
+// rows of two levels.
 func (Machine) Raise(tx *fsm.Tx, _ fsm.Level) (fsm.Result, error) {
 	if tx.Holding().Moving() {
 		return fsm.Refuse(chat.Busy, "the Raft group is involved in a slot move: try again when it has finished"), nil
@@ -54,7 +56,7 @@ func (m Machine) SlotsChanged(_ *fsm.Tx, c fsm.SlotChange) error {
 	return nil
 }
 
-// step is one command while it is applied.
+// step is the context in which one command is applied.
 type step struct {
 	Machine
 	*fsm.Tx
@@ -89,7 +91,7 @@ func ruleOf[C any, P fsm.Walker[C]](apply func(step, *C) (fsm.Result, error)) ru
 	}
 }
 
-// Check reports whether body is the message of a command of this package.
+// Check returns an error unless body is a valid encoding of the slot move command with the given tag.
 func Check(tag fsm.Tag, body []byte) error {
 	if r, ok := rules[tag]; ok {
 		return r.check(body)
@@ -111,7 +113,8 @@ func (m Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error)
 	return fsm.Result{Data: fsm.Write(nil, state)}, err
 }
 
-// at reports whether the group is at one of some steps of a move. Else res is the answer.
+// at reports whether the group is at one of the given steps of the move. If it is not, the caller should return res as
+// the command's result.
 func (s step) at(move uint64, steps ...fsm.Step) (res fsm.Result, ok bool) {
 	h := s.Holding()
 	if h == nil || h.Move != move {
@@ -146,7 +149,7 @@ func (s step) begin(c *Begin) (fsm.Result, error) {
 		return fsm.Refuse(chat.Busy, "the Raft group has not finished its previous slot move"), nil
 	case was != nil && was.Served != c.Held:
 		return fsm.Refuse(chat.Invalid, "the slots that the Raft group owns do not match the placement map"), nil
-	case !listed: // the backfill goes through the rows of all slots, hidden or frozen
+	case !listed: // the backfill job would modify the rows of hidden and frozen slots too
 		return fsm.Refuse(chat.Busy, "the Raft group is still indexing existing conversations after an upgrade"), nil
 	}
 	h := fsm.SlotOwnership{Served: c.Held, Move: c.Move, Step: c.Step, Slots: c.Slots}
@@ -156,7 +159,7 @@ func (s step) begin(c *Begin) (fsm.Result, error) {
 	return fsm.Result{}, s.Hold(&h)
 }
 
-// follows has the steps that [Advance] may take from each one.
+// follows maps each step to the steps that [Advance] may change it to.
 var follows = map[fsm.Step][]fsm.Step{
 	fsm.Sending:   {fsm.Frozen, fsm.Thawed},
 	fsm.Frozen:    {fsm.Released, fsm.Thawed},
@@ -185,7 +188,7 @@ func (s step) advance(c *Advance) (fsm.Result, error) {
 
 func (s step) drop(c *Drop) (fsm.Result, error) {
 	if res, ok := s.at(c.Move, fsm.Sending, fsm.Released, fsm.Thawed, fsm.Aborted); !ok {
-		s.EraseCommand() // keys name users
+		s.EraseCommand() // the keys in the command contain user IDs
 		return res, nil
 	}
 	keys := make([][]byte, len(c.Keys))

@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// keyBytesMax is far above the key of any row, and below what the store takes.
+// keyBytesMax limits the key of an imported row. It is far above the length of any valid key, and below the store's
+// limit.
 const keyBytesMax = 2 << 10
 
 func readState(tx *fsm.Tx) (state State, err error) {
@@ -25,7 +26,7 @@ func readState(tx *fsm.Tx) (state State, err error) {
 	return fsm.Read[State](body)
 }
 
-// open reads the content of a row, which is valid until the next call of r.
+// open reads a row and verifies its checksum. The returned content is valid until the next call on r.
 func open(r fsm.Reader, key []byte) (content []byte, ok bool, err error) {
 	val, ok, err := r.Get(key)
 	if err != nil || !ok {
@@ -46,7 +47,8 @@ func (s step) importRows(c *Import) (fsm.Result, error) {
 		return res, nil
 	}
 	state, err := readState(s.Tx)
-	// A page of an older view could bring back what a later page has changed.
+	// Ignore pages that are out of order. A page read from an older view could undo changes that a later page has
+	// delivered.
 	if err != nil || c.To.Pages != state.At.Pages+1 || c.To.Index < state.At.Index {
 		s.EraseCommand()
 		return res, err
@@ -61,12 +63,13 @@ func (s step) importRows(c *Import) (fsm.Result, error) {
 			return res, err
 		}
 	}
-	replaced.erase(s.Tx) // the source has erased some of these, and does not say which
+	replaced.erase(s.Tx) // the source may have purged the old values of these rows, and does not report which
 	state.At = c.To
 	return res, s.set(moveKey(s.Group, rowState), fsm.Write(nil, state))
 }
 
-// unfit reports whether a row must not be taken. Heads and marks have to be read here; all others are just bytes.
+// unfit reports whether an imported row must be rejected. Head rows and read state rows must be decodable, because the
+// target rewrites them. For all other rows, only the slot, the key length and the checksum are checked.
 func (s step) unfit(r Row) bool {
 	slot, moves, _ := fsm.SlotOfRow(r.Key)
 	if !moves || !s.Holding().Slots.Has(slot) || len(r.Key) > keyBytesMax {
@@ -86,11 +89,11 @@ func (s step) unfit(r Row) bool {
 	return err != nil
 }
 
-// put writes a row to its final key.
+// put writes an imported row to its final key and updates the checksum in state.
 func (s step) put(r Row, state *State, replaced *spans) error {
 	key := inGroup(s.Group, r.Key)
 	s.tellFile(key)
-	if bytes.Compare(r.Key, state.At.Row) < 0 { // else the copy comes here for the first time
+	if bytes.Compare(r.Key, state.At.Row) < 0 { // only a key that the copy has already passed can have an old value
 		old, had, err := open(s.W, key)
 		if err != nil {
 			return err
@@ -107,8 +110,10 @@ func (s step) put(r Row, state *State, replaced *spans) error {
 	if r.Key[0] != fsm.AreaMark {
 		return s.W.Set(key, r.Value)
 	}
-	// A member's row in a feed is as new as its head, so the activation need not touch the many marks of members. Those of former
-	// members stand alone, and are sorted by user: they are listed for it.
+	// A member's item in a conversation list counts as changed whenever the head row changes, so activation does not
+	// need to update the many read state rows of current members. The rows of former members do not depend on the head
+	// row, so activation must update them. They are sorted by user and not by slot, so they are recorded in a list
+	// here.
 	former, err := s.stampMark(key, r.Value)
 	if former && err == nil {
 		err = s.set(append(moveKey(s.Group, rowFormer), r.Key...), nil)
@@ -116,7 +121,8 @@ func (s step) put(r Row, state *State, replaced *spans) error {
 	return err
 }
 
-// stampMark writes a mark with the present index, and reports whether it is a former member's.
+// stampMark writes a read state row with the current Raft log index, and reports whether the row belongs to a former
+// member.
 func (s step) stampMark(key, val []byte) (former bool, err error) {
 	var mark rows.Mark
 	if err := rows.Decode(key, val, &mark); err != nil {
@@ -150,7 +156,8 @@ func (s step) activate(c *Activate) (fsm.Result, error) {
 	return res, s.Hold(&h)
 }
 
-// stampHeads gives the heads that have arrived the present index. Readers tell by it what is new in this group.
+// stampHeads sets the log index in the imported head rows to the current index. Readers use that index to find out what
+// has changed in this group.
 func (s step) stampHeads() error {
 	var stamped []Row
 	err := fsm.ScanSlots(s.W, s.Group, fsm.AreaFeed, &s.Holding().Slots, func(key, val []byte) error {
@@ -166,7 +173,7 @@ func (s step) stampHeads() error {
 	return err
 }
 
-// stampFormer does the same for the marks of former members.
+// stampFormer sets the log index in the imported read state rows of former members to the current index.
 func (s step) stampFormer() error {
 	list := moveKey(s.Group, rowFormer)
 	listed, err := rows.Keys(s.W, list, moveKey(s.Group, rowFormer+1), math.MaxInt)

@@ -8,36 +8,36 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Limits of one read of a [Source].
+// Limits for one read from a [Source].
 const (
-	pageBytesMax = fsm.CommandBytesMax - 16<<10 // leaves room for the position
-	rowOverhead  = 16                           // of its encoding, at most
-	followMax    = 2048                         // keys of the journal, which have to fit into a [Drop]
-	looksMax     = 64 << 10                     // rows that are looked at, of whatever slot
+	pageBytesMax = fsm.CommandBytesMax - 16<<10 // leaves space for the Position in the command
+	rowOverhead  = 16                           // maximum encoding overhead of one row, in bytes
+	followMax    = 2048                         // journal records per page; their keys must fit into one [Drop]
+	looksMax     = 64 << 10                     // rows scanned, including rows of other slots
 )
 
-// View is a consistent view of a group that shows hidden rows, too.
+// View is a consistent snapshot of a Raft group's state that includes hidden rows.
 type View interface {
 	fsm.Reader
-	Index() uint64 // of the last log entry that it contains
+	Index() uint64 // of the last Raft log entry that the view includes
 }
 
-// Source reads what the commands of a move carry.
+// Source reads the rows, checksums and keys for the commands of a slot move from a view.
 type Source struct {
 	View    View
 	Group   uint32
-	Holding *fsm.SlotOwnership // as the view has it
+	Holding *fsm.SlotOwnership // the slot ownership in View
 }
 
-// Page is the next [Import] of a copy.
+// Page is the next [Import] command of a copy, with information about the copy's progress.
 type Page struct {
 	Import
-	Bytes    int      // of its rows
-	Copied   int      // of those that are no changes
-	Followed []string // the keys of the journal that it takes care of
-	Current  bool     // the journal has no more
-	Complete bool     // with it the target has the slots as the view shows them
-	Empty    bool     // it would change nothing
+	Bytes    int      // total size of the page's rows
+	Copied   int      // size of the rows that are copied for the first time, excluding replayed changes
+	Followed []string // keys of the journal records that this page replays
+	Current  bool     // the page reaches the end of the journal
+	Complete bool     // after this page, the target has all rows of the slots as of this view
+	Empty    bool     // the page makes no progress and need not be sent
 }
 
 func (p *Page) add(key, val []byte) bool {
@@ -50,8 +50,9 @@ func (p *Page) add(key, val []byte) bool {
 	return true
 }
 
-// Page reads the page behind a position: first the rows that have changed since they were copied, so that a deletion does not wait
-// for the end of the copy, and then about copyBytes of further rows.
+// Page reads the page that follows the given position. The page starts with rows that have changed since they were
+// copied, so that a deletion reaches the target without waiting for the end of the copy. It continues with about
+// copyBytes of rows that have not been copied yet.
 func (s Source) Page(at Position, copyBytes int) (Page, error) {
 	p := Page{Import: Import{Move: s.Holding.Move, To: at}}
 	p.To.Pages, p.To.Index = at.Pages+1, s.View.Index()
@@ -73,7 +74,7 @@ func (s Source) Page(at Position, copyBytes int) (Page, error) {
 	return p, err
 }
 
-// follow adds the rows that the journal names, and reports whether it has come to its end.
+// follow adds the rows that are listed in the journal to p, and reports whether it reached the end of the journal.
 func (s Source) follow(p *Page) (current bool, err error) {
 	from := fsm.JournalKey(nil, s.Group, 0)
 	if len(p.To.Journal) > 0 {
@@ -85,7 +86,7 @@ func (s Source) follow(p *Page) (current bool, err error) {
 	}
 	added := make(map[string]bool)
 	for _, note := range notes {
-		if key := note[fsm.JournalKeyBytes:]; key < string(p.To.Row) && !added[key] { // the copy gets the others as they are by then
+		if key := note[fsm.JournalKeyBytes:]; key < string(p.To.Row) && !added[key] { // the copy will read later rows when it reaches them
 			val, _, err := s.View.Get(inGroup(s.Group, key))
 			if err != nil || !p.add([]byte(key), val) {
 				return false, err
@@ -98,7 +99,7 @@ func (s Source) follow(p *Page) (current bool, err error) {
 	return len(notes) < followMax, nil
 }
 
-// journal reads keys of the journal.
+// journal returns the keys of at most the given number of journal records, starting at from.
 func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	err = s.View.Scan(from, fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(key, _ []byte) (bool, error) {
 		notes = append(notes, string(key))
@@ -107,7 +108,7 @@ func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	return notes, err
 }
 
-// JournalOver reports whether the journal has more than some rows.
+// JournalOver reports whether the number of journal records exceeds most.
 func (s Source) JournalOver(most int) (over bool, err error) {
 	err = s.View.Scan(fsm.JournalKey(nil, s.Group, 0), fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(_, _ []byte) (bool, error) {
 		most--
@@ -121,11 +122,11 @@ func (s Source) moves(key []byte) (bool, error) {
 	return moves && s.Holding.Slots.Has(slot), err
 }
 
-// AtEnd reports whether a scan that is to go on at a key has seen all rows.
+// AtEnd reports whether next, the resume key returned by a scan, means that the scan is complete.
 func AtEnd(next []byte) bool { return len(next) > 0 && next[0] == fsm.AreaEnd }
 
-// scan offers the rows of some ranges to take, from a key on, until it refuses one or enough were looked at. It gives the key at which
-// to go on. Both keys are without the group.
+// scan calls take for each row in ranges, starting at the key from, until take returns false or looksMax rows have been
+// scanned. It returns the key at which to resume. Both from and next are without the group prefix.
 func (s Source) scan(ranges []fsm.Range, from []byte, take func(key, val []byte) (bool, error)) (next []byte, err error) {
 	start, looks := inGroup(s.Group, from), 0
 	for _, r := range ranges {
@@ -151,7 +152,8 @@ func (s Source) scan(ranges []fsm.Range, from []byte, take func(key, val []byte)
 	return []byte{fsm.AreaEnd}, nil
 }
 
-// Count adds some rows of the slots to sum, from a key on, and gives the key at which to go on. It verifies their checksums.
+// Count adds a batch of the moving slots' rows to sum, starting at the key from, and returns the key at which to
+// resume. It verifies the checksum of each row.
 func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	return s.scan(fsm.RangesOf(s.Group, &s.Holding.Slots), from, func(key, val []byte) (bool, error) {
 		moves, err := s.moves(key)
@@ -163,7 +165,8 @@ func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	})
 }
 
-// Recount turns the sum of an older view into that of this one, by the journal.
+// Recount updates sum, which was computed for an older view, to match this view. It rereads only the rows that the
+// journal lists as changed.
 func (s Source) Recount(sum *Sum, older View) error {
 	notes, err := s.journal(fsm.JournalKey(nil, s.Group, older.Index()+1), math.MaxInt)
 	if err != nil {
@@ -194,7 +197,8 @@ func (s Source) Recount(sum *Sum, older View) error {
 	return nil
 }
 
-// Leftovers reads the next rows that a group has to drop, from a key on, and gives the key at which to go on.
+// Leftovers returns a command that deletes the next batch of rows left over from the move, starting at the key from. It
+// also returns the key at which to resume.
 func (s Source) Leftovers(from []byte, most int) (c Drop, next []byte, err error) {
 	ranges := []fsm.Range{{Lower: moveKey(s.Group, 0), Upper: moveKey(s.Group, 0xff)}}
 	if s.Holding.HidesSlots() {

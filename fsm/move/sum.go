@@ -9,12 +9,12 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Sum stands for a set of rows. It does not depend on their order, so both sides keep it up to date row by row, and
-// neither reads all rows while the slots are frozen.
+// Sum is an order-independent checksum of a set of rows. The source and the target both update it row by row, so
+// neither has to read all rows while the slots are frozen.
 type Sum struct {
 	Rows  uint64
-	Bytes uint64 // of their keys and contents
-	Hash  uint64 // the sum of their hashes
+	Bytes uint64 // total size of the keys and contents
+	Hash  uint64 // sum of the rows' hashes
 }
 
 // Walk implements [fsm.Walker].
@@ -34,7 +34,8 @@ func (s *Sum) remove(key, content []byte) {
 	s.Rows, s.Bytes, s.Hash = s.Rows-1, s.Bytes-uint64(len(key)+len(content)), s.Hash-hashRow(key, content)
 }
 
-// lasting is the content of a row without the log index that a mark begins with, which the target replaces as it arrives.
+// lasting returns the part of a row's content that a slot move preserves. It omits the Raft log index at the start of a
+// read state row, which the target replaces on import.
 func lasting(key, content []byte) []byte {
 	if key[0] != fsm.AreaMark {
 		return content

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// carry takes the move from where it is to its end.
+// carry runs the slot move from its current step to completion. It runs on the leader of the source group.
 func (j *job) carry(ctx context.Context) error {
 	source, err := j.beginSource(ctx)
 	if err != nil {
@@ -58,7 +58,8 @@ func (j *job) carry(ctx context.Context) error {
 	return nil
 }
 
-// beginSource gives the state of the source. One that was never frozen gives the move up without the target, which may be dead.
+// beginSource starts the move in the source group and returns the source's state. If the move must be aborted and the
+// source was never frozen, the source aborts without contacting the target, which may be down.
 func (j *job) beginSource(ctx context.Context) (move.State, error) {
 	source, err := j.begin(ctx, j.From, fsm.Sending)
 	if err == nil && source.Step == fsm.Sending {
@@ -100,7 +101,8 @@ func (j *job) givenUp(why error) {
 	j.deps.Logger.Warn("aborting slot move", "move", j.ID, "from", uint32(j.From), "to", uint32(j.To), "err", why)
 }
 
-// switchOver follows the activation.
+// switchOver completes a move after the target has activated the slots. It updates the placement map and then releases
+// the slots in the source.
 func (j *job) switchOver(ctx context.Context, frozenAt int64) error {
 	j.enter(stepSwitching)
 	if err := j.tellMeta(ctx, meta.SwitchMove{ID: j.ID}); err != nil {
@@ -113,7 +115,8 @@ func (j *job) switchOver(ctx context.Context, frozenAt int64) error {
 	return err
 }
 
-// takeBack follows the target's abort.
+// takeBack rolls a move back after the target has aborted. It thaws the source and then records the abort in the
+// placement map.
 func (j *job) takeBack(ctx context.Context, source fsm.Step) error {
 	if source == fsm.Sending || source == fsm.Frozen {
 		if _, err := j.advance(ctx, j.From, source, fsm.Thawed); err != nil {
@@ -123,10 +126,10 @@ func (j *job) takeBack(ctx context.Context, source fsm.Step) error {
 	return j.tellMeta(ctx, meta.AbortMove{ID: j.ID})
 }
 
-// dropRowBytes is what a dropped row counts for in the pace.
+// dropRowBytes is the number of bytes that one deleted row counts as in the rate limit.
 const dropRowBytes = 64
 
-// clean drops what the local group has left of the move.
+// clean deletes the rows that the move has left over in the local group.
 func (j *job) clean(ctx context.Context) error {
 	j.enter(stepCleaning)
 	for from := []byte(nil); ; {
@@ -162,7 +165,7 @@ func (j *job) clean(ctx context.Context) error {
 	}
 }
 
-// read opens a view of the local group, which the caller closes.
+// read opens a view of the local group. The caller must close it.
 func (j *job) read() (move.Source, View, error) {
 	v, err := j.deps.View(j.group)
 	if err != nil {
@@ -185,7 +188,8 @@ func isAborting(m *shard.Map, mv shard.Move) bool {
 	return ok && now.ID == mv.ID && now.State == shard.MoveAborting
 }
 
-// begin makes a group take part, unless it does already or the move is given up, and gives its state.
+// begin starts the move in group g in the given role, and returns the group's state. It has no effect if the group has
+// already started. If the move is being aborted, it prevents the group from starting.
 func (j *job) begin(ctx context.Context, g shard.GroupID, as fsm.Step) (move.State, error) {
 	if j.aborting() {
 		as = fsm.Cleaned
@@ -197,7 +201,7 @@ func (j *job) advance(ctx context.Context, g shard.GroupID, from, to fsm.Step) (
 	return j.ask(ctx, g, move.Advance{Move: j.ID, From: from, To: to})
 }
 
-// ask proposes a command to one of the two groups, and gives that group's state behind it.
+// ask proposes a command to the source or the target, and returns that group's state after the command.
 func (j *job) ask(ctx context.Context, g shard.GroupID, c fsm.Command) (state move.State, err error) {
 	propose := j.deps.Propose
 	if g == j.group {

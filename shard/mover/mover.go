@@ -14,50 +14,52 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Config paces a mover. Start from [DefaultConfig].
+// Config holds the rate limits and intervals of a [Mover]. Start from [DefaultConfig].
 type Config struct {
-	BytesPerSecond int           // that a node copies or drops, for all its moves together; 0 for no limit
-	PageBytes      int           // of one entry of the target's log, unless it has to catch up with changes
-	DropRows       int           // of one entry
-	JournalRowsMax int           // changes that the target may lack before the move is given up; 0 for no limit
-	Look           time.Duration // between looks at what a move waits for
-	RetryMax       time.Duration // between attempts
+	BytesPerSecond int           // rate limit for copying and deleting, shared by all moves on a node; 0 = unlimited
+	PageBytes      int           // bytes copied per Raft log entry of the target; replayed changes come on top
+	DropRows       int           // rows deleted per Raft log entry
+	JournalRowsMax int           // journal records that may accumulate before the move is aborted; 0 = unlimited
+	Look           time.Duration // polling interval while a move is waiting
+	RetryMax       time.Duration // maximum delay between attempts
 }
 
-// DefaultConfig keeps what a move adds to the wait of a message at a few milliseconds.
+// DefaultConfig returns settings with which a slot move adds only a few milliseconds to the latency of messages.
 func DefaultConfig() Config {
 	return Config{
 		BytesPerSecond: 8 << 20, PageBytes: 128 << 10, DropRows: 1024, JournalRowsMax: 500_000, Look: 50 * time.Millisecond, RetryMax: 2 * time.Second,
 	}
 }
 
-// View is a view of a local replica that shows hidden rows, too.
+// View is a snapshot of a local replica that includes hidden rows.
 type View interface {
 	move.View
 	Close() error
 }
 
-// Proposer brings a command to a group and waits for its result.
+// Proposer proposes a command to a Raft group and waits for its result.
 type Proposer func(ctx context.Context, g shard.GroupID, c fsm.Command) (fsm.Result, error)
 
-// Deps are what a mover works with.
+// Deps holds the dependencies of a [Mover].
 type Deps struct {
-	Map        func() *shard.Map                             // the newest one that this node has; nil for none
-	CurrentMap func(ctx context.Context) (*shard.Map, error) // as the meta group has it now
+	Map        func() *shard.Map                             // returns this node's latest placement map, or nil
+	CurrentMap func(ctx context.Context) (*shard.Map, error) // reads the current placement map from the meta group
 	Leads      func(g shard.GroupID) bool
 	View       func(g shard.GroupID) (View, error)
-	Local      Proposer // fails unless this node leads the group; its views show the command afterwards
-	Propose    Proposer // to the leader, wherever it is
+	Local      Proposer // fails unless this node leads the group; later local views include the command
+	Propose    Proposer // forwards to the group's leader on any node
 
-	// MayFreeze says why a move whose rows are copied has to wait, for what belongs to them but is no row. It may be nil.
+	// MayFreeze is called when the rows have been copied. It returns an error to delay the freeze while data that is
+	// stored outside the rows, such as attachments, is not ready. It may be nil.
 	MayFreeze func(ctx context.Context, mv shard.Move) error
-	// MayEnd says the same for one whose slots are the target's. It may be nil.
+	// MayEnd is called after the target has taken over the slots. It returns an error to delay the end of the move for
+	// the same reason. It may be nil.
 	MayEnd func(ctx context.Context, mv shard.Move) error
 
 	Logger *slog.Logger
 }
 
-// Mover drives the moves of the groups that its node leads.
+// Mover executes the slot moves of the Raft groups that this node leads.
 type Mover struct {
 	cfg  Config
 	deps Deps
@@ -65,15 +67,15 @@ type Mover struct {
 
 	mu     sync.Mutex // guards jobs, and the status of each
 	jobs   map[jobKey]*job
-	paceAt int64 // as mono.Now: until when the bytes that were moved have used up the rate
+	paceAt int64 // a mono.Now time until which the bytes already moved use up the rate limit
 }
 
 type jobKey struct {
 	move  uint64
-	group shard.GroupID // that this node leads
+	group shard.GroupID // the source or target group, which this node leads
 }
 
-// job is what one node does for one move.
+// job is this node's work on one slot move.
 type job struct {
 	*Mover
 	shard.Move
@@ -82,12 +84,12 @@ type job struct {
 	status shard.MoveStatus
 }
 
-// New makes a mover.
+// New returns a Mover. Call [Mover.Run] to start it.
 func New(cfg Config, deps Deps) *Mover {
 	return &Mover{cfg: cfg, deps: deps, wake: make(chan struct{}, 1), jobs: make(map[jobKey]*job)}
 }
 
-// Wake says that there is a newer map. It does not block.
+// Wake notifies the mover that the placement map has changed. It does not block.
 func (m *Mover) Wake() {
 	select {
 	case m.wake <- struct{}{}:
@@ -95,7 +97,7 @@ func (m *Mover) Wake() {
 	}
 }
 
-// Run works until ctx ends.
+// Run executes slot moves until ctx is canceled.
 func (m *Mover) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -113,7 +115,8 @@ func (m *Mover) Run(ctx context.Context) {
 	}
 }
 
-// assign starts and ends jobs as map and leaderships say. It reports whether there is any move.
+// assign starts and cancels jobs to match the placement map and the groups that this node leads. It reports whether the
+// map lists any slot move.
 func (m *Mover) assign(ctx context.Context, running *sync.WaitGroup) bool {
 	current := m.deps.Map()
 	if current == nil {
@@ -151,7 +154,7 @@ func (m *Mover) newJob(mv shard.Move, g shard.GroupID) *job {
 	return &job{Mover: m, Move: mv, group: g, status: shard.MoveStatus{ID: mv.ID, From: mv.From, To: mv.To, Slots: mv.Slots.Len(), Step: stepBeginning}}
 }
 
-// run repeats attempts until one has done all that the job can do.
+// run retries the job with exponential backoff until an attempt succeeds or ctx is canceled.
 func (j *job) run(ctx context.Context) {
 	attempt := j.carry
 	if j.group == j.To {
@@ -170,7 +173,7 @@ func (j *job) run(ctx context.Context) {
 	}
 }
 
-// The steps that [shard.MoveStatus] names.
+// The values of the Step field of [shard.MoveStatus].
 const (
 	stepBeginning = "beginning"
 	stepCopying   = "copying"
@@ -181,7 +184,7 @@ const (
 	stepCleaning  = "cleaning"
 )
 
-// Status tells of the moves whose sources this node leads, the oldest first.
+// Status returns the progress of the slot moves whose source group this node leads, oldest first.
 func (m *Mover) Status() (all []shard.MoveStatus) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -208,7 +211,7 @@ func (j *job) enter(step string) {
 	})
 }
 
-// waits notes why the move does not go on, or with nil that it does.
+// waits records in the status why the move is blocked. A nil error clears the reason.
 func (j *job) waits(why error) {
 	j.tell(func(s *shard.MoveStatus) {
 		s.Waits = ""
@@ -218,7 +221,7 @@ func (j *job) waits(why error) {
 	})
 }
 
-// pace waits for as long as some bytes take, behind those of the node's other moves.
+// pace sleeps long enough to keep the given bytes within the rate limit, which all moves on this node share.
 func (m *Mover) pace(ctx context.Context, bytes int) error {
 	if m.cfg.BytesPerSecond == 0 || bytes == 0 {
 		return ctx.Err()

@@ -15,25 +15,27 @@ import (
 
 var errBehind = errors.New("the target is still catching up with writes made during the copy")
 
-// journalLookEvery is after how many pages of a copy that is behind its journal is counted.
+// journalLookEvery is the number of pages between checks of the journal's size, while the copy has not caught up with
+// the journal.
 const journalLookEvery = 256
 
-// transfer is one attempt to get the rows to the target.
+// transfer is one attempt to copy the rows to the target and activate the slots there.
 type transfer struct {
 	*job
 	source fsm.Step
 	target move.State
 
-	view     View     // of the last page; nil when the rows have to be counted anew
-	sum      move.Sum // of the slots in that view
-	clock    uint64   // see [move.Activate]
-	cleared  bool     // nothing spoke against a freeze before the last page
-	followed []string // keys of the journal whose changes the target has
-	behind   int      // pages that have not reached the end of the journal
-	frozenAt int64    // as mono.Now; 0 unless this attempt has frozen the slots
+	view     View     // the view that the last page was read from; nil if sum must be recomputed from all rows
+	sum      move.Sum // checksum of the moving slots' rows in view
+	clock    uint64   // the value for the Clock field of [move.Activate]
+	cleared  bool     // mayFreeze succeeded before the latest page, so the slots are frozen if that page completes the copy
+	followed []string // keys of journal records that the target has applied and that can be deleted
+	behind   int      // number of pages that did not reach the end of the journal
+	frozenAt int64    // mono.Now time of the freeze; 0 unless this attempt froze the slots
 }
 
-// decide returns nil when the target has activated the slots, or has aborted.
+// decide drives the move until its outcome is decided. It returns nil once the target has either activated the slots or
+// aborted.
 func (t *transfer) decide(ctx context.Context) error {
 	if t.target.Step != fsm.Receiving {
 		return nil
@@ -54,13 +56,13 @@ func (t *transfer) decide(ctx context.Context) error {
 	return err
 }
 
-// hopeless reports whether another attempt would meet the same error.
+// hopeless reports whether err is permanent, so that a retry would fail in the same way.
 func hopeless(err error) bool {
 	code := chat.CodeOf(err)
 	return code == chat.Corrupt || code == chat.Invalid || code == chat.TooLarge || code == chat.UnsupportedVer
 }
 
-// copy sends pages until the target has decided, or the move is to be given up.
+// copy sends pages until the target has activated or aborted, or until the move must be aborted.
 func (t *transfer) copy(ctx context.Context) error {
 	for t.target.Step == fsm.Receiving && (t.source == fsm.Sending || t.source == fsm.Frozen) && !t.aborting() {
 		var err error
@@ -82,9 +84,10 @@ func (t *transfer) copy(ctx context.Context) error {
 	return nil
 }
 
-// proceed sends a page, and freezes the slots if that has brought the target up to date.
+// proceed sends one page. It freezes the slots once the target is up to date and the preconditions for a freeze have
+// been checked.
 func (t *transfer) proceed(ctx context.Context) error {
-	if !t.cleared { // else the freeze is to follow at once
+	if !t.cleared { // skip this when a freeze is imminent, so as not to delay it
 		if err := t.dropFollowed(ctx, t.cfg.DropRows); err != nil {
 			return err
 		}
@@ -109,7 +112,7 @@ func (t *transfer) proceed(ctx context.Context) error {
 	case t.cleared:
 		return t.freeze(ctx)
 	}
-	why := t.mayFreeze(ctx) // that takes a while, so one more page follows
+	why := t.mayFreeze(ctx) // this check takes time, so one more page is sent before the freeze
 	t.waits(why)
 	if t.cleared = why == nil; !t.cleared {
 		mono.Sleep(ctx, t.cfg.Look)
@@ -117,7 +120,8 @@ func (t *transfer) proceed(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// dropFollowed shortens the journal, as long as at least some of its rows have done their job.
+// dropFollowed deletes the journal records that the target has applied. It deletes them in batches until fewer than
+// least remain.
 func (t *transfer) dropFollowed(ctx context.Context, least int) error {
 	for len(t.followed) >= max(least, 1) {
 		n := min(len(t.followed), max(t.cfg.DropRows, 1))
@@ -135,7 +139,7 @@ func (t *transfer) mayFreeze(ctx context.Context) error {
 			return err
 		}
 	}
-	m, err := t.deps.CurrentMap(ctx) // without the meta group nobody would learn where the slots have gone
+	m, err := t.deps.CurrentMap(ctx) // if the meta group were unavailable, no node could learn the slots' new group
 	switch {
 	case err != nil:
 		return fmt.Errorf("group 0: %w", err)
@@ -147,7 +151,7 @@ func (t *transfer) mayFreeze(ctx context.Context) error {
 
 func (t *transfer) freeze(ctx context.Context) error {
 	if sabotage.EarlyActivate() {
-		_ = t.activate(ctx) // a failure only spares this move
+		_ = t.activate(ctx) // on failure, this move simply escapes the injected fault
 		mono.Sleep(ctx, t.cfg.Look)
 	}
 	t.frozenAt = mono.Now()
@@ -158,7 +162,7 @@ func (t *transfer) freeze(ctx context.Context) error {
 	return err
 }
 
-// rest sends what has changed before the freeze, and then activates.
+// rest sends the remaining changes from before the freeze, and activates the slots once the target has them all.
 func (t *transfer) rest(ctx context.Context) error {
 	page, err := t.send(ctx)
 	if err != nil || !page.Complete {
@@ -175,8 +179,8 @@ func (t *transfer) activate(ctx context.Context) error {
 	return err
 }
 
-// idle is what a paused move does: it copies nothing new, but what is deleted has to leave the copy, too, and the journal must not
-// grow for ever.
+// idle runs one round of a paused move. It copies no new rows, but still replays the journal, so that deleted data is
+// also removed from the target and the journal does not grow without bound.
 func (t *transfer) idle(ctx context.Context) error {
 	t.forget()
 	t.cleared = false
@@ -198,7 +202,7 @@ func (t *transfer) idle(ctx context.Context) error {
 	return errors.Join(err, ctx.Err())
 }
 
-// send sends the next page of a new view, and brings the sum up to that view.
+// send opens a new view, updates the checksum to match it, and sends the next page from it.
 func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	s, v, err := t.read()
 	if err != nil {
@@ -213,7 +217,7 @@ func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	if err == nil {
 		err = t.deliver(ctx, &page)
 	}
-	// A page of a former leader may have come first, and been taken instead.
+	// The target may have accepted a delayed page from a former leader instead of this one.
 	page.Complete = page.Complete && (page.Empty || t.target.At.Index == page.To.Index && move.AtEnd(t.target.At.Row))
 	t.tell(func(s *shard.MoveStatus) { s.Bytes, s.BytesTotal = int64(t.target.Sum.Bytes), int64(t.sum.Bytes) })
 	return page, err
@@ -252,7 +256,7 @@ func (t *transfer) deliver(ctx context.Context, page *move.Page) error {
 
 func (t *transfer) forget() {
 	if t.view != nil {
-		_ = t.view.Close() // a view holds nothing that could be lost
+		_ = t.view.Close() // closing a read-only view cannot lose data
 		t.view = nil
 	}
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Founders chooses the voters of so many new groups: of the nodes that answer and have room, those with the fewest
-// replicas, each of another zone where that is possible. A group that begins with all its voters never depends on one node.
+// Founders chooses the initial voters for count new Raft groups. Among the reachable nodes with free disk space, it
+// prefers those with the fewest replicas, in different zones if possible. Starting with all its voters means that a
+// group never depends on a single node.
 func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 	p := &planner{v: v, r: r}
 	p.measure()
@@ -32,14 +33,15 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 	return all, nil
 }
 
-// beginning reports whether an added group still has the epoch at which each of its nodes writes the group's first entry.
-// That has to end before it takes slots: a replica that is wiped later must start empty, without a vote.
+// beginning reports whether a newly added group is still at epoch 1, at which each of its nodes bootstraps the group by
+// writing the first log entry. The group must leave that epoch before it receives slots, so that a replica that is
+// wiped later starts empty and without a vote.
 func (p *planner) beginning(g *shard.Group) bool {
 	return g.ID != shard.Meta && g.Epoch == 1 && len(g.Replicas) > 1 && p.v.Map.SlotCounts()[g.ID] == 0
 }
 
-// Obstacle says why slots of so many bytes should not begin to move between two groups now, "" when nothing speaks
-// against it. A cluster that lacks a copy has better things to do.
+// Obstacle returns the reason why a slot move of the given size between two groups should not start now, or "" if it
+// can start. Restoring missing replicas takes priority over moving slots.
 func Obstacle(v *View, r Rules, from, to shard.GroupID, bytes int64) string {
 	p := &planner{v: v, r: r}
 	p.measure()

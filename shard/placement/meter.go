@@ -14,25 +14,26 @@ import (
 )
 
 const (
-	sampleEvery = 16               // commands, of which one is looked at
-	rateMemory  = 20 * time.Second // after which a rate has faded to 1/e
+	sampleEvery = 16               // one in this many commands is sampled
+	rateMemory  = 20 * time.Second // time constant: a rate decays to 1/e in this time
 	hotMax      = 64
-	hotRateMin  = 8       // commands a second
+	hotRateMin  = 8       // commands per second
 	largeMin    = 4 << 20 // bytes
-	largeShare  = 16      // a large slot has at least one of so many parts of its group
+	largeShare  = 16      // a slot is large if it holds at least 1/largeShare of its group's bytes
 )
 
-// Meter measures the load and the sizes of slots on one node. The zero value is ready, and safe for concurrent use.
+// Meter measures the traffic and the size of slots on one node. The zero value is ready to use, and is safe for
+// concurrent use.
 type Meter struct {
-	counts [shard.Slots]atomic.Uint32 // of samples, since folded
+	counts [shard.Slots]atomic.Uint32 // samples per slot since the time in folded
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	rates  [shard.Slots]float64
 	folded time.Time
-	load   shard.Load // its slices are replaced, never changed
+	load   shard.Load // its slices are replaced and never modified, so callers may keep them
 }
 
-// Count takes note of a command that this node takes as a leader.
+// Count records a command that this node accepts as a leader.
 func (t *Meter) Count(cmd []byte) {
 	if rand.Uint32N(sampleEvery) != 0 {
 		return
@@ -42,7 +43,7 @@ func (t *Meter) Count(cmd []byte) {
 	}
 }
 
-// Load gives what was measured, at most a second ago.
+// Load returns the current measurements. It recomputes the rates at most once per second.
 func (t *Meter) Load(m *shard.Map, now time.Time) shard.Load {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -72,8 +73,9 @@ func (t *Meter) Load(m *shard.Map, now time.Time) shard.Load {
 	return t.load
 }
 
-// MeasureSizes finds the sizes of the groups on this node, and their large slots. size gives the bytes of the slots from
-// first to last in a group. It is asked a few hundred times for a group at most: only large ranges are halved.
+// MeasureSizes measures the size of each Raft group on this node and finds its large slots. The function size must
+// return the bytes that the slots from first to last occupy in a group. It is called at most a few hundred times per
+// group, because only large ranges are bisected.
 func (t *Meter) MeasureSizes(m *shard.Map, here []shard.GroupID, size func(g shard.GroupID, first, last shard.Slot) int64) {
 	stored := make([]int64, len(m.Groups))
 	var large []shard.SlotBytes
@@ -91,7 +93,7 @@ func (t *Meter) MeasureSizes(m *shard.Map, here []shard.GroupID, size func(g sha
 				middle := (first + last) / 2
 				search(first, middle, size(g, first, middle))
 				search(middle+1, last, size(g, middle+1, last))
-			case m.GroupOf(first) == g: // else it is on its way, or about to be dropped
+			case m.GroupOf(first) == g: // otherwise the slot is still being imported or is about to be deleted
 				large = append(large, shard.SlotBytes{Slot: first, Bytes: bytes})
 			}
 		}

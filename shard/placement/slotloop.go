@@ -8,17 +8,18 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 )
 
-// againAfter is how long a move that has come to nothing is not begun again.
+// againAfter is the minimum time before the loop proposes the same slot move again.
 const againAfter = 5 * time.Second
 
-// slotMemory is what the loop keeps between rounds about slots. A new leader does without it.
+// slotMemory is the state about slots that the loop keeps between rounds. It is not essential, and a new leader starts
+// without it.
 type slotMemory struct {
-	weights *Weights // of when the balancing began: load that changes meanwhile must not turn moves round
-	groups  int      // that there were then
+	weights *Weights // fixed at the start of the rebalancing, so that changes in load cannot reverse moves
+	groups  int      // the number of groups when weights was computed
 	begun   map[meta.BeginMove]time.Time
 }
 
-// moveSlots begins the moves that are due, and ends the balancing when none is left.
+// moveSlots starts the slot moves that are needed, and finishes the rebalancing when none remain.
 func (l *Loop) moveSlots(ctx context.Context, v *View) {
 	m, kept := v.Map, &l.slots
 	if !m.Balance.Wanted || m.MovesPaused || kept.groups != len(m.Groups) {

@@ -9,30 +9,32 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Limits of one move. Its pause grows with the conversations and users in it.
+// Limits for one slot move. The write pause of a move grows with the number of conversations and users in it.
 const (
 	moveSlotsMax = 64
-	moveBytesMax = 32 << 20 // as stored; a single slot may have more
+	moveBytesMax = 32 << 20 // on-disk size; a move of a single slot may exceed it
 )
 
-// nodeMovesMax is in how many moves the replicas of one node take part at once. The copying of one lengthens the pause of another.
+// nodeMovesMax limits the concurrent slot moves that involve replicas on one node, because the copying for one move
+// lengthens the write pause of another.
 const nodeMovesMax = 2
 
 const (
-	tolerance = 0.02 // of a group's share, for which no single slot is moved
+	tolerance = 0.02 // an imbalance below this fraction of a group's share does not justify moving a single slot
 	rounding  = 1e-9
 	waitsMax  = 4
 )
 
-// SlotPlan is what is to be done about slots now.
+// SlotPlan lists the slot moves to start now, and reports the progress of the rebalancing.
 type SlotPlan struct {
 	Begin []meta.BeginMove
-	Done  bool     // nothing moves, and nothing is left to move
-	Left  int      // about how many slots are not where they will be
-	Waits []string // why moves that are due do not begin
+	Done  bool     // no move is in progress and none is needed
+	Left  int      // approximate number of slots that still have to move
+	Waits []string // reasons why needed moves cannot start yet
 }
 
-// PlanSlots gives the moves that bring reserved slots to their groups, and, with balance, make the other groups even.
+// PlanSlots returns the moves that bring reserved slots to their Raft groups. If balance is true, it also returns moves
+// that balance the other groups.
 func PlanSlots(v *View, r Rules, w *Weights, balance bool) SlotPlan {
 	p := newSlotPlanner(v, r, w)
 	for _, kept := range v.Map.Balance.Reserved {
@@ -41,7 +43,7 @@ func PlanSlots(v *View, r Rules, w *Weights, balance bool) SlotPlan {
 	if balance {
 		p.plan.Left += p.missing()
 		p.pairUp(p.bulk)
-		if !p.due && len(v.Map.Moves) == 0 { // last, or it would take from a group that only has its share
+		if !p.due && len(v.Map.Moves) == 0 { // do this last, or it could take slots from a group that has only its share
 			p.pairUp(p.single)
 		}
 	}
@@ -49,12 +51,12 @@ func PlanSlots(v *View, r Rules, w *Weights, balance bool) SlotPlan {
 	return p.plan
 }
 
-// holder is a group as the moves under way will leave it.
+// holder describes a Raft group as it will be after the slot moves in progress.
 type holder struct {
 	id     shard.GroupID
 	weight float64
-	light  []shard.Slot // in order
-	heavy  []shard.Slot // the heaviest first
+	light  []shard.Slot // ordinary slots, in ascending order
+	heavy  []shard.Slot // slots with an individual weight, heaviest first
 	busy   bool
 }
 
@@ -62,10 +64,10 @@ type slotPlanner struct {
 	planner
 	w      *Weights
 	owner  []shard.GroupID
-	groups []holder  // by id; without the reserved slots
-	open   []*holder // those that are not reserved, the lightest first
-	share  float64   // that each of those should have
-	due    bool      // some move is left, whether it can begin or not
+	groups []holder  // indexed by group ID; excludes reserved slots
+	open   []*holder // the groups that are not reserved, lightest first
+	share  float64   // the target weight of each open group
+	due    bool      // at least one move is needed, even if it cannot start yet
 	plan   SlotPlan
 }
 
@@ -111,7 +113,8 @@ func newSlotPlanner(v *View, r Rules, w *Weights) *slotPlanner {
 		}
 	}
 	slices.SortStableFunc(p.open, func(a, b *holder) int { return cmp.Compare(a.weight, b.weight) })
-	// A slot that outweighs a share will have a group to itself. The others share the rest.
+	// A slot that weighs more than a group's share will get a group of its own. The other groups divide the remaining
+	// weight.
 	left := len(p.open)
 	for _, s := range heavy {
 		if left > 1 && w.Heavy[s] > total/float64(left) {
@@ -122,7 +125,7 @@ func newSlotPlanner(v *View, r Rules, w *Weights) *slotPlanner {
 	return p
 }
 
-// isolate brings a slot to the group that is reserved for it, and all others out of that.
+// isolate plans moves that bring a slot to its reserved group and remove all other slots from that group.
 func (p *slotPlanner) isolate(kept shard.Reservation) {
 	own := &p.groups[kept.Group]
 	if from := p.owner[kept.Slot]; from != kept.Group {
@@ -139,7 +142,7 @@ func (p *slotPlanner) isolate(kept shard.Reservation) {
 	}
 }
 
-// missing is how many ordinary slots the groups lack to their shares.
+// missing returns the number of ordinary slots that the underweight groups need to reach their shares.
 func (p *slotPlanner) missing() (slots int) {
 	for _, g := range p.open {
 		slots += int(max(p.share-g.weight, 0)/p.w.Light + rounding)
@@ -147,7 +150,8 @@ func (p *slotPlanner) missing() (slots int) {
 	return min(slots, shard.Slots)
 }
 
-// pairUp lets the heaviest groups give what pick chooses to the lightest. Slots only go from above the share to below it.
+// pairUp plans moves from the heaviest groups to the lightest, with the slots that pick chooses. Slots move only from a
+// group above its share to a group below it.
 func (p *slotPlanner) pairUp(pick func(from, to *holder) []shard.Slot) {
 	for _, from := range slices.Backward(p.open) {
 		for _, to := range p.open {
@@ -161,7 +165,7 @@ func (p *slotPlanner) pairUp(pick func(from, to *holder) []shard.Slot) {
 	}
 }
 
-// bulk chooses what fills the gap of one of the two to its share: one heavy slot, or many ordinary ones.
+// bulk chooses slots that bring one of the two groups to its share: either one heavy slot or many ordinary slots.
 func (p *slotPlanner) bulk(from, to *holder) []shard.Slot {
 	gap := min(from.weight-p.share, p.share-to.weight)
 	for i, s := range from.heavy {
@@ -172,7 +176,8 @@ func (p *slotPlanner) bulk(from, to *holder) []shard.Slot {
 	return p.last(from, int(gap/p.w.Light+rounding))
 }
 
-// single chooses one slot that is more than either gap, where a group is still far from its share.
+// single chooses one slot for a group that is still far from its share after bulk has found nothing. The slot may weigh
+// more than either group's distance from its share.
 func (p *slotPlanner) single(from, to *holder) []shard.Slot {
 	if max(from.weight-p.share, p.share-to.weight) <= max(p.w.Light, tolerance*p.share) {
 		return nil
@@ -187,16 +192,18 @@ func (p *slotPlanner) single(from, to *holder) []shard.Slot {
 	return slots
 }
 
-// closer reports whether moving a weight leaves two groups nearer to each other. Such moves cannot go in a circle.
+// closer reports whether moving the given weight reduces the difference between two groups. A sequence of such moves
+// cannot form a cycle.
 func closer(from, to *holder, weight float64) bool { return weight < from.weight-to.weight-rounding }
 
-// last gives up to n ordinary slots of a group, as many as one move takes. Neighbours are one range of keys.
+// last returns up to n of a group's highest ordinary slots, within the limits of one move. Adjacent slots are cheap to
+// move, because they form one key range.
 func (p *slotPlanner) last(g *holder, n int) []shard.Slot {
 	n = min(n, len(g.light), moveSlotsMax, int(max(moveBytesMax/max(p.w.LightBytes, 1), 1)))
 	return g.light[len(g.light)-n:]
 }
 
-// crowded reports whether a node of two groups has as many moves as it may.
+// crowded reports whether any node with a replica of either group has reached nodeMovesMax.
 func (p *slotPlanner) crowded(from, to shard.GroupID) bool {
 	m := p.v.Map
 	return slices.ContainsFunc(slices.Concat(m.Groups[from].Replicas, m.Groups[to].Replicas), func(id shard.NodeID) bool {
@@ -211,7 +218,8 @@ func (p *slotPlanner) crowded(from, to shard.GroupID) bool {
 	})
 }
 
-// begin plans a move that is due, if it can begin now.
+// begin records that a move is needed, and adds it to the plan if it can start now. It reports whether the move was
+// added.
 func (p *slotPlanner) begin(from, to *holder, slots []shard.Slot) bool {
 	p.due = true
 	if from.busy || to.busy || p.v.Map.MovesPaused || len(p.v.Map.Moves)+len(p.plan.Begin) >= shard.MovesMax || p.crowded(from.id, to.id) {

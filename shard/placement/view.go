@@ -7,38 +7,39 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// View is what the planner knows.
+// View is the planner's input: the placement map and the status that the nodes have reported.
 type View struct {
 	Map   *shard.Map
-	Nodes map[shard.NodeID]NodeView   // absent: never heard of
-	Group map[shard.GroupID]GroupView // absent: no leader reports
+	Nodes map[shard.NodeID]NodeView   // has no entry for a node that has never reported
+	Group map[shard.GroupID]GroupView // has no entry for a group whose leader has not reported
 }
 
-// NodeView is what is known of a node.
+// NodeView is the last known status of a node.
 type NodeView struct {
 	Up      bool
-	Ending  bool                     // it is up and about to stop
-	DownFor time.Duration            // since it answered last
-	Runs    map[shard.GroupID]uint64 // last index that each of its replicas has applied
-	Fetches []shard.GroupID          // the replicas that lack files, or may
+	Ending  bool                     // the node is running but shutting down
+	DownFor time.Duration            // time since the node last responded
+	Runs    map[shard.GroupID]uint64 // the applied index of each replica on the node
+	Fetches []shard.GroupID          // groups whose replica on this node is, or may be, missing attachments
 
-	FreeBytes int64 // of its disk; 0 when it does not say
-	Full      bool  // that is below its reserve
+	FreeBytes int64 // free disk space; 0 if not reported
+	Full      bool  // free disk space is below the reserve
 
 	Load shard.Load
 }
 
-// GroupView is what a group's leader reports.
+// GroupView is the status of a Raft group, as reported by its leader.
 type GroupView struct {
 	Leader    shard.NodeID
-	Level     uint32 // of commands that the group takes
+	Level     uint32 // the group's feature level
 	Commit    uint64
 	Voters    []shard.NodeID
 	Nonvoters []shard.NodeID
-	Bytes     int64 // of its state and its files
+	Bytes     int64 // size of the group's state and attachments
 }
 
-// NewView puts together what the nodes have answered. One without an answer is down, since this moment.
+// NewView builds a View from the status responses of the nodes. A node without a response is considered down, with a
+// DownFor of zero.
 func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 	v := &View{Map: m, Nodes: map[shard.NodeID]NodeView{}, Group: map[shard.GroupID]GroupView{}}
 	terms := map[shard.GroupID]uint64{}
@@ -48,7 +49,7 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 		n := NodeView{Up: up, Ending: s.Stopping, Runs: map[shard.GroupID]uint64{}, FreeBytes: s.FreeBytes, Full: s.DiskFull, Load: s.Load}
 		for j := range s.Groups {
 			g := &s.Groups[j]
-			if g.Damaged == "" { // else it gets neither a vote nor the leadership
+			if g.Damaged == "" { // a corrupt replica must not become a voter or the leader
 				n.Runs[g.Group] = g.Applied
 			}
 			if g.FilesMissing > 0 || g.FilesUnknown {
@@ -57,7 +58,7 @@ func NewView(m *shard.Map, answers map[shard.NodeID]shard.NodeStatus) *View {
 			if g.Leads && g.Term >= terms[g.Group] {
 				terms[g.Group] = g.Term
 				v.Group[g.Group] = GroupView{
-					Leader: id, Level: max(g.Level, 1), Commit: g.Commit, // who says none knows the first only
+					Leader: id, Level: max(g.Level, 1), Commit: g.Commit, // a node that reports no level supports only level 1
 					Voters: slices.Clone(g.Voters), Nonvoters: slices.Clone(g.Nonvoters), Bytes: g.Bytes + g.FileBytes,
 				}
 			}

@@ -4,28 +4,30 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Below these, a cluster's load and bytes are too little to tell slots apart.
+// If the cluster's total rate or size is below these thresholds, that measure is too small to distinguish slots and is
+// ignored.
 const (
-	rateMin   = 500 // commands a second
+	rateMin   = 500 // commands per second
 	storedMin = 1 << 30
 )
 
-// countShare is the part of all weight that slots have just by being there, so that none weighs nothing.
+// countShare is the fraction of the total weight that is divided equally among all slots, so that no slot has a weight
+// of zero.
 const countShare = 0.1
 
-// Weights says which part of the cluster's work and bytes each slot has; all add up to 1. The hash spreads conversations
-// evenly, so all slots count the same but for the few that stand out.
+// Weights holds each slot's fraction of the cluster's traffic and stored bytes. The weights add up to 1. Hashing
+// spreads conversations evenly, so all slots have the same weight except for a few outliers.
 type Weights struct {
-	Light      float64                // of each ordinary slot
-	Heavy      map[shard.Slot]float64 // of the others
-	LightBytes int64                  // of an ordinary slot
+	Light      float64                // the weight of each ordinary slot
+	Heavy      map[shard.Slot]float64 // the weights of the outliers
+	LightBytes int64                  // the size of an ordinary slot
 
-	Rate   float64 // commands a second of the whole cluster
+	Rate   float64 // commands per second in the whole cluster
 	Rates  map[shard.Slot]float64
 	Stored map[shard.Slot]int64
 }
 
-// Of is the weight of a slot.
+// Of returns the weight of a slot.
 func (w *Weights) Of(s shard.Slot) float64 {
 	if heavy, ok := w.Heavy[s]; ok {
 		return heavy
@@ -33,10 +35,10 @@ func (w *Weights) Of(s shard.Slot) float64 {
 	return w.Light
 }
 
-// Bytes is about the size of a slot on one disk.
+// Bytes returns the approximate on-disk size of a slot on one node.
 func (w *Weights) Bytes(s shard.Slot) int64 { return max(w.Stored[s], w.LightBytes) }
 
-// GroupLoad gives the commands a second and the stored bytes of a group.
+// GroupLoad returns a Raft group's rate in commands per second, and its stored bytes.
 func (v *View) GroupLoad(g shard.GroupID) (rate float64, stored int64) {
 	for i := range v.Map.Nodes {
 		load := v.Nodes[v.Map.Nodes[i].ID].Load
@@ -50,7 +52,7 @@ func (v *View) GroupLoad(g shard.GroupID) (rate float64, stored int64) {
 	return rate, stored
 }
 
-// Weigh makes weights of what the nodes have measured. Load and bytes count the same.
+// Weigh computes slot weights from the nodes' measurements. Traffic and stored bytes contribute equally.
 func Weigh(v *View) *Weights {
 	w := &Weights{Heavy: map[shard.Slot]float64{}, Rates: map[shard.Slot]float64{}, Stored: map[shard.Slot]int64{}}
 	var stored int64
@@ -67,7 +69,8 @@ func Weigh(v *View) *Weights {
 			w.Stored[large.Slot] = max(w.Stored[large.Slot], large.Bytes)
 		}
 	}
-	// A slot stands out with a sixteenth of a group's share, and eight times that of a slot.
+	// A slot is an outlier if it has at least 1/16 of a group's share and at least eight times the share of an average
+	// slot.
 	notable := max(1/float64(16*(len(v.Map.Groups)-1)), 8.0/shard.Slots)
 	byRate, lightRate := shares(w.Rates, w.Rate, rateMin, notable)
 	byBytes, lightBytes := shares(w.Stored, stored, storedMin, notable)
@@ -81,10 +84,10 @@ func Weigh(v *View) *Weights {
 	return w
 }
 
-// shares gives the part of a total that each notable slot has, and that of any other one.
+// shares returns the fraction of total that each outlier slot has, and the fraction that each of the other slots has.
 func shares[T int64 | float64](measured map[shard.Slot]T, total, least T, notable float64) (heavy map[shard.Slot]float64, light float64) {
 	heavy, rest := map[shard.Slot]float64{}, 1.0
-	for s := range shard.Slot(shard.Slots) { // in order: sums of floats depend on it
+	for s := range shard.Slot(shard.Slots) { // iterate in a fixed order, because floating-point sums depend on it
 		if total >= least && float64(measured[s]) >= notable*float64(total) {
 			heavy[s] = float64(measured[s]) / float64(total)
 			rest -= heavy[s]

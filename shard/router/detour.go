@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Pauses while a slot is on its way to another group. They grow with the time that this takes.
+// Bounds for the delay between retries while a slot is moving to another group. The delay grows with the time already
+// spent waiting.
 const (
 	movePauseLeast = 10 * time.Millisecond
 	movePauseMost  = time.Second
@@ -20,17 +21,18 @@ func movePause(waited int64) int64 {
 	return min(max(waited/movePauseShare, int64(movePauseLeast)), int64(movePauseMost))
 }
 
-// parkedSlot holds the proposals of a slot that its group has refused as moved, or that the map gives to another group. They
-// go on in their order when none of them is in flight any more: to the slot's new group, or to the old one if the move was
-// given up. To find that out, the oldest is tried now and then. A detour is guarded by its group's mutex.
+// parkedSlot, also called a detour, holds the proposals for a slot that its group has rejected as moved, or that the
+// placement map assigns to another group. Once none of the slot's proposals is in flight, they are resent in order: to
+// the slot's new group, or to the old group if the move was aborted. To detect an abort, the router periodically sends
+// the oldest proposal as a probe. The group's mutex guards a parkedSlot.
 type parkedSlot struct {
 	parked         list
-	since, probeAt int64 // as mono.Now
-	served         bool  // the group has taken the probe
-	busy           bool  // a proposal of the slot is in flight, as of the keeper's last look
+	since, probeAt int64 // mono.Now times
+	served         bool  // the old group has accepted the probe
+	busy           bool  // a proposal for the slot was in flight when the keeper last checked
 }
 
-// divert returns the detour of a slot, and begins one if there is none. The mutex is held.
+// divert returns the detour of a slot, creating it if necessary. The caller must hold g.mu.
 func (g *group) divert(slot shard.Slot) *parkedSlot {
 	d := g.detours[slot]
 	if d == nil {
@@ -44,7 +46,7 @@ func (g *group) divert(slot shard.Slot) *parkedSlot {
 	return d
 }
 
-// detourOf returns the detour that a proposal has to take, nil for none. The mutex is held.
+// detourOf returns the detour for a proposal's slot, or nil if there is none. The caller must hold g.mu.
 func (g *group) detourOf(p *proposal) *parkedSlot {
 	if !p.to.keyed {
 		return nil
@@ -52,14 +54,14 @@ func (g *group) detourOf(p *proposal) *parkedSlot {
 	return g.detours[p.to.slot]
 }
 
-// park takes a proposal out of its list, to wait for its slot. The mutex is held.
+// park moves a proposal from its current list to the detour of its slot. The caller must hold g.mu.
 func (g *group) park(p *proposal) {
 	p.list.remove(p)
 	p.probe = false
 	g.divert(p.to.slot).parked.insert(p)
 }
 
-// followMap diverts the slots that a newer map gives to another group.
+// followMap creates a detour for each slot that the new placement map assigns to a different group.
 func (r *Router) followMap(m *shard.Map) {
 	var left []*group
 	for s := range shard.Slot(shard.Slots) {
@@ -79,7 +81,7 @@ func (r *Router) followMap(m *shard.Map) {
 	}
 }
 
-// tendDetours sends on the proposals that can go on, and says when to look again.
+// tendDetours resends the parked proposals that are ready, and returns the time until it should be called again.
 func (g *group) tendDetours(now int64) time.Duration {
 	g.mu.Lock()
 	if len(g.detours) == 0 {
@@ -115,7 +117,8 @@ func (g *group) tendDetours(now int64) time.Duration {
 	return movePauseLeast / 2
 }
 
-// gather parks what waits for a leader although its slot is diverted, and notes which detours have a proposal under way.
+// gather parks the waiting proposals whose slot has a detour, and marks the detours that still have a proposal in
+// flight.
 func (g *group) gather(m *shard.Map) {
 	for _, d := range g.detours {
 		d.busy = false
@@ -127,7 +130,7 @@ func (g *group) gather(m *shard.Map) {
 			switch d := g.detourOf(p); {
 			case d == nil:
 			case l == &g.flying && p.probe && m.GroupOf(p.to.slot) != g.id:
-				p.maybe = true // its answer would cost a round; had it been appended, the new group would know that
+				p.maybe = true // do not wait for the probe's response; if it was appended, the new group deduplicates it
 				g.park(p)
 			case l == &g.flying || p.probe && m.GroupOf(p.to.slot) == g.id:
 				d.busy = true
@@ -138,18 +141,19 @@ func (g *group) gather(m *shard.Map) {
 	}
 }
 
-// requeue has the keeper send a proposal before all that came after it. The mutex is held.
+// requeue puts a proposal into the waiting list, where the keeper sends it before all newer proposals. The caller must
+// hold g.mu.
 func (g *group) requeue(p *proposal, now int64) {
 	p.list.remove(p)
 	g.waiting.insert(p)
 	g.dueAt = min(g.dueAt, p.deadline)
-	since := g.heldSince // the group has not failed, so it has nothing to recover from
+	since := g.heldSince // preserve this, because the group has not failed and needs no recovery period
 	g.hold(now)
 	g.heldSince = since
 }
 
-// handOver gives a slot with its parked proposals to another group. These are made anew, since answers to old attempts
-// may still come. g's mutex is held.
+// handOver routes a slot to another group and transfers its parked proposals there. It copies each proposal, because
+// responses to earlier attempts may still arrive for the original. The caller must hold g.mu.
 func (g *group) handOver(slot shard.Slot, to *group, now int64) {
 	d := g.detours[slot]
 	delete(g.detours, slot)
@@ -168,8 +172,8 @@ func (g *group) handOver(slot shard.Slot, to *group, now int64) {
 	}
 }
 
-// DoubtMap says that there may be a newer map, in which a slot has another group. The router then has one looked for:
-// pings would tell of it only after seconds.
+// DoubtMap tells the router that its placement map may be outdated because a slot has moved. The router then fetches
+// the map from the leader of the meta group, instead of waiting several seconds for a ping to announce it.
 func (r *Router) DoubtMap() {
 	if r.deps.FetchMap == nil || r.Level() < fsm.Level3 {
 		return
@@ -192,9 +196,9 @@ func (r *Router) DoubtMap() {
 	}
 }
 
-// mapRefresh paces [Router.DoubtMap].
+// mapRefresh rate-limits the fetches of [Router.DoubtMap].
 type mapRefresh struct {
-	mu          sync.Mutex // guards what follows; taken alone
+	mu          sync.Mutex // guards the fields below; never held together with another lock
 	of          *shard.Map
-	since, last int64 // as mono.Now
+	since, last int64 // mono.Now times
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 )
 
-// proposeDots proposes a command of the conversation "." or "..", unless it would
-// make it. Browsers, clients and proxies drop these parts of a path, encoded or not,
-// so that HTTP would not reach the conversation. One that is there is served.
+// proposeDots proposes a command for the conversation "." or "..", but rejects a command that would create it.
+// Browsers, clients and proxies remove these segments from URL paths, even if they are percent-encoded, so the
+// conversation would be unreachable over HTTP. A conversation that already exists with such an ID keeps working.
 func (r *Router) proposeDots(to target, key string, cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
 	if tag, _, err := fsm.Split(conv.Unwrap(cmd)); err == nil && tag == fsm.TagCreate {
 		ctx, cancel := context.WithDeadline(r.life, deadline)

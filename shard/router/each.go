@@ -15,12 +15,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A request about several groups is an [fsm.ReadHeader] of kind readEach without a key ‖
-// n × { number uvarint ‖ length uvarint ‖ 2 × group + optional uvarint ‖ request }. Its answer is
-// n × { number uvarint ‖ length uvarint ‖ answer }, without the groups that the node does not lead,
-// and without what there was no room for: it is asked again. With the option withSums, which a cluster has from level 3
-// on, each request has the [shard.Map.SlotSum] u64 of its group before it, and one without a key is not answered by a node
-// whose map has another (R8).
+// A multi-group read request is an [fsm.ReadHeader] of kind readEach without a key, followed by n × { number uvarint ‖
+// length uvarint ‖ 2 × group + optional uvarint ‖ request }. The response is n × { number uvarint ‖ length uvarint ‖
+// response }. It omits the groups that the node does not lead and the responses that exceed the size limit. The caller
+// requests those again.
+//
+// At feature level 3 or later, the header has the option withSums, and each request is preceded by the
+// [shard.Map.SlotSum] of its group as a u64. A node skips a request without a key if its own map has a different sum
+// (R8).
 const (
 	partsMax      = 2 * shard.GroupsMax
 	readEach      = 0
@@ -31,31 +33,32 @@ const (
 	eachBytesSoft = 256 << 10
 )
 
-// GroupRead is a request to one group, and its answer.
+// GroupRead is a read request for one Raft group, together with its response.
 type GroupRead struct {
 	Group    shard.GroupID
 	Request  []byte
-	Optional bool // what refuses it gives it an empty answer, and is no error
+	Optional bool // if the request is rejected, return an empty response instead of an error
 	Answer   []byte
 	Answered bool
 
-	unknown error // set when the group's leader is too old to be asked
+	unknown error // set if the group's leader runs a version that does not support the request
 }
 
 func (q GroupRead) open() bool { return !q.Answered && q.unknown == nil }
 
-// wire is the version that the leader must speak: the one of the part, and at least that of [Router.ReadEach] itself.
+// wire returns the peer protocol version that the leader must support: that of the request, but at least the one that
+// introduced [Router.ReadEach].
 func (q GroupRead) wire() uint8 {
-	h, _, _ := fsm.CutReadHeader(q.Request) // the leader refuses a malformed one
+	h, _, _ := fsm.CutReadHeader(q.Request) // the leader rejects a malformed header
 	return max(h.Wire, wireReadEach)
 }
 
-// ReadEach asks the leaders of several groups, with one request to each node, and gives
-// them until wait is over: a group that has not answered by then is left as it is. Where none
-// has, all get twice as long, and again, within Config.Deadline. What one of them refuses for
-// good is the error of all. A part that its leader's version does not know stays unanswered,
-// which is an error only if that goes for all of them. A part with a key follows its slot to
-// another group; for the others see [WithStableMap].
+// ReadEach reads from the leaders of several Raft groups, with one request per node. It waits for at most wait, and
+// leaves the reads of groups that have not responded by then unanswered. If no group has responded, it retries with
+// twice the wait, until Config.Deadline. A permanent rejection by any group fails the whole call.
+//
+// A read that its leader's version does not support stays unanswered, which is an error only if it applies to all
+// reads. A read with a key follows its slot to a new group. For reads without a key, see [WithStableMap].
 func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Duration) error {
 	if len(reads) == 0 {
 		return nil
@@ -84,7 +87,7 @@ func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Dura
 	return chat.E("read", chat.Unavailable, "no Raft group has a reachable leader", ctx.Err())
 }
 
-// readWithin asks until all groups have answered or the time is over.
+// readWithin retries until all groups have responded or the time limit has passed.
 func (r *Router) readWithin(ctx context.Context, reads []GroupRead, limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -96,7 +99,7 @@ func (r *Router) readWithin(ctx context.Context, reads []GroupRead, limit time.D
 		r.DoubtMap()
 		if err := r.pauseRead(ctx, backoff); err != nil {
 			if ctx.Err() != nil {
-				return nil // who asked looks at what is there
+				return nil // the caller uses the responses received so far
 			}
 			return err
 		}
@@ -109,12 +112,12 @@ func (r *Router) readWithin(ctx context.Context, reads []GroupRead, limit time.D
 }
 
 func keyOf(req []byte) string {
-	h, _, _ := fsm.CutReadHeader(req) // the leader refuses a malformed one
+	h, _, _ := fsm.CutReadHeader(req) // the leader rejects a malformed header
 	return h.Key
 }
 
-// readRound asks each node that leads groups without an answer, all at once, with one request
-// for each wire version. open says that some are worth another round.
+// readRound concurrently queries the leaders of all groups that have not responded yet, with one request per node and
+// protocol version. open reports whether any read should be retried.
 func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, err error) {
 	type request struct {
 		node shard.NodeID
@@ -149,7 +152,7 @@ func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, e
 	return slices.ContainsFunc(reads, GroupRead.open), err
 }
 
-// readNodeOf asks one node about the groups that it leads.
+// readNodeOf sends one node the reads for the groups that it leads.
 func (r *Router) readNodeOf(ctx context.Context, node shard.NodeID, version uint8, reads []*GroupRead) error {
 	h := fsm.ReadHeader{Wire: version, Kind: readEach, Level: wire.Leader}
 	m := r.m.Load()
@@ -172,7 +175,7 @@ func (r *Router) readNodeOf(ctx context.Context, node shard.NodeID, version uint
 	switch {
 	case err != nil:
 	case node == r.deps.Self:
-		b, err = r.answerEach(context.WithoutCancel(ctx), nil, req) // the caller waits for it, even beyond its time
+		b, err = r.answerEach(context.WithoutCancel(ctx), nil, req) // a local read runs to completion, even past the time limit
 	default:
 		b, err = r.deps.Remote.Read(ctx, node, reads[0].Group, uint32(h.Wire), req)
 	}
@@ -188,7 +191,8 @@ func (r *Router) readNodeOf(ctx context.Context, node shard.NodeID, version uint
 	})
 }
 
-// answerEach appends the answers of the groups that this node leads, until ctx ends.
+// answerEach serves a multi-group read. It appends the responses of the groups that this node leads, and skips the
+// remaining groups once ctx is done.
 func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	if err != nil {
@@ -216,14 +220,14 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 		}
 		v, err := r.deps.Local.View(g)
 		if err != nil {
-			return nil // its replica is being replaced: another will lead
+			return nil // the replica is being replaced, so another node will become the leader
 		}
 		defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
 		answer, err := r.deps.Answer(nil, v, g, req)
 		if chat.CodeOf(err) == chat.Unavailable {
-			return nil // its replica is damaged: another will lead
+			return nil // the replica is corrupt, so another node will become the leader
 		}
-		if chat.CodeOf(err) == chat.Moved || !agreed() { // the answer was made by the newest map, which may be another by now
+		if chat.CodeOf(err) == chat.Moved || !agreed() { // check again, because the map may have changed while the response was computed
 			r.DoubtMap()
 			return nil
 		}
@@ -236,7 +240,7 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 	return dst, err
 }
 
-// hasSum reports whether this node's map gives a group the slots that another node's does.
+// hasSum reports whether a group's slot checksum in this node's map equals sum, which comes from another node's map.
 func (r *Router) hasSum(g shard.GroupID, sum uint64) bool {
 	m := r.m.Load()
 	if m == nil || m.SlotSum(g) != sum {
@@ -252,7 +256,7 @@ func appendPart(dst []byte, number int, head, part []byte) []byte {
 	return append(append(dst, head...), part...)
 }
 
-// eachPart calls fn with what appendPart has appended.
+// eachPart decodes the parts that appendPart has encoded, and calls fn for each.
 func eachPart(b []byte, fn func(number int, part []byte) error) error {
 	for n := 0; len(b) > 0; n++ {
 		i, k := binary.Uvarint(b)

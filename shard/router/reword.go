@@ -11,25 +11,25 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 )
 
-// A request that is made again may be written otherwise and mean the same: with a
-// default spelled out, or a set of members in another order. The log compares what
-// it has byte by byte, and what it has may come from any version. So a command is
-// proposed as it was given, always, and only where the log answers that its id
-// stands for something else, once more in the words that the log may have.
+// A retried request may be encoded differently from the original and still mean the same, for example with an explicit
+// default value or with members in a different order. The state machine compares a retry with the stored entry byte for
+// byte, and that entry may have been written by any version. The router therefore always proposes a command unchanged
+// first. Only if the state machine reports that the client ID was used for a different request does the router retry
+// once with an equivalent encoding.
 
-// The search for the entry that a change of members made.
+// Limits of the search for the entry that an earlier member change created.
 const (
-	rewordPages = 5 // from the newest entry on
-	rewordsMax  = 4 // searches at once
+	rewordPages = 5 // history pages to read, starting from the latest entry
+	rewordsMax  = 4 // concurrent searches
 )
 
-// plainText is what a message without a content type has.
+// plainText is the default content type of a message.
 const plainText = "text/plain"
 
-// retryEquivalent answers a command that was refused with res, for which there may be other
-// words.
+// retryEquivalent retries a rejected command in an equivalent encoding, if there is one. Otherwise it completes the
+// proposal with the original rejection.
 func (r *Router) retryEquivalent(p *taken) {
-	p.cmd = conv.Unwrap(p.cmd) // other words can only find an entry that is there already
+	p.cmd = conv.Unwrap(p.cmd) // the retry only needs to match an existing entry, so the wrapper is unnecessary
 	tag, _, err := fsm.Split(p.cmd)
 	switch {
 	case err != nil:
@@ -46,8 +46,8 @@ func (r *Router) retryEquivalent(p *taken) {
 	p.done(p.res, nil)
 }
 
-// rewordMessage gives the message with its content type written the other way, nil
-// where there is none.
+// rewordMessage returns the message command with its content type switched between empty and the explicit default. It
+// returns nil for any other content type.
 func rewordMessage(cmd []byte) []byte {
 	c, err := conv.Decode(cmd)
 	a, ok := c.(conv.Append)
@@ -65,7 +65,8 @@ func rewordMessage(cmd []byte) []byte {
 	return fsm.Encode(nil, a)
 }
 
-// rewordMembers looks for the entry that names the same members in another order.
+// rewordMembers searches for an existing entry that lists the same members in a different order, and retries the
+// command in that order.
 func (r *Router) rewordMembers(p *taken) {
 	ctx, cancel := context.WithDeadline(r.life, p.deadline)
 	defer cancel()
@@ -83,7 +84,7 @@ func (r *Router) inItsOrder(ctx context.Context, cmd []byte) []byte {
 	}
 	switch c := c.(type) {
 	case conv.Create:
-		// The creator stands before the others, whether the command names him or not.
+		// The entry lists the creator first, whether or not the command includes the creator.
 		others := slices.DeleteFunc(slices.Clone(c.Members), func(m chat.Change) bool { return m.User == c.Creator })
 		if len(others) < 2 {
 			return nil
@@ -106,7 +107,8 @@ func (r *Router) inItsOrder(ctx context.Context, cmd []byte) []byte {
 	return nil
 }
 
-// find reads pages, each before the last, until one has the entry.
+// find pages backward through the history until it finds a matching entry. It returns nil if there is none within
+// rewordPages pages.
 func (r *Router) find(ctx context.Context, q reads.Query, is func(*chat.Entry) bool) *chat.Entry {
 	select {
 	case r.rewords <- struct{}{}:
@@ -131,15 +133,15 @@ func (r *Router) find(ctx context.Context, q reads.Query, is func(*chat.Entry) b
 	return nil
 }
 
-// sameChanges reports whether two lists say the same in some order. The log has
-// taken one of them, so no user is in it twice.
+// sameChanges reports whether two lists contain the same changes in any order. One of them comes from a stored entry,
+// so it has no duplicate users.
 func sameChanges(a, b []chat.Change) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(c chat.Change) bool { return !slices.Contains(b, c) }) &&
 		!slices.ContainsFunc(b, func(c chat.Change) bool { return !slices.Contains(a, c) })
 }
 
-// taken is a command and the log's answer that its id, or its conversation, is
-// taken.
+// taken is a command that was rejected because its client ID or conversation ID is already in use, together with that
+// rejection.
 type taken struct {
 	to       target
 	cmd      []byte
@@ -148,7 +150,8 @@ type taken struct {
 	done     func(fsm.Result, error)
 }
 
-// background runs f unless the router closes, which waits for it.
+// background runs f in a goroutine that the router waits for when it closes. It returns false without running f if the
+// router is already closing.
 func (r *Router) background(f func()) bool {
 	r.workMu.Lock()
 	defer r.workMu.Unlock()

@@ -12,17 +12,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Some commands gather items of many slots of one group. The log refuses such a command as a whole when one of these
-// has moved, and no group would ever take it as it is. Its items may be repeated and have no order, so it is proposed
-// again as one command for each slot.
+// Some commands batch items from many slots of one Raft group. If one of those slots has moved, the state machine
+// rejects the whole command, and no group would accept it unchanged. The items are idempotent and unordered, so the
+// router splits the command and proposes one command per slot.
 
-// gathers reports whether an encoded command is of that kind.
+// gathers reports whether an encoded command batches items from several slots.
 func gathers(cmd []byte) bool {
 	tag, _, _ := fsm.Split(cmd)
 	return tag == fsm.TagMarks || tag == fsm.TagTouch || tag == fsm.TagDue
 }
 
-// split returns the commands that a gathering one comes to, by their slots.
+// split divides a batching command into one command per slot.
 func split(cmd []byte) (map[shard.Slot][]byte, error) {
 	switch tag, body, _ := fsm.Split(cmd); tag {
 	case fsm.TagMarks:
@@ -53,14 +53,15 @@ func bySlot[T any](items []T, key func(T) string, command func([]T) fsm.Command)
 	return cmds
 }
 
-// proposeApart proposes the parts of a gathering command, and answers with the first failure when all are answered.
+// proposeApart splits a batching command and proposes the parts. When all parts have completed, it calls done with the
+// first failure, if any.
 func (r *Router) proposeApart(cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
 	parts, err := split(cmd)
 	if err != nil || len(parts) == 0 {
 		done(fsm.Result{}, err)
 		return
 	}
-	var mu sync.Mutex // guards the next three
+	var mu sync.Mutex // guards first, failed and open
 	var first fsm.Result
 	var failed error
 	open := len(parts)

@@ -7,15 +7,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// steadyTries bounds how often [WithStableMap] reads.
+// steadyTries limits the number of attempts of [WithStableMap].
 const steadyTries = 16
 
-// Mapper knows the newest map, or nil. [Router] does.
+// Mapper returns the latest placement map, or nil if there is none yet. [Router] implements it.
 type Mapper interface{ Map() *shard.Map }
 
-// WithStableMap is for reads that choose their groups by the map, or put the answers of several groups together. It calls read
-// again when a slot has changed its group meanwhile: that slot's rows may have been seen twice, or not at all. Together with
-// R8 the result has each slot once.
+// WithStableMap runs a read that selects Raft groups from the placement map or merges the responses of several groups.
+// It calls read again if a slot moved in the meantime, because the rows of that slot may have been read twice or
+// missed. Together with invariant R8, this ensures that the result covers each slot exactly once.
 func WithStableMap[T any](maps Mapper, read func(m *shard.Map) (T, error)) (none T, err error) {
 	for range steadyTries {
 		m := maps.Map()
@@ -36,7 +36,7 @@ func errMoving() error {
 	}
 }
 
-// ToEach makes the parts of a [Router.ReadEach] that asks some groups the same.
+// ToEach returns the reads for a [Router.ReadEach] call that sends the same request to each of the given groups.
 func ToEach(groups []shard.GroupID, req []byte) []GroupRead {
 	parts := make([]GroupRead, len(groups))
 	for i, g := range groups {
