@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Refusals that several commands share.
+// Rejections that several commands share.
 var (
 	notFound     = fsm.Refuse(chat.NotFound, "")
 	badDevice    = fsm.Refuse(chat.Invalid, "the device ID is malformed")
@@ -16,19 +16,20 @@ var (
 	fixedMembers = fsm.Refuse(chat.FixedMembers, "the members of a direct conversation cannot be changed")
 )
 
-// action is the first attempt of a command by which a user writes an entry other than a message.
+// action is the context for applying a new, non-retried command with which a user appends an entry other than a
+// message.
 type action struct {
 	m      *Machine
 	h      *hot
 	user   chat.UserID
-	role   chat.Role // before the action
+	role   chat.Role // the user's role before the command
 	device chat.DeviceID
 	id     chat.ClientID
 
-	unnamed bool // entries go without the id, which another one of the command will have
+	unnamed bool // omit the client ID, because a later entry of the same command will carry it
 }
 
-// walkAction lists the fields that all such commands begin with.
+// walkAction encodes or decodes the fields that all commands with an action begin with.
 func walkAction(f *fsm.Codec, conv *chat.ConvID, user *chat.UserID, device *chat.DeviceID, id *chat.ClientID) {
 	fsm.Text(f, 1, conv)
 	fsm.Text(f, 2, user)
@@ -36,10 +37,12 @@ func walkAction(f *fsm.Codec, conv *chat.ConvID, user *chat.UserID, device *chat
 	fsm.ID(f, 4, id)
 }
 
-// sameEntry reports whether an entry with the client id of a command is what the command would write.
+// sameEntry reports whether an existing entry with a command's client ID is the entry that the command would write,
+// which makes the command a retry.
 type sameEntry func(e *rows.View) bool
 
-// start returns the action of a command, or nil and the answer: a retry gets that of the first attempt.
+// start looks up the conversation and checks the client ID of a command. It returns an action if the command is new.
+// Otherwise it returns nil and the command's result, which for a retry is the result of the first attempt.
 func (m *Machine) start(conv chat.ConvID, user chat.UserID, device chat.DeviceID, id chat.ClientID, same sameEntry) (*action, fsm.Result, error) {
 	h, _, err := m.find([]byte(conv))
 	if err != nil || h == nil {
@@ -64,7 +67,8 @@ func (m *Machine) start(conv chat.ConvID, user chat.UserID, device chat.DeviceID
 	return &action{m: m, h: h, user: cmp.Or(who.user, user), role: who.role, device: device, id: id}, res, nil
 }
 
-// keep refuses the action because of the conversation's state, and remembers that for retries (V7).
+// keep rejects the action because of the conversation's state, and stores the rejection so that retries get the same
+// result (V7).
 func (a *action) keep(res fsm.Result) (fsm.Result, error) {
 	return a.m.refuse(a.h, []byte(a.user), &a.id, res)
 }
@@ -81,7 +85,7 @@ func (a *action) write(e rows.View) (fsm.Result, error) {
 	return a.m.write(a.h, a.user, &e)
 }
 
-// alter saves the changed conversation, and writes the change as JSON into an edit of its first entry.
+// alter stores the changed conversation row and appends an edit of the first entry, whose text is the change as JSON.
 func (a *action) alter(change string) (fsm.Result, error) {
 	if err := a.m.setConv(a.h); err != nil {
 		return fsm.Result{}, err
@@ -89,7 +93,7 @@ func (a *action) alter(change string) (fsm.Result, error) {
 	return a.write(rows.View{Type: chat.Edit, Target: 1, ContentType: []byte("application/json"), Text: []byte(change)})
 }
 
-// alters recognizes the entry that [action.alter] writes.
+// alters returns a sameEntry that matches the entry that [action.alter] writes for change.
 func alters(change string) sameEntry {
 	return func(e *rows.View) bool { return e.Alters() && string(e.Text) == change }
 }

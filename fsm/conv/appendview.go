@@ -7,8 +7,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// AppendView is an encoded [Append] taken apart without a copy: every slice is
-// a part of the command's bytes.
+// AppendView is a zero-copy view of an encoded [Append]. Its byte slices point into the command's bytes.
 type AppendView struct {
 	Conv, Sender, Device, ContentType, Text, Direct []byte
 	ClientID, After                                 chat.ClientID
@@ -23,14 +22,14 @@ type AppendView struct {
 	ThreadOnly bool
 	Everyone   chat.Everyone
 
-	thread chat.Seq // that a reply to a reply goes to, as the log says
+	thread chat.Seq // for a reply to a reply, the thread's first message; set while the command is applied
 }
 
 func (v *AppendView) ofLevel3() bool {
 	return v.ThreadOnly || v.Everyone != "" || v.Forward != nil || v.Preview != nil || v.SourceGone || describesMedia(v.Attachments)
 }
 
-// ReadAppend decodes the message of an Append (what [fsm.Split] returns).
+// ReadAppend decodes the body of an [Append] command, as returned by [fsm.Split].
 func ReadAppend(body []byte) (AppendView, error) { return readMessage(fsm.TagAppend, body) }
 
 func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
@@ -88,7 +87,7 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 	want := fsm.TagAppend
 	if v.ofLevel3() {
 		want = fsm.TagCompose
-	} else if f.Num >= 9 { // fields ascend, and these came with level 2
+	} else if f.Num >= 9 { // fields are in ascending order, and those from 9 on require feature level 2
 		want = fsm.TagPost
 	}
 	if tag != want {
@@ -97,7 +96,8 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 	return v, f.Err()
 }
 
-// readOnce reads a field with a message. before is what an earlier field of its number has given.
+// readOnce decodes a non-repeated field that holds a nested message. before is the value from an earlier occurrence of
+// the field, and the field is rejected unless before is nil.
 func readOnce[T any, P fsm.Walker[T]](f *fsm.Fields, before P) P {
 	v, err := fsm.ReadFrom[T, P](f.Message())
 	if err != nil || before != nil {
@@ -125,7 +125,7 @@ func (a *attachment) Walk(f *fsm.Codec) {
 	fsm.Text(f, 14, &a.Wave)
 }
 
-// Command is the view as a command with its own strings.
+// Command converts the view to an [Append] that does not refer to the encoded bytes.
 func (v *AppendView) Command() Append {
 	var mentions []chat.UserID
 	for _, u := range v.Mentions {

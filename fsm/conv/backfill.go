@@ -6,13 +6,14 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// What one [Backfill] writes at most, but for the members of its last conversation.
+// Limits for one [Backfill] command. The members of the last conversation may exceed the row limit.
 const (
 	backfillConversations = 128
 	backfillRows          = 2000
 )
 
-// beginBackfill is called when feeds begin. A group without conversations has all rows.
+// beginBackfill starts the backfill when the group reaches feature level 2. In a group without conversations, the
+// backfill is complete immediately.
 func (m *Machine) beginBackfill() error {
 	next, err := rows.NextConv(m.tx.W, fsm.AppendPrefix(nil, m.tx.Group, fsm.AreaConv))
 	if err != nil {
@@ -26,7 +27,7 @@ func (m *Machine) setBackfill(next []byte) error {
 	return m.tx.W.Set(key, fsm.AppendChecksum(key, next))
 }
 
-// backfill applies [Backfill]. The answer has data while there is more to do.
+// backfill applies [Backfill]. The result's Data is non-empty if more conversations remain.
 func (m *Machine) backfill(*Backfill) (fsm.Result, error) {
 	next, _, err := rows.ReadBackfill(m.tx.W, m.tx.Group)
 	if err != nil || len(next) == 0 {
@@ -53,8 +54,8 @@ func (m *Machine) backfill(*Backfill) (fsm.Result, error) {
 	return res, m.setBackfill(next)
 }
 
-// BackfillUsers gives who is or was a member of the conversations that the next [Backfill]
-// takes on, and maybe of some behind them. It is busy while the group is below level 2.
+// BackfillUsers returns the current and former members of the conversations that the next [Backfill] will process, and
+// possibly of some later ones. It returns an error with the code busy while the group is below feature level 2.
 func BackfillUsers(r fsm.Reader, group uint32) (map[chat.UserID]struct{}, error) {
 	next, begun, err := rows.ReadBackfill(r, group)
 	if err == nil && !begun {

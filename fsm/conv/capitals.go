@@ -7,11 +7,12 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Capitalized wraps a command whose client id was written with capital letters, so that its entry shows the id that way.
+// Capitalized wraps a command whose client ID was written with uppercase letters, so that the entry preserves that
+// spelling.
 type Capitalized struct {
 	Conv     chat.ConvID
 	Capitals chat.Capitals
-	Command  []byte // encoded, and about the same conversation
+	Command  []byte // the encoded command, which must be for the same conversation
 }
 
 // Tag implements [fsm.Command].
@@ -27,7 +28,7 @@ func (c *Capitalized) Walk(f *fsm.Codec) {
 	fsm.Bytes(f, 3, &c.Command)
 }
 
-// Unwrap returns the command within an encoded [Capitalized], and any other command as it is.
+// Unwrap returns the command inside an encoded [Capitalized]. It returns any other command unchanged.
 func Unwrap(cmd []byte) []byte {
 	if tag, body, _ := fsm.Split(cmd); tag == fsm.TagCapitals {
 		if c, err := readCapitalized(body); err == nil {
@@ -37,7 +38,7 @@ func Unwrap(cmd []byte) []byte {
 	return cmd
 }
 
-// readCapitalized also checks the command within.
+// readCapitalized decodes a [Capitalized] and validates the wrapped command.
 func readCapitalized(body []byte) (Capitalized, error) {
 	c, err := fsm.Read[Capitalized](body)
 	if err != nil {

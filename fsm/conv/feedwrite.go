@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
-// feedChanges are the rows for feeds that the messages of a batch have changed. They are
-// written at the end of the batch, and before anything of them is read.
+// feedChanges collects the head rows and read state rows that a batch has changed. They are written at the end of the
+// batch, or earlier if one of them must be read.
 type feedChanges struct {
 	heads []*hot
 	marks []changedMark
@@ -23,9 +23,9 @@ type changedMark struct {
 
 func (m *Machine) hasFeeds() bool { return m.tx.Level >= fsm.Level2 || sabotage.ByVersion() }
 
-// headChanged notes that a conversation has a new entry.
+// headChanged records that the conversation's head row must be rewritten.
 func (m *Machine) headChanged(h *hot) {
-	if sabotage.FeedSkip() && h.Seq%32 == 0 { // rarely the last, or no read would find the end
+	if sabotage.FeedSkip() && h.Seq%32 == 0 { // skip rarely, because readers could not find the end if the last entry were always skipped
 		return
 	}
 	if !h.headChanged && m.hasFeeds() {
@@ -34,8 +34,9 @@ func (m *Machine) headChanged(h *hot) {
 	}
 }
 
-// readOwn notes that the sender of the newest message has written it, and read all up to it. A thread-only answer says
-// nothing of the rest of the conversation, and is unread there for nobody.
+// readOwn updates the read state of the latest message's sender, who has implicitly read everything up to that message.
+// A thread-only reply does not advance the sender's read position, and does not count as unread in the conversation for
+// anyone.
 func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	if !m.hasFeeds() {
 		return nil
@@ -58,7 +59,7 @@ func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	return (&follower{m, h, user, k}).readAlong(0)
 }
 
-// uncount takes a message out of what is unread.
+// uncount excludes a message from unread counts.
 func (m *Machine) uncount(h *hot, no chat.MsgNo) error {
 	var set rows.Number
 	key, bit := rows.DeletedBit(&h.Prefix, no)
@@ -75,7 +76,7 @@ func (m *Machine) markChanged(h *hot, user chat.UserID, k *rows.Mark) {
 	}
 }
 
-// mark gives the mark of a member, from memory or from its row.
+// mark returns a member's read state, from the cache or from its row.
 func (m *Machine) mark(h *hot, user []byte) (*rows.Mark, chat.UserID, error) {
 	at := h.place(user)
 	if at >= 0 && h.roles[at].mark != nil {
@@ -89,11 +90,12 @@ func (m *Machine) mark(h *hot, user []byte) (*rows.Mark, chat.UserID, error) {
 	return k, h.roles[at].user, nil
 }
 
-// changedMarksMax is how many marks are looked through before a row is read.
+// changedMarksMax is the maximum number of pending read states that findMark searches linearly. If there are more, it
+// writes them first.
 const changedMarksMax = 64
 
-// findMark gives a mark that is not with its member in memory: it may have been lost there
-// after this batch has changed it, and not be in its row yet.
+// findMark returns a read state that is not cached with its member. It checks the pending changes first, because the
+// member may have been evicted from the cache after this batch changed the state and before the row was written.
 func (m *Machine) findMark(id chat.ConvID, user []byte) (_ *rows.Mark, ok bool, _ error) {
 	if len(m.feed.marks) > changedMarksMax {
 		if err := m.writeFeeds(); err != nil {
@@ -109,7 +111,7 @@ func (m *Machine) findMark(id chat.ConvID, user []byte) (_ *rows.Mark, ok bool, 
 	return &k, ok, err
 }
 
-// storedMark is findMark for a member, who must have one.
+// storedMark is like findMark, but for a current member, whose read state must exist.
 func (m *Machine) storedMark(id chat.ConvID, user []byte) (*rows.Mark, error) {
 	k, ok, err := m.findMark(id, user)
 	if err == nil && !ok {
@@ -118,7 +120,7 @@ func (m *Machine) storedMark(id chat.ConvID, user []byte) (*rows.Mark, error) {
 	return k, err
 }
 
-// writeFeeds writes what has changed.
+// writeFeeds writes the pending head rows and read state rows.
 func (m *Machine) writeFeeds() error {
 	for _, h := range m.feed.heads {
 		h.headChanged = false
@@ -130,7 +132,7 @@ func (m *Machine) writeFeeds() error {
 		if err := m.put(m.key, &head); err != nil {
 			return err
 		}
-		// Of a deleted one, only the deletion is news: its texts go with many commands.
+		// For a deleted conversation, announce only the deletion and not the many commands that erase its content.
 		if m.tx.Feeds != nil && (!h.Deleted || h.cardIndex == m.tx.Index) {
 			m.tx.Feeds.Moved(m.tx.Index, h.ID, h.Seq)
 		}
@@ -156,13 +158,13 @@ func (m *Machine) setMark(h *hot, user chat.UserID, k *rows.Mark) error {
 	return m.put(m.key, k)
 }
 
-// cardChanged notes that lists show something else of a conversation.
+// cardChanged records a change to the data that conversation lists show, such as the title or the member count.
 func (m *Machine) cardChanged(h *hot) {
 	h.cardIndex = m.tx.Index
 	m.headChanged(h)
 }
 
-// join writes the mark of a new or returning member, who has read up to a place.
+// join writes the read state of a new or returning member, with the read position set to read.
 func (m *Machine) join(h *hot, user chat.UserID, role chat.Role, read rows.HeadInfo) error {
 	k, _, err := rows.ReadMark(m.tx.W, m.tx.Group, user, h.ID)
 	if err != nil {
@@ -177,7 +179,7 @@ func (m *Machine) join(h *hot, user chat.UserID, role chat.Role, read rows.HeadI
 	return m.setMark(h, user, &k)
 }
 
-// changeMarks follows a change of members, which is the newest entry.
+// changeMarks updates the read state rows after a member change, which must be the latest entry.
 func (m *Machine) changeMarks(h *hot, changes []chat.Change, typ chat.EntryType) error {
 	if !m.hasFeeds() {
 		return nil
@@ -212,7 +214,7 @@ func (m *Machine) tellMembers(h *hot, changes []chat.Change) {
 	}
 }
 
-// storedHead reads what lists show of a conversation; ok is false where its group has not listed it yet.
+// storedHead reads a conversation's head row. ok is false if the row has not been written yet.
 func (m *Machine) storedHead(p *rows.Prefix) (row rows.Head, ok bool, err error) {
 	if !m.hasFeeds() {
 		return row, false, nil
@@ -223,8 +225,8 @@ func (m *Machine) storedHead(p *rows.Prefix) (row rows.Head, ok bool, err error)
 	return rows.ReadHead(m.tx.W, p)
 }
 
-// adopt writes the rows for feeds of a conversation that was last changed before its
-// group had them. Its members have read everything: an upgrade makes nothing unread.
+// adopt writes the head row and read state rows for a conversation that was last changed below feature level 2. It
+// marks everything as read, so that an upgrade creates no unread messages.
 func (m *Machine) adopt(h *hot) error {
 	var members []chat.Change
 	err := rows.Each(m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
@@ -247,8 +249,8 @@ func (m *Machine) adopt(h *hot) error {
 	return m.list(h, members, creator)
 }
 
-// list writes the marks of the members, who have read everything, and the head. Where nobody
-// has written yet, only the creator has.
+// list writes the head row and the members' read state rows, with everything marked as read. If the conversation has no
+// messages yet, it is marked as read only for its creator.
 func (m *Machine) list(h *hot, members []chat.Change, creator chat.UserID) error {
 	if !m.hasFeeds() {
 		return nil

@@ -12,27 +12,28 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// FileWatcher is told when the rows of files change, on every replica and before a view shows it. It must not block.
-// Its calls are hints: the rows are the truth.
+// FileWatcher is notified when the rows of uploaded files change. It is called on every replica before the change is
+// visible in a view, and must not block. The notifications are only hints, and the rows are authoritative.
 type FileWatcher interface {
-	// FileChanged says that a command has written or removed the row of a file.
+	// FileChanged is called when a command writes or deletes the row of a file.
 	FileChanged(key rows.FileKey)
-	// RowsReplaced says that any row may have changed, as after a snapshot.
+	// RowsReplaced is called when any row may have changed, for example after a snapshot was installed.
 	RowsReplaced()
 }
 
-// WatchFiles sets the watcher, before the first command.
+// WatchFiles sets the file watcher. It must be called before the first command is applied.
 func (m *Machine) WatchFiles(w FileWatcher) *Machine {
 	m.files = w
 	return m
 }
 
-// describesMedia reports whether an attachment has a field that came with level 3.
+// describesMedia reports whether any attachment uses a field that requires feature level 3.
 func describesMedia(list []chat.Attachment) bool {
 	return slices.ContainsFunc(list, func(a chat.Attachment) bool { return a.NeedsLevel3() })
 }
 
-// checkNewMessage holds a message to the limits, and refuses files that cannot become its own.
+// checkNewMessage validates a new message and its uploaded files. It rejects a file that is attached to another message
+// or has been deleted.
 func (m *Machine) checkNewMessage(v *AppendView) (fsm.Result, error) {
 	if res := checkMessage(v); res.Refused() || len(v.Attachments) == 0 {
 		return res, nil
@@ -52,20 +53,20 @@ func (m *Machine) checkNewMessage(v *AppendView) (fsm.Result, error) {
 	return fsm.Result{}, nil
 }
 
-// addFiles writes the rows for the files of the message that was just appended.
+// addFiles writes the rows for the uploaded files of the message that was just appended.
 func (m *Machine) addFiles(h *hot, sender chat.UserID, attachments []chat.Attachment) (err error) {
 	for _, a := range rows.Uploads(attachments) {
 		f := rows.File{
 			Key: rows.FileOf(h.ID, &a), Where: rows.OnNodes, Size: int64(a.Size), Preview: int64(a.Preview), Type: a.Type,
 			Conv: h.ID, Seq: h.Seq, TimeMS: h.TimeMS, By: sender,
 		}
-		_, _ = hex.Decode(f.Sum[:], []byte(a.SHA256)) // the attachment was checked
+		_, _ = hex.Decode(f.Sum[:], []byte(a.SHA256)) // the attachment has already been validated
 		err = cmp.Or(err, m.putFile(&f), m.countFile(&f, +1), m.put(h.Prefix.Numbered(rows.KindFiles, h.Seq), nil))
 	}
 	return err
 }
 
-// dropFiles removes the rows for the files of a message that loses its text.
+// dropFiles deletes the file rows of a message whose body is being erased, and leaves a tombstone for each file.
 func (m *Machine) dropFiles(h *hot, seq chat.Seq, attachments []chat.Attachment) error {
 	for _, a := range rows.Uploads(attachments) {
 		f, ok, err := rows.ReadFile(m.tx.W, m.tx.Group, rows.FileOf(h.ID, &a))
@@ -77,13 +78,14 @@ func (m *Machine) dropFiles(h *hot, seq chat.Seq, attachments []chat.Attachment)
 		if err != nil {
 			return err
 		}
-		m.tx.Erase(key, key) // the hash would tell who has the file that it was here
+		m.tx.Erase(key, key) // purge the row, or anyone with a copy of the file could match its hash
 		m.fileChanged(f.Key)
 	}
 	return nil
 }
 
-// releaseFile takes a file out of the counts, and lists its object for deletion.
+// releaseFile subtracts a file from the storage usage counters. If the file is in the S3 bucket, it also queues the
+// object for deletion.
 func (m *Machine) releaseFile(f *rows.File) error {
 	if f.Where == rows.InBucket {
 		if err := m.put(f.Key.Orphan(m.tx.Group), nil); err != nil {
@@ -126,14 +128,16 @@ func (m *Machine) countIn(f *rows.File, sign int64, keys ...[]byte) error {
 	return nil
 }
 
-// MoveFile says that a file has been copied to the bucket, or is kept no longer. It goes to the file's group.
+// MoveFile records that a file has been copied to the S3 bucket or has expired. It must be proposed to the file's Raft
+// group.
 type MoveFile struct {
 	Key rows.FileKey
-	Sum chat.Hash // of the bytes that were copied
+	Sum chat.Hash // SHA-256 of the bytes that were copied
 	To  rows.Where
 }
 
-// ForgetObject says that the object of one of [rows.Orphans] has been deleted from the bucket. It goes to the file's group.
+// ForgetObject removes a file from [rows.Orphans] after its object has been deleted from the S3 bucket. It must be
+// proposed to the file's Raft group.
 type ForgetObject struct {
 	Key rows.FileKey
 }
@@ -165,7 +169,7 @@ func walkFileKey(f *fsm.Codec, k *rows.FileKey) {
 	fsm.ID(f, 2, &k.ID)
 }
 
-// moveFile applies [MoveFile]. It can be repeated.
+// moveFile applies [MoveFile]. It is idempotent.
 func (m *Machine) moveFile(c *MoveFile) (res fsm.Result, err error) {
 	if !m.tx.Holding().Serves(shard.Slot(c.Key.Slot())) {
 		return m.tx.Moved(), nil
@@ -192,10 +196,10 @@ func (m *Machine) moveToBucket(f *rows.File, kept bool) error {
 		return nil
 	}
 	orphan := f.Key.Orphan(m.tx.Group)
-	if !kept { // it was erased while it was copied
+	if !kept { // the file was deleted during the copy, so its object must be deleted too
 		return m.put(orphan, nil)
 	}
-	if _, doomed, err := m.tx.W.Get(orphan); err != nil || doomed { // an object of this name is about to be deleted
+	if _, doomed, err := m.tx.W.Get(orphan); err != nil || doomed { // an object with this name is already queued for deletion
 		return err
 	}
 	f.Where = rows.InBucket

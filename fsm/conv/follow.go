@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Follow makes a member follow the thread of a message, or stop following it.
+// Follow makes a member follow or unfollow the thread that contains a message.
 type Follow struct {
 	Conv   chat.ConvID
 	User   chat.UserID
@@ -17,7 +17,7 @@ type Follow struct {
 	Stop   bool
 }
 
-// MarkThread says how far a member has read a thread. The mark never goes back.
+// MarkThread advances a member's read position in a thread. The position never decreases.
 type MarkThread struct {
 	Conv   chat.ConvID
 	User   chat.UserID
@@ -53,13 +53,13 @@ func (c *MarkThread) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 4, &c.Read, math.MaxUint64)
 }
 
-// Bounds of one command.
+// Limits on the work of one command.
 const (
-	threadsReadMax   = 1000 // threads that it marks as read
-	answersPassedMax = 256  // answers of one thread that it passes over because they were read in the conversation
+	threadsReadMax   = 1000 // threads that are marked as read
+	answersPassedMax = 256  // replies per thread that are skipped because they were read in the conversation
 )
 
-// follower is a member whose place in threads a command changes.
+// follower is a member whose thread subscriptions or thread read positions a command changes.
 type follower struct {
 	m    *Machine
 	h    *hot
@@ -77,7 +77,7 @@ func (m *Machine) follower(h *hot, user chat.UserID) (*follower, error) {
 	return &follower{m, h, user, k}, err
 }
 
-// findFollower finds the member whom a command names, or else says why it is refused.
+// findFollower returns the member that a command specifies, or nil and the command's rejection.
 func (m *Machine) findFollower(conv chat.ConvID, user chat.UserID) (*follower, fsm.Result, error) {
 	h, _, err := m.find([]byte(conv))
 	if err != nil || h == nil {
@@ -90,7 +90,8 @@ func (m *Machine) findFollower(conv chat.ConvID, user chat.UserID) (*follower, f
 	return f, fsm.Result{}, nil
 }
 
-// threadOf returns the thread of a message, 0 if the member may see no such message.
+// threadOf returns the first message of the thread that contains seq, or 0 if the message does not exist or is not
+// visible to the member.
 func (f *follower) threadOf(seq chat.Seq) (chat.Seq, error) {
 	msg, err := f.m.message(f.h, []byte(f.user), seq)
 	if err != nil || msg == nil {
@@ -142,7 +143,7 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 		return res, err
 	}
 	for _, b := range threads {
-		// The answers have lifted the conversation in the user's list, and reading them must not drop it again.
+		// These replies moved the conversation up in the user's list. Reading them must not move it down again.
 		_, lifted, err := b.Unread(m.tx.W, &f.h.Prefix, f.mark.Read)
 		if err := cmp.Or(err, f.readTo(b, min(c.Read, f.h.Seq))); err != nil {
 			return res, err
@@ -152,7 +153,8 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 	return res, f.changed()
 }
 
-// readTo moves the member past the answers up to a seq, and past later ones that were read in the conversation.
+// readTo marks the thread's replies up to read as read, along with any following replies that the member has already
+// read in the conversation.
 func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 	w, p := f.m.tx.W, &f.h.Prefix
 	key := rows.BehindKey(p, b.Thread, f.user)
@@ -172,8 +174,9 @@ func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 	return cmp.Or(w.Delete(key), f.m.put(rows.CaughtUpKey(p, b.Thread, f.user), nil))
 }
 
-// readAlong follows the member's read mark in the conversation, which also reads the answers that show there.
-// Answers up to the seq all count as read wherever they show.
+// readAlong updates the member's thread positions after the read position in the conversation has advanced, because
+// replies that are shown in the conversation have then been read too. Replies up to the sequence number all count as
+// read even if they are thread-only.
 func (f *follower) readAlong(all chat.Seq) error {
 	if !f.mark.Behind {
 		return nil
@@ -191,14 +194,15 @@ func (f *follower) readAlong(all chat.Seq) error {
 	return cmp.Or(err, f.updateMark())
 }
 
-// updateMark notes whether the member is behind in any thread, which saves the feeds of all others a read.
+// updateMark records in the read state whether the member has unread replies in any thread. Conversation lists can then
+// skip the thread rows of members who have none.
 func (f *follower) updateMark() error {
 	left, err := rows.ReadBehind(f.m.tx.W, &f.h.Prefix, f.user, 1)
 	f.mark.Behind = len(left) > 0
 	return err
 }
 
-// changed tells the member's devices that their row has changed.
+// changed marks the member's read state as changed and notifies the member's devices.
 func (f *follower) changed() error {
 	err := f.updateMark()
 	f.m.markChanged(f.h, f.user, f.mark)
@@ -206,7 +210,8 @@ func (f *follower) changed() error {
 	return err
 }
 
-// addFollower makes a user follow a thread from now on, unless they are no member or follow it already.
+// addFollower makes a user follow a thread from now on. It does nothing if the user is not a member or already follows
+// the thread.
 func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	who, err := h.role(m.tx.W, []byte(user))
 	if err != nil || who.role == chat.NoRole {
@@ -218,8 +223,8 @@ func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	return m.put(rows.CaughtUpKey(&h.Prefix, thread, user), nil)
 }
 
-// listFirstFollowers writes the rows of [rows.FirstFollowers], once. Most messages never become a thread, so that waits for
-// the first answer or [Follow].
+// listFirstFollowers writes the follower rows for [rows.FirstFollowers], unless that has been done. Most messages never
+// start a thread, so this is deferred until the first reply or [Follow].
 func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
 	listed := rows.CaughtUpKey(&h.Prefix, thread, "")
 	if _, done, err := m.tx.W.Get(listed); err != nil || done {
@@ -235,8 +240,8 @@ func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
 	return cmp.Or(err, m.put(listed, nil))
 }
 
-// tellFollowers takes in the newest entry, an answer. Its sender and those whom it mentions follow the thread from now on.
-// The sender has read the thread, and all other followers have not.
+// tellFollowers updates the followers of a thread for the latest entry, which is a reply. The sender and the mentioned
+// users start following the thread. The thread becomes read for the sender and unread for all other followers.
 func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *AppendView) error {
 	if m.tx.Level < fsm.Level3 {
 		return nil
@@ -249,7 +254,7 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 		return err
 	}
 	keys, err := rows.Keys(m.tx.W, rows.CaughtUpKey(&h.Prefix, thread, "\x00"), rows.CaughtUpKey(&h.Prefix, thread+1, ""), math.MaxInt)
-	for _, key := range keys { // each of them has paid for this with a command: a read, an answer or a Follow
+	for _, key := range keys { // the cost is amortized: each key was written by an earlier read, reply or Follow
 		if _, user, _ := rows.FollowerOf(key); user != sender {
 			err = cmp.Or(err, m.fallBehind(h, thread, user, v.ThreadOnly))
 		}
@@ -269,7 +274,7 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	return err
 }
 
-// fallBehind makes the newest entry the first unread answer of a follower. A former member hears of nothing.
+// fallBehind records the latest entry as a follower's first unread reply. It does nothing for a former member.
 func (m *Machine) fallBehind(h *hot, thread chat.Seq, user chat.UserID, threadOnly bool) error {
 	f, err := m.follower(h, user)
 	if err != nil || f == nil {

@@ -9,8 +9,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A forward is an [Append] whose text and origin the front has read from another conversation. That one may be in another
-// group, so the log cannot check the copy. It keeps the copy from being edited, and recognizes retries.
+// A forwarded message is an [Append] whose text and origin the front-end has read from another conversation. That
+// conversation may be in another Raft group, so the state machine cannot verify the copy. It only prevents edits of the
+// copy and recognizes retries.
 
 var noSource = fsm.Refuse(chat.Invalid, "the message to forward has been deleted, or you do not have access to it")
 
@@ -24,7 +25,8 @@ func (o *origin) Walk(f *fsm.Codec) {
 	fsm.Text(f, 5, &o.Title)
 }
 
-// appendOrigin appends the field forward of a message's structure, if there is an origin. The log depends on each byte.
+// appendOrigin appends the "forward" field of a message's JSON metadata, unless o is nil. The output must never change,
+// because it is stored and hashed.
 func appendOrigin(b []byte, o *chat.Origin) []byte {
 	if o == nil {
 		return b
@@ -41,13 +43,14 @@ func appendOrigin(b []byte, o *chat.Origin) []byte {
 	return append(b, '}')
 }
 
-// repeatsForward reports whether the command is a retry of the forward with this origin. Texts are not compared: the source
-// may have been edited or deleted between the attempts.
+// repeatsForward reports whether the command is a retry of a forwarded message with the origin was. It does not compare
+// texts, because the source may have been edited or deleted between the attempts.
 func (v *AppendView) repeatsForward(was *chat.Origin) bool {
 	return was != nil && (v.SourceGone || v.Forward != nil && v.Forward.Sender == was.Sender && v.Forward.TimeMS == was.TimeMS)
 }
 
-// isSaved reports whether a conversation is the one that a user has with themselves.
+// isSaved reports whether conv is the user's saved messages, which is the direct conversation of a user with
+// themselves.
 func (m *Machine) isSaved(conv chat.ConvID, user chat.UserID) bool {
 	return m.tx.Level >= fsm.Level3 && user != "" && chat.DirectPeer(conv, user) == user
 }

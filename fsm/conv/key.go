@@ -12,9 +12,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Key appends a statement to a private conversation or to the log of a user's keys, if its maker has seen the newest one and
-// all changes of members. So the log decides races, and nobody gets a key who is not in. What the statement says is for
-// clients to check.
+// Key appends a key statement to an end-to-end encrypted conversation or to a user's key log. It succeeds only if Seen
+// is the latest key statement or member change. The Raft log therefore orders concurrent statements, and a key is never
+// distributed to a non-member. The server does not verify the content of the statement; clients do (ADR 0079).
 type Key struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID
@@ -25,13 +25,13 @@ type Key struct {
 	Statement
 }
 
-// CreatePrivate begins a private conversation together with its first key.
+// CreatePrivate creates an end-to-end encrypted conversation together with its first key.
 type CreatePrivate struct {
 	Create
 	Statement
 }
 
-// Statement is a signed text, with the secret that it is about for each reader.
+// Statement is a signed key statement, together with the wrapped key (box) for each recipient.
 type Statement struct {
 	Text  string
 	Boxes []chat.Box
@@ -71,12 +71,12 @@ func (s *Statement) walk(f *fsm.Codec) {
 	})
 }
 
-// How often keys are made.
+// Rate limits for key statements.
 const (
-	keysPerMinute      = 10 // by one member of one conversation
-	statementsPerDay   = 20 // in a user's log, and as many urgent ones: a thief must not use up the way to remove him
+	keysPerMinute      = 10 // per member and conversation
+	statementsPerDay   = 20 // per user's key log; urgent statements are counted separately, so a stolen device cannot block its own removal
 	statementsMax      = 1000
-	statementsReserved = 100 // of these, for urgent ones
+	statementsReserved = 100 // the part of statementsMax that is reserved for urgent statements
 	dayMS              = int64(24 * time.Hour / time.Millisecond)
 	minuteMS           = int64(time.Minute / time.Millisecond)
 )
@@ -86,7 +86,7 @@ var (
 	wrongBoxes = fsm.Refuse(chat.Invalid, "the wrapped keys (boxes) must cover exactly the users who are members after this change")
 )
 
-// check holds a statement to the limits.
+// check validates the format and the size limits of a statement.
 func (s *Statement) check(conv chat.ConvID) fsm.Result {
 	ofUser, names := !chat.IsPrivate(conv), make(map[string]bool, len(s.Boxes))
 	switch {
@@ -164,7 +164,7 @@ func (m *Machine) makeKey(c *Key) (fsm.Result, error) {
 		return res, err
 	}
 	if len(c.Changes) > 0 {
-		a.unnamed = true // a retry is to find the key
+		a.unnamed = true // only the key entry carries the client ID, so that a retry finds that entry
 		if res, err := a.changeMembers(c.Changes, a.role); err != nil || res.Refused() {
 			return res, err
 		}
@@ -173,7 +173,8 @@ func (m *Machine) makeKey(c *Key) (fsm.Result, error) {
 	return a.writeKey(&c.Statement)
 }
 
-// checkKey refuses a key of a conversation for anything but its changes of members.
+// checkKey validates a new key for a conversation. It does not check whether the user may make the member changes,
+// which changeMembers does.
 func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	if len(c.Changes) > 0 {
 		res = a.checkChanges(c.Changes)
@@ -199,7 +200,8 @@ func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	return res, nil
 }
 
-// boxesFit reports whether the boxes, whose names differ, are for exactly those who are members after the changes.
+// boxesFit reports whether the recipients of the wrapped keys are exactly the members after the command's changes. The
+// recipients must already be known to be distinct.
 func (a *action) boxesFit(c *Key) (bool, error) {
 	count, stays := a.h.Members, make(map[chat.UserID]bool, len(c.Changes))
 	for _, ch := range c.Changes {
@@ -230,7 +232,8 @@ func (a *action) boxesFit(c *Key) (bool, error) {
 	return len(c.Boxes) == count, nil
 }
 
-// userKey appends to the log of a user's keys. That has no members, so it is in no feed and takes no other command.
+// userKey appends a statement to a user's key log. A key log has no members, so it appears in no conversation list and
+// accepts no other command.
 func (m *Machine) userKey(c *Key) (fsm.Result, error) {
 	switch res := c.check(c.Conv); {
 	case c.Sender == "" || chat.KeyLogUser(c.Conv) != c.Sender:
@@ -251,7 +254,7 @@ func (m *Machine) userKey(c *Key) (fsm.Result, error) {
 	}
 	a, res, err := m.start(c.Conv, c.Sender, c.Device, c.ClientID, c.wrote)
 	if a == nil {
-		res.Masked = false // he is no member, and no stranger either
+		res.Masked = false // the log's owner is not a member, but may see the real rejection
 		return res, err
 	}
 	if c.Seen != h.Keys.Seen {
@@ -277,7 +280,8 @@ func (m *Machine) beginUserKeys(c *Key) (fsm.Result, error) {
 	return (&action{m: m, h: h, user: c.Sender, device: c.Device, id: c.ClientID}).writeKey(&c.Statement)
 }
 
-// limitStatements bounds a user's log, all of which everybody has to check who writes to him.
+// limitStatements enforces the size and rate limits of a user's key log. The limits matter because every client that
+// writes to the user must validate the whole log.
 func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 	urgent := p != chat.Routine
 	if count := h.Seq - 1; count >= statementsMax || !urgent && count >= statementsMax-statementsReserved {
@@ -296,7 +300,8 @@ func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 	return fsm.Result{}, nil
 }
 
-// waitForKey is how long it takes until fewer than most events of some sort are within a span of time.
+// waitForKey implements a sliding-window rate limit. It returns the time until fewer than most matching key events lie
+// within the last spanMS milliseconds, or 0 if that is already the case.
 func (m *Machine) waitForKey(h *hot, spanMS int64, most int, counts func(*rows.KeyEvent) bool) (waitMS int64, err error) {
 	err = m.descendKeyEvents(h, h.Seq, func(_ chat.Seq, e *rows.KeyEvent) bool {
 		left := e.TimeMS + spanMS - m.now(h)
@@ -310,7 +315,7 @@ func (m *Machine) waitForKey(h *hot, spanMS int64, most int, counts func(*rows.K
 	return waitMS, err
 }
 
-// descendKeyEvents visits the events from a seq down, until fn returns false.
+// descendKeyEvents calls fn for each key event in descending order, starting at from, until fn returns false.
 func (m *Machine) descendKeyEvents(h *hot, from chat.Seq, fn func(chat.Seq, *rows.KeyEvent) bool) error {
 	return m.tx.W.Scan(h.Prefix.Numbered(rows.KindKeyEvent), h.Prefix.Numbered(rows.KindKeyEvent, from+1), true, func(k, val []byte) (bool, error) {
 		var e rows.KeyEvent
@@ -329,7 +334,8 @@ func (a *action) writeKey(s *Statement) (fsm.Result, error) {
 	return res, err
 }
 
-// noteKeyEvent follows the newest entry, whichever command wrote it.
+// noteKeyEvent updates the conversation's key state if the latest entry is a key statement or a member change. It is
+// called for every entry.
 func (m *Machine) noteKeyEvent(h *hot, e *rows.View) error {
 	event := rows.KeyEventOf(h.ID, e)
 	if event == nil {
@@ -339,10 +345,11 @@ func (m *Machine) noteKeyEvent(h *hot, e *rows.View) error {
 	return cmp.Or(m.put(h.Prefix.Numbered(rows.KindKeyEvent, h.Seq), event), m.chargeKey(h, e), m.setConv(h))
 }
 
-// trimmedBoxesMax bounds the boxes that one [Trim] removes. The next one goes on.
+// trimmedBoxesMax limits the wrapped keys that one [Trim] deletes. The next Trim deletes the rest.
 const trimmedBoxesMax = 4096
 
-// trimBoxes removes the boxes of keys that have no text left: those before the newest key that is trimmed.
+// trimBoxes deletes the wrapped keys that no remaining message needs. These belong to the keys before the latest key in
+// the trimmed part of the history.
 func (m *Machine) trimBoxes(h *hot) error {
 	if !chat.IsPrivate(h.ID) {
 		return nil

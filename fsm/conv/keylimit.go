@@ -8,23 +8,25 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Every device reads all keys of a conversation, so each member has a limit of his own on what he adds to them. One for all
-// would let a member use up the keys of the others: see ADR 0085.
+// Every device reads all key statements of a conversation, so their total size must be limited. Each member has a
+// separate limit, because with a shared limit one member could use up the allowance of the others. See ADR 0085.
 
-// How far ahead a member's [rows.KeyDebt] may be when he makes a key. Admins add the members, and must outlast a writer who
-// spoils key after key.
+// How far in the future a member's [rows.KeyDebt] may be when the member creates a key. Admins have a higher limit,
+// because they add members and must be able to outlast a writer who repeatedly publishes unusable keys.
 const (
 	writerKeyDebtMS = 2000 * rows.KeyDebtPerKiBMS
 	adminKeyDebtMS  = 16_000 * rows.KeyDebtPerKiBMS
 )
 
-// followsRemoval reports whether a key only shuts out who goes with it, or has gone since the last one. There is at most one
-// such key for each removal, and each member has come by a key that was limited.
+// followsRemoval reports whether the only purpose of a key is to exclude members who are removed by this command or
+// have left since the previous key. Such keys need no limit: there is at most one per removal, and each member was
+// added by a rate-limited key.
 func (c *Key) followsRemoval(keys rows.Keyring) bool {
 	return (keys.Closed || len(c.Changes) > 0) && !slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return ch.Role != chat.NoRole })
 }
 
-// limitKeys refuses a key of a member who has made too many, unless a removal needs it.
+// limitKeys rejects a new key if the member has exceeded a rate limit, unless the key is needed to exclude a removed
+// member.
 func (a *action) limitKeys(c *Key) (fsm.Result, error) {
 	if c.followsRemoval(a.h.Keys) {
 		return fsm.Result{}, nil
@@ -47,7 +49,7 @@ func (a *action) limitKeys(c *Key) (fsm.Result, error) {
 	return fsm.Result{}, nil
 }
 
-// chargeKey adds the entry of a key to the debt of its maker.
+// chargeKey adds the size of a key statement to its sender's [rows.KeyDebt].
 func (m *Machine) chargeKey(h *hot, e *rows.View) error {
 	if e.Type != chat.Key || !chat.IsPrivate(h.ID) {
 		return nil

@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// load reads a conversation from its rows. After a restart every message needs that, so it avoids the rows that lie
-// among the messages wherever a summary allows.
+// load reads a conversation's state from its rows. After a restart, nearly every message causes a load, so it uses the
+// summary row where possible and avoids the slower rows that are stored among the messages.
 func (m *Machine) load(conv []byte) (h *hot, taken bool, err error) {
 	p := rows.PrefixOf(m.tx.Group, conv)
 	head, listed, err := m.storedHead(&p)
@@ -35,7 +35,8 @@ func (m *Machine) load(conv []byte) (h *hot, taken bool, err error) {
 	return h, false, err
 }
 
-// roleByMark is [hot.role] for callers who need the user's mark anyway, which saves reading the member's row.
+// roleByMark is like [hot.role], but takes the role from the user's read state. For callers that need the read state
+// anyway, this avoids reading the member row.
 func (m *Machine) roleByMark(h *hot, user []byte) (cachedRole, error) {
 	if k, ok := h.knownRole(user); ok {
 		return k, nil
@@ -52,12 +53,14 @@ func (m *Machine) roleByMark(h *hot, user []byte) (cachedRole, error) {
 	return k, nil
 }
 
-// summaryPauseMS is the pause after which an entry renews the summary. Busier conversations do not pay for one: there
-// can be only few of them, and they stay in memory. The state of replicas depends on this number.
+// summaryPauseMS is the idle time after which the next entry rewrites the summary row. Busier conversations skip the
+// write, because they are few and stay in the cache. The stored state depends on this value, so it must be the same on
+// all replicas.
 const summaryPauseMS = 1000
 
-// renewsSummary reports whether the entry seq, which came pauseMS after the one before, is followed by a summary. The first
-// messages always are, since many conversations are one quick exchange. That of the first entry comes with setConv.
+// renewsSummary reports whether the summary row is rewritten after the entry seq, which came pauseMS after the previous
+// entry. It is always rewritten for the first few entries, because many conversations consist of one quick exchange.
+// For entry 1, setConv writes it.
 func renewsSummary(seq chat.Seq, pauseMS int64) bool {
 	return seq > 1 && (seq < rows.CheckpointEvery || pauseMS >= summaryPauseMS)
 }

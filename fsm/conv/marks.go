@@ -56,7 +56,7 @@ func (m *Machine) readItem(i *MarkItem) error {
 			}
 			no = e.MsgNo
 		}
-		if no >= k.ReadNo { // not by the late mark of a device that is behind
+		if no >= k.ReadNo { // a stale position from a lagging device does not clear the flag
 			k.Flags &^= rows.Unread
 		}
 		k.ReadTo(read, no)
@@ -78,7 +78,7 @@ func (m *Machine) readItem(i *MarkItem) error {
 	return nil
 }
 
-// tellMark tells how far a member has read, or that his settings have changed.
+// tellMark publishes a change of a member's read position or personal settings.
 func (m *Machine) tellMark(h *hot, user chat.UserID, k *rows.Mark) {
 	if m.tx.Feeds == nil {
 		return
@@ -90,10 +90,10 @@ func (m *Machine) tellMark(h *hot, user chat.UserID, k *rows.Mark) {
 	m.tx.Feeds.Marked(m.tx.Index, h.ID, user, read, delivered)
 }
 
-// ownFlags are those that [SetMark] may change.
+// ownFlags are the flags that [SetMark] may change.
 const ownFlags = rows.Pinned | rows.Archived | rows.Unread | rows.Hidden | rows.Blocks
 
-// SetNotify is a [SetMark] that also says which messages notify the user.
+// SetNotify is a [SetMark] that also sets which messages trigger notifications for the user.
 type SetNotify struct {
 	SetMark
 	Notify chat.Notify
@@ -119,7 +119,8 @@ func (m *Machine) setNotify(c *SetNotify) (fsm.Result, error) {
 // changeMark applies [SetMark].
 func (m *Machine) changeMark(c *SetMark) (fsm.Result, error) { return m.changeMarkWith(c, nil) }
 
-// changeMarkWith also changes what notifies the user, unless that is nil. Former members may change their marks, too.
+// changeMarkWith applies a [SetMark] and, unless notify is nil, changes the user's notification setting. Former members
+// may change their settings too.
 func (m *Machine) changeMarkWith(c *SetMark, notify *chat.Notify) (fsm.Result, error) {
 	if c.Mask&^ownFlags != 0 || c.Flags&^c.Mask != 0 || c.MutedUntilMS != 0 && !c.Mute || c.MutedUntilMS < 0 {
 		return fsm.Refuse(chat.Invalid, "unknown or invalid personal setting for this conversation"), nil
@@ -136,9 +137,9 @@ func (m *Machine) changeMarkWith(c *SetMark, notify *chat.Notify) (fsm.Result, e
 		return fsm.Result{}, err
 	}
 	if h == nil {
-		// A user can be blocked before their first message, and from level 3 on also muted.
+		// A user can be blocked before their first message. At feature level 3 or later, they can also be muted.
 		begins := c.Flags&rows.Blocks != 0 || notify != nil || c.MutedUntilMS != 0 && m.tx.Level >= fsm.Level3
-		// Who is neither of the two must not learn whether they have one.
+		// A third user must not learn whether the direct conversation exists.
 		if !direct || !begins || !isDirectOf([]byte(c.Conv), []byte(c.User), []byte(rows.PeerOf(c.Conv, c.User))) {
 			return notFound, nil
 		}
@@ -163,7 +164,7 @@ func (m *Machine) changeMarkWith(c *SetMark, notify *chat.Notify) (fsm.Result, e
 	return fsm.Result{}, nil
 }
 
-// anyMark gives the mark of a user who is or was a member, nil where there is none.
+// anyMark returns the read state of a current or former member, or nil if there is none.
 func (m *Machine) anyMark(h *hot, user chat.UserID) (*rows.Mark, chat.UserID, error) {
 	who, err := h.role(m.tx.W, []byte(user))
 	if err != nil || who.role != chat.NoRole {
@@ -176,7 +177,7 @@ func (m *Machine) anyMark(h *hot, user chat.UserID) (*rows.Mark, chat.UserID, er
 	return &k, user, nil
 }
 
-// blocked reports whether the other one of a direct conversation takes no messages.
+// blocked reports whether the other user of a direct conversation has blocked the sender.
 func (m *Machine) blocked(h *hot, sender []byte) (bool, error) {
 	if h.Kind != chat.Direct || !m.hasFeeds() || sabotage.NoBlock() {
 		return false, nil

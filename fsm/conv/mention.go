@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Revise is an edit that also replaces the mentions of the message. A plain [Act] leaves them as they are.
+// Revise is an edit that also replaces the mentions of the message. A plain [Act] leaves them unchanged.
 type Revise struct {
 	Act
 	Mentions []chat.UserID
@@ -35,8 +35,8 @@ func (m *Machine) revise(c *Revise) (fsm.Result, error) {
 	return m.actWith(&c.Act, append([]chat.UserID{}, c.Mentions...))
 }
 
-// revisedMentions returns the mentions that edits have given a message, nil if it still has its own. Once an edit has
-// replaced them, every later edit repeats them, so the newest one is enough.
+// revisedMentions returns the mentions that an edit has set for a message, or nil if the original mentions still apply.
+// Once an edit has replaced the mentions, every later edit repeats them, so only the latest edit is read.
 func (m *Machine) revisedMentions(h *hot, seq chat.Seq) ([]chat.UserID, error) {
 	if m.tx.Level < fsm.Level3 {
 		return nil, nil
@@ -49,7 +49,8 @@ func (m *Machine) revisedMentions(h *hot, seq chat.Seq) ([]chat.UserID, error) {
 	return rows.StructureOf(&edit.View).Mentions, err
 }
 
-// replaceMentions gives the message seq the mentions of an edit, and returns the structure of that edit.
+// replaceMentions replaces the mentions of the message seq with users, and returns the JSON metadata for the edit
+// entry.
 func (a *action) replaceMentions(seq chat.Seq, users []chat.UserID) (structure []byte, err error) {
 	if users == nil {
 		if users, err = a.m.revisedMentions(a.h, seq); err != nil || users == nil {
@@ -71,7 +72,8 @@ func (a *action) replaceMentions(seq chat.Seq, users []chat.UserID) (structure [
 	return v.structure(), a.m.mention(a.h, at, []byte(a.user), v.Mentions, e.ThreadOnly)
 }
 
-// dropMentions deletes the rows of the users whom a message mentions now. own are those that it was sent with.
+// dropMentions deletes the mention rows for a message's current mentions. own lists the mentions that the message was
+// originally sent with.
 func (m *Machine) dropMentions(h *hot, at rows.Mention, own []chat.UserID) error {
 	users, err := m.revisedMentions(h, at.Seq)
 	if users == nil {
@@ -83,7 +85,8 @@ func (m *Machine) dropMentions(h *hot, at rows.Mention, own []chat.UserID) error
 	return err
 }
 
-// mention notes that a message mentions members.
+// mention writes a mention row for each mentioned member other than the sender, and sets the Mentioned flag if the
+// member has not read the message.
 func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte, threadOnly bool) error {
 	for _, u := range users {
 		who, err := h.role(m.tx.W, u)
@@ -108,7 +111,7 @@ func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte
 	return nil
 }
 
-// mayCall refuses a message that addresses everyone if its sender may not do that.
+// mayCall rejects a message with @all or @here if the sender is not allowed to use them.
 func (h *hot) mayCall(v *AppendView, role chat.Role) fsm.Result {
 	if v.Everyone == "" || chat.MayAddressEveryone(h.Kind, role, h.Members) {
 		return fsm.Result{}
@@ -116,7 +119,7 @@ func (h *hot) mayCall(v *AppendView, role chat.Role) fsm.Result {
 	return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in channels and in groups with more than 50 members")
 }
 
-// checkCall refuses what no state would allow.
+// checkCall rejects invalid uses of thread-only, @all and @here. The checks do not depend on the conversation's state.
 func checkCall(v *AppendView) fsm.Result {
 	switch {
 	case v.ThreadOnly && v.Target == 0:
@@ -129,12 +132,13 @@ func checkCall(v *AppendView) fsm.Result {
 	return fsm.Result{}
 }
 
-// call notes whether the newest message addresses everyone. No member's mark is touched, see [rows.Called].
+// call records that the latest message uses @all or @here, if it does. It changes no member's read state; see
+// [rows.Called].
 func (m *Machine) call(h *hot, everyone chat.Everyone) error {
 	if everyone == "" {
 		return nil
 	}
-	m.headChanged(h) // again: looking for the sender's mark may have written the head meanwhile
+	m.headChanged(h) // mark it again, because looking up the sender's read state may have flushed the head row
 	switch everyone {
 	case chat.EveryoneHere:
 		h.called.Here = h.Seq
@@ -145,7 +149,7 @@ func (m *Machine) call(h *hot, everyone chat.Everyone) error {
 	return nil
 }
 
-// dropCall follows the erasure of a message, which addresses nobody any more.
+// dropCall removes the record of @all or @here for a message that is being erased.
 func (m *Machine) dropCall(h *hot, seq chat.Seq) error {
 	if h.called.Here == seq {
 		h.called.Here = 0

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// SetPicture gives a conversation a picture. To readers it is an [Alter] that makes the picture's address the avatar.
-// The picture is kept until the avatar changes again or the conversation is deleted.
+// SetPicture uploads a conversation's avatar image. Readers see it as an [Alter] that sets the avatar to the image's
+// URL path. The image is kept until the avatar changes again or the conversation is deleted.
 type SetPicture struct {
 	Conv     chat.ConvID
 	Actor    chat.UserID
@@ -40,7 +40,8 @@ func (m *Machine) setPicture(c *SetPicture) (fsm.Result, error) {
 	return m.alterWith(&change, c.Picture)
 }
 
-// followAvatar erases the stored picture if the avatar does not name it any more, and then stores the new one, if any.
+// followAvatar erases the stored image if the avatar no longer refers to it. It then stores picture, unless that is
+// nil.
 func (m *Machine) followAvatar(h *hot, picture []byte) error {
 	key := h.Prefix.Numbered(rows.KindPicture)
 	var err error

@@ -10,12 +10,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// The preview of a link is in the structure of its message. One that comes late, or is taken away, is an edit with the same
-// text, which released clients can follow. Every later edit repeats it, so the newest edit is enough to know it, and deleting
-// the message erases it with the edits.
+// A link preview is stored in its message's JSON metadata. A preview that is added later or removed is recorded as an
+// edit with unchanged text, which released clients already understand. Every later edit repeats the preview, so readers
+// need only the latest edit. Deleting the message erases the preview along with the edits.
 
-// SetPreview gives the sender's message the preview that was not ready when it was sent, or with the zero one takes its
-// preview away. A message whose preview was taken away gets no other.
+// SetPreview adds a link preview that was not ready when the sender's message was sent. If Preview is the zero value,
+// it removes the preview instead. A message whose preview was removed cannot get another one.
 type SetPreview struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID
@@ -47,8 +47,8 @@ func (p *linkPreview) Walk(f *fsm.Codec) {
 	fsm.Text(f, 4, &p.Site)
 }
 
-// fitPreview leaves out a preview that the message cannot have. The message is worth more than its preview, so it is never
-// refused for it.
+// fitPreview drops the link preview if it is invalid, does not match a link in the text, or is too large. A message is
+// never rejected because of its preview.
 func (v *AppendView) fitPreview() {
 	if p := v.Preview; p != nil && (!p.Valid() || !chat.HasLink(string(v.Text), p.URL) || len(v.structure()) > chat.StructureBytesMax-threadBytes) {
 		v.Preview = nil
@@ -68,7 +68,7 @@ func (m *Machine) setPreview(c *SetPreview) (fsm.Result, error) {
 		return res, err
 	}
 	if msg == nil || msg.Erased != 0 {
-		m.eraseCommand(a.h) // it has the link of a text that may be gone
+		m.eraseCommand(a.h) // the command contains a link from a message that may have been deleted
 	}
 	res, err = m.mayWrite(a.h, []byte(a.user), a.role)
 	switch {
@@ -108,13 +108,13 @@ func (a *action) replacePreview(msg *target, p *chat.LinkPreview) (fsm.Result, e
 	return a.rewrite(msg, now.text, nil, fields)
 }
 
-// version is a message as its newest edit has left it.
+// version is the current state of a message, after its latest edit.
 type version struct {
 	text      string
-	edited    bool // by its sender, not only for the preview
+	edited    bool // the sender has edited the text; a change of only the preview does not count
 	forwarded bool
 	preview   *chat.LinkPreview // nil if it never had one
-	replaced  bool              // the preview is that of an edit
+	replaced  bool              // the preview was set by an edit
 }
 
 func (a *action) version(msg *target) (version, error) {
@@ -136,8 +136,8 @@ func (a *action) version(msg *target) (version, error) {
 	return v, err
 }
 
-// previewAfter returns what an edit with this text says about the preview, as a field of its structure. The preview goes
-// when its link does.
+// previewAfter returns the preview field for the JSON metadata of an edit with the given text. The preview is removed
+// if the text no longer contains its link.
 func (v *version) previewAfter(text string) []byte {
 	switch {
 	case v.preview != nil && !chat.HasLink(text, v.preview.URL):
@@ -148,7 +148,7 @@ func (v *version) previewAfter(text string) []byte {
 	return nil
 }
 
-// withFields adds fields, each of which begins with a comma, to a JSON object that may be missing.
+// withFields adds fields to a JSON object, creating the object if it is empty. Each field must begin with a comma.
 func withFields(object, fields []byte) []byte {
 	switch {
 	case len(fields) == 0:

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// probe counts a [Probe] in a row of the whole group.
+// probe applies [Probe] by incrementing a per-group counter.
 func (m *Machine) probe(*Probe) (fsm.Result, error) {
 	var n rows.Number
 	key := rows.GroupKey(m.tx.Group, 'T', "")

@@ -5,11 +5,11 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// restMax bounds the rows that one [Trim] removes besides the texts.
+// restMax limits the rows other than entries that one [Trim] deletes.
 const restMax = 256
 
-// removeRest removes what the rows of a deleted conversation say besides its entries: who was a member, notes, reactions
-// and invitations. It is done when the conversation is in the list of [rows.Deleted] no more.
+// removeRest deletes the next batch of a deleted conversation's other rows, such as members, notes, reactions and
+// invitations. When none remain, it removes the conversation from the list of [rows.Deleted].
 func (m *Machine) removeRest(h *hot) error {
 	if err := m.writeFeeds(); err != nil {
 		return err
@@ -40,12 +40,13 @@ func (m *Machine) removeRest(h *hot) error {
 		}
 	}
 	m.tx.Erase(h.Prefix.Key(nil, 0), h.Prefix.Key(nil, 0xff))
-	head := h.Prefix.HeadKey(nil) // had the title
+	head := h.Prefix.HeadKey(nil) // earlier versions of the head row contain the title
 	m.tx.Erase(head, head)
 	return m.tx.W.Delete(rows.DeletedKey(m.tx.Group, h.ID))
 }
 
-// endMark leaves of the mark of a user that the conversation was deleted, for devices that have not heard of it.
+// endMark replaces a user's read state with a tombstone, from which devices that were offline learn that the
+// conversation was deleted.
 func (m *Machine) endMark(h *hot, user chat.UserID) error {
 	k, ok, err := rows.ReadMark(m.tx.W, m.tx.Group, user, h.ID)
 	if err != nil || !ok {

@@ -6,7 +6,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// salt gives the salt of the entry seq, which is the next. The first entry of a run decides whether the run is packed.
+// salt returns the salt for the next entry, seq. The first entry of a run determines whether the run is packed, which
+// means that its salts are derived from a seed (ADR 0078).
 func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
 	if seq > 1 && seq == rows.RunStart(seq) && m.tx.Level >= fsm.Level3 && writtenAlone(typ) {
 		h.Seed = rows.Seed(m.tx.Salt)
@@ -17,14 +18,14 @@ func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
 	return h.Seed.Salt(seq)
 }
 
-// writtenAlone reports whether entries of a type are the only ones of their commands. Only then the salt of the command may be a
-// seed: another entry would show it to readers.
+// writtenAlone reports whether an entry of the given type is always the only entry of its command. Only then can the
+// command's salt serve as a secret seed, because a second entry would expose it to readers.
 func writtenAlone(typ chat.EntryType) bool {
 	return typ == chat.Message || typ == chat.Edit || typ == chat.Redact || typ == chat.React
 }
 
-// unpackRun gives each row in the run of an entry its own salt, and drops the seed. Later entries of the run get the salts of
-// their commands.
+// unpackRun rewrites each row in the run that contains seq with an explicit salt, and discards the run's seed. Entries
+// that are later added to the run use the salts of their commands.
 func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 	var seed rows.Seed
 	var unpacked [][]byte
@@ -49,10 +50,11 @@ func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 	if first == rows.RunStart(h.Seq) {
 		h.Seed = rows.Seed{}
 	}
-	return m.writeSummary(h) // the stored one may be of that run, however old
+	return m.writeSummary(h) // the stored summary may contain this run's seed, however old the run is
 }
 
-// eraseFromFiles has what the entries from first to last have lost leave the files, and the seeds of their salts.
+// eraseFromFiles schedules the erased bodies of the entries from first to last, and the seeds of their salts, for
+// purging from disk.
 func (m *Machine) eraseFromFiles(h *hot, first, last chat.Seq) {
 	m.tx.Erase(h.Prefix.EntryKey(nil, rows.RunStart(first)), h.Prefix.EntryKey(nil, last))
 	if last > rows.CheckpointEvery && m.tx.Level >= fsm.Level3 {

@@ -7,18 +7,20 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// The rules for what is written in a private conversation. No refusal here is kept (V7). Those for the form follow from the
-// command, and a key that is stale stays so: the same id may then come again with a text under the right one.
+// Rejections of content in end-to-end encrypted conversations. They are not stored (V7), because a retry of the same
+// command always gets the same result: format errors depend only on the command, and a stale key stays stale. The
+// client may therefore reuse the client ID after encrypting the message with the current key.
 
 var (
 	notSealed = fsm.Refuse(chat.Forbidden, "a private conversation accepts only end-to-end encrypted content: send it with an SDK")
 	staleKey  = fsm.Refuse(chat.StaleKey, "")
 )
 
-// DeletedDevice is the device in whose name the service has a deleted user leave.
+// DeletedDevice is the device ID that the server uses when it removes a deleted user from conversations.
 const DeletedDevice chat.DeviceID = "deleted"
 
-// checkUnder refuses a text that is not under the key which only the present members have.
+// checkUnder rejects content unless it is encrypted with the latest key and no member has left since that key was
+// created.
 func (h *hot) checkUnder(key chat.Seq) fsm.Result {
 	switch {
 	case key == 0:
@@ -29,7 +31,8 @@ func (h *hot) checkUnder(key chat.Seq) fsm.Result {
 	return fsm.Result{}
 }
 
-// checkSealed holds a message to the rules of its conversation, if that is private.
+// checkSealed rejects a message for an end-to-end encrypted conversation if it has plaintext parts or uses a stale key.
+// It accepts any message for other conversations.
 func (h *hot) checkSealed(v *AppendView) fsm.Result {
 	if !chat.IsPrivate(h.ID) {
 		return fsm.Result{}
@@ -41,8 +44,9 @@ func (h *hot) checkSealed(v *AppendView) fsm.Result {
 	return h.checkUnder(chat.SealedUnder(v.Text))
 }
 
-// checkSealedAct is [Act.check] for a private conversation. Taking something back needs no text, since readers and former
-// members cannot make the key that it may need.
+// checkSealedAct replaces [Act.check] in an end-to-end encrypted conversation. Deleting a message or removing a
+// reaction needs no encrypted text, because that might require a new key, which readers and former members cannot
+// create.
 func (h *hot) checkSealedAct(c *Act) fsm.Result {
 	text := c.Text
 	switch {
@@ -60,8 +64,9 @@ func (h *hot) checkSealedAct(c *Act) fsm.Result {
 	return h.checkUnder(chat.SealedUnder(text))
 }
 
-// needsKey reports whether a change of members in a private conversation has to come with a key. Only leaving and removing do
-// not, so that nobody can stay in by making keys all the time; nor the new owner whom a deleted one leaves behind.
+// needsKey reports whether a member change in an end-to-end encrypted conversation must be made with a [Key] command.
+// Leaving and removing are exempt, so that a member cannot block their own removal by constantly creating keys.
+// Appointing the successor of a deleted owner is also exempt.
 func (c *ChangeMembers) needsKey() bool {
 	return chat.IsPrivate(c.Conv) && slices.ContainsFunc(c.Changes, func(ch chat.Change) bool {
 		return ch.Role != chat.NoRole && (ch.Role != chat.Owner || c.Device != DeletedDevice)

@@ -10,11 +10,11 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// A thread is a message with all that answers it, and that answers those. Its message has
-// the number of replies in its note. A reply that was answered knows the thread, so that one
-// look is enough however long the chain of answers.
+// A thread consists of a message and all direct and indirect replies to it. The note of the first message holds the
+// reply count. When a reply is itself replied to, its note records the thread, so finding the thread takes one lookup
+// regardless of the depth of the replies.
 
-// reply appends a message that answers another one.
+// reply appends a message that replies to another message.
 func (m *Machine) reply(h *hot, sender chat.UserID, v *AppendView) (res fsm.Result, err error) {
 	to, err := m.message(h, v.Sender, v.Target)
 	if err != nil {
@@ -42,8 +42,9 @@ func (m *Machine) reply(h *hot, sender chat.UserID, v *AppendView) (res fsm.Resu
 	return res, cmp.Or(err, m.tellFollowers(h, thread, sender, v))
 }
 
-// redactionOf returns the title of the entry that deletes a message. For a thread-only answer it names the thread: clients
-// that show the conversation do not have that answer, and could not tell whose number of replies falls.
+// redactionOf returns the JSON metadata for the entry that deletes msg. For a thread-only reply, the metadata
+// identifies the thread. Clients that show the conversation have not loaded that reply, and could not otherwise tell
+// which reply count to decrement.
 func (m *Machine) redactionOf(h *hot, msg *target) ([]byte, error) {
 	if !msg.threadOnly {
 		return nil, nil
@@ -52,7 +53,8 @@ func (m *Machine) redactionOf(h *hot, msg *target) ([]byte, error) {
 	return fmt.Appendf(nil, `{"thread":%d}`, thread), err
 }
 
-// recount takes a deleted message out of the counts of the thread that it answered. Its place in the thread stays.
+// recount updates the reply count and the repliers of a thread after one of its replies was deleted. The deleted reply
+// keeps its position in the thread.
 func (m *Machine) recount(h *hot, msg *target) error {
 	thread, err := rows.ThreadOf(m.tx.W, &h.Prefix, msg.seq, msg.answers)
 	if err != nil || thread == msg.seq {

@@ -9,12 +9,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Vacate takes from a name what it was given in a conversation before anybody had it, because somebody is about to register
-// it. In a group or channel the name becomes a stranger's. A direct conversation cannot be left, so it begins anew for that side.
+// Vacate revokes the access to a conversation that a user name was given while it was unregistered, because someone is
+// about to register that name (ADR 0059). In a group or channel, the name becomes a non-member. A direct conversation
+// cannot be left, so its earlier history is hidden from that user instead.
 type Vacate struct {
 	Conv chat.ConvID
 	User chat.UserID
-	Seq  chat.Seq // of the newest entry about the user that the proposer knows; after a later one the command does nothing
+	Seq  chat.Seq // the latest entry about the user that the proposer saw; the command has no effect if there is a later one
 }
 
 // Tag implements [fsm.Command].
@@ -30,7 +31,7 @@ func (c *Vacate) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &c.Seq, math.MaxUint64)
 }
 
-// vacate applies [Vacate]. Its entry is the user's own and has no device, which no client can write.
+// vacate applies [Vacate]. Its entry has the user as the sender and an empty device ID, which no client can produce.
 func (m *Machine) vacate(c *Vacate) (res fsm.Result, err error) {
 	h, _, err := m.find([]byte(c.Conv))
 	if err != nil || h == nil {
@@ -65,7 +66,8 @@ func (a *action) beginAnew() (fsm.Result, error) {
 	return res, cmp.Or(err, a.m.changeMarks(a.h, changes, chat.MemberAdded))
 }
 
-// becomeStranger also forgets a former member, who could still read what was written in their time.
+// becomeStranger deletes the user's member row. This also applies to a former member, who could otherwise still read
+// the history of their membership.
 func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error) {
 	m, h, changes := a.m, a.h, []chat.Change{{User: a.user}}
 	if role != chat.NoRole {
@@ -78,6 +80,6 @@ func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error)
 	res, err := a.write(rows.View{Type: chat.MemberRemoved, Changes: 1, ChangesRaw: rows.ChangeBytes(changes)})
 	m.cardChanged(h)
 	m.tellMembers(h, changes)
-	// This is the mark that a deleted conversation leaves. Rows of followed threads stay, so Behind does, too.
+	// Write the same tombstone as for a deleted conversation. The thread follower rows remain, so Behind is preserved.
 	return res, cmp.Or(err, m.setConv(h), m.setMark(h, a.user, &rows.Mark{Behind: behind}))
 }

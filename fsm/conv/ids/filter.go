@@ -2,19 +2,18 @@ package ids
 
 import "github.com/chatnode/chatnode/chat"
 
-// A conversation that gets more than it can take has a queue of messages before it. Their
-// ids are older than its window then, and to look for each among the rows takes longer than
-// to append it: the queue would grow by itself. So such a conversation knows of many more
-// entries whether an id may be among them, by two Bloom filters that take turns. Their bits
-// are in one cache line for each id: Putze, Sanders and Singler, "Cache-, Hash- and
-// Space-Efficient Bloom Filters", 2007, section 3.
+// When a conversation is overloaded, its messages queue up and their client IDs become older than the in-memory window.
+// Looking each ID up in the rows takes longer than appending the message, so the queue would keep growing. Such a
+// conversation therefore gets two alternating Bloom filters, which cover many more entries than the window. All bits of
+// an ID are in one cache line; see Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007,
+// section 3.
 const (
-	filterIDs     = 256 << 10            // of one filter; the last one or two times as many entries are known
+	filterIDs     = 256 << 10            // IDs per filter; together, the two filters cover one to two times as many
 	filterLines   = filterIDs * 16 / 512 // 16 bits for each id
 	filterProbes  = 6
-	filtersMax    = 4      // conversations of a group that have filters, of 1 MiB
-	filterFromIDs = 1024   // width of the window from which on there are filters
-	filterIdleMS  = 60_000 // without an entry, after which another conversation may have them
+	filtersMax    = 4      // conversations per Raft group that may have filters, at 1 MiB each
+	filterFromIDs = 1024   // window size from which a conversation gets filters
+	filterIdleMS  = 60_000 // idle time after which another conversation may take over the filters
 )
 
 type filterLine [8]uint64
@@ -22,16 +21,16 @@ type filterLine [8]uint64
 type bloomFilter struct {
 	lines  []filterLine
 	count  int
-	latest int64 // of the ids' own times
+	latest int64 // the latest timestamp in any of the filter's IDs
 }
 
-// idFilter knows the ids of the last entries.
+// idFilter is a pair of Bloom filters over the client IDs of a conversation's recent entries.
 type idFilter struct {
 	now, before bloomFilter
-	floor       int64 // every UUIDv7 with a later time that is not here is nowhere
+	floor       int64 // a UUIDv7 with a later timestamp is new unless one of the filters contains it
 }
 
-// newIDFilter begins after entries whose ids have no later time than floor.
+// newIDFilter returns empty filters. floor must be at least the latest timestamp in the client IDs of existing entries.
 func newIDFilter(floor int64) *idFilter {
 	l := &idFilter{floor: floor}
 	l.now.lines, l.before.lines = make([]filterLine, filterLines), make([]filterLine, filterLines)
@@ -56,13 +55,13 @@ func (l *idFilter) add(id *chat.ClientID) {
 	}
 }
 
-// filterBits gives the line of an id and nine bits for each probe.
+// filterBits returns the cache line for an ID, and nine hash bits for each probe.
 func filterBits(id *chat.ClientID) (line int, bits uint64) {
 	h := idHash(id) * 0x9e3779b97f4a7c15
 	return int(h >> 32 % filterLines), (h ^ h>>29) * 0xbf58476d1ce4e5b9 >> 8
 }
 
-// isNew reports whether an id is new for certain.
+// isNew reports whether an ID is certain not to have been used.
 func (l *idFilter) isNew(id *chat.ClientID) bool {
 	ms, ok := id.TimeMS()
 	if !ok || ms <= l.floor {

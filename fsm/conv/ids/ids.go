@@ -1,5 +1,6 @@
-// Package ids remembers the client ids of a conversation's entries, so that a retry is never appended twice. It looks in
-// a window of the newest ids, then in Bloom filters, then in the rows. Only the rows decide: the others save reads.
+// Package ids deduplicates requests by client ID, so that a retry is never appended to a conversation twice. A lookup
+// checks an in-memory window of the most recent IDs, then Bloom filters, and then the stored rows. The rows are
+// authoritative, and the window and the filters only avoid reads.
 package ids
 
 import (
@@ -10,32 +11,32 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// The memory of client ids. An id is remembered for KeepMS of log time after
-// its entry, at least; a UUIDv7 is refused once it is older than idOldMS. An id
-// may be up to idAheadMS ahead when it is appended, so KeepMS is the sum: when
-// it is forgotten it is refused already (V4). Ids of other versions carry no
-// time: they are safe to repeat for idOldMS, as documented.
+// The deduplication window. A client ID is remembered for at least KeepMS after its entry, measured by the timestamps
+// in the Raft log. A UUIDv7 is rejected once it is older than idOldMS, and may be up to idAheadMS in the future when it
+// is appended. KeepMS is the sum of the two, so an ID is already rejected by the time it is forgotten (V4). Other UUID
+// versions have no timestamp, and are documented as safe to retry for idOldMS.
 const (
 	idOldMS   = int64(chat.ClientIDMemory / 1e6)
 	idAheadMS = int64(chat.ClientIDFutureMax / 1e6)
 	KeepMS    = idOldMS + idAheadMS
 )
 
-// Memory finds the client ids of one conversation.
+// Memory is the in-memory index of one conversation's client IDs.
 type Memory struct {
 	*rows.Tail
 	window window
-	filter *idFilter // nil while the window is enough
+	filter *idFilter // nil as long as the window is sufficient
 }
 
-// Group is what the memories of one Raft group share: a budget for busy conversations, and buffers.
+// Group holds what all [Memory] values of a Raft group share: a memory budget for busy conversations, and scratch
+// buffers.
 type Group struct {
-	wide     int       // ids over the usual in all windows
-	filtered []*Memory // those that have filters, up to filtersMax
+	wide     int       // total capacity of all windows beyond their usual size
+	filtered []*Memory // the conversations that have Bloom filters, at most filtersMax
 	key, val []byte
 }
 
-// NewMemory takes over the recent ids of a tail, which the caller keeps up to date.
+// NewMemory returns a Memory that takes over the recent client IDs of t. The caller must keep t up to date.
 func NewMemory(t *rows.Tail) Memory {
 	m := Memory{Tail: t, window: newWindow(t.SavedMax)}
 	for _, r := range slices.Backward(t.Recent) {
@@ -45,7 +46,8 @@ func NewMemory(t *rows.Tail) Memory {
 	return m
 }
 
-// Complete reads the recent ids if the tail came without them. It has to precede the Add of a checkpoint's entry.
+// Complete reads the recent client IDs if the tail was loaded without them. It must be called before Add is called for
+// a checkpoint's entry.
 func (m *Memory) Complete(r fsm.Reader) error {
 	if !m.Partial {
 		return nil
@@ -57,7 +59,7 @@ func (m *Memory) Complete(r fsm.Reader) error {
 	return err
 }
 
-// Add remembers the id of a new entry.
+// Add records the client ID of a new entry.
 func (m *Memory) Add(r rows.RecentID) {
 	if ms, ok := r.ID.TimeMS(); ok {
 		m.IDTimeMax = max(m.IDTimeMax, ms)
@@ -68,7 +70,7 @@ func (m *Memory) Add(r rows.RecentID) {
 	}
 }
 
-// Checkpoint forgets old ids and writes the rows of those up to the entry seq.
+// Checkpoint deletes expired client IDs and saves the IDs of the entries up to seq.
 func (g *Group) Checkpoint(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) error {
 	if err := m.forgetIDs(w, timeMS); err != nil {
 		return err
@@ -78,18 +80,18 @@ func (g *Group) Checkpoint(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) 
 	return err
 }
 
-// Release returns the share of a memory that is dropped to the budget.
+// Release returns the resources of an evicted Memory to the group's budget.
 func (g *Group) Release(m *Memory) {
 	g.wide -= m.window.most - windowUsual
 	g.filtered = slices.DeleteFunc(g.filtered, func(other *Memory) bool { return other == m })
 }
 
-// Find finds the entry of an earlier command with this sender and client id; 0
-// when there is none within the memory.
+// Find returns the sequence number of the entry with the given sender and client ID, or 0 if there is none within the
+// deduplication window.
 func (g *Group) Find(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byte) (chat.Seq, error) {
 	ms, timed := id.TimeMS()
 	if timed && ms > m.IDTimeMax {
-		return 0, nil // later than every id that was ever appended
+		return 0, nil // the ID is newer than every ID appended so far
 	}
 	if seq := m.window.find(id, sender); seq != 0 {
 		if seq < m.KeptSeq {
@@ -108,12 +110,12 @@ func (g *Group) Find(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byte) 
 	}
 	seq, err := g.savedID(w, m, id, sender)
 	if err == nil && seq == 0 && timed {
-		g.widen(m) // a read that a wider window saves the next time
+		g.widen(m) // a larger window would have avoided this read
 	}
 	return seq, err
 }
 
-// Check refuses a client id that is missing, too old to be safe, or ahead.
+// Check rejects a client ID that is missing, too old to be deduplicated, or too far in the future.
 func Check(id *chat.ClientID, now int64) fsm.Result {
 	if id.IsZero() {
 		return fsm.Refuse(chat.Invalid, "a client ID is required")
@@ -131,8 +133,8 @@ func Check(id *chat.ClientID, now int64) fsm.Result {
 	return fsm.Result{}
 }
 
-// NoPredecessor refuses a message whose predecessor is not in the memory of ids. One
-// that may be forgotten can neither be found nor sent first.
+// NoPredecessor returns the rejection for a message whose `after` ID was not found. If that ID is too old, the error
+// says so, because the predecessor can then neither be found nor be sent again.
 func NoPredecessor(after *chat.ClientID, now int64) fsm.Result {
 	if ms, ok := after.TimeMS(); ok && ms < now-idOldMS {
 		return fsm.Refuse(chat.PredecessorAbsent, "the client ID in the `after` field is more than 7 days old and can no longer be checked: resend without `after`")
@@ -140,8 +142,8 @@ func NoPredecessor(after *chat.ClientID, now int64) fsm.Result {
 	return fsm.Refuse(chat.PredecessorAbsent, "")
 }
 
-// widen gives a conversation a wider window while the group has room, and filters where
-// that is not enough.
+// widen enlarges a conversation's window if the group's budget allows, and adds Bloom filters if the window is not
+// sufficient.
 func (g *Group) widen(m *Memory) {
 	room := g.wide+m.window.most <= windowWideMax
 	if room {
@@ -152,8 +154,8 @@ func (g *Group) widen(m *Memory) {
 	}
 }
 
-// addFilter gives a conversation filters, which another one loses that does not need them
-// any more when there are enough.
+// addFilter gives a conversation Bloom filters. If the group is at its limit, it takes them from an idle conversation,
+// or does nothing if none is idle.
 func (g *Group) addFilter(m *Memory) {
 	if len(g.filtered) == filtersMax {
 		i := slices.IndexFunc(g.filtered, func(old *Memory) bool { return m.TimeMS-old.TimeMS >= filterIdleMS })

@@ -7,7 +7,8 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// savedID finds an id among the rows: its own, or the block that it is in.
+// savedID looks up a client ID in the stored rows, first in its own row and then in the ID blocks. It returns the
+// entry's sequence number, or 0.
 func (g *Group) savedID(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byte) (chat.Seq, error) {
 	g.key = rows.IDKey(g.key[:0], &m.Prefix, id, sender)
 	var seq chat.Seq
@@ -28,14 +29,15 @@ func (g *Group) put(w fsm.Writer, key []byte, row rows.Row) error {
 	return w.Set(key, g.val)
 }
 
-// blockID finds the entry of an id that has no row of its own; 0 when there is none.
+// blockID searches the ID blocks for a client ID that has no row of its own. It returns the entry's sequence number, or
+// 0.
 func (m *Memory) blockID(w fsm.Writer, id *chat.ClientID, sender []byte) (chat.Seq, error) {
 	ms, ok := id.TimeMS()
 	if !ok {
 		return 0, nil
 	}
 	suffix := rows.SuffixOf(id)
-	var found []chat.Seq // nearly always none, and never more than one that is it
+	var found []chat.Seq // candidates with a matching suffix; usually none, and at most one is a real match
 	left := 2 * rows.SpanBlocks
 	lower, upper := m.Prefix.IDBlockKey(nil, ms, 0), m.Prefix.Key(nil, rows.KindIDBlock+1)
 	err := rows.Scan(w, lower, upper, func(k []byte, b rows.IDBlock) bool {
@@ -62,8 +64,8 @@ func (m *Memory) blockID(w fsm.Writer, id *chat.ClientID, sender []byte) (chat.S
 	return 0, nil
 }
 
-// saveIDs writes the block of the ids since the last checkpoint, the entry seq
-// included, which the window holds, and the rows of those that it does not find.
+// saveIDs writes the ID block for the entries since the last checkpoint, up to and including seq. It takes the IDs from
+// the window, and writes a separate row for each ID that cannot be found through the block.
 func (g *Group) saveIDs(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) (err error) {
 	var b rows.IDBlock
 	m.window.newest(func(r rows.RecentID) bool {
@@ -81,19 +83,19 @@ func (g *Group) saveIDs(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) (er
 	return g.put(w, m.Prefix.IDBlockKey(g.key[:0], timeMS, seq), &b)
 }
 
-// forgetBlocksMax bounds what one checkpoint forgets. It is twice what comes in
-// between two, so forgetting catches up.
+// forgetBlocksMax limits the ID blocks that one checkpoint deletes. Each checkpoint adds one block, so deleting two
+// works off any backlog.
 const forgetBlocksMax = 2
 
-// oldBlock is a block whose ids are to be forgotten.
+// oldBlock is an ID block that has left the deduplication window.
 type oldBlock struct {
 	end    chat.Seq
 	timeMS int64
 	ids    []rows.RecentID
 }
 
-// forgetIDs deletes the blocks whose entries are all older than the memory at the
-// time now. It reads entries only when there may be something to forget.
+// forgetIDs deletes ID blocks whose entries are all older than the deduplication window at the time now. It reads
+// entries only if a block may have expired.
 func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
 	if m.KeptTime >= now-KeepMS {
 		return nil
@@ -112,10 +114,9 @@ func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
 	return nil
 }
 
-// oldBlocks reads the next blocks to forget, and gives a time before which the one
-// behind them does not end.
+// oldBlocks returns the next expired ID blocks, and a lower bound for the end time of the block that follows them.
 func (m *Memory) oldBlocks(w fsm.Writer, now int64) (blocks []oldBlock, keptTime int64, err error) {
-	saved := m.Seq - m.Seq%rows.CheckpointEvery // ids above have no row yet
+	saved := m.Seq - m.Seq%rows.CheckpointEvery // later IDs have not been saved yet
 	seq, keptTime := m.KeptSeq, m.KeptTime
 	var ids []rows.RecentID
 	err = rows.ScanEntries(w, &m.Prefix, seq, saved, false, func(v *rows.Stored) (bool, error) {
@@ -139,8 +140,8 @@ func (m *Memory) oldBlocks(w fsm.Writer, now int64) (blocks []oldBlock, keptTime
 	return blocks, keptTime, err
 }
 
-// forget deletes a block and the rows of the ids that have one. Those of before there
-// were blocks all have.
+// forget deletes an ID block and the separate rows of its IDs. In data written before ID blocks existed, every ID has a
+// separate row.
 func (m *Memory) forget(w fsm.Writer, old *oldBlock) error {
 	key := m.Prefix.IDBlockKey(nil, old.timeMS, old.end)
 	b := rows.IDBlock{Alone: 1<<rows.CheckpointEvery - 1}

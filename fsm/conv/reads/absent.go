@@ -8,20 +8,21 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Absent are the members of a conversation who have not read its newest message.
+// Absent lists the members of a conversation who have unread messages that may need a push notification.
 type Absent struct {
-	MsgNo chat.MsgNo // of that message
+	MsgNo chat.MsgNo // the conversation's latest message number
 	Users []Unread
 }
 
-// Unread is the newest message that a user is to be told of.
+// Unread identifies the latest message that a user should be notified of.
 type Unread struct {
 	User  chat.UserID
 	MsgNo chat.MsgNo
 }
 
-// ReadAbsent reads which of the wanted members have an unread message that may notify them, by their choice for this
-// conversation. A user's rule for all groups lies in another group, so the user's home applies that.
+// ReadAbsent returns the members, among those that wanted selects, who have an unread message that should notify them
+// according to their setting for this conversation. A user's default for all groups is stored in the user's own Raft
+// group, whose leader applies it later.
 func ReadAbsent(r fsm.Reader, group uint32, conv chat.ConvID, nowMS int64, wanted func(chat.UserID) bool) (a Absent, err error) {
 	in, err := open("push", r, group, conv, "", true)
 	if err != nil || in.head.MsgNo == 0 {
@@ -71,13 +72,13 @@ func ReadAbsent(r fsm.Reader, group uint32, conv chat.ConvID, nowMS int64, wante
 	return a, nil
 }
 
-// newsOf finds what the members of one conversation are to be told of.
+// newsOf determines which message each member of one conversation should be notified of.
 type newsOf struct {
 	in    *reading
 	group uint32
 	head  rows.Head
-	shown chat.MsgNo    // the newest message that shows in the conversation
-	call  rows.HeadInfo // the newest with @all
+	shown chat.MsgNo    // the latest message that is not thread-only
+	call  rows.HeadInfo // the latest message with @all
 }
 
 func (n *newsOf) findShown() error {
@@ -122,7 +123,8 @@ func (n *newsOf) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) 
 	return max(no, answers.last.MsgNo), err
 }
 
-// lastMention gives the number of the newest message since a time that mentions a user, 0 if there is none.
+// lastMention returns the number of the latest message at or after sinceMS that mentions the user, or 0 if there is
+// none.
 func lastMention(r fsm.Reader, group uint32, conv chat.ConvID, u chat.UserID, sinceMS int64) (chat.MsgNo, error) {
 	list, err := rows.ReadCountedMentions(r, group, u, MentionsCounted)
 	at := slices.IndexFunc(list, func(m rows.Mention) bool { return m.Conv == conv && m.TimeMS >= sinceMS })
@@ -134,9 +136,9 @@ func lastMention(r fsm.Reader, group uint32, conv chat.ConvID, u chat.UserID, si
 	return e.MsgNo, err
 }
 
-// ReadMoved gives the conversations of a group that have got entries behind an index of its log, the
-// newest of them since a time, and the place where to go on, nil at the end. It looks at most at so
-// many conversations, from a place on.
+// ReadMoved returns the conversations of a Raft group that have changed after the given log index and whose latest
+// entry is not older than sinceMS. It examines no more than most conversations, starting at the key prefix place. next
+// is the key prefix at which to resume, or nil at the end.
 func ReadMoved(r fsm.Reader, group uint32, place []byte, index uint64, sinceMS int64, most int) (moved []chat.ConvID, next []byte, err error) {
 	var places []*rows.Prefix
 	err = rows.ScanHeads(r, group, place, func(at []byte, h rows.Head) bool {

@@ -8,19 +8,19 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// reading is a conversation as one reader sees it in one snapshot.
+// reading is one reader's view of a conversation in one snapshot.
 type reading struct {
 	r      fsm.Reader
 	prefix rows.Prefix
 	row    rows.Conv
-	head   rows.HeadInfo // of the conversation
+	head   rows.HeadInfo // the conversation's latest entry
 	see    rows.Access
 
-	pick     picker        // of a page that has not all entries
-	messages bool          // leave out what only changes messages
-	timeline bool          // and thread-only answers
-	rows     int           // that were looked at
-	looked   rows.Interval // from the lowest of them to the highest
+	pick     picker        // selects the entries of a filtered page; nil for all entries
+	messages bool          // omit entries that only modify messages
+	timeline bool          // also omit thread-only replies
+	rows     int           // number of rows examined
+	looked   rows.Interval // the range of entries examined
 	unpacker rows.Unpacker
 }
 
@@ -28,8 +28,8 @@ func notFound(op string) error {
 	return chat.E(op, chat.NotFound, "no such conversation, or you are not a member of it", nil)
 }
 
-// open finds a conversation and what a user may see of it. A user who never was
-// a member gets the same answer as for a conversation that is not there.
+// open loads a conversation and determines which entries the user may read. A user who has never been a member gets the
+// same error as for a conversation that does not exist.
 func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, all bool) (reading, error) {
 	in := reading{r: r, prefix: rows.PrefixOf(group, string(conv))}
 	if !chat.ValidConvID(conv) {
@@ -69,7 +69,7 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 	return in, err
 }
 
-// readHead reads the newest entry, from the row for feeds where the conversation has one.
+// readHead returns the position of the latest entry. It uses the head row if the conversation has one.
 func readHead(r fsm.Reader, p *rows.Prefix) (rows.HeadInfo, error) {
 	row, ok, err := rows.ReadHead(r, p)
 	if err != nil || ok {
@@ -82,8 +82,8 @@ func readHead(r fsm.Reader, p *rows.Prefix) (rows.HeadInfo, error) {
 	return row.Newest, err
 }
 
-// visibleHead is the newest entry that the reader may see: for a former member
-// the one that removed it, so that nothing tells how the conversation went on.
+// visibleHead returns the latest entry that the reader may see. For a former member, that is the entry that removed
+// them, so they learn nothing about later activity.
 func (in *reading) visibleHead() (rows.HeadInfo, error) {
 	n := len(in.see.Intervals)
 	if n == 0 {
@@ -97,10 +97,10 @@ func (in *reading) visibleHead() (rows.HeadInfo, error) {
 	return v.Head(), err
 }
 
-// openFresh opens a conversation for a query, and gives the newest entry that the reader
-// may see. The answer is behind when that is below MinSeq: where others see more, the
-// reader learns nothing of it. A stale replica may not have heard yet that somebody is a
-// member, so there a stranger meets behind for any MinSeq.
+// openFresh opens a conversation for a query and returns the latest entry that the reader may see. It fails with the
+// code behind if that entry is below MinSeq, even if later entries exist that the reader may not see. A stale replica
+// may not know yet that the reader is a member, so a stale read by a non-member also fails with behind whenever MinSeq
+// is set.
 func openFresh(op string, r fsm.Reader, group uint32, q *Query) (in reading, head rows.HeadInfo, err error) {
 	if in, err = open(op, r, group, q.Conv, q.User, q.All); err == nil {
 		head, err = in.visibleHead()

@@ -6,11 +6,10 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// AccessesMax bounds the users of one [AccessesQuery].
+// AccessesMax is the maximum number of users in one [AccessesQuery].
 const AccessesMax = 256
 
-// AccessesQuery asks for the newest entry of a conversation, and which of some users may read what
-// comes next.
+// AccessesQuery asks for a conversation's latest sequence number, and which of the given users may read future entries.
 type AccessesQuery struct {
 	Conv  chat.ConvID
 	Users []chat.UserID
@@ -20,10 +19,10 @@ func (q *AccessesQuery) walk(c *flat.Codec) {
 	flat.Str8s(c, &q.Users, AccessesMax)
 }
 
-// Accesses has the answer.
+// Accesses is the response to an [AccessesQuery].
 type Accesses struct {
 	Head  chat.Seq
-	Since []chat.Seq // from where on each user may read, 0 for one who may not
+	Since []chat.Seq // for each user, the start of the current membership interval; 0 if there is none
 }
 
 func (a *Accesses) walk(c *flat.Codec) {
@@ -38,7 +37,7 @@ func (q AccessesQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readAccesses, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (q AccessesQuery) Decode(b []byte) (Accesses, error) {
 	a := Accesses{Since: make([]chat.Seq, len(q.Users))}
 	if !flat.Decode(b, a.walk) {

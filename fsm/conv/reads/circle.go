@@ -11,10 +11,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// circleMax bounds each list of a [Circle]. The smallest conversations come first.
+// circleMax limits each list in a [Circle]. Members of the smallest conversations are collected first.
 const circleMax = 32_000
 
-// CircleQuery asks a Raft group with whom a user shares conversations, or only who is in one of them.
+// CircleQuery asks a Raft group for the users who share a conversation with User, or only for the members of Conv.
 type CircleQuery struct {
 	User chat.UserID
 	Conv chat.ConvID // "" for all
@@ -22,10 +22,10 @@ type CircleQuery struct {
 
 func (q *CircleQuery) walk(c *flat.Codec) { flat.Str8(c, &q.User) }
 
-// Circle is the answer, in no order.
+// Circle is the response to a [CircleQuery]. Its lists are unordered.
 type Circle struct {
 	Members  []fsm.UserKey
-	Blockers []fsm.UserKey // who have blocked the user
+	Blockers []fsm.UserKey // users who have blocked the querying user
 }
 
 func (l *Circle) walk(c *flat.Codec) {
@@ -38,7 +38,7 @@ func (q CircleQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readCircle, Level: wire.Leader, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (CircleQuery) Decode(b []byte) (Circle, error) { return decode(opMembers, b, (*Circle).walk) }
 
 func answerCircle(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []byte) ([]byte, error) {
@@ -56,13 +56,13 @@ func answerCircle(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	return flat.Encode(dst, g.walk), err
 }
 
-// gathering collects a circle.
+// gathering collects the users for a [Circle].
 type gathering struct {
 	Circle
 	r       fsm.Reader
 	group   uint32
 	members map[fsm.UserKey]bool
-	rows    int // of members that were looked at
+	rows    int // number of member rows examined
 }
 
 func (g *gathering) addOne(user chat.UserID, conv chat.ConvID) error {
@@ -99,7 +99,7 @@ func (g *gathering) addAll(user chat.UserID) error {
 func (g *gathering) addPeer(c *Listed, peer chat.UserID) error {
 	mark, _, err := rows.ReadMark(g.r, g.group, peer, c.Conv)
 	switch {
-	case mark.Flags&rows.Blocks == 0 && c.NewAfter(0): // not one that only the peer knows of
+	case mark.Flags&rows.Blocks == 0 && c.NewAfter(0): // skip a conversation that only the peer can see so far
 		g.add(peer)
 	case mark.Flags&rows.Blocks != 0 && len(g.Blockers) < circleMax:
 		g.Blockers = append(g.Blockers, fsm.KeyOfUser(peer))

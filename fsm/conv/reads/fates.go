@@ -7,16 +7,18 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// FatesMax is how many files a [FateQuery] may ask about.
+// FatesMax is the maximum number of files in one [FateQuery].
 const FatesMax = 256
 
-// FateQuery asks one group what has become of some files. It is for nodes that are left with bytes whose rows are elsewhere. They
-// know no id of the conversation, so the request has no key. Its answer has a [Fate] for each file.
+// FateQuery asks a Raft group for the status of files. A node uses it when it stores a file's content but has no
+// replica with the file's row. Such a node does not know the conversation ID, so the request has no key. The response
+// has one [Fate] for each file.
 type FateQuery struct{ Files []rows.FileKey }
 
-// Fate is what has become of a file. It is the zero value for one that is on the nodes, not sent yet, or of another group.
+// Fate is the status of a file. It is the zero value if the file is stored on the nodes, has not been attached to a
+// message yet, or belongs to another Raft group.
 type Fate struct {
-	Gone     bool // erased or expired. That is for good, so even an old answer allows a deletion
+	Gone     bool // deleted or expired; this is permanent, so even a stale response justifies deleting the content
 	InBucket bool
 }
 
@@ -33,7 +35,7 @@ func (q FateQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readFates, Level: wire.Leader}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (q FateQuery) Decode(b []byte) ([]Fate, error) {
 	return decode("file", b, func(list *[]Fate, c *flat.Codec) {
 		*list = make([]Fate, len(q.Files))

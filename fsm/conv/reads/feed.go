@@ -17,20 +17,20 @@ const (
 	opFeed    = "feed"
 	feedRetry = 5 * time.Second
 
-	// FeedRowsMax bounds the rows of one answer.
+	// FeedRowsMax is the maximum number of rows in one response.
 	FeedRowsMax = 1000
 
-	feedTitleBytesMax = 256 << 10 // of one answer to another node
+	feedTitleBytesMax = 256 << 10 // total size of the titles in one response to another node
 )
 
-// FeedQuery asks for the conversations of a user in one group.
+// FeedQuery asks one Raft group for its part of a user's conversation list.
 type FeedQuery struct {
 	User   chat.UserID
-	After  uint64 // index up to which the caller knows the group: only what has changed since
-	Limit  int    // 0 means the most, [FeedRowsMax]
+	After  uint64 // return only rows that changed after this Raft log index
+	Limit  int    // 0 means the maximum, [FeedRowsMax]
 	Before FeedPlace
 
-	OpenOnly bool // private conversations are neither listed nor counted; from level 3 on
+	OpenOnly bool // omit end-to-end encrypted conversations from rows and counts; feature level 3
 }
 
 func (q *FeedQuery) walk(c *flat.Codec) {
@@ -50,7 +50,7 @@ func (q FeedQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readFeed, Level: wire.Leader}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (FeedQuery) Decode(b []byte) (Feed, error) { return decode(opFeed, b, (*Feed).walk) }
 
 // AppendFeed appends an encoded feed to dst, for another node.
@@ -82,15 +82,15 @@ func answerFeed(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, err
 	return AppendFeed(dst, &f), nil
 }
 
-// FeedPlace is the place of a row in a feed: by its time, the newest
-// first, then by the conversation. In a query it is that of the last row that the caller
-// has, and zero for the first page.
+// FeedPlace is the sort position of a row in a conversation list, which is ordered by descending time and then by
+// conversation ID. In a query, it is the position of the last row of the previous page, or zero for the first page.
 type FeedPlace struct {
 	TimeMS int64
 	Conv   chat.ConvID
 }
 
-// Compare is negative when p comes before q.
+// Compare returns a negative number if p sorts before q, a positive number if it sorts after q, and 0 if they are
+// equal.
 func (p FeedPlace) Compare(q FeedPlace) int {
 	if p.TimeMS != q.TimeMS {
 		return cmp.Compare(q.TimeMS, p.TimeMS)
@@ -98,11 +98,11 @@ func (p FeedPlace) Compare(q FeedPlace) int {
 	return cmp.Compare(p.Conv, q.Conv)
 }
 
-// Feed is the answer of one group.
+// Feed is one Raft group's response to a [FeedQuery].
 type Feed struct {
-	Index  uint64 // of the view: what changes from now on has a larger one
-	Unread uint64 // messages in all conversations that are not hidden
-	More   bool   // there are rows behind the last
+	Index  uint64 // Raft log index of the view; later changes have higher indexes
+	Unread uint64 // total unread messages in all conversations that are not hidden
+	More   bool   // more rows follow the last one
 	Rows   []FeedRow
 }
 
@@ -115,33 +115,33 @@ func (f *Feed) walk(c *flat.Codec) {
 	}
 }
 
-// FeedRow is a conversation as one of its members sees it in his feed.
+// FeedRow is one conversation in a user's conversation list.
 type FeedRow struct {
 	Conv         chat.ConvID
-	Version      uint64     // of two rows of a conversation the one with the larger is newer
-	Head         chat.Seq   // the newest entry that he may see
-	MsgNo        chat.MsgNo // of that entry
-	TimeMS       int64      // of the newest entry that is not quiet, or of a later answer in a thread that the user follows
+	Version      uint64     // increases with every change of the row
+	Head         chat.Seq   // the latest entry that the user may see
+	MsgNo        chat.MsgNo // the message number of that entry
+	TimeMS       int64      // time of the latest entry that is not quiet, or of a later reply in a followed thread
 	Role         chat.Role  // NoRole for a former member
 	Flags        rows.MarkFlags
 	Read         chat.Seq
 	ReadNo       chat.MsgNo
-	Erased       uint64 // deleted messages and thread-only answers after ReadNo
+	Erased       uint64 // number of deleted messages and thread-only replies after ReadNo
 	Delivered    chat.Seq
 	MutedUntilMS int64
-	Mentions     int        // that he has not read, among the newest [MentionsCounted]
-	Card         *rows.Card // nil where the caller has it; shared, so not to be changed
+	Mentions     int        // unread mentions, among the user's latest [MentionsCounted]
+	Card         *rows.Card // nil if the caller already has it; shared, so it must not be modified
 
 	Attention
 
-	Deleted bool // the conversation is gone, and the caller may still have it
+	Deleted bool // the conversation was deleted, and the caller should remove it
 }
 
-// Attention is what a row says of threads and notifications. It is zero below level 3.
+// Attention holds the fields of a [FeedRow] about threads and notifications. It is zero below feature level 3.
 type Attention struct {
 	Notify  chat.Notify
-	Threads int      // that the user follows, with unread answers that show only there
-	Answer  chat.Seq // the newest unread answer in a thread that the user follows
+	Threads int      // number of followed threads with unread thread-only replies
+	Answer  chat.Seq // the latest unread reply in a followed thread
 	Here    chat.Seq // the newest unread message with @here
 }
 
@@ -168,10 +168,10 @@ func (r *FeedRow) walk(c *flat.Codec) {
 	if hasCard {
 		r.Card.Walk(c)
 	}
-	if hasErased { // only at level 3, which every process has to know before the cluster gets there
+	if hasErased { // set only at feature level 3, when every process can decode it
 		flat.Uint(c, &r.Erased)
 	}
-	if hasCard && hasPicture { // likewise
+	if hasCard && hasPicture { // also set only at feature level 3
 		flat.Str(c, &r.Card.Picture, chat.PictureVersionBytes)
 	}
 	if hasAttention {
@@ -182,10 +182,10 @@ func (r *FeedRow) walk(c *flat.Codec) {
 	}
 }
 
-// Place is the place of the row.
+// Place returns the sort position of the row.
 func (r *FeedRow) Place() FeedPlace { return FeedPlace{r.TimeMS, r.Conv} }
 
-// Unread is the number of messages that wait for the user. None wait for a former member, who cannot mark them as read.
+// Unread returns the number of unread messages. It is 0 for a former member, who could not mark them as read.
 func (r *FeedRow) Unread() uint64 {
 	if r.Role == chat.NoRole || r.ReadNo >= r.MsgNo {
 		return 0
@@ -193,21 +193,21 @@ func (r *FeedRow) Unread() uint64 {
 	return uint64(r.MsgNo-r.ReadNo) - r.Erased
 }
 
-// FeedView is a view of a group that knows the index of what it shows.
+// FeedView is a view of a Raft group that reports the log index of its state.
 type FeedView interface {
 	fsm.Reader
 	Index() uint64
 }
 
-// covering is a view that knows how far behind its index the log has no command. Replicas with equal rows can differ in
-// their index, because a snapshot moves it past Raft's own entries. A caller who has the higher one from another replica
-// must not take this one for outdated.
+// covering is a view that can tell whether the Raft log has no commands between the view's index and a higher one.
+// Replicas with the same rows can have different indexes, because a snapshot advances the index past Raft's internal
+// entries. A caller that got the higher index from another replica must not conclude that this replica is stale.
 type covering interface {
 	Covers(index uint64) bool
 }
 
-// ReadFeed reads what has changed in the conversations of a user. While a cluster is
-// upgraded the answer is busy.
+// ReadFeed returns the rows of a user's conversation list that have changed in this group. It fails with the code busy
+// until the upgrade to feature level 2 and its backfill are complete.
 func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	l, err := ListOf(v, group, q.User)
 	if err != nil {
@@ -219,7 +219,7 @@ func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	}
 	f := l.page(&q)
 	for i := 0; h != nil && i < len(f.Rows); i++ {
-		f.Rows[i].Version += h.Base // clients compare it with those from the conversation's earlier groups
+		f.Rows[i].Version += h.Base // keep versions increasing for clients after the conversation has moved between groups
 	}
 	f.Index = v.Index()
 	if c, ok := v.(covering); ok && c.Covers(q.After) {
@@ -245,15 +245,15 @@ func errNoFeeds(r fsm.Reader, group uint32) error {
 
 func eachMark(r fsm.Reader, group uint32, user chat.UserID, fn func(conv []byte, mark rows.Mark)) error {
 	lower := rows.MarkKey(nil, group, user, "")
-	upper := append(slices.Clone(lower), 0xff) // behind every id, which is ASCII
+	upper := append(slices.Clone(lower), 0xff) // sorts after every ID, because IDs are ASCII
 	return rows.Scan(r, lower, upper, func(k []byte, mark rows.Mark) bool {
 		fn(k[len(lower):], mark)
 		return true
 	})
 }
 
-// EachConversation calls fn with the conversations in a group of which a user is a member. fn must
-// not keep the id.
+// EachConversation calls fn for each conversation in a Raft group of which the user is a member. fn must not retain the
+// ID.
 func EachConversation(r fsm.Reader, group uint32, user chat.UserID, fn func(conv []byte)) error {
 	return eachMark(r, group, user, func(conv []byte, mark rows.Mark) {
 		if mark.Role != chat.NoRole {
@@ -262,5 +262,5 @@ func EachConversation(r fsm.Reader, group uint32, user chat.UserID, fn func(conv
 	})
 }
 
-// MentionsCounted is up to how many mentions of a user in a group are counted for his feed.
+// MentionsCounted is the maximum number of a user's mentions in one Raft group that the conversation list counts.
 const MentionsCounted = 1000

@@ -12,29 +12,30 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// FileQuery asks what users may do with files of a conversation. Its answer has a [FileAccess] for each question.
+// FileQuery asks which permissions users have for files of a conversation. The response has one [FileAccess] for each
+// element of Asks.
 type FileQuery struct {
 	Conv  chat.ConvID
 	Level wire.Level
 	Asks  []FileAsk
 }
 
-// FileAsksMax is how many questions a [FileQuery] may have.
+// FileAsksMax is the maximum length of [FileQuery.Asks].
 const FileAsksMax = 256
 
-// FileAsk is one question of a [FileQuery].
+// FileAsk identifies one user and one file in a [FileQuery].
 type FileAsk struct {
 	User chat.UserID
 	File chat.ClientID
 }
 
-// FileAccess answers a [FileAsk]. Strangers and former members get the zero value.
+// FileAccess is the response to a [FileAsk]. Non-members and former members get the zero value.
 type FileAccess struct {
-	Member bool // the user reads the conversation now, or could begin it as a direct one
+	Member bool // the user can currently read the conversation, or could create it as a direct conversation
 	Writes bool
-	Sent   bool      // a message names the file, or did until it was erased
+	Sent   bool      // the file is attached to a message, or was until it was deleted
 	Reads  bool      // the user may read that message
-	File   rows.File // if Reads
+	File   rows.File // set only if Reads is true
 }
 
 func (q *FileQuery) walk(c *flat.Codec) {
@@ -56,7 +57,7 @@ func (q FileQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readFile, Level: q.Level, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (q FileQuery) Decode(b []byte) ([]FileAccess, error) {
 	return decode("file", b, func(list *[]FileAccess, c *flat.Codec) {
 		*list = make([]FileAccess, len(q.Asks))
@@ -101,7 +102,7 @@ func answerFile(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest [
 	return dst, nil
 }
 
-// pickFiles reads the messages that have uploaded files.
+// pickFiles restricts the page to messages with uploaded files.
 func (in *reading) pickFiles() {
 	in.pick = func(lo, hi chat.Seq, reverse bool, most int) (list []chat.Seq, err error) {
 		err = in.r.Scan(in.prefix.Numbered(rows.KindFiles, lo), in.prefix.Numbered(rows.KindFiles, hi+1), reverse, func(k, _ []byte) (bool, error) {
@@ -112,27 +113,28 @@ func (in *reading) pickFiles() {
 	}
 }
 
-// UsageQuery asks one group what the files of a user take. Without a user it asks for the total and for the largest shares.
+// UsageQuery asks one Raft group for the storage that a user's files use. If User is empty, it asks for the group's
+// total and its largest users and conversations.
 type UsageQuery struct {
 	User chat.UserID
 }
 
-// SharesMax is how many users and conversations a group names in a [FileUsage].
+// SharesMax is the maximum length of each list in a [FileUsage].
 const SharesMax = 200
 
-// FileUsage answers a [UsageQuery].
+// FileUsage is the response to a [UsageQuery].
 type FileUsage struct {
 	rows.Usage
 	Users, Convs []Share // the largest first
 }
 
-// Share is what the files of one user or conversation take.
+// Share is the storage used by the files of one user or conversation.
 type Share struct {
 	Of string
 	rows.Usage
 }
 
-// Largest sorts shares, the largest first, and keeps at most most.
+// Largest sorts list by descending size and truncates it to no more than most elements.
 func Largest(list []Share, most int) []Share {
 	slices.SortFunc(list, func(a, b Share) int { return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Of, b.Of)) })
 	return list[:min(len(list), most)]
@@ -155,7 +157,7 @@ func (q UsageQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readFileUsage, Level: wire.Leader}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (UsageQuery) Decode(b []byte) (FileUsage, error) { return decode("usage", b, (*FileUsage).walk) }
 
 func answerFileUsage(dst []byte, r fsm.Reader, group uint32, rest []byte) (_ []byte, err error) {

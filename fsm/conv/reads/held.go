@@ -8,18 +8,18 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// HeldMax bounds the answer to a [HeldQuery].
+// HeldMax is the maximum number of conversations in the response to a [HeldQuery].
 const HeldMax = 1000
 
-// HeldQuery asks a Raft group for the conversations of which whoever has a name could read something.
+// HeldQuery asks a Raft group for the conversations in which the holder of a user name could read any history.
 type HeldQuery struct{ User chat.UserID }
 
 func (q *HeldQuery) walk(c *flat.Codec) { flat.Str8(c, &q.User) }
 
-// Held is such a conversation.
+// Held is one conversation in the response to a [HeldQuery].
 type Held struct {
 	Conv chat.ConvID
-	Seq  chat.Seq // of the newest entry about the user
+	Seq  chat.Seq // the latest entry that changed the user's membership
 }
 
 func walkHeld(list *[]Held, c *flat.Codec) {
@@ -34,7 +34,7 @@ func (q HeldQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readHeld, Level: wire.Leader}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (HeldQuery) Decode(b []byte) ([]Held, error) { return decode(opMembers, b, walkHeld) }
 
 func answerHeld(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {

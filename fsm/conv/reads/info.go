@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// ReadInfo reads the head of a conversation as a current member sees it.
+// ReadInfo returns a conversation's settings, members and latest position. The reader must be a current member.
 func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	in, _, err := openFresh("info", r, group, (*Query)(&q))
 	if err != nil {
@@ -32,13 +32,12 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	return info, err
 }
 
-// MemberRowsMax bounds the rows that a list of members is read from, to some tenths of
-// a second: whoever adds and removes users leaves as many rows as he likes.
+// MemberRowsMax limits the rows scanned for a member list, which keeps the scan to a few tenths of a second. The limit
+// is needed because adding and removing users can create any number of rows for former members.
 const MemberRowsMax = 100_000
 
-// members passes over the rows of former members, of which there may be many
-// more: it stops at the last current one, as far as the count tells which that is,
-// and after [MemberRowsMax] rows in any case.
+// members returns the current members, skipping the rows of former members, which may be far more numerous. It stops
+// once it has found all current members or reached the list's limit, and in any case after [MemberRowsMax] rows.
 func (in *reading) members() ([]chat.Member, error) {
 	limit := min(chat.InfoMembersMax, in.row.Members)
 	var list []chat.Member
@@ -75,8 +74,8 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		flat.Byte(c, &m.Role)
 		flat.Uint(c, &m.Seq)
 	}
-	// Wire version 1 ends here, version 2 after its settings. Later ones are sent only while one of them is set, which
-	// takes a level that no older node reaches.
+	// Peer protocol version 1 ends here, and version 2 ends after the settings that it knows. Later settings are sent
+	// only if one of them is set, which requires a feature level that older nodes cannot be part of.
 	const settingsOfWire2 = 6
 	s := in.Settings()
 	sent := chat.Settings{Title: s.Title}

@@ -13,24 +13,25 @@ import (
 
 const opInvitation = "invitation"
 
-// InvitationQuery asks what an invitation is for. Knowing the code is the right to ask. An unknown code and an unknown
-// conversation both get not_found.
+// InvitationQuery asks for the details of an invitation. Knowing the code is sufficient authorization. An unknown code
+// and an unknown conversation both result in not_found.
 type InvitationQuery struct {
 	Conv chat.ConvID
 	Hash chat.Hash // SHA-256 of the code
 }
 
-// Invitation is a stored invitation with its conversation. Whether it has expired is for the caller's clock to say.
+// Invitation is a stored invitation with details of its conversation. The caller must check the expiry time against its
+// own clock.
 type Invitation struct {
 	rows.Invitation
-	ByManages bool // its maker is still an admin or owner
+	ByManages bool // the invitation's creator is still an admin or owner
 
 	Kind    chat.Kind
 	Policy  chat.HistoryPolicy
 	Title   string
 	Topic   string
 	Members int
-	Full    bool // there is no room for another member
+	Full    bool // the conversation has reached its member limit
 }
 
 func (i *Invitation) walk(c *flat.Codec) {
@@ -53,7 +54,7 @@ func (q InvitationQuery) Request() ([]byte, error) {
 	return request(h, func(c *flat.Codec) { c.Fixed(q.Hash[:]) })
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (InvitationQuery) Decode(b []byte) (Invitation, error) {
 	return decode(opInvitation, b, (*Invitation).walk)
 }

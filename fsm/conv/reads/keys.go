@@ -12,25 +12,26 @@ const (
 	opKeys = "keys"
 
 	keyEntriesMax = chat.PageEntriesMax
-	keysBytesMax  = 512 << 10 // with one more statement it fits into an answer between nodes
+	keysBytesMax  = 512 << 10 // low enough that a response between nodes can hold one more statement
 )
 
-// KeysQuery asks for the entries of a log that made a key or changed members, with the user's boxes. They are not cut by
-// what the user may read: nobody can tell who is in without all of them.
+// KeysQuery asks for the key statements and member changes of a conversation or key log, together with the user's
+// wrapped keys. The entries are not limited to the user's membership intervals, because a client needs all of them to
+// determine the current members.
 type KeysQuery struct {
 	Conv  chat.ConvID
 	User  chat.UserID
 	After chat.Seq
-	Bytes int // 0 means the most; one entry is always returned
+	Bytes int // size limit; 0 means the maximum; at least one entry is always returned
 }
 
-// Keys answers a [KeysQuery].
+// Keys is the response to a [KeysQuery].
 type Keys struct {
-	Head    chat.Seq // 0 if there is no such log for this user
+	Head    chat.Seq // 0 if the log does not exist or the user may not read it
 	More    bool
 	Entries []chat.Entry
 	Boxes   []chat.Box
-	Bytes   int // of entries and boxes
+	Bytes   int // size of the entries and wrapped keys
 }
 
 func (q *KeysQuery) walk(c *flat.Codec) {
@@ -56,7 +57,7 @@ func (q KeysQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readKeys, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (KeysQuery) Decode(b []byte) (Keys, error) {
 	var entries string
 	k, err := decode(opKeys, b, func(k *Keys, c *flat.Codec) { k.walk(c, &entries) })
@@ -78,7 +79,7 @@ func answerKeys(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []
 	var entries []byte
 	in, head, err := openFresh(opKeys, r, group, &Query{Conv: conv, User: q.User})
 	switch {
-	case chat.CodeOf(err) == chat.NotFound: // which is no error of the others that are read with it
+	case chat.CodeOf(err) == chat.NotFound: // not an error, because that would fail the other queries in the same batch
 		err = nil
 	case err == nil:
 		k.Head = head.Seq
@@ -87,7 +88,7 @@ func answerKeys(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []
 	return flat.Encode(dst, func(c *flat.Codec) { k.walk(c, new(string(entries))) }), err
 }
 
-// keyEntries gives the encoded entries, and adds their boxes to k.
+// keyEntries returns the encoded entries, and adds their wrapped keys to k.
 func (in *reading) keyEntries(q *KeysQuery, k *Keys) (entries []byte, err error) {
 	if q.After >= k.Head {
 		return nil, nil
@@ -116,7 +117,8 @@ func (in *reading) keyEntries(q *KeysQuery, k *Keys) (entries []byte, err error)
 	return entries, err
 }
 
-// addBoxes adds a member's box of a key, or in the user's own log those of all his devices.
+// addBoxes adds the user's wrapped key for the statement seq to k. In the user's own key log, it adds the wrapped keys
+// of all their devices.
 func (in *reading) addBoxes(k *Keys, seq chat.Seq, user chat.UserID) error {
 	lower := rows.BoxKey(&in.prefix, seq, string(user))
 	upper := rows.BoxKey(&in.prefix, seq, string(user)+"\x00")

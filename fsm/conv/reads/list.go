@@ -11,21 +11,22 @@ import (
 	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
-// List is all conversations of a user in one group. It never changes, so goroutines may share it.
+// List holds all conversations of a user in one Raft group. It is immutable and safe for concurrent use.
 type List struct {
 	group uint32
 	user  chat.UserID
-	items []*Listed // in the order of the feed
+	items []*Listed // in the order of the conversation list
 
 	unread    uint64
-	sealed    uint64                     // of the unread messages, those in private conversations
-	version   uint64                     // the largest of any item
-	textBytes int                        // of ids and titles
-	mentions  map[chat.ConvID][]chat.Seq // nil while no mark is flagged as mentioned
+	sealed    uint64                     // the unread messages that are in end-to-end encrypted conversations
+	version   uint64                     // the highest version of any item
+	textBytes int                        // total size of the IDs and titles
+	mentions  map[chat.ConvID][]chat.Seq // nil if no read state has the Mentioned flag
 	byPlace   map[Place]chat.ConvID      // nil until an update needs it
 }
 
-// Listed is one conversation of a [List]. Its row lacks Card and Mentions, which are added for a page.
+// Listed is one conversation in a [List]. Its FeedRow has no Card and no Mentions, which are filled in when a page is
+// built.
 type Listed struct {
 	FeedRow
 	At Place
@@ -33,19 +34,19 @@ type Listed struct {
 	card      rows.Card
 	cardIndex uint64
 	mentioned bool
-	behind    bool           // in some thread
+	behind    bool           // the user has unread replies in a followed thread
 	liftedMS  int64          // see [rows.Mark]
-	answerMS  int64          // time of the newest thread-only answer
+	answerMS  int64          // time of the latest thread-only reply
 	called    bool           // there has been a message with @all
-	calls     []rows.Mention // those that are unread
+	calls     []rows.Mention // the unread messages with @all
 }
 
-// ListCache is a view that may have a user's list without reading all of it.
+// ListCache is a view that can return a user's list from a cache, without reading all its rows.
 type ListCache interface {
 	List(group uint32, user chat.UserID) (*List, error)
 }
 
-// ListOf is [ReadList], unless r is a [ListCache].
+// ListOf returns a user's list from the cache if r is a [ListCache], and otherwise calls [ReadList].
 func ListOf(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	if c, ok := r.(ListCache); ok {
 		return c.List(group, user)
@@ -53,7 +54,7 @@ func ListOf(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	return ReadList(r, group, user)
 }
 
-// ReadList reads a list from the user's marks and the heads of their conversations.
+// ReadList builds a user's list from their read state rows and the head rows of their conversations.
 func ReadList(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	has, err := rows.HasFeeds(r, group)
 	if err != nil {
@@ -73,7 +74,8 @@ func ReadList(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	return l, l.summarize(r)
 }
 
-// listedOf is what a mark says. For a former member that is nearly all, since nothing may tell how the conversation went on.
+// listedOf builds a list item from a read state row. For a former member, the item is then nearly complete, because it
+// must not reveal later activity.
 func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 	return &Listed{
 		FeedRow: FeedRow{
@@ -86,9 +88,9 @@ func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 	}
 }
 
-// readHeads completes items that were made from marks, and sorts them.
+// readHeads completes the items with data from their head rows, and sorts them into list order.
 func readHeads(r fsm.Reader, group uint32, user chat.UserID, items []*Listed) error {
-	// In the order of keys, the store finds the next head in the block that it has open, or close to it.
+	// Read in key order, so that each head row is in or near the block that the store has just loaded.
 	slices.SortFunc(items, func(a, b *Listed) int { return bytes.Compare(a.At[:], b.At[:]) })
 	p, key := rows.PrefixAt(group, new(Place)[:]), make([]byte, 0, rows.PrefixBytes+1)
 	for _, c := range items {
@@ -126,7 +128,8 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 	return err
 }
 
-// addAttention adds the messages to everyone and the answers that a member has not read. Most rows need no read for that.
+// addAttention adds the member's unread @all and @here messages and unread thread replies. For most conversations, this
+// needs no further reads.
 func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows.Head) (err error) {
 	c.TimeMS, c.answerMS, c.called = max(c.TimeMS, c.liftedMS), h.Annotated.AnswerMS, h.Called.All != 0
 	if h.Called.Here > c.Read {
@@ -143,7 +146,7 @@ func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h 
 	return err
 }
 
-// summarize computes what holds for the whole list, and reads the mentions if they are needed and not known.
+// summarize computes the list's totals, and reads the user's mentions if they are needed and not loaded yet.
 func (l *List) summarize(r fsm.Reader) error {
 	mentioned := false
 	for _, c := range l.items {
@@ -171,11 +174,11 @@ func (l *List) summarize(r fsm.Reader) error {
 	return err
 }
 
-// Len is the number of conversations.
+// Len returns the number of conversations.
 func (l *List) Len() int { return len(l.items) }
 
-// Items returns the conversations for a search, the newest first. Unlike in a feed, every thread-only answer counts for
-// their order and their TimeMS. The caller must not change them.
+// Items returns the conversations in the order used for search, most recently active first. Unlike in a conversation
+// list, every thread-only reply counts toward the order and TimeMS. The caller must not modify the items.
 func (l *List) Items() []*Listed {
 	answered := func(c *Listed) bool { return c.answerMS > c.TimeMS }
 	if !slices.ContainsFunc(l.items, answered) {
@@ -192,13 +195,15 @@ func (l *List) Items() []*Listed {
 	return items
 }
 
-// longList is about 500 conversations in a cluster of eight groups.
+// longList is the length from which a list is cached. In a cluster with eight Raft groups, it corresponds to about 500
+// conversations per user.
 const longList = 64
 
-// Long reports whether the list is worth spending memory on.
+// Long reports whether the list is long enough to be worth caching.
 func (l *List) Long() bool { return len(l.items) >= longList }
 
-// NewAfter reports whether the conversation is news to a caller who knows the group up to an index.
+// NewAfter reports whether the conversation must be sent to a client that has synchronized this Raft group up to the
+// given log index.
 func (c *Listed) NewAfter(index uint64) bool {
 	switch {
 	case c.Version <= index:
@@ -210,7 +215,7 @@ func (c *Listed) NewAfter(index uint64) bool {
 	return c.MsgNo != 0 || c.Read != 0 || !rows.IsDirect(c.Conv)
 }
 
-// seek returns how many items come before a place or are at it.
+// seek returns the number of items that sort before p or equal to it.
 func seek(items []*Listed, p FeedPlace) int {
 	n, found := slices.BinarySearchFunc(items, p, func(c *Listed, p FeedPlace) int { return c.Place().Compare(p) })
 	if found {

@@ -9,18 +9,19 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// ListUpdate makes a newer [List] from an older one and the keys that were written since. It relies on one rule of the
-// machine: what a feed shows changes only together with the conversation's head, or with a mark or mention of the user.
+// ListUpdate incrementally builds a new [List] from an old one and the keys that have been written since. It relies on
+// a property of the state machine: a list item changes only if the conversation's head row, or one of the user's read
+// state or mention rows, is written.
 type ListUpdate struct {
 	old             List
-	marks, mentions []byte // what the user's keys begin with
+	marks, mentions []byte // the key prefixes of the user's read state and mention rows
 
 	stale         map[Place]bool
-	convs         []chat.ConvID // of stale
+	convs         []chat.ConvID // the IDs of the conversations in stale
 	staleMentions bool
 }
 
-// Update begins an update.
+// Update starts an incremental update of the list.
 func (l *List) Update() *ListUpdate {
 	return &ListUpdate{
 		old: *l, marks: rows.MarkKey(nil, l.group, l.user, ""), mentions: rows.MentionKey(l.group, l.user, rows.Mention{}),
@@ -28,7 +29,7 @@ func (l *List) Update() *ListUpdate {
 	}
 }
 
-// Written notes a key of the group that was set or deleted.
+// Written records that a key in the group was set or deleted.
 func (u *ListUpdate) Written(key []byte) {
 	switch key[fsm.GroupBytes] {
 	case fsm.AreaFeed:
@@ -64,7 +65,7 @@ func (u *ListUpdate) byPlace() map[Place]chat.ConvID {
 	return l.byPlace
 }
 
-// Finish reads what has changed from r, and returns what [ReadList] would.
+// Finish rereads the changed rows from r, and returns the same list that [ReadList] would return.
 func (u *ListUpdate) Finish(r fsm.Reader) (*List, error) {
 	old := u.old
 	if len(u.convs) == 0 && !u.staleMentions {
@@ -92,7 +93,7 @@ func (u *ListUpdate) Finish(r fsm.Reader) (*List, error) {
 	for _, c := range fresh {
 		n := seek(kept, c.Place())
 		l.items, kept = append(append(l.items, kept[:n]...), c), kept[n:]
-		if l.byPlace[c.At] == "" { // a new conversation; older lists share the map, so it is made anew
+		if l.byPlace[c.At] == "" { // a new conversation; older lists share the map, so drop it instead of modifying it
 			l.byPlace = nil
 		}
 	}
@@ -100,9 +101,9 @@ func (u *ListUpdate) Finish(r fsm.Reader) (*List, error) {
 	return l, l.summarize(r)
 }
 
-// Bytes is about how much memory the list takes.
+// Bytes returns the approximate memory used by the list.
 func (l *List) Bytes() int {
-	const itemBytes, mentionsBytes = 370, 200 // the latter of one conversation, without the seqs
+	const itemBytes, mentionsBytes = 370, 200 // both per conversation; mentionsBytes excludes the sequence numbers
 	n := itemBytes*len(l.items) + l.textBytes
 	if l.mentions != nil {
 		n += mentionsBytes*len(l.mentions) + 16*MentionsCounted

@@ -9,16 +9,16 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Mark says how far a member has read a conversation.
+// Mark is a member's read receipt: their read and delivery position in a conversation.
 type Mark struct {
 	User      chat.UserID
-	Read      chat.Seq // 0 when the member reads privately
-	Delivered chat.Seq // likewise
+	Read      chat.Seq // 0 if the member has turned read receipts off
+	Delivered chat.Seq // also 0 in that case
 }
 
-// ReadMarks reads how far each member has read, in the order of their ids, for a current
-// member. In conversations of more than [rows.MarkMembersMax] it is too_large. Before level 2
-// nobody has a mark.
+// ReadMarks returns the read position of each member, sorted by user ID. The caller must be a current member. It fails
+// with too_large if the conversation has more than [rows.MarkMembersMax] members. Below feature level 2, the list is
+// empty.
 func ReadMarks(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) ([]Mark, error) {
 	const op = "marks"
 	in, err := open(op, r, group, conv, user, false)
@@ -35,7 +35,7 @@ func ReadMarks(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(members, func(m chat.Member) bool { return m.User == user }) { // of an open channel
+	if !slices.ContainsFunc(members, func(m chat.Member) bool { return m.User == user }) { // a non-member who reads a public channel
 		return nil, chat.E(op, chat.Forbidden, "only members can see read receipts", nil)
 	}
 	var list []Mark
@@ -55,13 +55,13 @@ func ReadMarks(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (
 	return list, nil
 }
 
-// MarksQuery asks how far the members of a conversation have read.
+// MarksQuery asks for the read positions of a conversation's members.
 type MarksQuery Query
 
 // Request encodes the query.
 func (q MarksQuery) Request() ([]byte, error) { return Query(q).request(readMarks) }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (MarksQuery) Decode(b []byte) ([]Mark, error) { return DecodeMarks(b) }
 
 // AppendMarks appends encoded marks to dst, for another node.
@@ -71,7 +71,7 @@ func AppendMarks(dst []byte, list []Mark) []byte {
 	return c.Bytes()
 }
 
-// DecodeMarks decodes what AppendMarks appended.
+// DecodeMarks decodes the output of [AppendMarks].
 func DecodeMarks(b []byte) ([]Mark, error) { return decode(opFeed, b, walkMarks) }
 
 func walkMarks(list *[]Mark, c *flat.Codec) {

@@ -9,8 +9,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// ReadMentions is [rows.ReadMentions] with the newest [rows.CallsCounted] messages with @all of each of the user's
-// conversations, or only of the one that is named. Those include the user's own, and those that the user may not see.
+// ReadMentions is like [rows.ReadMentions], but also includes the latest [rows.CallsCounted] messages with @all from
+// each of the user's conversations, or only from conv if it is set. The @all messages are not filtered, so they include
+// the user's own and those that the user may not see.
 func ReadMentions(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID, behind rows.Mention, most int) ([]rows.Mention, error) {
 	all, err := rows.ReadMentions(r, group, user, behind, most)
 	if err != nil {
@@ -34,7 +35,7 @@ func ReadMentions(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID
 		all = append(all, slices.DeleteFunc(calls, func(m rows.Mention) bool { return behind.Conv != "" && newestFirst(m, behind) <= 0 })...)
 	}
 	slices.SortFunc(all, newestFirst)
-	all = slices.Compact(all) // a message may mention the user by name, too
+	all = slices.Compact(all) // a message with @all may also mention the user by name
 	return all[:min(len(all), most)], nil
 }
 

@@ -9,32 +9,32 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// MessagesQuery asks for a page of a conversation as people see it: without the entries that
-// only change a message, and with what they have made of it.
+// MessagesQuery asks for a page of a conversation as a client displays it. The page omits edits, deletions and
+// reactions, and instead has notes that summarize their effect on each message.
 type MessagesQuery struct {
 	Query
-	Thread chat.Seq // not 0: only the thread that this message is in
-	Pinned bool     // only what is pinned
+	Thread chat.Seq // if not 0, only the thread that contains this message
+	Pinned bool     // only pinned messages
 	Files  bool     // only messages with uploaded files
 
-	Timeline bool // without thread-only answers
-	Answers  bool // only the newest unread answer of each thread that the user follows
+	Timeline bool // omit thread-only replies
+	Answers  bool // only the latest unread reply of each thread that the user follows
 }
 
-// Messages is a page with the notes on its messages, ascending. Where many entries are left
-// out it may be short: the next page begins before From, or after To.
+// Messages is a page of messages with their notes, in ascending order. It may be shorter than requested if many entries
+// were omitted. The next page starts before From or after To.
 type Messages struct {
 	Page
-	From, To chat.Seq // all from the one to the other was looked at
+	From, To chat.Seq // the inclusive range of entries that was examined
 	Notes    []chat.Note
 }
 
-// Bounds of one page. Together they fit into an answer between nodes.
+// Limits for one page. Together, they keep it within the size limit of a response between nodes.
 const (
-	notesGapMax      = 100       // entries between two messages whose notes are read in one scan
-	messagesScanMax  = 5000      // entries that are looked at
-	messagesBytesMax = 384 << 10 // of stored entries
-	notesTextMax     = 400 << 10 // bytes of texts in notes: the clients read others by their seq
+	notesGapMax      = 100       // maximum distance between messages whose notes are read in one scan
+	messagesScanMax  = 5000      // entries examined
+	messagesBytesMax = 384 << 10 // total size of the stored entries
+	notesTextMax     = 400 << 10 // total size of edited texts in notes; clients fetch the rest by sequence number
 )
 
 // Request encodes the query.
@@ -55,10 +55,10 @@ func (q MessagesQuery) Request() ([]byte, error) {
 	return q.request(readMessages)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (MessagesQuery) Decode(b []byte) (Messages, error) { return DecodeMessages(b) }
 
-// leavesOut reports whether a page of messages does not have an entry.
+// leavesOut reports whether an encoded entry is omitted from the page of messages.
 func (in *reading) leavesOut(entry []byte) bool {
 	if chat.EntryType(entry[0]) == chat.Message && !in.timeline {
 		return false
@@ -67,7 +67,7 @@ func (in *reading) leavesOut(entry []byte) bool {
 	return v.Quiet()
 }
 
-// AppendMessages reads messages and appends the encoded answer to dst.
+// AppendMessages runs a [MessagesQuery] and appends the encoded response to dst.
 func AppendMessages(dst []byte, r fsm.Reader, group uint32, q MessagesQuery) ([]byte, error) {
 	in, head, err := openFresh("messages", r, group, &q.Query)
 	if err != nil {
@@ -109,7 +109,7 @@ func AppendMessages(dst []byte, r fsm.Reader, group uint32, q MessagesQuery) ([]
 	return flat.Encode(flat.AppendStr(dst, page), m.walkNotes), nil
 }
 
-// notes reads those on the messages of a page.
+// notes reads the notes for the messages of a page.
 func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note, err error) {
 	items := slices.Concat(below.items, above.items)
 	slices.Reverse(items[:len(below.items)])
@@ -125,9 +125,9 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 		first = last + 1
 	}
 	room := notesTextMax
-	for _, n := range stored { // the bounds leave room for short reactions only
+	for _, n := range stored { // the page limits assume short reactions, so subtract the excess of longer ones
 		for _, r := range n.Reactions {
-			room -= 2 * max(len(r.Text)-rows.Level2ReactionBytesMax, 0) // it may be the own one, too
+			room -= 2 * max(len(r.Text)-rows.Level2ReactionBytesMax, 0) // counted twice, because it may also be the reader's own reaction
 		}
 	}
 	for _, it := range items {
@@ -150,16 +150,16 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 	return list, nil
 }
 
-// current reports whether the reader may see the newest entry. What a former member gets tells
-// nothing of how the conversation went on.
+// current reports whether the reader may see the latest entry. If not, the response must not reveal anything about
+// later activity.
 func (in *reading) current() bool { return in.see.Sees(in.head.Seq) }
 
-// note is what a reader gets: of the texts the newest that he may see.
+// note builds the note that the reader receives for a message. It includes the latest edit that the reader may see.
 func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note, error) {
 	edit, err := in.newestEdit(n)
 	out := chat.Note{Seq: seq, Erased: n.Erased != 0, Text: string(edit.Text), Edit: edit.Seq, EditedMS: edit.TimeMS}
 	takePreview(&out, &edit)
-	if err != nil || !in.current() { // the counts are those of now
+	if err != nil || !in.current() { // the counts are current, so a former member must not see them
 		return out, err
 	}
 	if out.Erased {
@@ -173,7 +173,7 @@ func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note
 	return out, err
 }
 
-// newestEdit reads the newest edit of a message that the reader may see. Its seq is 0 if there is none.
+// newestEdit returns the latest edit of a message that the reader may see. Its Seq is 0 if there is none.
 func (in *reading) newestEdit(n *rows.Note) (rows.Stored, error) {
 	for _, edit := range slices.Backward(n.Edits) {
 		if n.Erased == 0 && in.see.Sees(edit) {
@@ -183,7 +183,7 @@ func (in *reading) newestEdit(n *rows.Note) (rows.Stored, error) {
 	return rows.Stored{}, nil
 }
 
-// walkNotes lists what follows the page.
+// walkNotes encodes or decodes the part of the response that follows the page.
 func (m *Messages) walkNotes(c *flat.Codec) {
 	flat.Uint(c, &m.From)
 	flat.Uint(c, &m.To)
@@ -203,7 +203,7 @@ func (m *Messages) walkNotes(c *flat.Codec) {
 	walkPreviews(c, m.Notes)
 }
 
-// DecodeMessages decodes what AppendMessages appended.
+// DecodeMessages decodes the output of [AppendMessages].
 func DecodeMessages(b []byte) (m Messages, err error) {
 	c := flat.Cursor[[]byte]{Rest: b}
 	page := c.Str(len(b))

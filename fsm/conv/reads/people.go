@@ -13,18 +13,19 @@ import (
 const (
 	opMembers = "members"
 
-	// memberRowsPerPage keeps an answer below the size of an item between nodes, even with the longest ids.
+	// memberRowsPerPage keeps a response within the size limit between nodes, even with the longest user IDs.
 	memberRowsPerPage = 4000
 
-	// CommonMax bounds the answer to a [CommonQuery].
+	// CommonMax is the maximum number of conversations in the response to a [CommonQuery].
 	CommonMax = 50
 )
 
-// MembersQuery asks for the members of a conversation in the order of their ids, for a user who may read it now.
+// MembersQuery asks for a page of a conversation's members, sorted by user ID. User must currently be able to read the
+// conversation.
 type MembersQuery struct {
 	Conv  chat.ConvID
 	User  chat.UserID
-	After chat.UserID // [Members.Next] of the page before
+	After chat.UserID // [Members.Next] from the previous page
 }
 
 func (q *MembersQuery) walk(c *flat.Codec) {
@@ -32,10 +33,10 @@ func (q *MembersQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.After)
 }
 
-// Members is a page of members. It may be short or empty where many have left.
+// Members is a page of members. It may be short or empty if many members have left.
 type Members struct {
 	List  []chat.Change
-	Count int         // of the whole conversation
+	Count int         // total number of members in the conversation
 	Next  chat.UserID // "" on the last page
 }
 
@@ -53,7 +54,7 @@ func (q MembersQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readMembers, Level: wire.Linearizable, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (MembersQuery) Decode(b []byte) (Members, error) { return decode(opMembers, b, (*Members).walk) }
 
 func answerMembers(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []byte) ([]byte, error) {
@@ -91,7 +92,7 @@ func (q *CommonQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.Other)
 }
 
-// Common is a conversation that two users are in.
+// Common is a conversation of which both users are members.
 type Common struct {
 	Conv    chat.ConvID
 	Kind    chat.Kind
@@ -114,7 +115,7 @@ func (q CommonQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readCommon, Level: wire.Leader}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (CommonQuery) Decode(b []byte) ([]Common, error) { return decode(opMembers, b, walkCommon) }
 
 func answerCommon(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {

@@ -7,11 +7,11 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// picker gives some entries from lo to hi, at most most of them: the lowest, ascending, or in
-// reverse the highest, descending.
+// picker selects the entries of a filtered page from the range lo..hi, no more than most. It returns the lowest ones in
+// ascending order or, if reverse is set, the highest ones in descending order.
 type picker func(lo, hi chat.Seq, reverse bool, most int) ([]chat.Seq, error)
 
-// threadOf returns the message that began the thread that a message is in.
+// threadOf returns the first message of the thread that contains the given message.
 func (in *reading) threadOf(of chat.Seq) (chat.Seq, error) {
 	none := chat.E(opPage, chat.Invalid, "the message does not exist in this conversation", nil)
 	if of > in.head.Seq || !in.see.Sees(of) {
@@ -27,7 +27,7 @@ func (in *reading) threadOf(of chat.Seq) (chat.Seq, error) {
 	return rows.ThreadOf(in.r, &in.prefix, of, e.Target)
 }
 
-// pickThread reads the thread that a message is in: the message that began it, and all replies.
+// pickThread restricts the page to the thread that contains the given message: its first message and all replies.
 func (in *reading) pickThread(of chat.Seq) error {
 	thread, err := in.threadOf(of)
 	in.pick = func(lo, hi chat.Seq, reverse bool, most int) (list []chat.Seq, err error) {
@@ -50,7 +50,7 @@ func (in *reading) pickThread(of chat.Seq) error {
 	return err
 }
 
-// pickPins reads what is pinned now, which is not for former members.
+// pickPins restricts the page to the currently pinned messages. A former member gets none.
 func (in *reading) pickPins() {
 	var pins []chat.Seq
 	if in.current() {
@@ -59,7 +59,7 @@ func (in *reading) pickPins() {
 	in.pick = pickAmong(pins)
 }
 
-// pickAmong picks from ascending seqs.
+// pickAmong returns a picker that selects from seqs, which must be in ascending order.
 func pickAmong(seqs []chat.Seq) picker {
 	return func(lo, hi chat.Seq, reverse bool, most int) ([]chat.Seq, error) {
 		list := slices.DeleteFunc(slices.Clone(seqs), func(seq chat.Seq) bool { return seq < lo || seq > hi })
@@ -70,7 +70,7 @@ func pickAmong(seqs []chat.Seq) picker {
 	}
 }
 
-// pickedBeyond says whether there are picked entries before first, and behind last.
+// pickedBeyond returns page flags that indicate whether the picker has more entries before first or after last.
 func (in *reading) pickedBeyond(first, last chat.Seq) (flags byte, err error) {
 	for _, i := range in.see.Intervals {
 		if i.To == 0 {

@@ -8,13 +8,13 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// PictureQuery asks for the picture of a conversation. Whoever may read its info may see it.
+// PictureQuery asks for a conversation's avatar image. It requires the same access as an [InfoQuery].
 type PictureQuery Query
 
 // Request encodes the query.
 func (q PictureQuery) Request() ([]byte, error) { return Query(q).request(readPicture) }
 
-// Decode reads the answer, which is empty for a conversation without a picture.
+// Decode decodes the response, which is empty if the conversation has no avatar image.
 func (PictureQuery) Decode(b []byte) ([]byte, error) { return bytes.Clone(b), nil }
 
 func appendPicture(dst []byte, r fsm.Reader, group uint32, q Query) ([]byte, error) {

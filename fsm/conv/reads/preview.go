@@ -8,7 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// takePreview adds to a note what the newest edit says about the preview. An edit that was made only for that is none to readers.
+// takePreview copies the link preview from the latest edit into a note. An edit that changed only the preview is not
+// shown to readers as an edit.
 func takePreview(n *chat.Note, edit *rows.Stored) {
 	s := rows.StructureOf(&edit.View)
 	n.Preview = s.Preview
@@ -17,7 +18,8 @@ func takePreview(n *chat.Note, edit *rows.Stored) {
 	}
 }
 
-// fitPreview returns the room that is left after the preview of a note. One that does not fit is not shown.
+// fitPreview subtracts the size of a note's link preview from room, the remaining bytes, and returns the result. A
+// preview that does not fit is hidden.
 func fitPreview(n *chat.Note, room int) int {
 	p := n.Preview
 	if p == nil {
@@ -30,8 +32,8 @@ func fitPreview(n *chat.Note, room int) int {
 	return room
 }
 
-// walkPreviews lists the previews of notes. They are the optional end of an answer, and there are none below level 3, so
-// released nodes never get it.
+// walkPreviews encodes or decodes the link previews of notes, which are an optional trailer of the response. Previews
+// require feature level 3, so nodes that cannot decode the trailer never receive it.
 func walkPreviews(c *flat.Codec, notes []chat.Note) {
 	if !c.More(slices.ContainsFunc(notes, func(n chat.Note) bool { return n.Preview != nil })) {
 		return

@@ -10,8 +10,8 @@ import (
 
 const opProof = "proof"
 
-// ReadProof makes proofs in O(log n) reads. Sizes and entries beyond what the
-// reader may see are invalid.
+// ReadProof builds Merkle inclusion and consistency proofs with O(log n) reads. It rejects sizes and entries beyond
+// what the reader may see.
 func ReadProof(r fsm.Reader, group uint32, q ProofQuery) (Proof, error) {
 	in, head, err := openFresh(opProof, r, group, (*Query)(&q))
 	if err != nil {
@@ -24,7 +24,7 @@ func ReadProof(r fsm.Reader, group uint32, q ProofQuery) (Proof, error) {
 	least := max(q.Seq, q.OldSize)
 	switch {
 	case q.Level == wire.Stale && max(least, q.Size) > head.Seq && (q.Size == 0 || least <= q.Size):
-		return Proof{}, chat.E(opProof, chat.Behind, "this replica has not caught up to the requested seq or size yet: try again", nil) // and may yet
+		return Proof{}, chat.E(opProof, chat.Behind, "this replica has not caught up to the requested seq or size yet: try again", nil) // a retry may succeed
 	case p.Size > head.Seq:
 		return Proof{}, chat.E(opProof, chat.Invalid, "the requested tree size is greater than the conversation's latest sequence number", nil)
 	case q.Seq > p.Size || (q.Seq != 0 && !in.see.Sees(q.Seq)):

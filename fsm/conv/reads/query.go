@@ -8,43 +8,43 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Mode says which entries of a conversation a page is about.
+// Mode selects which entries of a conversation a page contains.
 type Mode uint8
 
-// The modes. A page is in ascending order in each.
+// The paging modes. In every mode, the page is in ascending order.
 const (
-	Latest Mode = 0 // the newest
-	Before Mode = 1 // the newest below Query.Seq
-	After  Mode = 2 // the oldest above Query.Seq
+	Latest Mode = 0 // the latest entries
+	Before Mode = 1 // the entries immediately before Query.Seq
+	After  Mode = 2 // the entries immediately after Query.Seq
 	Around Mode = 3 // Query.Seq and its neighbours on both sides
 )
 
-// Freshness says how current the state must be that a read sees.
+// Freshness specifies the consistency that a read requires.
 type Freshness struct {
 	Level  wire.Level
-	MinSeq chat.Seq // a replica that has not reached it answers behind; 0 for any
+	MinSeq chat.Seq // a replica that has not reached this entry fails with behind; 0 = no minimum
 }
 
-// Query asks for a page of a conversation. [InfoQuery] and [ProofQuery] have the same
-// fields, since all three go to other nodes in one encoding.
+// Query asks for a page of a conversation's history. [InfoQuery] and [ProofQuery] have the same fields, because all
+// three share one encoding between nodes.
 type Query struct {
 	Conv chat.ConvID
-	User chat.UserID // who reads; the answer is cut by this user's intervals
-	All  bool        // no cut: the service itself reads, and filters later
+	User chat.UserID // the reader; the response is limited to this user's membership intervals
+	All  bool        // skip the access check, because the server reads for itself and filters later
 	Freshness
 
 	Mode  Mode
-	Seq   chat.Seq // of a page, as Mode says; of a proof, the entry to prove, 0 for none
-	Limit int      // 0 means the most, chat.PageEntriesMax
-	Bytes int      // of stored entries, 0 means the most, chat.PageBytesMax; one entry is always returned
+	Seq   chat.Seq // for a page, the anchor of Mode; for a proof, the entry to prove, or 0
+	Limit int      // 0 means the maximum, chat.PageEntriesMax
+	Bytes int      // size limit; 0 means chat.PageBytesMax; at least one entry is always returned
 
-	Size    chat.Seq // of the tree that a proof is about; 0 means all that the reader may see
-	OldSize chat.Seq // not 0: prove that the tree of that size is a prefix of it
+	Size    chat.Seq // for a proof, the tree size; 0 means up to the last entry that the reader may see
+	OldSize chat.Seq // if not 0, also prove that the tree of this size is a prefix of that tree
 }
 
 func (q *Query) walk(c *flat.Codec) {
 	flat.Str8(c, &q.User)
-	flat.Str8(c, new(string)) // an id that no kind uses any more
+	flat.Str8(c, new(string)) // placeholder for an ID field that is no longer used
 	flat.Uint(c, &q.MinSeq)
 	flat.Uint(c, &q.Seq)
 	flat.Count(c, &q.Limit, chat.PageEntriesMax)
@@ -53,26 +53,24 @@ func (q *Query) walk(c *flat.Codec) {
 	flat.Uint(c, &q.OldSize)
 }
 
-// InfoQuery asks for the head and the members of a conversation.
+// InfoQuery asks for a conversation's settings, members and latest position.
 type InfoQuery Query
 
-// ProofQuery asks for proofs about the tree of a conversation's first Size entries.
+// ProofQuery asks for proofs about the Merkle tree of a conversation's first Size entries.
 type ProofQuery Query
 
-// Page is a run of entries in ascending order. Between two neighbours there are
-// no entries that the reader may see.
+// Page is a sequence of entries in ascending order. It skips no entry that the reader may see.
 type Page struct {
 	Conv    chat.ConvID
 	Entries []chat.Entry
 	Head    chat.Seq        // the newest entry that the reader may see
-	MsgNo   chat.MsgNo      // of that entry
-	Before  bool            // there are visible entries before the first of these
-	After   bool            // there are visible entries after the last of these
+	MsgNo   chat.MsgNo      // the message number of that entry
+	Before  bool            // there are visible entries before this page
+	After   bool            // there are visible entries after this page
 	Visible []rows.Interval // the parts of the history that the reader may see, ascending
 }
 
-// Grows reports whether the reader may see what will be appended: whether he is
-// a member now.
+// Grows reports whether the reader may see future entries, which is the case for a current member.
 func (p *Page) Grows() bool {
 	n := len(p.Visible)
 	return n > 0 && p.Visible[n-1].To == 0
@@ -92,7 +90,7 @@ type Proof struct {
 	Consistency []chat.Hash
 }
 
-// Walk lists the fields of the answer.
+// Walk encodes or decodes the proof.
 func (p *Proof) Walk(c *flat.Codec) {
 	flat.Str8(c, &p.Conv)
 	flat.Uint(c, &p.Size)

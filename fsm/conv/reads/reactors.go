@@ -9,7 +9,7 @@ import (
 
 const (
 	opReactors      = "reactions"
-	reactorsScanMax = chat.ChannelMembersMax // rows that are looked at for one page
+	reactorsScanMax = chat.ChannelMembersMax // rows examined for one page
 )
 
 // ReactorsQuery asks who has reacted to a message.
@@ -17,15 +17,15 @@ type ReactorsQuery struct {
 	Conv  chat.ConvID
 	Seq   chat.Seq
 	User  chat.UserID
-	Text  string      // only those with this reaction; "" for all
+	Text  string      // only users with this reaction; "" for all
 	After chat.UserID // where the previous page ended
-	Limit int         // 0 means the most, chat.ReactorsMax
+	Limit int         // 0 means the maximum, chat.ReactorsMax
 }
 
-// Reactors is a page of those who have reacted, in the order of their ids.
+// Reactors is a page of the users who have reacted to a message, sorted by user ID.
 type Reactors struct {
 	List []chat.Reactor
-	Next chat.UserID // After of the next page, "" if there is none
+	Next chat.UserID // the value of After for the next page; "" on the last page
 }
 
 func (q *ReactorsQuery) walk(c *flat.Codec) {
@@ -49,7 +49,7 @@ func (q ReactorsQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readReactors, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (ReactorsQuery) Decode(b []byte) (Reactors, error) {
 	return decode(opReactors, b, (*Reactors).walk)
 }
@@ -63,7 +63,7 @@ func answerReactors(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, re
 	if err != nil {
 		return dst, err
 	}
-	if !in.current() { // the rows are those of now
+	if !in.current() { // the rows reflect current reactions, which a former member must not see
 		return dst, notFound(opReactors)
 	}
 	e, ok, err := in.message(q.Seq)

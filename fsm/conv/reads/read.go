@@ -1,5 +1,5 @@
-// Package reads answers questions about conversations from their rows, and encodes questions and answers for other nodes.
-// It writes nothing, and shows a user only the entries within that user's intervals.
+// Package reads serves read-only queries about conversations from their stored rows, and encodes the queries and
+// responses for forwarding between nodes. A user sees only the entries within that user's membership intervals.
 package reads
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// The kinds of reads of conversations, as [fsm.ReadHeader] numbers them.
+// The kinds of conversation reads, as values for the Kind field of [fsm.ReadHeader].
 const (
 	readPage     = 1
 	readInfo     = 3
@@ -40,8 +40,9 @@ const (
 	readKeys       = 35
 )
 
-// since is the wire version that each kind needs: older nodes are not asked. A kind without one is refused. A new option of
-// an old kind raises the version of only those requests that use it.
+// since maps each kind of read to the peer protocol version that it requires, so that it is not sent to older nodes. A
+// kind that is missing here is rejected. A new option for an existing kind raises the version only of the requests that
+// use it.
 var since = [...]uint8{
 	readPage: 1, readInfo: 1, readProof: 1,
 	readFeed: 2, readMarks: 2, readMessages: 2, readAccesses: 2, readSharing: 2, readThread: 2, readPins: 2,
@@ -79,16 +80,16 @@ func (q InfoQuery) Request() ([]byte, error) { return Query(q).request(readInfo)
 // Request encodes the query.
 func (q ProofQuery) Request() ([]byte, error) { return Query(q).request(readProof) }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (Query) Decode(b []byte) (Page, error) { return DecodePage(b) }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (InfoQuery) Decode(b []byte) (chat.Info, error) { return decode("info", b, walkInfo) }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (ProofQuery) Decode(b []byte) (Proof, error) { return decode(opProof, b, (*Proof).Walk) }
 
-// request encodes the query. The options of the header are the mode, and 1 for All.
+// request encodes the query. The header's first option is the mode, and the second is 1 if All is set.
 func (q Query) request(kind uint8) ([]byte, error) {
 	if !chat.ValidConvID(q.Conv) {
 		return nil, chat.E("read", chat.Invalid, "the conversation ID is malformed", nil)
@@ -101,7 +102,7 @@ func (q Query) request(kind uint8) ([]byte, error) {
 	return request(h, q.walk)
 }
 
-// Answer reads what an encoded request asks for, and appends the encoded answer to dst.
+// Answer executes an encoded read request and appends the encoded response to dst.
 func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	switch {

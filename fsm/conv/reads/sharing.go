@@ -8,10 +8,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// SharingMax bounds the users of one [SharingQuery].
+// SharingMax is the maximum total number of users in one [SharingQuery].
 const SharingMax = 4096
 
-// Shared asks which users share a conversation with User.
+// Shared asks which of Users share the conversation Conv with User.
 type Shared struct {
 	User  chat.UserID
 	Conv  chat.ConvID
@@ -24,13 +24,13 @@ func (s *Shared) walk(c *flat.Codec) {
 	flat.Str8s(c, &s.Users, SharingMax)
 }
 
-// SharingQuery asks a group several such questions.
+// SharingQuery sends several [Shared] questions to one Raft group.
 type SharingQuery struct{ In []Shared }
 
-// Sharing says of the users of a [Shared] who is a member, too. In a direct conversation
-// somebody who blocks User counts as none.
+// Sharing is the response to a [Shared] question. Is reports for each user whether they are also a member. In a direct
+// conversation, a user who has blocked User is reported as a non-member.
 type Sharing struct {
-	Members int // 0 when User is none of them
+	Members int // the member count; 0 if User is not a member
 	Is      []bool
 }
 
@@ -50,7 +50,7 @@ func (q SharingQuery) Request() ([]byte, error) {
 	})
 }
 
-// Decode reads the answer to each question.
+// Decode decodes the response, which has one element for each question.
 func (q SharingQuery) Decode(b []byte) ([]Sharing, error) {
 	c, all := flat.Reader(b), make([]Sharing, len(q.In))
 	for i := range all {
@@ -107,8 +107,8 @@ func shares(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, user
 	return s, nil
 }
 
-// sharesDirect answers for a direct conversation, whose members are those that its id names, for good.
-// Each has a mark of it from level 2 on.
+// sharesDirect handles a direct conversation, whose two members are permanently determined by its ID. At feature level
+// 2 or later, each has a read state row.
 func sharesDirect(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, users []chat.UserID, peer chat.UserID) (Sharing, error) {
 	s := Sharing{Is: make([]bool, len(users))}
 	mark, exists, err := rows.ReadMark(r, group, peer, conv)
@@ -126,11 +126,11 @@ func sharesDirect(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID
 	return s, nil
 }
 
-// typingMembersMax bounds the conversations in which others are told who writes.
+// typingMembersMax is the largest number of members for which a conversation has typing indicators.
 const typingMembersMax = 500
 
-// MayType reports whether others are to see that a user writes in a conversation: he may send there,
-// and they are few enough.
+// MayType reports whether a user's typing indicator should be shown in a conversation. The user must be allowed to send
+// there, and the conversation must not exceed typingMembersMax.
 func MayType(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (bool, error) {
 	p := rows.PrefixOf(group, conv)
 	row, ok, _, err := rows.ReadConv(r, &p, conv)

@@ -11,26 +11,26 @@ import (
 
 const opSource = "forward"
 
-// SourceQuery asks for a message that a user wants to forward. The answer is not_found if the user cannot read it, or if it
-// was deleted.
+// SourceQuery asks for a message that a user wants to forward. It fails with not_found if the user may not read the
+// message or it was deleted.
 type SourceQuery struct {
 	Conv chat.ConvID
 	Seq  chat.Seq
 	User chat.UserID
-	Peer chat.UserID // who gets the copy in a direct conversation, "" elsewhere
+	Peer chat.UserID // the recipient if the copy goes to a direct conversation; otherwise ""
 }
 
-// Source is a message as its reader sees it now.
+// Source is the current state of a message to be forwarded, as the forwarding user sees it.
 type Source struct {
 	Sender      chat.UserID
 	TimeMS      int64
 	ContentType string
-	Text        string // the newest
-	Structure   string // of the message, as JSON
-	Revision    string // the structure of its newest edit
+	Text        string // including the latest visible edit
+	Structure   string // the message's JSON metadata
+	Revision    string // the JSON metadata of the latest visible edit
 
-	Title  string // of the conversation
-	Shared bool   // anybody can read the message, or at least the peer can
+	Title  string // the conversation's title
+	Shared bool   // the original is public, or the recipient can read it too
 }
 
 func (q *SourceQuery) walk(c *flat.Codec) {
@@ -55,10 +55,10 @@ func (q SourceQuery) Request() ([]byte, error) {
 	return request(fsm.ReadHeader{Kind: readSource, Key: string(q.Conv)}, q.walk)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (SourceQuery) Decode(b []byte) (Source, error) { return decode(opSource, b, (*Source).walk) }
 
-// Content returns the structure of the message, with the preview that it has now.
+// Content returns the message's parsed metadata, with its current link preview.
 func (s *Source) Content() chat.Structure {
 	message := chat.Entry{Type: chat.Message, Body: chat.Body{Title: s.Structure}}
 	edit := chat.Entry{Type: chat.Edit, Body: chat.Body{Title: s.Revision}}
@@ -84,7 +84,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 		Sender: chat.UserID(e.Sender), TimeMS: e.TimeMS, ContentType: string(e.ContentType), Text: string(e.Text), Structure: string(e.Title),
 		Shared: in.row.Open,
 	}
-	if in.current() { // a former member does not learn what it is called now
+	if in.current() { // a former member must not learn the current title
 		s.Title = in.row.Title
 	}
 	note, err := rows.ReadNote(r, &in.prefix, q.Seq)
@@ -109,7 +109,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 	return flat.Encode(dst, s.walk), nil
 }
 
-// message reads a message, if there is one at seq that the reader may see.
+// message reads the entry seq. ok is false unless it is a message that the reader may see.
 func (in *reading) message(seq chat.Seq) (e rows.Stored, ok bool, err error) {
 	if seq > in.head.Seq || !in.see.Sees(seq) {
 		return e, false, nil

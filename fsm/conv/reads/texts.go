@@ -11,7 +11,7 @@ import (
 
 const opTexts = "search"
 
-// Text is what somebody wrote, and valid only while the function runs that it is given to.
+// Text is the text of a message. It is valid only during the callback that receives it.
 type Text struct {
 	Seq    chat.Seq
 	TimeMS int64
@@ -19,13 +19,13 @@ type Text struct {
 	Text   []byte
 }
 
-// Texts are the messages of a conversation as one reader sees them, for who looks for words.
+// Texts gives full-text search access to the messages of a conversation that one reader may see.
 type Texts struct{ in reading }
 
-// OpenTexts opens a conversation for a user. Who never was a member gets not_found.
+// OpenTexts opens a conversation for searching by a user. It fails with not_found if the user has never been a member.
 func OpenTexts(r fsm.Reader, group uint32, id chat.ConvID, user chat.UserID) (*Texts, error) {
 	in, err := open(opTexts, r, group, id, user, false)
-	if err == nil && in.see.Role == chat.NoRole { // he knows the title of when he left
+	if err == nil && in.see.Role == chat.NoRole { // a former member sees the title as of their removal
 		var k rows.Mark
 		k, _, err = rows.ReadMark(r, group, user, id)
 		in.row.Title = k.Title
@@ -33,14 +33,14 @@ func OpenTexts(r fsm.Reader, group uint32, id chat.ConvID, user chat.UserID) (*T
 	return &Texts{in}, err
 }
 
-// Card tells what the reader may know of the conversation besides its texts.
+// Card returns the conversation's kind and title, as far as the reader may know them.
 func (t *Texts) Card() rows.Card { return rows.Card{Kind: t.in.row.Kind, Title: t.in.row.Title} }
 
-// Head is the newest entry that the reader may see.
+// Head returns the latest entry that the reader may see.
 func (t *Texts) Head() (rows.HeadInfo, error) { return t.in.visibleHead() }
 
-// Descend calls fn with the messages in a range, the newest first, until it says no. Each has
-// the newest text that the reader may see; erased ones are left out, and sealed ones have none.
+// Descend calls fn for each visible message in a range, latest first, until fn returns false. Each message has the
+// latest text that the reader may see. Erased messages are skipped, and end-to-end encrypted messages have no text.
 func (t *Texts) Descend(in rows.Interval, fn func(m *Text) (more bool, err error)) error {
 	for _, see := range slices.Backward(t.in.see.Intervals) {
 		lo, hi := max(see.From, in.From), in.To
@@ -76,7 +76,7 @@ func (t *Texts) Descend(in rows.Interval, fn func(m *Text) (more bool, err error
 	return nil
 }
 
-// newestTexts reads the newest text that the reader may see of each message in a range that was edited.
+// newestTexts returns, for each edited message in a range, the latest text that the reader may see.
 func (in *reading) newestTexts(lo, hi chat.Seq) (map[chat.Seq][]byte, error) {
 	notes, texts := make(map[chat.Seq]rows.Note), make(map[chat.Seq][]byte)
 	err := rows.ReadNotes(in.r, &in.prefix, lo, hi, notes)
@@ -92,8 +92,8 @@ func (in *reading) newestTexts(lo, hi chat.Seq) (map[chat.Seq][]byte, error) {
 	return texts, err
 }
 
-// FirstFrom gives the first entry at or after a time, and the one behind the newest when there
-// is none: times never decrease.
+// FirstFrom returns the first entry at or after the given time, or the latest sequence number plus one if there is
+// none. It uses binary search, because entry times never decrease.
 func (t *Texts) FirstFrom(timeMS int64) (chat.Seq, error) {
 	head, err := t.Head()
 	if err != nil || head.TimeMS < timeMS {
@@ -110,28 +110,29 @@ func (t *Texts) FirstFrom(timeMS int64) (chat.Seq, error) {
 	return chat.Seq(i + 1), err
 }
 
-// Place is where the rows of a conversation lie in its group, whatever its id.
+// Place is the key prefix of a conversation's rows within its Raft group. It has a fixed length, unlike the
+// conversation ID.
 type Place [16]byte
 
-// PlaceOf gives the place of a conversation.
+// PlaceOf returns the key prefix of a conversation.
 func PlaceOf(id chat.ConvID) Place {
 	p := rows.PrefixOf(0, id)
 	return Place(p[fsm.GroupBytes+1:])
 }
 
-// TimeOf gives the time of an entry.
+// TimeOf returns the timestamp of an entry.
 func TimeOf(r fsm.Reader, group uint32, p Place, seq chat.Seq) (timeMS int64, err error) {
 	e, err := rows.ReadEntry(r, rows.PrefixAt(group, p[:]), seq)
 	return e.TimeMS, err
 }
 
-// ScanHeads calls fn, until it says no, with the conversations from a place on that have changed
-// behind an index of the group's log, and with their newest entries.
+// ScanHeads calls fn with the key prefix and the latest sequence number of each conversation that has changed after the
+// given Raft log index. It starts at the key prefix from, and stops when fn returns false.
 func ScanHeads(r fsm.Reader, group uint32, from Place, after uint64, fn func(p Place, head chat.Seq) bool) error {
 	return rows.ScanHeads(r, group, from[:], func(p []byte, h rows.Head) bool { return h.Index <= after || fn(Place(p), h.Newest.Seq) })
 }
 
-// FirstText gives the first message in a range that has a text, 0 when none has.
+// FirstText returns the first message in a range that has not been erased, or 0 if there is none.
 func FirstText(r fsm.Reader, group uint32, p Place, in rows.Interval) (first chat.Seq, err error) {
 	err = rows.ScanEntries(r, rows.PrefixAt(group, p[:]), in.From, in.To, false, func(e *rows.Stored) (bool, error) {
 		if e.Type == chat.Message && !e.Erased() {
@@ -142,8 +143,8 @@ func FirstText(r fsm.Reader, group uint32, p Place, in rows.Interval) (first cha
 	return first, err
 }
 
-// ScanWritten calls fn with everything that people wrote in a range of a conversation, whoever
-// may see it: the messages, and then the newer texts of these. Sealed texts are given as empty.
+// ScanWritten calls fn for every text in a range of a conversation, without access checks. It visits the messages first
+// and then their edits. End-to-end encrypted texts are passed as empty.
 func ScanWritten(r fsm.Reader, group uint32, p Place, in rows.Interval, fn func(m *Text)) error {
 	prefix, notes := rows.PrefixAt(group, p[:]), make(map[chat.Seq]rows.Note)
 	if err := rows.ReadNotes(r, prefix, in.From, in.To, notes); err != nil {
@@ -175,7 +176,7 @@ func ScanWritten(r fsm.Reader, group uint32, p Place, in rows.Interval, fn func(
 	return err
 }
 
-// ScanChanged calls fn with the messages that entries of a range have edited or erased.
+// ScanChanged calls fn for each message that an entry in the range has edited or deleted.
 func ScanChanged(r fsm.Reader, group uint32, p Place, in rows.Interval, fn func(seq chat.Seq)) error {
 	return rows.ScanEntries(r, rows.PrefixAt(group, p[:]), in.From, in.To, false, func(e *rows.Stored) (bool, error) {
 		if e.Annotates() && e.Type != chat.React {

@@ -9,14 +9,14 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// ThreadQuery asks where a user stands in the thread of the message Seq.
+// ThreadQuery asks for a user's follow status and read position in the thread that contains the message Seq.
 type ThreadQuery Query
 
-// Thread is where a user stands in a thread.
+// Thread is a user's follow status and read position in a thread.
 type Thread struct {
-	Root       chat.Seq // the message that began it
+	Root       chat.Seq // the thread's first message
 	Following  bool
-	UnreadFrom chat.Seq // the first answer that a follower has not read, 0 for none
+	UnreadFrom chat.Seq // a follower's first unread reply; 0 if there is none
 }
 
 func (t *Thread) walk(c *flat.Codec) {
@@ -28,10 +28,10 @@ func (t *Thread) walk(c *flat.Codec) {
 // Request encodes the query.
 func (q ThreadQuery) Request() ([]byte, error) { return Query(q).request(readFollowing) }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (ThreadQuery) Decode(b []byte) (Thread, error) { return decode(opPage, b, (*Thread).walk) }
 
-// ReadThread reads where a user stands in a thread. A former member follows none.
+// ReadThread returns a user's follow status and read position in a thread. A former member follows no thread.
 func ReadThread(r fsm.Reader, group uint32, q ThreadQuery) (t Thread, err error) {
 	in, _, err := openFresh("thread", r, group, (*Query)(&q))
 	if err != nil {
@@ -60,15 +60,15 @@ func ReadThread(r fsm.Reader, group uint32, q ThreadQuery) (t Thread, err error)
 	return t, err
 }
 
-// unreadAnswers is what a member has not read in the threads that they follow.
+// unreadAnswers summarizes a member's unread replies in the threads that they follow.
 type unreadAnswers struct {
-	newest   []chat.Seq    // of each thread, ascending
-	last     rows.HeadInfo // the newest of all
-	threads  int           // with answers that show only there
-	liftedMS int64         // time of the newest such answer
+	newest   []chat.Seq    // the latest unread reply of each thread, ascending
+	last     rows.HeadInfo // the latest unread reply overall
+	threads  int           // number of threads with unread thread-only replies
+	liftedMS int64         // time of the latest unread thread-only reply
 }
 
-// readAnswers reads the unread answers of a member who has read the conversation up to a seq.
+// readAnswers returns the unread replies of a member whose read position in the conversation is read.
 func readAnswers(r fsm.Reader, p *rows.Prefix, user chat.UserID, read chat.Seq) (u unreadAnswers, err error) {
 	threads, err := rows.ReadBehind(r, p, user, rows.ThreadsCounted)
 	if err != nil {
@@ -94,7 +94,7 @@ func readAnswers(r fsm.Reader, p *rows.Prefix, user chat.UserID, read chat.Seq) 
 	return u, nil
 }
 
-// pickAnswers reads the newest unread answer of each thread that a member follows.
+// pickAnswers restricts the page to the latest unread reply of each thread that the member follows.
 func (in *reading) pickAnswers(group uint32, user chat.UserID) error {
 	k, _, err := rows.ReadMark(in.r, group, user, in.row.ID)
 	var u unreadAnswers
@@ -105,10 +105,10 @@ func (in *reading) pickAnswers(group uint32, user chat.UserID) error {
 	return err
 }
 
-// scanTimeline is scan for a page without thread-only answers. It jumps over the long runs of entries that such a page
-// leaves out, so its cost does not grow with the threads.
+// scanTimeline is like scan, for a page that omits thread-only replies. It skips long runs of omitted entries by using
+// their index rows, so its cost does not grow with the size of the threads.
 func (in *reading) scanTimeline(n *run, lo, hi chat.Seq, reverse bool, limit, bytes int) (more bool, err error) {
-	// Between two runs there is an entry for the page, so the page is full before these are used up.
+	// At least one page entry separates any two runs, so the page is full before these runs are used up.
 	runs, err := rows.ReadQuiet(in.r, &in.prefix, lo, hi, reverse, limit+2)
 	if err != nil {
 		return false, err

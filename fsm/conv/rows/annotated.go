@@ -9,19 +9,19 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Annotated is what lists need to know of a conversation's [Entry.Quiet] entries: edits, deletions, reactions and thread-only
-// answers. Those from below level 3 are not in it.
+// Annotated is what conversation lists need to know about a conversation's quiet entries (see [Entry.Quiet]): edits,
+// deletions, reactions and thread-only replies. It excludes entries written below feature level 3.
 type Annotated struct {
-	Since    chat.Seq // the first of them, 0 for none
-	ListedMS int64    // while they are the newest entries, the time of the entry before them; else 0
-	Deleted  chat.Seq // the newest message that was deleted: members who have read it need no [CountDeleted]
-	Quiet    chat.Seq // while they are the newest entries, the first of that run; else 0
+	Since    chat.Seq // the first quiet entry; 0 if there is none
+	ListedMS int64    // if the latest entries are quiet, the time of the entry before them; otherwise 0
+	Deleted  chat.Seq // the latest deleted message; [CountDeleted] is unnecessary for members who have read it
+	Quiet    chat.Seq // if the latest entries are quiet, the first entry of that run; otherwise 0
 
-	Answer   chat.Seq // the newest thread-only answer; as with Deleted
-	AnswerMS int64    // its time
+	Answer   chat.Seq // the latest thread-only reply; used like Deleted
+	AnswerMS int64    // the time of that reply
 }
 
-// Follow takes in the entry after prev.
+// Follow updates a for the entry e, which follows prev.
 func (a *Annotated) Follow(prev HeadInfo, e *View) {
 	if !e.Quiet() {
 		a.ListedMS, a.Quiet = 0, 0
@@ -42,19 +42,21 @@ func (a *Annotated) EndsRun(prev HeadInfo, e *View) bool {
 	return a.Quiet != 0 && prev.Seq+1-a.Quiet >= QuietRunMin && !e.Quiet()
 }
 
-// Deleted messages are a sparse bitmap over message numbers, in rows of one [Number]. So a deletion writes one row, however
-// many members have not read the message. A thread-only answer has its bit from the start: it is not unread either.
+// Deleted messages are recorded in a sparse bitmap over message numbers, stored as rows of one [Number] each. A
+// deletion therefore writes one row, no matter how many members have not read the message. A thread-only reply has its
+// bit set from the start, because it does not count as unread either.
 const (
 	deletedPerRow  = 64
-	deletedRowsMax = 1000 // that one count reads; only beyond 64,000 unread messages can it miss some
+	deletedRowsMax = 1000 // rows read per count; the count is inexact only beyond 64,000 unread messages
 )
 
-// DeletedBit returns the row and the bit of a message in the bitmap.
+// DeletedBit returns the row key and the bit mask for a message in the bitmap.
 func DeletedBit(p *Prefix, no chat.MsgNo) (key []byte, bit Number) {
 	return p.Numbered(KindDeleted, chat.Seq(no/deletedPerRow)), 1 << (no % deletedPerRow)
 }
 
-// CountDeleted counts the deleted messages and thread-only answers after the one with a number.
+// CountDeleted returns the number of deleted messages and thread-only replies whose message number is greater than
+// after.
 func CountDeleted(r fsm.Reader, p *Prefix, after chat.MsgNo) (count uint64, err error) {
 	first, bit := DeletedBit(p, after+1)
 	left := deletedRowsMax

@@ -11,26 +11,26 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// A stored entry row is form u8 ‖ entry ‖ [checkpoint] ‖ checksum. The form of a packed entry has [formPacked] besides.
+// The forms of an entry row, whose layout is form u8 ‖ entry ‖ [checkpoint] ‖ checksum. A packed entry also has the bit
+// [formPacked] set in its form.
 const (
 	FormPlain      byte = 0
-	FormSpanless   byte = 1 // a checkpoint of before blocks of ids
+	FormSpanless   byte = 1 // a checkpoint in the old format, from before ID blocks
 	FormCheckpoint byte = 2 // every CheckpointEvery-th entry
 )
 
-// CheckpointEvery is the number of entries from one checkpoint to the next. It is
-// also the number of leaves of the smallest Merkle nodes that are stored.
+// CheckpointEvery is the number of entries between checkpoints. It is also the number of leaves under the smallest
+// Merkle nodes that are stored.
 const (
 	CheckpointEvery = 1 << NodeLevel
 	NodeLevel       = 4
 )
 
-// Checkpoint is what an entry row carries besides its entry at each multiple of
-// CheckpointEvery, so that the state behind a conversation's end is found by
-// reading at most that many rows.
+// Checkpoint is additional data in the row of every CheckpointEvery-th entry. It lets the state machine rebuild a
+// conversation's Merkle tree and deduplication state by reading at most that many rows.
 type Checkpoint struct {
-	Nodes []merkle.Hash // completed by this entry, of the levels NodeLevel, NodeLevel+1, …
-	Peaks []merkle.Hash // of the tree with this entry, without the last, which is the last of nodes
+	Nodes []merkle.Hash // the Merkle nodes that this entry completes, at levels NodeLevel, NodeLevel+1, …
+	Peaks []merkle.Hash // the tree's peaks after this entry, except the last one, which is the last element of Nodes
 	IDState
 }
 
@@ -47,11 +47,11 @@ func (p *Checkpoint) walk(c *flat.Codec, form byte) {
 	p.IDState.walk(c, form)
 }
 
-// IDState says how far the memory of client ids reaches.
+// IDState describes which client IDs a conversation still remembers for deduplication.
 type IDState struct {
-	IDTimeMax int64    // the newest time in any UUIDv7 client id so far
-	KeptSeq   chat.Seq // ids of entries below are forgotten
-	KeptTime  int64    // no block from that of KeptSeq on ends earlier
+	IDTimeMax int64    // the latest timestamp in any UUIDv7 client ID so far
+	KeptSeq   chat.Seq // the client IDs of earlier entries have been discarded
+	KeptTime  int64    // lower bound for the end time of every remaining ID block
 	Spans     Spans
 }
 
@@ -65,16 +65,16 @@ func (s *IDState) walk(c *flat.Codec, form byte) {
 	}
 }
 
-// Stored is the row of an entry. It shares the bytes of the reader, so it is valid until the next read.
+// Stored is a decoded entry row. It points into the reader's buffer, so it is valid only until the next read.
 type Stored struct {
 	View
 	Seq  chat.Seq
 	Form byte
 	Rest []byte // the encoded checkpoint, if the form has one
-	Size int    // of the row
+	Size int    // size of the row in bytes
 
-	Packed bool // its Salt is zero until [Seed.Follow] or an [Unpacker] has computed it
-	Seed   Seed // of a packed run, in its first entry
+	Packed bool // if set, Salt is zero until [Seed.Follow] or an [Unpacker] has computed it
+	Seed   Seed // set only in the first entry of a packed run
 }
 
 func (e *Stored) decode(key, val []byte) error {
@@ -95,10 +95,10 @@ func (e *Stored) decode(key, val []byte) error {
 	return nil
 }
 
-// Head returns the place of the entry.
+// Head returns the entry's sequence number, message number and time.
 func (e *Stored) Head() HeadInfo { return HeadInfo{e.Seq, e.MsgNo, e.TimeMS} }
 
-// ID returns the client id of the entry.
+// ID returns the entry's client ID, with its sender and sequence number.
 func (e *Stored) ID() RecentID { return RecentID{e.ClientID, chat.UserID(e.Sender), e.Seq} }
 
 // Checkpoint decodes the checkpoint of an entry that has one.
@@ -111,7 +111,8 @@ func (e *Stored) Checkpoint() (p Checkpoint, err error) {
 	return p, err
 }
 
-// OpenEntry verifies an entry row and returns a cursor at its entry, which may be packed.
+// OpenEntry verifies the checksum and the form of an entry row. It returns a cursor positioned at the entry, which may
+// be packed.
 func OpenEntry(key, val []byte) (seq chat.Seq, form byte, c flat.Cursor[[]byte], err error) {
 	seq, ok := seqOf(key)
 	body, err := fsm.VerifyChecksum(key, val)
@@ -125,7 +126,7 @@ func OpenEntry(key, val []byte) (seq chat.Seq, form byte, c flat.Cursor[[]byte],
 	return seq, body[0], flat.Cursor[[]byte]{Rest: body[1:]}, nil
 }
 
-// ReadEntry reads one entry, which must be there.
+// ReadEntry reads the entry seq. A missing entry is an invariant violation.
 func ReadEntry(r fsm.Reader, p *Prefix, seq chat.Seq) (e Stored, err error) {
 	key := p.Numbered(KindEntry, seq)
 	val, ok, err := r.Get(key)
@@ -139,7 +140,8 @@ func ReadEntry(r fsm.Reader, p *Prefix, seq chat.Seq) (e Stored, err error) {
 	return e, err
 }
 
-// ScanEntries visits the entries from first to last, or in reverse, as [fsm.Reader.Scan] does.
+// ScanEntries calls fn for each entry from first to last inclusive, or in reverse order. The rules of [fsm.Reader.Scan]
+// apply.
 func ScanEntries(r fsm.Reader, p *Prefix, first, last chat.Seq, reverse bool, fn func(e *Stored) (more bool, err error)) error {
 	var e Stored
 	visit := func(k, val []byte) (bool, error) {
@@ -152,12 +154,12 @@ func ScanEntries(r fsm.Reader, p *Prefix, first, last chat.Seq, reverse bool, fn
 	if first != last {
 		return r.Scan(lower, p.Numbered(KindEntry, last+1), reverse, visit)
 	}
-	val, ok, err := r.Get(lower) // takes half the time of a scan
+	val, ok, err := r.Get(lower) // a point read is twice as fast as a scan
 	if ok && err == nil {
 		_, err = visit(lower, val)
 	}
 	return err
 }
 
-// End is beyond the last entry of any conversation.
+// End is a sequence number greater than that of any entry.
 const End chat.Seq = math.MaxUint64 - 1

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Conv is the row of a conversation: what changes seldom.
+// Conv is the main row of a conversation. It holds the data that rarely changes.
 type Conv struct {
 	ID         chat.ConvID
 	Kind       chat.Kind
@@ -19,14 +19,14 @@ type Conv struct {
 	MembersMax uint32
 	Members    int
 	Owners     int
-	Refusers   int // users with a row of refusals
+	Refusers   int // number of users who have a row of stored rejections
 
 	chat.Settings
 	Pins    Pins
 	Deleted bool
 	Trimmed Trimmed
 	Picture string  // the version of its [Picture], if it has one
-	Keys    Keyring // of a private conversation, or the log of a user's keys
+	Keys    Keyring // used by end-to-end encrypted conversations and users' key logs
 }
 
 func (v *Conv) walk(c *flat.Codec) {
@@ -37,7 +37,7 @@ func (v *Conv) walk(c *flat.Codec) {
 	flat.Count(c, &v.Members, chat.ChannelMembersMax)
 	flat.Count(c, &v.Owners, chat.ChannelMembersMax)
 	flat.Str(c, &v.Title, utf8.UTFMax*chat.TitleRunesMax)
-	if c.More(true) { // the oldest rows end before this
+	if c.More(true) { // rows in the oldest format end here
 		flat.Count(c, &v.Refusers, RefusersMax)
 	}
 	hasKeys := v.Keys.Seen != 0
@@ -64,8 +64,8 @@ func (v *Conv) walk(c *flat.Codec) {
 	}
 }
 
-// ReadConv reads the row of a conversation. taken tells that another
-// conversation has the same prefix, which no two ids were ever seen to have.
+// ReadConv reads the main row of a conversation. taken reports that a different conversation has the same key prefix, a
+// hash collision that has never been observed.
 func ReadConv[T flat.Bytes](r fsm.Reader, p *Prefix, conv T) (row Conv, ok, taken bool, err error) {
 	ok, err = Get(r, p.Numbered(KindConv), &row)
 	if ok && string(row.ID) != string(conv) {
@@ -74,7 +74,7 @@ func ReadConv[T flat.Bytes](r fsm.Reader, p *Prefix, conv T) (row Conv, ok, take
 	return row, ok, false, err
 }
 
-// ConvAt reads the row of the conversation that has a place.
+// ConvAt reads the main row of the conversation with the given key prefix. The row must exist.
 func ConvAt(r fsm.Reader, p *Prefix) (row Conv, err error) {
 	ok, err := Get(r, p.Numbered(KindConv), &row)
 	if err == nil && !ok {
@@ -83,7 +83,7 @@ func ConvAt(r fsm.Reader, p *Prefix) (row Conv, err error) {
 	return row, err
 }
 
-// Card is what lists show of the conversation.
+// Card returns the data that conversation lists show for the conversation.
 func (v *Conv) Card() Card {
 	if v.Deleted {
 		return Card{Members: v.Members}
@@ -91,32 +91,33 @@ func (v *Conv) Card() Card {
 	return Card{Kind: v.Kind, Members: v.Members, Title: v.Title, Picture: v.Picture}
 }
 
-// PinsMax bounds the messages that are pinned in a conversation.
+// PinsMax is the maximum number of pinned messages in a conversation.
 const PinsMax = 50
 
-// Pins are the messages that are pinned, the oldest pin first.
+// Pins lists the pinned messages, in the order in which they were pinned.
 type Pins []chat.Seq
 
-// Remove reports whether the message was pinned.
+// Remove unpins a message and reports whether it was pinned.
 func (p *Pins) Remove(seq chat.Seq) bool {
 	n := len(*p)
 	*p = slices.DeleteFunc(*p, func(s chat.Seq) bool { return s == seq })
 	return len(*p) < n
 }
 
-// Trimmed is the last entry that was trimmed, with the messages up to it.
+// Trimmed identifies the last entry that retention has trimmed, by its sequence number and message number.
 type Trimmed struct {
 	Seq   chat.Seq
 	MsgNo chat.MsgNo
 }
 
-// Expired reports whether what was written at a time has to go now.
+// Expired reports whether an entry written at atMS must be trimmed at nowMS, because it is past the retention period or
+// the conversation was deleted.
 func (v *Conv) Expired(atMS, nowMS int64) bool {
 	return v.Deleted || v.RetentionMS > 0 && atMS <= nowMS-v.RetentionMS
 }
 
-// After leaves of intervals what is not trimmed, and the last entry of each: where nothing else
-// is left, it shows that there was something.
+// After returns the intervals with their trimmed parts removed. Each interval keeps at least its last entry, so that a
+// reader can see that there was history even if all of it has been trimmed.
 func (t Trimmed) After(list []Interval, head chat.Seq) []Interval {
 	if t.Seq == 0 {
 		return list
@@ -132,23 +133,24 @@ func (t Trimmed) After(list []Interval, head chat.Seq) []Interval {
 	return list
 }
 
-// Textless reports whether an entry of a conversation loses its text when it is trimmed. Who the members are follows
-// from the others, which nobody needs to know of a deleted one. Its last entry has deleted it.
+// Textless reports whether an entry loses its body when it is trimmed. Messages and their edits do. Other entries keep
+// their bodies, because the members and settings are derived from them. In a deleted conversation, only the last entry,
+// which records the deletion, keeps its body.
 func (v *Conv) Textless(e *View, seq, last chat.Seq) bool {
 	return e.Type == chat.Message || e.Type == chat.Edit && e.Target != 1 || v.Deleted && seq < last
 }
 
-// directPrefix begins the ids of direct and private conversations, and of users' keys. No other may have it: else a
-// group could be placed where two people expect theirs.
+// directPrefix starts the IDs of direct conversations, end-to-end encrypted conversations and users' key logs. Other
+// IDs must not use it, or someone could create a group under the ID where two users expect their direct conversation.
 const directPrefix = "d~"
 
-// IsReserved reports whether no open group or channel may have an id.
+// IsReserved reports whether an ID has the reserved prefix, which unencrypted groups and channels may not use.
 func IsReserved(conv chat.ConvID) bool { return strings.HasPrefix(string(conv), directPrefix) }
 
-// IsDirect reports whether an id is that of a direct conversation, private or not.
+// IsDirect reports whether conv is the ID of a direct conversation, encrypted or not.
 func IsDirect(conv chat.ConvID) bool { return IsReserved(conv) && !chat.IsPrivateGroup(conv) }
 
-// PeerOf gives the other user of a direct conversation.
+// PeerOf returns the other user of a direct conversation.
 func PeerOf[T, U flat.Bytes](conv T, user U) chat.UserID {
 	a, b, _ := strings.Cut(strings.TrimPrefix(string(conv)[len(directPrefix):], "~"), "~")
 	if a == string(user) {

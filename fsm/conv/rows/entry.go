@@ -7,28 +7,29 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// The stored form of an entry, without its conversation and seq, which the key
-// or the surrounding message gives:
+// The stored form of an entry omits the conversation ID and the sequence number, which come from the key or the
+// enclosing message:
 //
 //	type u8 ‖ flags u8 ‖ time_ms uvarint ‖ msg_no uvarint ‖ [target uvarint] ‖
 //	sender str8 ‖ device str8 ‖ client_id 16 ‖ [capitals uvarint] ‖ salt 16 ‖
 //	content_type str8 ‖ text str ‖ [title str ‖ kind u8 ‖ policy u8 ‖
 //	members_max uvarint ‖ count uvarint ‖ count × { user str8 ‖ role u8 }]
 //
-// An erased one has the hash of its body, 32 bytes, in place of the salt and all behind it.
+// In an erased entry, the 32-byte hash of the body replaces the salt and everything after it.
 const (
 	flagTarget     = 1 << 0
-	flagFields     = 1 << 1 // the part behind the text is there
+	flagFields     = 1 << 1 // the fields after the text are present
 	flagErased     = 1 << 2
-	flagThreadOnly = 1 << 3 // from level 3 on
-	flagCapitals   = 1 << 7 // from level 3 on
+	flagThreadOnly = 1 << 3 // feature level 3 or later
+	flagCapitals   = 1 << 7 // feature level 3 or later
 	flagsKnown     = flagTarget | flagFields | flagErased | flagThreadOnly | flagCapitals
 )
 
-// changesMax bounds the changes in a stored entry: a creation's members.
+// changesMax limits the member changes in a stored entry. The largest entry is a creation, which lists the creator and
+// the initial members.
 const changesMax = chat.MembersPerCommand + 1
 
-// Entry is a stored entry taken apart without a copy.
+// Entry is a zero-copy view of an entry in its stored form.
 type Entry[T flat.Bytes] struct {
 	Type        chat.EntryType
 	TimeMS      int64
@@ -48,13 +49,13 @@ type Entry[T flat.Bytes] struct {
 	MembersMax  uint32
 	Changes     int
 	ChangesRaw  T
-	BodyHash    T // of an erased entry, else empty
+	BodyHash    T // set only for an erased entry
 }
 
-// View is an entry whose texts are parts of a command or a row.
+// View is an Entry whose byte slices point into a command or a row.
 type View = Entry[[]byte]
 
-// AppendStored encodes an entry.
+// AppendStored appends the stored form of an entry to dst.
 func AppendStored[T flat.Bytes](dst []byte, v *Entry[T]) []byte {
 	flags := v.flags()
 	return v.appendBody(v.appendHead(dst, flags), flags)
@@ -79,7 +80,7 @@ func (v *Entry[T]) flags() (flags byte) {
 	return flags
 }
 
-// appendHead appends all that precedes the salt.
+// appendHead appends the fields before the salt.
 func (v *Entry[T]) appendHead(dst []byte, flags byte) []byte {
 	dst = append(dst, byte(v.Type), flags)
 	dst = binary.AppendUvarint(dst, uint64(v.TimeMS))
@@ -96,7 +97,7 @@ func (v *Entry[T]) appendHead(dst []byte, flags byte) []byte {
 	return dst
 }
 
-// appendBody appends the salt and all behind it, or the hash of these.
+// appendBody appends the salt and the fields after it, or only the body's hash if the entry is erased.
 func (v *Entry[T]) appendBody(dst []byte, flags byte) []byte {
 	if flags&flagErased != 0 {
 		return append(dst, v.BodyHash...)
@@ -104,7 +105,7 @@ func (v *Entry[T]) appendBody(dst []byte, flags byte) []byte {
 	return v.appendText(flat.AppendStr8(append(dst, v.Salt[:]...), v.ContentType), flags)
 }
 
-// appendText appends the text and all behind it.
+// appendText appends the text and the fields after it.
 func (v *Entry[T]) appendText(dst []byte, flags byte) []byte {
 	dst = flat.AppendStr(dst, v.Text)
 	if flags&flagFields != 0 {
@@ -156,13 +157,13 @@ func (v *Entry[T]) parseCapitals(c *flat.Cursor[T], flags byte) {
 	}
 }
 
-// parseText reads the text and all behind it.
+// parseText parses the text and the fields after it.
 func (v *Entry[T]) parseText(c *flat.Cursor[T], flags byte) {
 	v.Text = c.Str(chat.TextBytesMax)
 	if flags&flagFields == 0 {
 		return
 	}
-	v.Title = c.Str(chat.StructureBytesMax) // of a message its structure
+	v.Title = c.Str(chat.StructureBytesMax) // for a message, this field holds its JSON metadata
 	v.Kind, v.Policy = chat.Kind(c.U8()), chat.HistoryPolicy(c.U8())
 	v.MembersMax = c.U32()
 	v.Changes = c.Count(changesMax)
@@ -176,7 +177,7 @@ func (v *Entry[T]) parseText(c *flat.Cursor[T], flags byte) {
 	}
 }
 
-// ChangeList decodes the changes of a parsed entry.
+// ChangeList decodes the member changes of a parsed entry.
 func ChangeList[T flat.Bytes](v *Entry[T]) []chat.Change {
 	if v.Changes == 0 {
 		return nil
@@ -189,7 +190,8 @@ func ChangeList[T flat.Bytes](v *Entry[T]) []chat.Change {
 	return list
 }
 
-// Fill sets all of e but its conversation and seq. With a string view e shares it.
+// Fill sets all fields of e from v, except the conversation ID and the sequence number. If T is string, e shares memory
+// with v.
 func Fill[T flat.Bytes](e *chat.Entry, v *Entry[T]) {
 	e.Type, e.TimeMS, e.MsgNo, e.Target = v.Type, v.TimeMS, v.MsgNo, v.Target
 	e.Sender, e.Device, e.ThreadOnly = chat.UserID(v.Sender), chat.DeviceID(v.Device), v.ThreadOnly
@@ -201,7 +203,7 @@ func Fill[T flat.Bytes](e *chat.Entry, v *Entry[T]) {
 	copy(e.BodyHash[:], v.BodyHash)
 }
 
-// viewOf is the view of an entry.
+// viewOf converts a [chat.Entry] to an Entry.
 func viewOf(e *chat.Entry) Entry[string] {
 	var hash string
 	if e.Erased() {
@@ -217,7 +219,7 @@ func viewOf(e *chat.Entry) Entry[string] {
 	}
 }
 
-// ChangeBytes encodes the changes of an entry.
+// ChangeBytes encodes the member changes of an entry.
 func ChangeBytes(changes []chat.Change) []byte {
 	var dst []byte
 	for _, c := range changes {
@@ -226,8 +228,8 @@ func ChangeBytes(changes []chat.Change) []byte {
 	return dst
 }
 
-// AppendEntry appends one entry in a form that stands alone, for sending it to
-// another node: conv str8 ‖ seq uvarint ‖ the stored form.
+// AppendEntry appends a self-contained encoding of an entry, for sending to another node: conv str8 ‖ seq uvarint ‖
+// stored form.
 func AppendEntry(dst []byte, e *chat.Entry) []byte {
 	dst = flat.AppendStr8(dst, e.Conv)
 	dst = binary.AppendUvarint(dst, uint64(e.Seq))
@@ -235,8 +237,7 @@ func AppendEntry(dst []byte, e *chat.Entry) []byte {
 	return AppendStored(dst, &v)
 }
 
-// DecodeEntry decodes the entry at the front of s and returns what follows it.
-// The entry's strings are parts of s.
+// DecodeEntry decodes the entry at the start of s and returns the rest of s. The entry's strings are substrings of s.
 func DecodeEntry(s string) (e chat.Entry, rest string, err error) {
 	c := flat.Cursor[string]{Rest: s}
 	e.Conv = chat.ConvID(c.Str8())
@@ -249,7 +250,7 @@ func DecodeEntry(s string) (e chat.Entry, rest string, err error) {
 	return e, c.Rest, nil
 }
 
-// StructureOf reads the structure of a stored message.
+// StructureOf parses the JSON metadata of a stored message.
 func StructureOf(e *View) chat.Structure {
 	m := chat.Entry{Type: e.Type, Body: chat.Body{Title: string(e.Title)}}
 	return m.Structure()
@@ -258,7 +259,7 @@ func StructureOf(e *View) chat.Structure {
 // Erased reports whether only the hash of the body is left.
 func (v *Entry[T]) Erased() bool { return len(v.BodyHash) > 0 }
 
-// Alters reports whether the entry changes the conversation itself: its settings or pins, or that it exists.
+// Alters reports whether the entry changes the conversation's settings or pins, or deletes the conversation.
 func (v *Entry[T]) Alters() bool { return v.Type == chat.Edit && v.Target == 1 }
 
 // Annotates reports whether the entry only edits, deletes or reacts to a message.
@@ -266,5 +267,6 @@ func (v *Entry[T]) Annotates() bool {
 	return v.Type == chat.Redact || v.Type == chat.React || v.Type == chat.Edit && !v.Alters()
 }
 
-// Quiet reports whether the entry is left out of the conversation's timeline, and does not lift it in lists.
+// Quiet reports whether the entry is omitted from the conversation's timeline and does not move the conversation up in
+// conversation lists.
 func (v *Entry[T]) Quiet() bool { return v.ThreadOnly || v.Annotates() || v.Type == chat.Key }

@@ -5,14 +5,15 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Called names the newest messages that address everyone, 0 for none. Such a message costs one row, however many members
-// there are: each member's feed compares it with that member's read mark.
+// Called holds the sequence numbers of the latest messages with @all and @here, or 0 if there is none. Such a message
+// writes one row regardless of the number of members. Each member's conversation list compares it with that member's
+// read position.
 type Called struct{ All, Here chat.Seq }
 
-// CallsCounted is up to how many unread messages with @all are counted in one conversation.
+// CallsCounted is the maximum number of unread @all messages that are counted per conversation.
 const CallsCounted = 100
 
-// ReadCalls reads the messages with @all from one seq to another, the newest first. Each has a row with its time.
+// ReadCalls returns the messages with @all in the range from..to, latest first. Each has a row that stores its time.
 func ReadCalls(r fsm.Reader, p *Prefix, conv chat.ConvID, from, to chat.Seq, most int) (list []Mention, err error) {
 	err = r.Scan(p.Numbered(KindCall, from), p.Numbered(KindCall, to+1), true, func(k, val []byte) (bool, error) {
 		var timeMS Number

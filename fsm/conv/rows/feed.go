@@ -8,48 +8,49 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// From level 2 on each conversation has rows from which the feeds of its members are
-// read, written in the transaction of the entry that changed them. All begin with the
-// index of the log entry that wrote them, by which a reader knows what is new to him.
+// At feature level 2 or later, each conversation has a head row ([Head]) and a read state row ([Mark]) for each member,
+// from which conversation lists (feeds) are built. They are written in the same transaction as the entry that changes
+// them. Each begins with the index of the Raft log entry that wrote it, which lets a client fetch only what has
+// changed.
 
-// kindHead ends the key of the row behind a conversation's place in [fsm.AreaFeed].
+// kindHead is the last byte of a head row's key in [fsm.AreaFeed], after the conversation's key prefix.
 const kindHead byte = 0x01
 
-// MarkFlags are a user's own settings of a conversation.
+// MarkFlags holds a user's personal settings and status flags for a conversation.
 type MarkFlags uint8
 
-// The flags.
+// The bits of [MarkFlags].
 const (
 	Pinned   MarkFlags = 1 << 0
 	Archived MarkFlags = 1 << 1
-	Unread   MarkFlags = 1 << 2 // marked as unread, until the user reads again
+	Unread   MarkFlags = 1 << 2 // manually marked as unread, until the user reads again
 	Hidden   MarkFlags = 1 << 3
-	Private  MarkFlags = 1 << 4 // others are not told how far the user has read or received
-	Blocks   MarkFlags = 1 << 5 // of a direct conversation: the other one cannot write
-	Wrote    MarkFlags = 1 << 6 // set by his first message: nobody else may get his name
+	Private  MarkFlags = 1 << 4 // other members get no read or delivery receipts from the user
+	Blocks   MarkFlags = 1 << 5 // in a direct conversation: the other user is blocked
+	Wrote    MarkFlags = 1 << 6 // the user has sent a message, so no one else may register the name
 
-	Mentioned MarkFlags = 1 << 7 // by a message since he had read them all
+	Mentioned MarkFlags = 1 << 7 // the user has been mentioned since last reading all messages
 )
 
-// Mark is what a conversation keeps of one user for his feed.
+// Mark is a read state row: one user's role, read position and personal settings in one conversation.
 type Mark struct {
 	Index      uint64
 	Role       chat.Role // NoRole for a former member
 	Flags      MarkFlags
-	Read       chat.Seq   // the newest entry that he has read
-	ReadNo     chat.MsgNo // of that entry
+	Read       chat.Seq   // the latest entry that the user has read
+	ReadNo     chat.MsgNo // the message number of that entry
 	Delivered  chat.Seq
 	MutedUntil int64
-	Wrote      int64    // time of his newest message, where there is a wait until the next one
-	Left       HeadInfo // of a former member: the entry that removed him
-	Title      string   // of a former member: as it was then
+	Wrote      int64    // in slow mode, the time of the user's latest message
+	Left       HeadInfo // for a former member, the entry that removed the user
+	Title      string   // for a former member, the title at the time of the removal
 
-	// From level 3 on.
+	// These fields require feature level 3.
 	Notify   chat.Notify
-	Behind   bool  // in some thread; see [BehindKey]
-	LiftedMS int64 // time of the newest thread-only answer that the user has written, or read as a follower
+	Behind   bool  // the user has unread replies in a followed thread; see [BehindKey]
+	LiftedMS int64 // time of the latest thread-only reply that the user has written, or read as a follower
 
-	Changed bool // since the row was written
+	Changed bool // in memory only: the row has to be rewritten
 }
 
 func (k *Mark) walk(c *flat.Codec) {
@@ -73,7 +74,7 @@ func (k *Mark) walk(c *flat.Codec) {
 	}
 }
 
-// Card is what a list shows of a conversation besides its newest entry.
+// Card is the data that a conversation list shows for a conversation, apart from its latest entry.
 type Card struct {
 	Kind    chat.Kind // 0 once the conversation is deleted
 	Members int
@@ -81,21 +82,22 @@ type Card struct {
 	Picture string // as in [Conv]
 }
 
-// Walk lists the fields of level 2. Picture goes at the end of whatever contains the card.
+// Walk encodes or decodes the fields of feature level 2. It omits Picture, which the enclosing structure stores at its
+// end.
 func (v *Card) Walk(c *flat.Codec) {
 	flat.Byte(c, &v.Kind)
 	flat.Count(c, &v.Members, chat.ChannelMembersMax)
 	flat.Str(c, &v.Title, utf8.UTFMax*chat.TitleRunesMax)
 }
 
-// Head is what all lists show of a conversation. It is one row, since who reads a list
-// reads it for each conversation.
+// Head is a conversation's head row, with everything that conversation lists show for all members. It is a single row
+// because a list reads it for every conversation.
 type Head struct {
 	Index     uint64
 	Newest    HeadInfo
-	CardIndex uint64 // of the log entry that changed the card
+	CardIndex uint64 // index of the Raft log entry that last changed Card
 	Card      Card
-	Trimmed   chat.MsgNo // messages that nobody reads any more
+	Trimmed   chat.MsgNo // number of messages that retention has removed
 	Annotated Annotated
 	Called    Called
 }
@@ -125,19 +127,19 @@ func (h *Head) walk(c *flat.Codec) {
 	}
 }
 
-// ReadHead reads the head of a conversation, which it has from level 2 on.
+// ReadHead reads a conversation's head row, which exists at feature level 2 or later.
 func ReadHead(r fsm.Reader, p *Prefix) (h Head, ok bool, err error) {
 	ok, err = Get(r, p.HeadKey(make([]byte, 0, PrefixBytes+1)), &h)
 	return h, ok, err
 }
 
-// ScanHeads visits the heads of a group from a place on, as [Scan] does.
+// ScanHeads calls fn for each head row of a Raft group, starting at the key prefix from. The rules of [Scan] apply.
 func ScanHeads(r fsm.Reader, group uint32, from []byte, fn func(place []byte, h Head) bool) error {
 	lower, upper := append(fsm.AppendPrefix(nil, group, fsm.AreaFeed), from...), fsm.AppendPrefix(nil, group, fsm.AreaFeed+1)
 	return Scan(r, lower, upper, func(k []byte, h Head) bool { return fn(k[fsm.GroupBytes+1:PrefixBytes], h) })
 }
 
-// HeadKey gives the key of the row of a head.
+// HeadKey appends the key of the conversation's head row.
 func (p *Prefix) HeadKey(dst []byte) []byte {
 	start := len(dst)
 	dst = p.Key(dst, kindHead)
@@ -145,22 +147,21 @@ func (p *Prefix) HeadKey(dst []byte) []byte {
 	return dst
 }
 
-// MarkKey gives the key of a user's mark of a conversation. All marks of a user lie
-// together, since who reads a feed reads them all; without a conversation it is what their
-// keys begin with.
+// MarkKey appends the key of a user's read state row for a conversation. A user's rows are adjacent, because a
+// conversation list reads all of them. If conv is empty, the result is their common prefix.
 func MarkKey[T, U flat.Bytes](dst []byte, group uint32, user T, conv U) []byte {
 	p := PrefixOf(group, user)
 	p[fsm.GroupBytes] = fsm.AreaMark
 	return append(flat.AppendStr8(append(dst, p[:]...), user), conv...)
 }
 
-// ReadMark reads a user's mark of a conversation.
+// ReadMark reads a user's read state row for a conversation.
 func ReadMark[T flat.Bytes](r fsm.Reader, group uint32, user T, conv chat.ConvID) (k Mark, ok bool, err error) {
 	ok, err = Get(r, MarkKey(make([]byte, 0, PrefixBytes+1+len(user)+len(conv)), group, user, conv), &k)
 	return k, ok, err
 }
 
-// HeadInfo is the newest entry of a conversation.
+// HeadInfo identifies an entry, usually a conversation's latest, by its sequence number, message number and time.
 type HeadInfo struct {
 	Seq    chat.Seq
 	MsgNo  chat.MsgNo
@@ -173,8 +174,8 @@ func (h *HeadInfo) walk(c *flat.Codec) {
 	flat.Uint(c, &h.TimeMS)
 }
 
-// ReadTo moves the read mark, which never goes back. What was read was delivered, but that
-// would tell how far somebody reads privately.
+// ReadTo advances the read position, which never decreases. It also advances the delivery position, unless the user
+// reads privately, because that would reveal the read position.
 func (k *Mark) ReadTo(seq chat.Seq, no chat.MsgNo) {
 	if seq <= k.Read {
 		return
@@ -186,8 +187,9 @@ func (k *Mark) ReadTo(seq chat.Seq, no chat.MsgNo) {
 	k.Flags &^= Unread
 }
 
-// OfDeleted reports whether a mark only says that the conversation is gone for its user: it was deleted, or their name vacated.
+// OfDeleted reports whether the row is a tombstone, because the conversation was deleted or the user's name was
+// vacated.
 func (k *Mark) OfDeleted() bool { return k.Role == chat.NoRole && k.Left.Seq == 0 }
 
-// MarkMembersMax bounds the conversations that tell who has read how far.
+// MarkMembersMax is the largest number of members for which a conversation has read receipts.
 const MarkMembersMax = 100

@@ -9,15 +9,17 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// KindFiles marks a message that has uploaded files: ‖ seq u64. The row has no value.
+// KindFiles is the kind of row that marks a message with uploaded files. The key continues with seq u64, and the value
+// is empty.
 const KindFiles byte = 0x0c
 
-// KindErasedFile keeps the id of an erased file from being used again: ‖ file id 16. The row has no value.
+// KindErasedFile is the kind of tombstone row that prevents the reuse of a deleted file's ID. The key continues with
+// the 16-byte file ID, and the value is empty.
 const KindErasedFile byte = 0x1c
 
-// FileKey names an uploaded file. It does not depend on the group, so it stays the same when a slot moves.
+// FileKey identifies an uploaded file. It does not include the Raft group, so it stays the same when a slot moves.
 type FileKey struct {
-	Place [16]byte // of the conversation; its first 12 bits are the slot
+	Place [16]byte // the conversation's key prefix, whose first 12 bits are the slot
 	ID    chat.ClientID
 }
 
@@ -29,16 +31,16 @@ func FileKeyOf[T ~string | ~[]byte](conv T, id chat.ClientID) FileKey {
 	return FileKey{Place: [16]byte(p[fsm.GroupBytes+1:]), ID: id}
 }
 
-// Slot is the slot of the file's conversation.
+// Slot returns the slot of the file's conversation.
 func (k FileKey) Slot() uint16 { return binary.BigEndian.Uint16(k.Place[:]) >> 4 }
 
-// Walk lists the fields of the key.
+// Walk encodes or decodes the key.
 func (k *FileKey) Walk(c *flat.Codec) {
 	c.Fixed(k.Place[:])
 	c.Fixed(k.ID[:])
 }
 
-// Row is the key of the file's [File] row.
+// Row returns the key of the file's [File] row.
 func (k FileKey) Row(group uint32) []byte {
 	return flat.Encode(fsm.AppendPrefix(nil, group, fsm.AreaFile), k.Walk)
 }
@@ -47,16 +49,16 @@ func (k FileKey) prefix(group uint32) Prefix {
 	return Prefix(append(fsm.AppendPrefix(nil, group, fsm.AreaConv), k.Place[:]...))
 }
 
-// Erased is the key of the file's row of [KindErasedFile].
+// Erased returns the key of the file's tombstone; see [KindErasedFile].
 func (k FileKey) Erased(group uint32) []byte {
 	p := k.prefix(group)
 	return append(p.Key(nil, KindErasedFile), k.ID[:]...)
 }
 
-// Orphan is the key of the row that lists the file in [Orphans].
+// Orphan returns the key of the row that lists the file in [Orphans].
 func (k FileKey) Orphan(group uint32) []byte { return flat.Encode(GroupKey(group, 'F', ""), k.Walk) }
 
-// FileKeyAtEnd reads the file that the key of a row ends with.
+// FileKeyAtEnd parses the FileKey at the end of a row key.
 func FileKeyAtEnd(key []byte) (k FileKey, err error) {
 	if len(key) <= fileKeyBytes {
 		return k, malformed(key)
@@ -65,26 +67,27 @@ func FileKeyAtEnd(key []byte) (k FileKey, err error) {
 	return k, nil
 }
 
-// Where says who keeps the bytes of a file.
+// Where is the storage location of a file's content.
 type Where uint8
 
-// The places of a file.
+// The storage locations of a file.
 const (
-	OnNodes  Where = 1 // the replicas of its group
-	InBucket Where = 2 // the object store; its preview stays on the nodes
-	Expired  Where = 3 // nobody: it was older than the cluster keeps files
+	OnNodes  Where = 1 // on the nodes that hold replicas of the file's Raft group
+	InBucket Where = 2 // in the S3 bucket; the preview stays on the nodes
+	Expired  Where = 3 // deleted, because the file outlived the cluster's file retention
 )
 
-// File is the row of a file that a message names. It exists for as long as the message has its text.
+// File is the metadata row of an uploaded file that is attached to a message. It exists until the message's body is
+// erased.
 type File struct {
-	Key     FileKey // from the key of the row
+	Key     FileKey // taken from the row key
 	Where   Where
 	Size    int64
 	Sum     chat.Hash // SHA-256
-	Preview int64     // its size, 0 for none
+	Preview int64     // size of the preview in bytes; 0 if there is none
 	Type    string
 	Conv    chat.ConvID
-	Seq     chat.Seq // of the message
+	Seq     chat.Seq // the message that the file is attached to
 	TimeMS  int64
 	By      chat.UserID
 }
@@ -102,7 +105,7 @@ func (f *File) walk(c *flat.Codec) {
 	c.Require(f.Where >= OnNodes && f.Where <= Expired && f.Size >= 0 && f.Preview >= 0)
 }
 
-// Walk lists the key and the fields, for answers to other nodes.
+// Walk encodes or decodes the key and all fields, for responses to other nodes.
 func (f *File) Walk(c *flat.Codec) {
 	f.Key.Walk(c)
 	f.walk(c)
@@ -115,7 +118,8 @@ func ReadFile(r fsm.Reader, group uint32, key FileKey) (f File, ok bool, err err
 	return f, ok, err
 }
 
-// FileErased reports whether a file that has no row will never get one: its message was erased, or its conversation deleted.
+// FileErased reports whether a file without a row was deleted, along with its message or its conversation. Such a file
+// will never get a row.
 func FileErased(r fsm.Reader, group uint32, key FileKey) (bool, error) {
 	if _, erased, err := r.Get(key.Erased(group)); err != nil || erased {
 		return erased, err
@@ -134,7 +138,8 @@ func DecodeFile(key, val []byte) (f File, err error) {
 	return f, err
 }
 
-// ScanFiles visits the files of a group that follow a key, in the order of their keys, until fn returns false. fn may not use r.
+// ScanFiles calls fn for each file of a Raft group whose key is greater than after, in key order, until fn returns
+// false. fn must not use r.
 func ScanFiles(r fsm.Reader, group uint32, after FileKey, fn func(File) bool) error {
 	return r.Scan(append(after.Row(group), 0), fsm.AppendPrefix(nil, group, fsm.AreaFile+1), false, func(k, val []byte) (bool, error) {
 		f, err := DecodeFile(k, val)
@@ -142,7 +147,7 @@ func ScanFiles(r fsm.Reader, group uint32, after FileKey, fn func(File) bool) er
 	})
 }
 
-// Orphans returns up to most files whose objects have to be deleted from the bucket.
+// Orphans returns files whose objects must still be deleted from the S3 bucket. It returns no more than most.
 func Orphans(r fsm.Reader, group uint32, most int) (list []FileKey, err error) {
 	keys, err := Keys(r, GroupKey(group, 'F', ""), GroupKey(group, 'F'+1, ""), most)
 	for _, key := range keys {
@@ -155,13 +160,14 @@ func Orphans(r fsm.Reader, group uint32, most int) (list []FileKey, err error) {
 	return list, err
 }
 
-// Usage counts files and their bytes, previews included. Expired files do not count, and zero has no row.
+// Usage is a storage usage counter: a number of files and their total size, including previews. Expired files are not
+// counted. A zero counter has no row.
 type Usage struct {
 	Files int64
 	Bytes int64
 }
 
-// Walk lists the fields.
+// Walk encodes or decodes the counter.
 func (u *Usage) Walk(c *flat.Codec) {
 	flat.Uint(c, &u.Files)
 	flat.Uint(c, &u.Bytes)
@@ -169,13 +175,13 @@ func (u *Usage) Walk(c *flat.Codec) {
 
 func (u *Usage) walk(c *flat.Codec) { u.Walk(c) }
 
-// Add adds another count, multiplied by sign.
+// Add adds other, multiplied by sign, to the counter.
 func (u *Usage) Add(other Usage, sign int64) {
 	u.Files += sign * other.Files
 	u.Bytes += sign * other.Bytes
 }
 
-// Usage is what the file counts for.
+// Usage returns the file's contribution to the usage counters.
 func (f *File) Usage() Usage {
 	if f.Where == Expired {
 		return Usage{}
@@ -183,29 +189,30 @@ func (f *File) Usage() Usage {
 	return Usage{Files: 1, Bytes: f.Size + f.Preview}
 }
 
-// The letters of the rows that hold a [Usage].
+// The key letters of the per-group rows that hold a [Usage].
 const (
-	UsageOfUser byte = 'U' // ‖ user id; without one, of the whole group
-	UsageOfConv byte = 'V' // ‖ conversation id
+	UsageOfUser byte = 'U' // followed by the user ID, or by nothing for the whole group's total
+	UsageOfConv byte = 'V' // followed by the conversation ID
 )
 
-// UsageKey is the key of a [Usage].
+// UsageKey returns the key of a [Usage] row.
 func UsageKey[T ~string](group uint32, letter byte, of T) []byte {
 	return GroupKey(group, letter, chat.ConvID(of))
 }
 
-// UsageKeys are the keys of all rows that count the file.
+// UsageKeys returns the keys of the counters that include the file: those of its Raft group, its uploader and its
+// conversation.
 func (f *File) UsageKeys(group uint32) [3][]byte {
 	return [...][]byte{UsageKey(group, UsageOfUser, ""), UsageKey(group, UsageOfUser, f.By), UsageKey(group, UsageOfConv, f.Conv)}
 }
 
-// ReadUsage reads what a user has in a group, or for "" what all have.
+// ReadUsage returns a user's storage usage in a Raft group, or the group's total if user is "".
 func ReadUsage(r fsm.Reader, group uint32, user chat.UserID) (u Usage, err error) {
 	_, err = Get(r, UsageKey(group, UsageOfUser, user), &u)
 	return u, err
 }
 
-// ScanUsage visits the rows of one letter.
+// ScanUsage calls fn for each usage row with the given key letter.
 func ScanUsage(r fsm.Reader, group uint32, letter byte, fn func(of string, u Usage)) error {
 	lower := GroupKey(group, letter, "")
 	return Scan(r, lower, GroupKey(group, letter+1, ""), func(key []byte, u Usage) bool {
@@ -214,12 +221,12 @@ func ScanUsage(r fsm.Reader, group uint32, letter byte, fn func(of string, u Usa
 	})
 }
 
-// Uploads returns the attachments that name uploaded files.
+// Uploads returns the attachments that refer to uploaded files.
 func Uploads(list []chat.Attachment) []chat.Attachment {
 	return slices.DeleteFunc(slices.Clone(list), func(a chat.Attachment) bool { return a.File == "" })
 }
 
-// FileOf returns the key of the file that a checked attachment names.
+// FileOf returns the key of the file that an attachment refers to. The attachment must have been validated.
 func FileOf[T ~string | ~[]byte](conv T, a *chat.Attachment) FileKey {
 	id, _ := chat.ParseClientID(a.File)
 	return FileKeyOf(conv, id)

@@ -9,31 +9,31 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// A follower of a thread has one of two rows. One who has read everything is listed under the thread, where the next answer
-// finds them. It moves them to a row under their own name, where their feed finds the thread. Further answers cost that
-// follower nothing until they read again.
+// Each follower of a thread has one of two rows. A follower who has read all replies has a row keyed by the thread, so
+// that the next reply can find the follower. That reply replaces it with a row keyed by the user, so that the user's
+// conversation list can find the thread. Further replies write nothing for that follower until they read the thread.
 const (
-	followerCaughtUp byte = 0 // ‖ thread u64 ‖ user; without a user it says that the thread's first followers were listed
+	followerCaughtUp byte = 0 // ‖ thread u64 ‖ user; a row without a user records that the first followers were written
 	followerBehind   byte = 1 // ‖ user str8 ‖ thread u64
 )
 
-// Bounds of what a feed reads for one conversation.
+// Limits on what a conversation list reads for one conversation.
 const (
-	ThreadsCounted   = 50 // the newest threads in which a user is behind
-	answersLookedMax = 32 // of one thread
+	ThreadsCounted   = 50 // the most recent threads with unread replies
+	answersLookedMax = 32 // replies per thread
 )
 
-// CaughtUpKey is the key of a follower who has read all answers of a thread.
+// CaughtUpKey returns the row key for a follower who has read all replies in a thread.
 func CaughtUpKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
 	return append(binary.BigEndian.AppendUint64(append(p.Key(nil, KindFollower), followerCaughtUp), uint64(thread)), user...)
 }
 
-// BehindKey is the key of a [Behind].
+// BehindKey returns the key of a [Behind] row.
 func BehindKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
 	return binary.BigEndian.AppendUint64(flat.AppendStr8(append(p.Key(nil, KindFollower), followerBehind), user), uint64(thread))
 }
 
-// FollowerOf takes the key of a follower's row apart.
+// FollowerOf parses the key of a follower row.
 func FollowerOf(key []byte) (thread chat.Seq, user chat.UserID, behind bool) {
 	rest := key[PrefixBytes+2:]
 	if key[PrefixBytes+1] == followerBehind {
@@ -42,11 +42,11 @@ func FollowerOf(key []byte) (thread chat.Seq, user chat.UserID, behind bool) {
 	return LastSeq(rest[:8]), chat.UserID(rest[8:]), false
 }
 
-// Behind is the row of a follower who has not read all answers of a thread.
+// Behind is the row of a follower who has unread replies in a thread.
 type Behind struct {
 	Thread     chat.Seq // from the key
-	First      chat.Seq // unread answer
-	ThreadOnly bool     // of that answer; otherwise reading the conversation reads it, too
+	First      chat.Seq // the first unread reply
+	ThreadOnly bool     // whether that reply is thread-only; if not, reading the conversation also reads it
 }
 
 func (b *Behind) walk(c *flat.Codec) {
@@ -54,7 +54,7 @@ func (b *Behind) walk(c *flat.Codec) {
 	c.Flags(&b.ThreadOnly)
 }
 
-// ReadBehind reads the threads in which a user is behind, the newest thread first.
+// ReadBehind returns the threads in which a user has unread replies, most recent thread first.
 func ReadBehind(r fsm.Reader, p *Prefix, user chat.UserID, most int) (list []Behind, err error) {
 	err = r.Scan(BehindKey(p, 0, user), BehindKey(p, End, user), true, func(k, val []byte) (bool, error) {
 		b := Behind{Thread: LastSeq(k)}
@@ -65,7 +65,8 @@ func ReadBehind(r fsm.Reader, p *Prefix, user chat.UserID, most int) (list []Beh
 	return list, err
 }
 
-// Answers reads the seqs of a thread's answers from one on: the lowest, ascending, or in reverse the highest, descending.
+// Answers returns the sequence numbers of a thread's replies that are at least from. It returns the lowest ones in
+// ascending order or, if reverse is set, the highest ones in descending order.
 func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most int) (seqs []chat.Seq, err error) {
 	err = r.Scan(p.Numbered(KindReply, thread, from), p.Numbered(KindReply, thread+1), reverse, func(k, _ []byte) (bool, error) {
 		seqs = append(seqs, LastSeq(k))
@@ -74,8 +75,8 @@ func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most 
 	return seqs, err
 }
 
-// Unread finds the newest unread answer that is not deleted, and the newest such answer that shows in the thread only.
-// read is how far the user has read the conversation. An answer that there is not has the seq 0.
+// Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. read is
+// the user's read position in the conversation. A result has Seq 0 if there is no such reply.
 func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadOnly HeadInfo, err error) {
 	seqs, err := Answers(r, p, b.Thread, b.First, true, answersLookedMax)
 	if len(seqs) == answersLookedMax {
@@ -96,8 +97,8 @@ func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadO
 	return newest, threadOnly, err
 }
 
-// FirstFollowers are the users who follow a thread from its beginning, as far as they are members: the author of the message
-// that began it and those whom it mentions, or both users of a direct conversation.
+// FirstFollowers returns the users who follow a thread from its start, provided that they are members. They are the
+// author of the first message and the users that it mentions, or both users in a direct conversation.
 func FirstFollowers(conv chat.ConvID, root *View) []chat.UserID {
 	if IsDirect(conv) {
 		return []chat.UserID{chat.UserID(root.Sender), PeerOf(conv, root.Sender)}

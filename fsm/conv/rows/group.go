@@ -8,15 +8,17 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// BackfillKey is the key of the row that says how far the rows for feeds are written.
+// BackfillKey returns the key of the row that records the progress of the backfill job.
 func BackfillKey(group uint32) []byte { return GroupKey(group, 'B', "") }
 
-// GroupKey is the key of a row about the whole group, or of one conversation in a list of the group.
+// GroupKey returns the key of a per-group row. If conv is not empty, it is the key of that conversation's item in a
+// per-group list.
 func GroupKey(group uint32, letter byte, conv chat.ConvID) []byte {
 	return append(append(fsm.AppendPrefix(nil, group, fsm.AreaGroup), letter), conv...)
 }
 
-// ReadBackfill returns the place of the next conversation that needs rows for feeds, empty once all have them.
+// ReadBackfill returns the key prefix of the next conversation that needs a head row and read state rows. next is empty
+// when the backfill is complete.
 func ReadBackfill(r fsm.Reader, group uint32) (next []byte, begun bool, err error) {
 	key := BackfillKey(group)
 	next, begun, err = r.Get(key)
@@ -26,13 +28,14 @@ func ReadBackfill(r fsm.Reader, group uint32) (next []byte, begun bool, err erro
 	return slices.Clone(next), begun && err == nil, err
 }
 
-// HasFeeds reports whether all conversations of a group have their rows for feeds.
+// HasFeeds reports whether the backfill is complete, so that every conversation in the group has its head row and read
+// state rows.
 func HasFeeds(r fsm.Reader, group uint32) (bool, error) {
 	next, ok, err := ReadBackfill(r, group)
 	return ok && len(next) == 0, err
 }
 
-// NextConv gives the place of the first conversation whose rows begin at from or later.
+// NextConv returns the key prefix of the first conversation that has a row at or after the key from.
 func NextConv(r fsm.Reader, from []byte) (place []byte, err error) {
 	upper := fsm.AppendPrefix(nil, binary.BigEndian.Uint32(from), fsm.AreaConv+1)
 	err = r.Scan(from, upper, false, func(k, _ []byte) (bool, error) {
@@ -45,19 +48,20 @@ func NextConv(r fsm.Reader, from []byte) (place []byte, err error) {
 	return place, err
 }
 
-// DeletedKey lists a conversation in [Deleted].
+// DeletedKey returns the key of the row that lists a conversation in [Deleted].
 func DeletedKey(group uint32, conv chat.ConvID) []byte { return GroupKey(group, 'E', conv) }
 
-// Deleted gives up to most deleted conversations of a group whose texts are yet to be erased.
+// Deleted returns the deleted conversations of a group whose content has not been erased yet. It returns no more than
+// most.
 func Deleted(r fsm.Reader, group uint32, most int) ([]chat.ConvID, error) {
 	return listed(r, DeletedKey(group, ""), DeletedKey(group, "\xff"), most)
 }
 
-// RetainedKey lists a conversation in [Retained].
+// RetainedKey returns the key of the row that lists a conversation in [Retained].
 func RetainedKey(group uint32, conv chat.ConvID) []byte { return GroupKey(group, 'R', conv) }
 
-// Retained gives up to most conversations of a group, behind the one after, that keep texts for
-// a time only.
+// Retained returns the conversations of a group that have a retention period and whose IDs sort after the given one. It
+// returns no more than most.
 func Retained(r fsm.Reader, group uint32, after chat.ConvID, most int) ([]chat.ConvID, error) {
 	return listed(r, RetainedKey(group, after+"\x00"), RetainedKey(group, "\xff"), most)
 }

@@ -7,41 +7,40 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// A row for each client id would be half of all rows. Nearly all ids are of the
-// moment: their own time, that of a UUIDv7, is shortly before the log's. So the ids
-// of the entries up to a checkpoint are in one row, their block, which is found by
-// time: its key is the time of the checkpoint's entry. Only ids that cannot be found
-// so have a row of their own.
+// With one row per client ID, half of all rows would be client IDs. Instead, the IDs of the entries between two
+// checkpoints share one row, an ID block, whose key is the time of the checkpoint's entry (ADR 0008). This works
+// because nearly every ID is a UUIDv7 whose timestamp is shortly before the time of its entry, so the block can be
+// found by that timestamp. Only IDs that cannot be found this way get a separate row.
 //
-// Which can: those later than the span before the last. A span is SpanBlocks blocks.
-// Blocks up to the end of that span are of earlier times, so that from the first
-// block that is not, an id lies within the next 2·SpanBlocks. To look an id up takes
-// one scan of so many small rows at most, however many entries come in a second.
+// SpanBlocks consecutive blocks form a span. An ID can be found by time if its timestamp is later than the end of the
+// second-to-last complete span. All blocks up to that point are older than the ID, so the ID is within 2·SpanBlocks
+// blocks of the first block that is not older. A lookup therefore scans at most that many small rows, regardless of the
+// message rate.
 
-// SpanBlocks is the number of blocks in a span. Two spans are 2,048 entries: as many
-// may come between the making of an id and its entry.
+// SpanBlocks is the number of ID blocks in a span. Two spans cover 2,048 entries, which is how many may be appended
+// between the generation of a client ID and its entry.
 const SpanBlocks = 64
 
-// Spans are the times of the last entries of the two spans that are complete, 0 for none.
+// Spans holds the end times of the last two complete spans, or 0 for a span that does not exist yet.
 type Spans struct{ Before, Last int64 }
 
-// End counts the block that ends with the entry seq.
+// End records the ID block that ends with the entry seq, which may complete a span.
 func (s *Spans) End(seq chat.Seq, timeMS int64) {
 	if seq%(SpanBlocks*CheckpointEvery) == 0 {
 		s.Before, s.Last = s.Last, timeMS
 	}
 }
 
-// Has reports whether an id is found by the time of its block, which ends at a time.
+// Has reports whether an ID can be found by its timestamp when it is stored in a block with the given end time.
 func (s *Spans) Has(id *chat.ClientID, end int64) bool {
 	ms, ok := id.TimeMS()
 	return ok && ms > s.Before && ms <= end
 }
 
-// IDBlock is the ids of CheckpointEvery entries.
+// IDBlock indexes the client IDs of CheckpointEvery consecutive entries.
 type IDBlock struct {
-	Alone    uint16                           // bits of those that have rows of their own, the first entry's the lowest
-	Suffixes [CheckpointEvery][suffixLen]byte // zeros where there is none
+	Alone    uint16                           // bitmap of the IDs that have separate rows; the lowest bit is the first entry
+	Suffixes [CheckpointEvery][suffixLen]byte // all zeros for an entry without a client ID
 }
 
 func (b *IDBlock) walk(c *flat.Codec) {
@@ -53,17 +52,17 @@ func (b *IDBlock) walk(c *flat.Codec) {
 	}
 }
 
-// suffixLen is the number of random bytes at the end of an id by which it is told from
-// the others of a block. A suffix that is another id's costs a look at an entry.
+// suffixLen is the number of trailing random bytes of a client ID that a block stores. If two IDs have the same suffix,
+// the lookup has to read one extra entry.
 const suffixLen = 4
 
-// SuffixOf is what a block keeps of an id.
+// SuffixOf returns the part of a client ID that an ID block stores.
 func SuffixOf(id *chat.ClientID) [suffixLen]byte { return [suffixLen]byte(id[len(id)-suffixLen:]) }
 
-// PlaceInBlock is that of the entry seq in its block.
+// PlaceInBlock returns the zero-based position of the entry seq in its block.
 func PlaceInBlock(seq chat.Seq) int { return int((seq - 1) % CheckpointEvery) }
 
-// Add adds the id of the entry seq, and reports whether it needs a row of its own.
+// Add adds the client ID of the entry seq to the block, and reports whether the ID needs a separate row.
 func (b *IDBlock) Add(seq chat.Seq, id *chat.ClientID, s *Spans, end int64) (alone bool) {
 	b.Suffixes[PlaceInBlock(seq)] = SuffixOf(id)
 	if alone = !s.Has(id, end); alone {

@@ -5,21 +5,22 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Kinds of rows of private conversations and of the logs of users' keys; from level 3 on.
+// The kinds of rows for end-to-end encrypted conversations and users' key logs. They require feature level 3.
 const (
 	KindBox      byte = 0x0e // ‖ seq u64 of a key ‖ member or device
 	KindKeyEvent byte = 0x0f // ‖ seq u64
 	KindKeyDebt  byte = 0x14 // ‖ user id
 )
 
-// Keyring says whether a text is under the right key, and whether the maker of a key knew who is in.
+// Keyring is a conversation's key state. It is used to check that a message is encrypted with the current key, and that
+// the creator of a new key knew the current members.
 type Keyring struct {
-	Newest chat.Seq // key
-	Seen   chat.Seq // the newest entry that made a key or changed members
-	Closed bool     // somebody has left since the newest key
+	Newest chat.Seq // the latest key statement
+	Seen   chat.Seq // the latest key statement or member change
+	Closed bool     // a member has left since the latest key, so a new key is required
 }
 
-// Follow takes in the entry seq, which has a [KeyEvent].
+// Follow updates the key state for the entry seq, which must be a key statement or a member change.
 func (k *Keyring) Follow(seq chat.Seq, t chat.EntryType) {
 	k.Seen, k.Closed = seq, k.Closed || t == chat.MemberRemoved
 	if t == chat.Key {
@@ -27,12 +28,12 @@ func (k *Keyring) Follow(seq chat.Seq, t chat.EntryType) {
 	}
 }
 
-// KeyEvent is the row of an entry that made a key or changed members. These rows find such entries among the messages, and
-// tell how often somebody made keys without a look at the long statements.
+// KeyEvent is the index row of an entry that is a key statement or a member change. These rows locate such entries
+// among the messages, and let rate limits be checked without reading the large statements.
 type KeyEvent struct {
 	TimeMS  int64
 	Sender  chat.UserID
-	Purpose chat.Purpose // 0 for a change of members
+	Purpose chat.Purpose // 0 for a member change
 }
 
 func (e *KeyEvent) walk(c *flat.Codec) {
@@ -41,7 +42,7 @@ func (e *KeyEvent) walk(c *flat.Codec) {
 	flat.Byte(c, &e.Purpose)
 }
 
-// KeyEventOf is the row that an entry needs, nil for none.
+// KeyEventOf returns the index row for an entry, or nil if the entry needs none.
 func KeyEventOf(conv chat.ConvID, e *View) *KeyEvent {
 	if e.Type == chat.Message || e.Type > chat.RoleChanged && e.Type != chat.Key || !chat.HasKeys(conv) {
 		return nil
@@ -57,29 +58,29 @@ func KeyEventOf(conv chat.ConvID, e *View) *KeyEvent {
 	return event
 }
 
-// KeyDebt is the row of a user who has made keys of a conversation. It says until when he would have needed for them, at one KiB
-// an hour.
+// KeyDebt is the state of a member's rate limit for key statements in one conversation. It works like a leaky bucket
+// that drains at 1 KiB per hour, and UntilMS is the time at which the bucket will be empty.
 type KeyDebt struct{ UntilMS int64 }
 
-// KeyDebtPerKiBMS is what each KiB of a statement adds to a [KeyDebt], also one that is only begun.
+// KeyDebtPerKiBMS is the time that each KiB of a statement adds to a [KeyDebt]. The size is rounded up to whole KiB.
 const KeyDebtPerKiBMS int64 = 3600_000
 
 func (d *KeyDebt) walk(c *flat.Codec) { flat.Uint(c, &d.UntilMS) }
 
-// Charge adds the entry of a key.
+// Charge adds the size of a key statement to the debt.
 func (d *KeyDebt) Charge(e *View) {
 	d.UntilMS = max(d.UntilMS, e.TimeMS) + int64((len(e.Text)+1023)/1024)*KeyDebtPerKiBMS
 }
 
-// KeyDebtKey is the key of a [KeyDebt].
+// KeyDebtKey returns the key of a [KeyDebt] row.
 func KeyDebtKey(p *Prefix, user chat.UserID) []byte { return append(p.Key(nil, KindKeyDebt), user...) }
 
-// Box is the row of a box that is not empty.
+// Box is the row of one recipient's wrapped key. Empty wrapped keys are not stored.
 type Box string
 
 func (b *Box) walk(c *flat.Codec) { flat.Str(c, (*string)(b), chat.BoxBytesMax) }
 
-// BoxKey is the key of a [Box].
+// BoxKey returns the key of a [Box] row.
 func BoxKey(p *Prefix, key chat.Seq, name string) []byte {
 	return append(p.Numbered(KindBox, key), name...)
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Kinds of rows behind a conversation's prefix.
+// The kinds of conversation rows. The kind byte follows the conversation's prefix, and each comment shows the rest of
+// the key.
 const (
 	KindConv       byte = 0x01 // the conversation itself; one row
 	KindEntry      byte = 0x02 // ‖ seq u64
@@ -23,21 +24,21 @@ const (
 	KindReaction   byte = 0x09 // ‖ seq u64 of a message ‖ user id
 	KindReply      byte = 0x0a // ‖ seq u64 of the message that began the thread ‖ seq u64
 	KindInvitation byte = 0x0b // ‖ SHA-256 of its code
-	KindDeleted    byte = 0x10 // ‖ msg_no/64 u64; from level 3 on
-	KindQuiet      byte = 0x11 // ‖ seq u64 that ends a run, see [QuietRunMin]; from level 3 on
-	KindFollower   byte = 0x12 // see [CaughtUpKey] and [BehindKey]; from level 3 on
-	KindCall       byte = 0x13 // ‖ seq u64 of a message with @all; from level 3 on
-	KindPicture    byte = 0x1a // one row; from level 3 on
+	KindDeleted    byte = 0x10 // ‖ msg_no/64 u64; feature level 3
+	KindQuiet      byte = 0x11 // ‖ seq u64 that ends a run, see [QuietRunMin]; feature level 3
+	KindFollower   byte = 0x12 // see [CaughtUpKey] and [BehindKey]; feature level 3
+	KindCall       byte = 0x13 // ‖ seq u64 of a message with @all; feature level 3
+	KindPicture    byte = 0x1a // one row; feature level 3
 )
 
-// PrefixBytes is group u32 ‖ area u8 ‖ hash64 ‖ idhash 8. The first 12 bits of
-// hash64 are the slot, so a slot is one range of keys.
+// PrefixBytes is the length of a [Prefix], whose layout is group u32 ‖ area u8 ‖ hash64 ‖ idhash 8. The first 12 bits
+// of hash64 are the slot, so each slot is one contiguous key range.
 const PrefixBytes = fsm.GroupBytes + 1 + 8 + 8
 
-// Prefix begins the keys of one conversation.
+// Prefix is the common prefix of all row keys of one conversation.
 type Prefix [PrefixBytes]byte
 
-// PrefixOf is the prefix of a conversation.
+// PrefixOf returns the prefix of a conversation in a Raft group.
 func PrefixOf[T ~string | ~[]byte](group uint32, conv T) Prefix {
 	var p Prefix
 	var room [chat.ConvIDBytesMax]byte
@@ -50,7 +51,7 @@ func PrefixOf[T ~string | ~[]byte](group uint32, conv T) Prefix {
 	return p
 }
 
-// Key appends what the keys of one kind of row begin with.
+// Key appends the common prefix of the conversation's rows of one kind.
 func (p *Prefix) Key(dst []byte, kind byte) []byte {
 	return append(append(dst, p[:]...), kind)
 }
@@ -60,8 +61,8 @@ func (p *Prefix) EntryKey(dst []byte, seq chat.Seq) []byte {
 	return binary.BigEndian.AppendUint64(p.Key(dst, KindEntry), uint64(seq))
 }
 
-// EntryNumber gives the seq of an entry from the key of its row, which ends in it, as
-// a store of rows asks for it.
+// EntryNumber returns the sequence number in the key of an entry row, or false for any other key. The store uses it to
+// recognize entry rows.
 func EntryNumber(key []byte) (uint64, bool) {
 	seq, ok := seqOf(key)
 	return uint64(seq), ok && key[fsm.GroupBytes] == fsm.AreaConv
@@ -75,10 +76,10 @@ func seqOf(key []byte) (chat.Seq, bool) {
 	return LastSeq(key), true
 }
 
-// NoteKey is the key of the [Note] on a message.
+// NoteKey returns the key of a message's [Note].
 func NoteKey(p *Prefix, seq chat.Seq) []byte { return p.Numbered(KindNote, seq) }
 
-// Numbered is the key of a row that is found by one or two seqs.
+// Numbered returns the key of a row that is identified by its kind and zero or more sequence numbers.
 func (p *Prefix) Numbered(kind byte, seqs ...chat.Seq) []byte {
 	key := p.Key(make([]byte, 0, PrefixBytes+1+8*len(seqs)), kind)
 	for _, seq := range seqs {
@@ -87,30 +88,30 @@ func (p *Prefix) Numbered(kind byte, seqs ...chat.Seq) []byte {
 	return key
 }
 
-// LastSeq reads the seq that a key ends with.
+// LastSeq returns the sequence number at the end of a key.
 func LastSeq(key []byte) chat.Seq { return chat.Seq(binary.BigEndian.Uint64(key[len(key)-8:])) }
 
-// Named is the key of a row that is found by a user or a hash.
+// Named returns the key of a row that is identified by its kind and a user ID or hash.
 func Named[T flat.Bytes](p *Prefix, kind byte, name T) []byte {
 	return append(p.Key(make([]byte, 0, PrefixBytes+1+len(name)), kind), name...)
 }
 
-// ReactionKey is the key of a user's [Reaction] to a message.
+// ReactionKey returns the key of a user's [Reaction] to a message.
 func ReactionKey(p *Prefix, seq chat.Seq, user chat.UserID) []byte {
 	return append(p.Numbered(KindReaction, seq), user...)
 }
 
-// PrefixAt is the prefix of the conversation at a place, which is a prefix without its group and area.
+// PrefixAt returns the Prefix for place, which is a conversation's key prefix without the group and the area.
 func PrefixAt(group uint32, place []byte) *Prefix {
 	return (*Prefix)(append(fsm.AppendPrefix(make([]byte, 0, PrefixBytes), group, fsm.AreaConv), place...))
 }
 
-// IDKey appends the key of a client id that has a row of its own.
+// IDKey appends the key of the separate row for a client ID.
 func IDKey[T flat.Bytes](dst []byte, p *Prefix, id *chat.ClientID, sender T) []byte {
 	return append(append(p.Key(dst, KindID), id[:]...), sender...)
 }
 
-// IDBlockKey gives the key of the block that ends with the entry seq of that time.
+// IDBlockKey appends the key of the ID block that ends with the entry seq, which was written at timeMS.
 func (p *Prefix) IDBlockKey(dst []byte, timeMS int64, seq chat.Seq) []byte {
 	dst = binary.BigEndian.AppendUint64(p.Key(dst, KindIDBlock), uint64(timeMS))
 	return binary.BigEndian.AppendUint64(dst, uint64(seq))

@@ -10,10 +10,10 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Member is what a conversation knows of a user who is or was a member.
+// Member is the row of a current or former member of a conversation.
 type Member struct {
 	Access
-	Seq chat.Seq // of the newest entry about this user
+	Seq chat.Seq // the latest entry that changed this user's membership
 }
 
 func (m *Member) walk(c *flat.Codec) {
@@ -25,22 +25,21 @@ func (m *Member) walk(c *flat.Codec) {
 	}
 }
 
-// ReadMember reads what is known of a user; ok is false for a user who never was
-// a member.
+// ReadMember reads a user's member row. ok is false if the user has never been a member.
 func ReadMember[T flat.Bytes](r fsm.Reader, p *Prefix, user T) (row Member, ok bool, err error) {
 	ok, err = Get(r, Named(p, KindMember, user), &row)
 	return row, ok, err
 }
 
-// Change gives the user another role from the entry seq on, and opens or closes the interval that the user may see.
-// It returns false if the intervals contradict the old role.
+// Change sets the user's role as of the entry seq, and opens or closes the interval of entries that the user may read.
+// It returns false if the intervals are inconsistent with the old role.
 func (m *Member) Change(seq chat.Seq, role chat.Role, policy chat.HistoryPolicy) bool {
 	last := len(m.Intervals) - 1
 	switch joins := m.Role == chat.NoRole && role != chat.NoRole; {
 	case joins && policy == chat.AllHistory:
 		m.Intervals = []Interval{{From: 1}}
 	case joins:
-		if len(m.Intervals) == chat.MembershipsKept { // the shortest has the least to read
+		if len(m.Intervals) == chat.MembershipsKept { // drop the shortest interval, which loses the least history
 			shortest := slices.MinFunc(m.Intervals, func(a, b Interval) int { return cmp.Compare(a.To-a.From, b.To-b.From) })
 			m.Intervals = slices.DeleteFunc(m.Intervals, func(i Interval) bool { return i == shortest })
 		}
@@ -54,10 +53,10 @@ func (m *Member) Change(seq chat.Seq, role chat.Role, policy chat.HistoryPolicy)
 	return true
 }
 
-// Interval is a part of a conversation's history, both ends included.
+// Interval is an inclusive range of a conversation's entries.
 type Interval struct {
 	From chat.Seq
-	To   chat.Seq // 0 while it is open
+	To   chat.Seq // 0 if the interval is still open
 }
 
 // Contains reports whether seq is in the interval.
@@ -65,7 +64,7 @@ func (i Interval) Contains(seq chat.Seq) bool {
 	return seq >= i.From && (i.To == 0 || seq <= i.To)
 }
 
-// Access is what a user may do in a conversation and see of it.
+// Access is a user's role in a conversation and the ranges of entries that the user may read.
 type Access struct {
 	Role      chat.Role // NoRole for a former member
 	Intervals []Interval
@@ -81,14 +80,14 @@ func (a Access) Sees(seq chat.Seq) bool {
 	return false
 }
 
-// Invitation is a row. It stays until it expires, used up or not, so that a late attempt to
-// make it does not make it anew.
+// Invitation is the row of an invitation. It is kept until it expires, even if it is used up, so that a delayed retry
+// of its creation cannot reset it.
 type Invitation struct {
 	By        chat.UserID
 	Role      chat.Role
 	ExpiresMS int64
-	Left      uint32   // uses
-	After     chat.Seq // the newest entry when it was made; 0 below level 3
+	Left      uint32   // remaining uses
+	After     chat.Seq // the latest entry when the invitation was created; 0 below feature level 3
 }
 
 func (i *Invitation) walk(c *flat.Codec) {

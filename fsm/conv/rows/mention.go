@@ -9,15 +9,15 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Mention says where a message mentions a user. It says nothing of whether he may still read it.
+// Mention identifies a message that mentions a user. It does not imply that the user may still read the message.
 type Mention struct {
 	TimeMS int64
 	Conv   chat.ConvID
 	Seq    chat.Seq
 }
 
-// MentionKey gives the key of a row, or without a conversation what those of the user begin with.
-// They lie together, the newest message first.
+// MentionKey returns the key of a mention row. If m.Conv is empty, it returns the common prefix of the user's mention
+// rows, which are sorted latest message first.
 func MentionKey[T ~string | ~[]byte](group uint32, user T, m Mention) []byte {
 	p := PrefixOf(group, user)
 	p[fsm.GroupBytes] = fsm.AreaMention
@@ -29,19 +29,19 @@ func MentionKey[T ~string | ~[]byte](group uint32, user T, m Mention) []byte {
 	return binary.BigEndian.AppendUint64(append(append(key, m.Conv...), 0), ^uint64(m.Seq))
 }
 
-// ReadMentions reads the newest mentions of a user in a group, at most most, from those behind a
-// place on; zero is the first.
+// ReadMentions returns a user's mentions in a Raft group, latest first and no more than most. It starts after the
+// mention behind, or at the latest mention if behind is the zero value.
 func ReadMentions(r fsm.Reader, group uint32, user chat.UserID, behind Mention, most int) (list []Mention, err error) {
 	return readMentions(r, group, user, behind, most, true)
 }
 
-// ReadCountedMentions reads the newest mentions of a user in a group that are read with their conversation. Those in
-// thread-only answers are read with their thread, and have a row of [InThread].
+// ReadCountedMentions returns a user's latest mentions in a Raft group, excluding those in thread-only replies. The
+// excluded mentions become read with their thread and not with the conversation; see [InThread].
 func ReadCountedMentions(r fsm.Reader, group uint32, user chat.UserID, most int) ([]Mention, error) {
 	return readMentions(r, group, user, Mention{}, most, false)
 }
 
-// InThread is the row of a mention in a thread-only answer. That of any other mention is empty.
+// InThread returns the value of a mention row. The value is empty unless the mention is in a thread-only reply.
 func InThread(threadOnly bool) Row {
 	if threadOnly {
 		return new(Number(1))
@@ -52,7 +52,7 @@ func InThread(threadOnly bool) Row {
 func readMentions(r fsm.Reader, group uint32, user chat.UserID, behind Mention, most int, inThreads bool) (list []Mention, err error) {
 	all := MentionKey(group, user, Mention{})
 	upper := slices.Clone(all)
-	upper[len(upper)-1]++ // ids are ASCII
+	upper[len(upper)-1]++ // IDs are ASCII, so this cannot overflow
 	lower := all
 	if behind.Conv != "" {
 		lower = append(MentionKey(group, user, behind), 0)

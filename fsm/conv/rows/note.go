@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Limits of what later entries say of one message.
+// Limits on the reactions and edits of one message.
 const (
 	ReactionKindsMax = 20
 
@@ -16,15 +16,16 @@ const (
 	Level2ReactionBytesMax = 32
 )
 
-// Note is what later entries say of a message. A message without any has no row.
+// Note summarizes the later entries that refer to a message: its edits, deletion, replies and reactions. A message
+// without any of these has no Note row.
 type Note struct {
-	Edits     []chat.Seq // of its text, ascending
-	Erased    chat.Seq   // the entry that erased it, 0 for none
-	Thread    chat.Seq   // of a reply that was answered: the message that began the thread
-	Replies   uint64     // in the thread that it began
-	RepliedMS int64      // time of the newest of them
+	Edits     []chat.Seq // the entries that edited the message, ascending
+	Erased    chat.Seq   // the entry that deleted the message; 0 if there is none
+	Thread    chat.Seq   // for a reply that has been replied to: the thread's first message
+	Replies   uint64     // number of replies in the thread that this message started
+	RepliedMS int64      // time of the latest reply
 	Repliers  []chat.UserID
-	Reactions []chat.Reaction // in the order in which they first came
+	Reactions []chat.Reaction // in order of first use
 }
 
 func (n *Note) walk(c *flat.Codec) {
@@ -37,15 +38,15 @@ func (n *Note) walk(c *flat.Codec) {
 	WalkReactions(c, &n.Reactions)
 }
 
-// ReadNote reads the note on a message, the zero one if there is none.
+// ReadNote reads the note of a message. It returns the zero Note if there is none.
 func ReadNote(r fsm.Reader, p *Prefix, seq chat.Seq) (n Note, err error) {
 	_, err = Get(r, NoteKey(p, seq), &n)
 	return n, err
 }
 
-// ReadNotes reads the notes on the messages from first to last into a map.
+// ReadNotes reads the notes of the messages from first to last into a map.
 func ReadNotes(r fsm.Reader, p *Prefix, first, last chat.Seq, into map[chat.Seq]Note) (err error) {
-	if first == last { // few messages have a note, and the store's filter knows of most that have none
+	if first == last { // a point read is faster, because the store's Bloom filter rules out most missing notes
 		into[first], err = ReadNote(r, p, first)
 		return err
 	}
@@ -55,7 +56,7 @@ func ReadNotes(r fsm.Reader, p *Prefix, first, last chat.Seq, into map[chat.Seq]
 	})
 }
 
-// WalkReactions lists the fields of the reactions to a message.
+// WalkReactions encodes or decodes the reactions to a message.
 func WalkReactions(c *flat.Codec, list *[]chat.Reaction) {
 	for i := range flat.List(c, list, ReactionKindsMax) {
 		flat.Str8(c, &(*list)[i].Text)
@@ -74,14 +75,14 @@ func (a *Reaction) walk(c *flat.Codec) {
 	flat.Str8(c, &a.Text)
 }
 
-// Replied counts a reply.
+// Replied adds a reply to the note's count and repliers.
 func (n *Note) Replied(by chat.UserID, ms int64) {
 	n.Replies++
 	n.RepliedMS, n.Repliers = ms, chat.AddReplier(n.Repliers, by)
 }
 
-// ThreadOf gives the message that began the thread of a message, which is itself where it answers
-// none.
+// ThreadOf returns the first message of the thread that contains the message seq. answers is the message that seq
+// replies to. If it is 0, the result is seq itself.
 func ThreadOf(r fsm.Reader, p *Prefix, seq, answers chat.Seq) (chat.Seq, error) {
 	if answers == 0 {
 		return seq, nil
@@ -93,9 +94,11 @@ func ThreadOf(r fsm.Reader, p *Prefix, seq, answers chat.Seq) (chat.Seq, error) 
 	return answers, err
 }
 
-// Edited adds an edit. If there are too many, it returns an old one, whose text has to be erased now: deleting the message
-// erases only those in the list. It picks the one that was replaced after the fewest entries, so the steps of a streamed
-// answer go before a version that somebody answered, or saw last before leaving.
+// Edited adds an edit to the note. If that exceeds the limit, it removes an old edit and returns it. The caller must
+// erase that edit's text immediately, because deleting the message erases only the listed edits.
+//
+// The removed edit is the one that was superseded after the fewest entries. The intermediate steps of a streamed bot
+// response are therefore dropped before a version that someone replied to or last saw before leaving.
 func (n *Note) Edited(seq chat.Seq) (dropped chat.Seq) {
 	n.Edits = append(n.Edits, seq)
 	if len(n.Edits) <= chat.EditsKept {
@@ -111,7 +114,7 @@ func (n *Note) Edited(seq chat.Seq) (dropped chat.Seq) {
 	return dropped
 }
 
-// RecountMax bounds the replies that are looked at when one is deleted.
+// RecountMax limits the replies that are reread when a reply is deleted.
 const RecountMax = 256
 
 // Reply is a message in a thread.
@@ -121,7 +124,8 @@ type Reply struct {
 	Deleted bool
 }
 
-// Recount follows the deletion of a reply by a sender. newest are the last [RecountMax] replies, in ascending order.
+// Recount updates the reply count and the repliers after a reply by sender was deleted. newest holds the thread's last
+// [RecountMax] replies, in ascending order.
 func (n *Note) Recount(sender chat.UserID, newest []Reply) {
 	left, whole := n.Replies-1, len(newest) < RecountMax
 	n.Repliers = slices.DeleteFunc(n.Repliers, func(u chat.UserID) bool { return u == sender })

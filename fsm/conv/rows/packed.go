@@ -9,32 +9,34 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// A run is the entries from behind one checkpoint up to the next. From level 3 on a run may be packed: its first row has a
-// [Seed], and no row has a salt. A run is packed as a whole or not at all, and never has an erased entry (docs/adr/0078).
+// A run consists of the entries after one checkpoint, up to and including the next. At feature level 3 or later, a run
+// may be packed: its first row stores a [Seed], and no row stores a salt. A run is packed either completely or not at
+// all, and a packed run never contains an erased entry (ADR 0078). A packed entry has this layout:
 //
 //	type u8 ‖ flags u8 ‖ (seq − msg_no) uvarint ‖ sender str8 ‖ device str8 ‖ content_type str8 ‖ time_ms u48 ‖
 //	(time_ms − first 6 bytes of client_id) varint ‖ rest of client_id 10 ‖ [target uvarint] ‖ [capitals uvarint] ‖
 //	text and what follows it in the stored form ‖ [seed 16]
 //
-// What a sender's messages have in common comes first and in one piece, so that the store's compression finds it again.
+// The fields that are the same in all messages of a sender come first and are adjacent, so that the store compresses
+// them well.
 
-// formPacked is a bit of a row's form.
+// formPacked is the bit in a row's form byte that marks a packed entry.
 const formPacked byte = 4
 
-// timeBytes is the length of a time at the start of a UUIDv7. The times of the log fit, too.
+// timeBytes is the length of the timestamp at the start of a UUIDv7. Entry timestamps fit into the same length.
 const timeBytes = 6
 
-// RunStart is the first entry of the run that has an entry.
+// RunStart returns the first entry of the run that contains seq.
 func RunStart(seq chat.Seq) chat.Seq { return seq - chat.Seq(PlaceInBlock(seq)) }
 
-// Seed is the secret from which the salts of a packed run are computed, and zero for another run. No reader gets it, and it has
-// to leave the files with the first text of the run that is erased.
+// Seed is the secret from which the salts of a packed run are derived. It is zero for a run that is not packed. It is
+// never sent to readers, and must be purged from disk as soon as any message in the run is erased.
 type Seed chat.Salt
 
 // IsZero reports whether there is no seed.
 func (s *Seed) IsZero() bool { return *s == Seed{} }
 
-// Salt computes the salt of an entry. Salts tell nothing about each other.
+// Salt derives the salt of an entry. Knowing one salt reveals nothing about the others.
 func (s *Seed) Salt(seq chat.Seq) chat.Salt {
 	var in [len(s) + 1]byte
 	in[copy(in[:], s[:])] = byte(PlaceInBlock(seq))
@@ -42,7 +44,8 @@ func (s *Seed) Salt(seq chat.Seq) chat.Salt {
 	return chat.Salt(sum[:len(chat.Salt{})])
 }
 
-// Follow gives an entry its salt. It has to see the entries of a run in their order, and is the seed of that run then.
+// Follow sets the salt of a packed entry. It must be called for the entries of a run in order, and takes the seed from
+// the run's first entry.
 func (s *Seed) Follow(e *Stored) error {
 	if e.Seq == RunStart(e.Seq) {
 		*s = e.Seed
@@ -58,7 +61,7 @@ func (s *Seed) Follow(e *Stored) error {
 
 func errRun() error { return Corrupt(opRow, "a run of entries is only partly compressed") }
 
-// AppendRow appends the row of an entry without its checkpoint and checksum: packed, unless the seed of its run is zero.
+// AppendRow appends an entry's row without its checkpoint and checksum. The entry is packed unless seed is zero.
 func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte {
 	if seed.IsZero() {
 		return AppendStored(append(dst, form), v)
@@ -116,15 +119,15 @@ func timeOf(b []byte) (ms int64) {
 	return ms
 }
 
-// Unpacker turns the rows of one conversation, in any order, into entries in the stored form. Salts come in a second step, since
-// a scan allows no other read.
+// Unpacker converts the entry rows of one conversation, in any order, to the stored form of entries. Salts are filled
+// in as a second step, because no other read is allowed during a scan.
 type Unpacker struct {
 	entry []byte
-	seeds map[chat.Seq]Seed // by the start of their runs
+	seeds map[chat.Seq]Seed // keyed by the first entry of the run
 }
 
-// Entry gives the stored form of the entry in a row, valid until the next call or read. Unless saltAt is 0, it has zeros there in
-// place of its salt.
+// Entry returns the stored form of the entry in a row. The result is valid until the next call or read. If saltAt is
+// not 0, the salt at that offset is zeroed, and the caller must fill it in with [Unpacker.Salt].
 func (u *Unpacker) Entry(key, val []byte) (seq chat.Seq, entry []byte, saltAt int, err error) {
 	var e Stored
 	if err := e.decode(key, val); err != nil {
@@ -151,7 +154,7 @@ func (u *Unpacker) keep(e *Stored) {
 	u.seeds[e.Seq] = e.Seed
 }
 
-// Salt gives the salt of a packed entry. It reads the first row of its run unless it has seen that.
+// Salt returns the salt of a packed entry. It reads the first row of the run, unless it already has the seed.
 func (u *Unpacker) Salt(r fsm.Reader, p *Prefix, seq chat.Seq) (chat.Salt, error) {
 	seed, ok := u.seeds[RunStart(seq)]
 	if !ok {

@@ -7,12 +7,13 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// QuietRunMin is the length from which a run of [Entry.Quiet] entries gets a row when it ends: the first seq, under the last.
-// Reading through a shorter run costs no more than jumping over it.
+// QuietRunMin is the minimum length at which a run of quiet entries (see [Entry.Quiet]) gets an index row when it ends.
+// The row's key has the run's last sequence number, and its value has the first. Scanning a shorter run is no slower
+// than skipping it.
 const QuietRunMin = 16
 
-// ReadQuiet reads the long runs of quiet entries between two seqs, cut to fit: the lowest, ascending, or in reverse the
-// highest, descending. It may return a few more than asked for.
+// ReadQuiet returns the long runs of quiet entries between lo and hi, clipped to that range. It returns the lowest runs
+// in ascending order or, if reverse is set, the highest in descending order. It may return a few more than most.
 func ReadQuiet(r fsm.Reader, p *Prefix, lo, hi chat.Seq, reverse bool, most int) (runs []Interval, err error) {
 	head, _, err := ReadHead(r, p)
 	if err != nil || head.Annotated.Since == 0 {
@@ -35,7 +36,7 @@ func ReadQuiet(r fsm.Reader, p *Prefix, lo, hi chat.Seq, reverse bool, most int)
 	if err := scan(lo, hi, reverse, most); err != nil {
 		return nil, err
 	}
-	if reverse || len(runs) < most { // the run that goes on beyond hi, if any, has its row further up or is still open
+	if reverse || len(runs) < most { // a run that extends past hi has its row at a higher key, or is still open
 		err = scan(hi, End, false, 1)
 		if open := head.Annotated.Quiet; open != 0 {
 			take(Interval{From: open, To: head.Newest.Seq})

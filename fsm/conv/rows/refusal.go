@@ -7,30 +7,28 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Bounds of the memory of refusals. Users are counted because a stranger, too,
-// takes a row.
+// Limits on stored rejections. The number of users is limited too, because even a non-member's rejection takes a row.
 const (
-	RefusalsMax = 64   // of one user in one conversation; the oldest goes
-	RefusersMax = 1024 // users of one conversation; with one more the next in the order of ids goes
+	RefusalsMax = 64   // per user and conversation; the oldest is evicted
+	RefusersMax = 1024 // users per conversation; a new user evicts the next one in ID order
 )
 
-// Refusal is a command that was refused for what the conversation was at the
-// time: who was a member, and as what. The client takes the answer for final, but
-// another node may still hold an earlier attempt of the same command, and the
-// conversation changes. So the answer is kept, and given to each later attempt
-// (V7). Refusals that follow from the command alone need no memory.
+// Refusal records a command that was rejected because of the conversation's state at the time, such as its members and
+// their roles. The client treats the rejection as final, but another node may still hold an earlier attempt of the same
+// command, which could succeed after the state has changed. The rejection is therefore stored and returned for every
+// later attempt (V7). Rejections that depend only on the command do not need to be stored.
 type Refusal struct {
 	ID   chat.ClientID
 	Code chat.Code
 }
 
-// KeptCodes are the codes of refusals that are kept, by their number in a row.
+// KeptCodes lists the error codes that a stored rejection can have. A row stores the index into this list.
 var KeptCodes = [...]chat.Code{
 	chat.NotFound, chat.Forbidden, chat.NotMember, chat.AlreadyMember, chat.MemberLimit, chat.LastOwner,
-	chat.Invalid, // changes that are of several sorts, which follows from who is a member
+	chat.Invalid, // for example, mixed kinds of member changes, which depends on who is a member
 }
 
-// Refusals is the row of a user's refusals, the oldest first.
+// Refusals is the row with a user's stored rejections, oldest first.
 type Refusals []Refusal
 
 func (list *Refusals) walk(c *flat.Codec) {

@@ -1,6 +1,8 @@
-// Package rows owns the stored form of conversations: the key and the bytes of every row. It decides nothing.
+// Package rows defines the storage format of conversations: the key and the encoding of every row. It contains no rules
+// about what commands may do. docs/internals/key-layout.md lists the keys.
 //
-// A row grows only at its end, and the new end is written only from the level on that brings it.
+// A row format can be extended only by appending fields. The new fields are written only at the feature level that
+// introduces them, or later.
 package rows
 
 import (
@@ -12,10 +14,12 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Row is a pointer to one of the row types here; nil is a row that says everything in its key.
+// Row is a pointer to one of this package's row types. A nil Row stands for a row with an empty value, whose key holds
+// all its information.
 type Row interface{ walk(c *flat.Codec) }
 
-// walk names the types because a call through the interface would move the row and the codec to the heap.
+// walk encodes or decodes a row. It uses a type switch, because a call through the interface would make the row and the
+// codec escape to the heap.
 func walk(c *flat.Codec, row Row) {
 	switch row := row.(type) {
 	case nil:
@@ -60,7 +64,7 @@ func walk(c *flat.Codec, row Row) {
 	}
 }
 
-// Number is a row of one number, such as the seq that a client id has got.
+// Number is a row that holds one number, such as the sequence number for a client ID.
 type Number uint64
 
 func (n *Number) walk(c *flat.Codec) { flat.Uint(c, n) }
@@ -72,7 +76,7 @@ func Append(dst []byte, row Row) []byte {
 	return c.Bytes()
 }
 
-// Decode verifies the checksum of a stored value and reads it into a zero row.
+// Decode verifies the checksum of a stored value and decodes it into row, which must point to a zero value.
 func Decode(key, val []byte, row Row) error {
 	body, err := fsm.VerifyChecksum(key, val)
 	if err != nil {
@@ -86,7 +90,7 @@ func Decode(key, val []byte, row Row) error {
 	return nil
 }
 
-// Get reads a row, and reports whether it is there.
+// Get reads and decodes a row, and reports whether it exists.
 func Get(r fsm.Reader, key []byte, row Row) (bool, error) {
 	val, ok, err := r.Get(key)
 	if ok && err == nil {
@@ -100,7 +104,7 @@ type pointer[T any] interface {
 	Row
 }
 
-// Scan visits the rows in [lower, upper) until fn returns false. fn may neither keep the key nor use r.
+// Scan calls fn for each row in [lower, upper) until fn returns false. fn must not retain the key or use r.
 func Scan[T any, P pointer[T]](r fsm.Reader, lower, upper []byte, fn func(key []byte, row T) bool) error {
 	return r.Scan(lower, upper, false, func(k, val []byte) (bool, error) {
 		var row T
@@ -109,12 +113,12 @@ func Scan[T any, P pointer[T]](r fsm.Reader, lower, upper []byte, fn func(key []
 	})
 }
 
-// Each is [Scan] for a conversation's rows of one kind. fn gets the part of the key after the kind.
+// Each is like [Scan] for a conversation's rows of one kind. fn receives the part of the key after the kind.
 func Each[T any, P pointer[T]](r fsm.Reader, p *Prefix, kind byte, fn func(name []byte, row T) bool) error {
 	return Scan[T, P](r, p.Key(nil, kind), p.Key(nil, kind+1), func(k []byte, row T) bool { return fn(k[PrefixBytes+1:], row) })
 }
 
-// Keys returns the first keys in [lower, upper).
+// Keys returns the first keys in [lower, upper), no more than most.
 func Keys(r fsm.Reader, lower, upper []byte, most int) (keys [][]byte, err error) {
 	err = r.Scan(lower, upper, false, func(k, _ []byte) (bool, error) {
 		keys = append(keys, slices.Clone(k))
@@ -125,10 +129,11 @@ func Keys(r fsm.Reader, lower, upper []byte, most int) (keys [][]byte, err error
 
 const opRow = "read conversation"
 
-// Corrupt is the error for stored or received bytes that make no sense.
+// Corrupt returns an error with the code corrupt, for stored or received data that is invalid.
 func Corrupt(op, msg string) error { return chat.E(op, chat.Corrupt, msg, nil) }
 
-// malformed leaves out the end of the key, which may name a user.
+// malformed returns the error for a row that cannot be decoded. It omits the end of the key, which may contain a user
+// ID.
 func malformed(key []byte) error {
 	return Corrupt(opRow, "a stored row is malformed, key prefix "+hex.EncodeToString(key[:min(len(key), PrefixBytes+1)]))
 }

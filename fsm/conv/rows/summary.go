@@ -9,15 +9,16 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// Summary repeats what an append needs to know of a conversation besides its [Head]. The originals lie among the
-// messages, in several blocks of several tables; summaries lie together, hundreds to a block. It exists from level 3 on,
-// and holds no text: of what a deletion has to erase only the seed.
+// Summary duplicates the state that an append needs in addition to the conversation's [Head]. The original rows are
+// scattered among the messages, across several blocks and tables, whereas hundreds of summaries fit into one block.
+// Summaries exist at feature level 3 or later. They contain no text, so the seed is the only field that a deletion has
+// to purge.
 type Summary struct {
-	Seq   chat.Seq // Peaks, Seed and IDState are as of this entry, which need not be the newest
+	Seq   chat.Seq // the entry that Peaks, Seed and IDState refer to, which may not be the latest
 	Peaks []merkle.Hash
 	Seed  Seed
 	IDState
-	Conv Conv // always up to date, but without the title; zero where the row itself has to be read
+	Conv Conv // always current, but without the title; zero if the main row must be read instead
 }
 
 func (s *Summary) walk(c *flat.Codec) {
@@ -34,7 +35,7 @@ func (s *Summary) walk(c *flat.Codec) {
 	}
 }
 
-// Summarize returns the summary of a conversation, which shares memory with the arguments.
+// Summarize returns the summary of a conversation. The result shares memory with the arguments.
 func Summarize(conv *Conv, t *Tail) Summary {
 	s := Summary{Seq: t.Seq, Peaks: t.Tree.Peaks(), Seed: t.Seed, IDState: t.IDState}
 	if conv.Topic == "" && conv.Avatar == "" && !conv.Deleted {
@@ -51,7 +52,7 @@ func (p *Prefix) SummaryKey(dst []byte) []byte {
 	return dst
 }
 
-// ReadSummary reads the summary of a conversation, which is zero if there is none.
+// ReadSummary reads the summary of a conversation. It returns the zero Summary if there is none.
 func ReadSummary(r fsm.Reader, p *Prefix) (s Summary, err error) {
 	key := p.SummaryKey(nil)
 	if _, err = Get(r, key, &s); err == nil && len(s.Peaks) != bits.OnesCount64(uint64(s.Seq)) {
@@ -60,7 +61,7 @@ func ReadSummary(r fsm.Reader, p *Prefix) (s Summary, err error) {
 	return s, err
 }
 
-// ReadConv is like the function [ReadConv], but reads nothing if summary and head tell it all.
+// ReadConv is like the function [ReadConv], but avoids the read if the summary and the head row contain all the data.
 func (s *Summary) ReadConv(r fsm.Reader, p *Prefix, conv []byte, head *Head) (row Conv, ok, taken bool, err error) {
 	if s.Conv.ID == "" || string(s.Conv.ID) != string(conv) {
 		return ReadConv(r, p, conv)
@@ -70,12 +71,12 @@ func (s *Summary) ReadConv(r fsm.Reader, p *Prefix, conv []byte, head *Head) (ro
 	return row, true, false, nil
 }
 
-// LoadTail is like the function [LoadTail], but reads nothing if the summary is of the newest entry.
+// LoadTail is like the function [LoadTail], but avoids all reads if the summary is up to date with the latest entry.
 func (s *Summary) LoadTail(r fsm.Reader, p *Prefix, conv chat.ConvID, head *Head) (*Tail, error) {
 	if s.Seq == 0 || s.Seq != head.Newest.Seq {
 		return LoadTail(r, p, conv, head.Newest.Seq)
 	}
-	tree, _ := merkle.Restore(uint64(s.Seq), s.Peaks) // ReadSummary has counted the peaks
+	tree, _ := merkle.Restore(uint64(s.Seq), s.Peaks) // ReadSummary has validated the number of peaks
 	return &Tail{
 		Prefix: *p, ConvID: conv, HeadInfo: head.Newest, Tree: tree, Seed: s.Seed,
 		IDState: s.IDState, SavedMax: s.IDTimeMax, Partial: s.Seq%CheckpointEvery != 0,

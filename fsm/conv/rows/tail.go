@@ -9,29 +9,30 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// Tail is what the newest rows of a conversation tell: its head, its tree and
-// the client ids since the last checkpoint.
+// Tail is the state that is rebuilt from a conversation's most recent entries: the latest entry, the Merkle tree and
+// the client IDs since the last checkpoint.
 type Tail struct {
 	Prefix Prefix
 	ConvID chat.ConvID
 	HeadInfo
 	Tree merkle.Range
-	Seed Seed // of the run that the next entry continues
+	Seed Seed // the seed of the run that the next entry continues
 
 	IDState
-	SavedMax int64      // IDTimeMax of the ids that are not in Recent
-	Recent   []RecentID // the newest first
-	Partial  bool       // Recent was not read: the tail comes from a [Summary]
+	SavedMax int64      // the latest timestamp among the client IDs that are not in Recent
+	Recent   []RecentID // latest first
+	Partial  bool       // Recent is not filled in, because the tail was built from a [Summary]
 }
 
-// RecentID is a client id whose own row waits for the next checkpoint.
+// RecentID is a client ID that will be saved to the rows at the next checkpoint.
 type RecentID struct {
 	ID     chat.ClientID
 	Sender chat.UserID
 	Seq    chat.Seq
 }
 
-// LoadTail reads a conversation from the checkpoint of known on, which is one of its newest entries, or 0.
+// LoadTail rebuilds a conversation's tail by reading from the last checkpoint at or before known. known should be a
+// recent entry, or 0 to look up the latest one.
 func LoadTail(r fsm.Reader, p *Prefix, conv chat.ConvID, known chat.Seq) (*Tail, error) {
 	if known == 0 {
 		if err := ScanEntries(r, p, 1, End, true, func(e *Stored) (bool, error) { known = e.Seq; return false, nil }); err != nil {

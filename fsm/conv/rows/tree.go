@@ -9,10 +9,10 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// Hasher is room to encode bodies and leaves in.
+// Hasher computes the hashes of entries, reusing one buffer.
 type Hasher struct{ Buf []byte }
 
-// Hash computes the leaf of a stored entry.
+// Hash returns the Merkle leaf hash of a stored entry.
 func (s *Hasher) Hash(conv string, seq chat.Seq, v *View) merkle.Hash {
 	l := chat.Leaf{
 		Conv: conv, Sender: v.Sender, Device: v.Device, Seq: seq, Target: v.Target,
@@ -22,7 +22,7 @@ func (s *Hasher) Hash(conv string, seq chat.Seq, v *View) merkle.Hash {
 	return sha256.Sum256(s.Buf)
 }
 
-// Body is the hash of the body of a stored entry.
+// Body returns the hash of a stored entry's body.
 func (s *Hasher) Body(v *View) chat.Hash {
 	if v.Erased() {
 		return chat.Hash(v.BodyHash)
@@ -38,15 +38,14 @@ func (s *Hasher) Body(v *View) chat.Hash {
 	return sha256.Sum256(s.Buf)
 }
 
-// Nodes gives the Merkle nodes of a conversation: from level NodeLevel on
-// they are stored with the entry that completed them, the lower ones are
-// computed from the entries. It keeps the leaves of the blocks that it read, of
-// which a proof touches at most three.
+// Nodes provides the nodes of a conversation's Merkle tree. Nodes at level NodeLevel or higher are stored with the
+// entry that completed them, and lower nodes are computed from the entries. Nodes caches the leaves of the blocks that
+// it has read. One proof needs at most three blocks.
 type Nodes struct {
 	R      fsm.Reader
 	Prefix *Prefix
 	Conv   chat.ConvID
-	Size   chat.Seq // the head
+	Size   chat.Seq // the conversation's latest sequence number
 
 	blocks []block
 	hasher Hasher
@@ -86,7 +85,7 @@ func (s *Nodes) Node(level int, index uint64) (merkle.Hash, error) {
 	return fold(leaves[at : at+1<<level]), nil
 }
 
-// fold is the root of a complete subtree of up to half a block.
+// fold returns the root of a complete subtree with at most half a block of leaves.
 func fold(leaves []merkle.Hash) merkle.Hash {
 	var r merkle.Range
 	for _, l := range leaves {

@@ -9,14 +9,14 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// feedRowCount counts the rows for feeds, to find those that nothing belongs to.
+// feedRowCount counts the head rows and read state rows, to detect rows that belong to no conversation.
 type feedRowCount struct {
-	complete bool // every conversation has them
+	complete bool // the backfill is complete, so every conversation must have these rows
 	heads    int  // in fsm.AreaFeed
 	marks    int  // in fsm.AreaMark
 }
 
-// feedRows holds the rows for feeds against the entries.
+// feedRows verifies that a conversation's head row and read state rows match its entries.
 func (v *verifier) feedRows(n *feedRowCount) error {
 	if !v.listed {
 		if n.complete {
@@ -35,7 +35,7 @@ func (v *verifier) feedRows(n *feedRowCount) error {
 	return err
 }
 
-// marks holds the marks against what the entries tell of their users.
+// marks verifies the read state rows against the membership derived from the entries, and returns their number.
 func (v *verifier) marks() (count int, err error) {
 	members := 0
 	for id, user := range v.users {
@@ -43,7 +43,7 @@ func (v *verifier) marks() (count int, err error) {
 		if err != nil {
 			return 0, err
 		}
-		if vacated := user.Seq == 0; !ok || vacated && k.OfDeleted() { // a former member, or one too few below
+		if vacated := user.Seq == 0; !ok || vacated && k.OfDeleted() { // allowed for a former member; a current member's missing row is detected below
 			continue
 		}
 		if k.OfDeleted() {
@@ -71,7 +71,8 @@ func (v *verifier) marks() (count int, err error) {
 	return count, nil
 }
 
-// numbers holds what a mark says of an entry against the entry.
+// numbers verifies that the message number in a read state row, and the time if timed is set, match the entry that the
+// row refers to.
 func (v *verifier) numbers(user chat.UserID, got rows.HeadInfo, timed bool) error {
 	want := rows.HeadInfo{}
 	if got.Seq > 0 && got.Seq <= v.at.Seq {
@@ -90,7 +91,7 @@ func (v *verifier) numbers(user chat.UserID, got rows.HeadInfo, timed bool) erro
 	return nil
 }
 
-// check finds rows for feeds that no conversation has.
+// check returns an error if the group has head rows or read state rows that belong to no conversation.
 func (n *feedRowCount) check(r fsm.Reader, group uint32) error {
 	lower, upper := fsm.AppendPrefix(nil, group, fsm.AreaMark), fsm.AppendPrefix(nil, group, fsm.AreaMark+1)
 	err := rows.Scan(r, lower, upper, func(_ []byte, k rows.Mark) bool {

@@ -10,14 +10,14 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// sentFile is an uploaded file as its message describes it.
+// sentFile is an uploaded file as described by the message that it is attached to.
 type sentFile struct {
 	chat.Attachment
 	seq chat.Seq
 	by  chat.UserID
 }
 
-// followFiles notes the files of a message that still has its text.
+// followFiles records the uploaded files of a message whose body has not been erased.
 func (v *verifier) followFiles(e *rows.Stored) {
 	for _, a := range rows.Uploads(rows.StructureOf(&e.View).Attachments) {
 		v.files = append(v.files, sentFile{a, e.Seq, chat.UserID(e.Sender)})
@@ -25,7 +25,7 @@ func (v *verifier) followFiles(e *rows.Stored) {
 	}
 }
 
-// checkFiles checks that each of these files has its row.
+// checkFiles verifies that each recorded file has a matching row.
 func (v *verifier) checkFiles() error {
 	for _, a := range v.files {
 		f, ok, err := rows.ReadFile(v.r, v.group, rows.FileOf(v.row.ID, &a.Attachment))
@@ -44,7 +44,8 @@ func (v *verifier) checkFiles() error {
 	return nil
 }
 
-// countFiles checks that there are no other files than the named ones, and that all are counted.
+// countFiles verifies that the group has no file rows other than those that messages refer to, and that the usage
+// counters match the rows.
 func countFiles(r fsm.Reader, group uint32, named int) error {
 	stored, want, got := 0, map[string]rows.Usage{}, map[string]rows.Usage{}
 	err := rows.ScanFiles(r, group, rows.FileKey{}, func(f rows.File) bool {

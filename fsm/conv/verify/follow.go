@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// changes follows who is a member.
+// changes replays the member changes of an entry.
 func (v *verifier) changes(e *rows.Stored) error {
 	for _, ch := range rows.ChangeList(&e.View) {
 		row := cmp.Or(v.users[ch.User], &rows.Member{})
@@ -40,7 +40,7 @@ func (v *verifier) checkMembers() error {
 	return nil
 }
 
-// mentions follows which members a message mentions.
+// mentions records which members a message or an edit mentions.
 func (v *verifier) mentions(e *rows.Stored) {
 	users, seq := rows.StructureOf(&e.View).Mentions, e.Seq
 	if users == nil {
@@ -54,7 +54,7 @@ func (v *verifier) mentions(e *rows.Stored) {
 	})
 }
 
-// checkMentions checks that these members have rows.
+// checkMentions verifies that each recorded mention has a row.
 func (v *verifier) checkMentions() error {
 	for seq, users := range v.mentioned {
 		if seq <= v.row.Trimmed.Seq {
@@ -74,7 +74,7 @@ func (v *verifier) checkMentions() error {
 	return nil
 }
 
-// altered follows the settings and pins, as readers of the log do.
+// altered replays changes to the settings and pins, in the same way as a client would.
 func (v *verifier) altered(e *rows.Stored) error {
 	switch {
 	case e.Type == chat.Redact:
@@ -104,7 +104,7 @@ func (v *verifier) checkAltered() error {
 	return nil
 }
 
-// annotate follows what an entry says about a message.
+// annotate replays the effect of a reply, edit, deletion or reaction on the message that it refers to.
 func (v *verifier) annotate(e *rows.Stored) {
 	if e.Erased() && e.Seq > v.row.Trimmed.Seq {
 		v.bare[e.Seq] = true
@@ -147,7 +147,7 @@ type reply struct {
 	rows.Reply
 }
 
-// uncount follows the deletion of a message, which changes counts from level 3 on.
+// uncount replays the deletion of a message, which changes the unread and reply counts at feature level 3 or later.
 func (v *verifier) uncount(seq chat.Seq) {
 	thread := v.replies[v.threads[seq]]
 	at, isReply := slices.BinarySearchFunc(thread, seq, func(r reply, seq chat.Seq) int { return cmp.Compare(r.seq, seq) })
@@ -167,7 +167,7 @@ func (v *verifier) uncount(seq chat.Seq) {
 	}
 }
 
-// wantDeleted adds the bitmap of deleted messages to the rows that should be there.
+// wantDeleted adds the bitmap of deleted messages to the expected rows.
 func (v *verifier) wantDeleted() error {
 	for _, seq := range v.deleted {
 		e, err := rows.ReadEntry(v.r, &v.prefix, seq)
@@ -189,7 +189,7 @@ func (v *verifier) note(seq chat.Seq) *rows.Note {
 	return n
 }
 
-// checkErased checks that deleted messages, their edits and dropped edits have lost their texts, and no other entries.
+// checkErased verifies that exactly the deleted messages, their edits and the dropped edits have had their text erased.
 func (v *verifier) checkErased() error {
 	erased := v.dropped
 	for seq, n := range v.notes {

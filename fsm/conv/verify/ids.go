@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// verifyBlock is a block of ids and the spans before it.
+// verifyBlock is the expected content of an ID block, with the spans as they were before it.
 type verifyBlock struct {
 	end    chat.Seq
 	timeMS int64
@@ -17,7 +17,8 @@ type verifyBlock struct {
 	spans  rows.Spans
 }
 
-// checkpoint compares the checkpoint of an entry with the nodes that the entry completed, and with the ids so far.
+// checkpoint verifies an entry's checkpoint against the Merkle nodes that the entry completed and the client IDs seen
+// so far.
 func (v *verifier) checkpoint(e *rows.Stored, nodes []merkle.Hash) error {
 	cp, err := e.Checkpoint()
 	if e.Seq >= v.end.KeptSeq {
@@ -39,7 +40,7 @@ func (v *verifier) checkpoint(e *rows.Stored, nodes []merkle.Hash) error {
 	return nil
 }
 
-// block looks the ids of a block up, and counts the rows that it has.
+// block verifies that each client ID of a block can be looked up, and counts the block's rows.
 func (v *verifier) block(want *verifyBlock) error {
 	var b rows.IDBlock
 	ok, err := rows.Get(v.r, v.prefix.IDBlockKey(nil, want.timeMS, want.end), &b)
@@ -66,7 +67,7 @@ func (v *verifier) block(want *verifyBlock) error {
 	return nil
 }
 
-// ownRow checks the row of an id that is in no block.
+// ownRow verifies the separate row of a client ID that cannot be found through a block.
 func (v *verifier) ownRow(want *rows.RecentID) error {
 	var seq rows.Number
 	_, err := rows.Get(v.r, rows.IDKey(nil, &v.prefix, &want.ID, want.Sender), &seq)
@@ -89,8 +90,7 @@ func (v *verifier) checkIDRows() error {
 	return err
 }
 
-// refusals reads the rows of refusals and counts them; the entries are then held
-// against them.
+// refusals loads and counts the stored rejections, so that each entry can later be checked against them.
 func (v *verifier) refusals() error {
 	count := 0
 	v.refused = map[rows.RecentID]bool{}

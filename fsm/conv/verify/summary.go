@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// followSummary compares the summary with the state after the entry that it names.
+// followSummary verifies the summary row when the replay reaches the entry that the summary refers to.
 func (v *verifier) followSummary(e *rows.Stored) error {
 	switch e.Seq {
 	case 1:
@@ -36,7 +36,7 @@ func (v *verifier) followSummary(e *rows.Stored) error {
 	return nil
 }
 
-// countSummaries finds summaries beyond those that were compared with an entry.
+// countSummaries returns an error if the group has more summary rows than were verified against an entry.
 func countSummaries(r fsm.Reader, group uint32, compared int) error {
 	lower, upper := fsm.AppendPrefix(nil, group, fsm.AreaSummary), fsm.AppendPrefix(nil, group, fsm.AreaSummary+1)
 	extra := -compared

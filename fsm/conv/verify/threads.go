@@ -8,10 +8,10 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// addressed follows where a message shows, and whether it addresses everyone.
+// addressed verifies a message's thread-only flag, and records whether the message uses @all or @here.
 func (v *verifier) addressed(e *rows.Stored) error {
 	if e.ThreadOnly {
-		v.deleted = append(v.deleted, e.Seq) // it is not unread either
+		v.deleted = append(v.deleted, e.Seq) // like a deleted message, it does not count as unread
 	}
 	if e.Type != chat.Message || e.Erased() {
 		return nil
@@ -29,7 +29,8 @@ func (v *verifier) addressed(e *rows.Stored) error {
 	return nil
 }
 
-// checkFollowers checks what can be known of followers without the log, which alone says who follows and how far they have read.
+// checkFollowers verifies that the thread follower rows are consistent with each other. The entries do not record who
+// follows a thread or how far they have read, so the rows cannot be rebuilt.
 func (v *verifier) checkFollowers() error {
 	if got := v.head.Called; got.All < v.called.All || got.All > v.at.Seq || got.Here != 0 && got.Here != v.called.Here {
 		return v.broken("the head row does not refer to the latest @all and @here messages", "got", got, "want", v.called)

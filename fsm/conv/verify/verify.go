@@ -1,4 +1,4 @@
-// Package verify checks that the rows of conversations agree with their entries. It writes nothing.
+// Package verify checks that the derived rows of each conversation are consistent with its entries. It only reads.
 package verify
 
 import (
@@ -14,20 +14,20 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// Totals is what [Group] looked at.
+// Totals counts the conversations and entries that [Group] has verified.
 type Totals struct {
 	Conversations int
 	Entries       uint64
 }
 
-// Group checks everything that can be checked about the conversations of a
-// group without its log: each row's checksum, dense seqs, times and counts, the
-// Merkle tree recomputed from the entries against every stored node and peak,
-// members and their intervals against the entries, that the memory of ids is
-// complete, that nothing that was refused is there, and that summaries and the rows for feeds say
-// what the entries say. It stops at the first
-// fault. It needs memory for a chunk of ids, and for the users and the refusals of
-// one conversation.
+// Group verifies the conversations of a Raft group from their rows alone, and returns the first inconsistency that it
+// finds. It checks the checksum of each row, and that sequence numbers, times and counts are in order. It recomputes
+// the Merkle tree from the entries and compares it with every stored node and peak.
+//
+// It also checks that members and their intervals, summary rows, head rows and read state rows match the entries, that
+// no client ID is missing from the deduplication rows, and that no rejected request appears as an entry.
+//
+// Its memory use is bounded by one chunk of client IDs plus the users and the stored rejections of one conversation.
 func Group(r fsm.Reader, group uint32) (Totals, error) {
 	var out Totals
 	complete, err := rows.HasFeeds(r, group)
@@ -69,10 +69,10 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 
 const opVerify = "verify"
 
-// verifyChunk is the number of entries whose ids are looked up at once.
+// verifyChunk is the number of entries whose client IDs are checked in one batch.
 const verifyChunk = 1024
 
-// verifier walks one conversation.
+// verifier replays the entries of one conversation and compares the result with the stored rows.
 type verifier struct {
 	r      fsm.Reader
 	group  uint32
@@ -80,36 +80,36 @@ type verifier struct {
 	row    rows.Conv
 	end    *rows.Tail
 	head   rows.Head
-	listed bool // there is a head
+	listed bool // the conversation has a head row
 
 	summary    rows.Summary
 	idState    rows.IDState // of the last checkpoint before the summary
-	summarized bool         // the summary was compared
+	summarized bool         // the summary row has been verified
 
 	at      rows.HeadInfo // the entry that was checked last
-	idTime  int64         // the newest time in a client id
+	idTime  int64         // the latest timestamp in any client ID
 	tree    merkle.Range
 	seed    rows.Seed
 	scratch rows.Hasher
 	ids     []rows.RecentID
 	blocks  []verifyBlock
 	spans   rows.Spans
-	idRows  int                    // how many rows of client ids should be there
-	refused map[rows.RecentID]bool // without the seq
+	idRows  int                    // expected number of client ID rows
+	refused map[rows.RecentID]bool // stored rejections; the keys have Seq 0
 
-	// What the entries have told so far.
-	want      map[string]rows.Row // of members, notes, reactions, replies and deletions, by key
+	// The state derived from the entries replayed so far.
+	want      map[string]rows.Row // expected rows for members, notes, reactions, replies and deletions, by key
 	users     map[chat.UserID]*rows.Member
 	notes     map[chat.Seq]*rows.Note
-	bare      map[chat.Seq]bool          // entries without their text
-	threads   map[chat.Seq]chat.Seq      // of each reply
-	replies   map[chat.Seq][]reply       // of each thread
-	deleted   []chat.Seq                 // messages, from level 3 on
-	dropped   []chat.Seq                 // edits that later ones have pushed out
+	bare      map[chat.Seq]bool          // entries whose text has been erased
+	threads   map[chat.Seq]chat.Seq      // the thread of each reply
+	replies   map[chat.Seq][]reply       // the replies in each thread
+	deleted   []chat.Seq                 // messages that do not count as unread, at feature level 3 or later
+	dropped   []chat.Seq                 // edits that were dropped to stay within the limit
 	mentioned map[chat.Seq][]chat.UserID // by message
 	files     []sentFile
 	annotated rows.Annotated
-	called    rows.Called // by messages that are not erased
+	called    rows.Called // considers only messages that are not erased
 	settings  chat.Settings
 	pins      rows.Pins
 	keys      rows.Keyring
@@ -146,7 +146,7 @@ func (v *verifier) conversation() error {
 	if err := cmp.Or(v.checkIDRows(), v.checkFiles()); err != nil {
 		return err
 	}
-	if v.row.Deleted { // its entries lose their bodies, so only the rows tell who was a member
+	if v.row.Deleted { // its entries are being erased, so take the members from the rows
 		return rows.Each(v.r, &v.prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
 			v.users[chat.UserID(user)] = &row
 			return true
@@ -159,7 +159,8 @@ func (v *verifier) broken(rule string, details ...any) error {
 	return invariant.Broken(rule, append([]any{"conv", v.row.ID}, details...)...)
 }
 
-// checkRows compares the rows that follow from the entries with the stored ones. Invitations do not, and are only decoded.
+// checkRows compares the rows derived from the entries with the stored rows. Invitations cannot be derived, so it only
+// decodes them.
 func (v *verifier) checkRows() error {
 	kinds := [...]byte{
 		rows.KindMember, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindFiles, rows.KindDeleted, rows.KindQuiet, rows.KindCall,
@@ -191,7 +192,7 @@ func (v *verifier) checkRows() error {
 	return rows.Each(v.r, &v.prefix, rows.KindInvitation, func([]byte, rows.Invitation) bool { return true })
 }
 
-// entries walks the next chunk of entries and looks their ids up.
+// entries replays the next chunk of entries and verifies their client IDs.
 func (v *verifier) entries() (more bool, err error) {
 	first := v.at.Seq
 	v.ids, v.blocks = v.ids[:0], v.blocks[:0]
