@@ -2,5 +2,5 @@
 
 package fsm
 
-// levelsAhead is how many levels this binary knows beyond the newest of the product.
+// levelsAhead is the number of test-only feature levels that this binary supports beyond the latest real one.
 const levelsAhead = 1

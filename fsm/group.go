@@ -8,34 +8,35 @@ import (
 	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
-// Part applies the commands of one kind of thing, and owns their rows: the Machine of
-// fsm/conv, fsm/user or fsm/meta. A group is made of parts that know nothing of each other.
+// Part is a component of a Raft group's state machine, such as the Machine of fsm/conv, fsm/user or fsm/meta. It
+// applies one family of commands and owns their rows. The parts of a group are independent of each other.
 type Part interface {
-	// Apply applies one command. A refusal is a result; an error halts the group, as
-	// [UnknownTag] does when no part knows the command.
+	// Apply applies one command. A rejection is returned as a Result, whereas an error halts the group. A part returns
+	// [UnknownTag] for a command that is not its own, which halts the group if no part knows the command.
 	Apply(b *Tx, tag Tag, body []byte) (Result, error)
-	// Raise is called before the group's level rises. A refusal keeps it as it is.
+	// Raise is called before the group's feature level increases. A rejection leaves the level unchanged.
 	Raise(b *Tx, to Level) (Result, error)
-	// End is called behind the last command of each batch and before a step of a move, and may complete results.
+	// End is called after the last command of each batch and before each step of a slot move. It may complete the
+	// results of earlier commands.
 	End(b *Tx) error
-	// Reset forgets everything in memory: the rows were replaced.
+	// Reset discards all in-memory state. It is called when the rows have been replaced.
 	Reset()
 }
 
-// Tx is one batch while it is applied. Parts may keep the pointer from Apply to End.
+// Tx is the context of the batch that is being applied. A part may keep the pointer from Apply until End.
 type Tx struct {
 	W       Writer
 	Group   uint32
-	Index   uint64 // of the batch in the group's log
-	Level   Level  // that holds for the present command
+	Index   uint64 // the batch's index in the Raft log
+	Level   Level  // the feature level that applies to the current command
 	TimeMS  int64  // the leader's clock when it proposed the batch
 	Salt    chat.Salt
-	Want    bool     // somebody waits for the results
-	Results []Result // if so, of the commands before the present one
+	Want    bool     // a caller is waiting for the results
+	Results []Result // if Want is set, the results of the preceding commands
 
-	Sink     Sink     // nil when nobody listens
-	Listener Listener // the sink, where it can say what it wants
-	Feeds    FeedSink // the sink, where it wants to know of feeds
+	Sink     Sink     // receives events; nil if there is no subscriber
+	Listener Listener // Sink, if it implements Listener
+	Feeds    FeedSink // Sink, if it implements FeedSink
 
 	parts    []Part
 	holding  *SlotOwnership
@@ -43,16 +44,16 @@ type Tx struct {
 	erasedAt uint64 // see [Tx.EraseCommand]
 }
 
-// timeMaxMS is the last millisecond that a UUIDv7 can name, in the year 10889:
-// sums of times stay far from overflow whatever a clock says.
+// timeMaxMS is the largest timestamp that a UUIDv7 can hold, in the year 10889. Clamping batch times to it keeps time
+// arithmetic from overflowing, whatever a leader's clock reports.
 const timeMaxMS = 1<<48 - 1
 
-// group is the machine of parts.
+// group is a [Machine] that is composed of parts.
 type group struct {
-	tx Tx // its level is 0 until that and its holding are read
+	tx Tx // tx.Level is 0 until the feature level and the slot ownership have been loaded
 }
 
-// New makes the machine of a group.
+// New returns the state machine of a Raft group, composed of the given parts.
 func New(id uint32, parts ...Part) Machine { return &group{tx: Tx{Group: id, parts: parts}} }
 
 // SetSink implements [Machine].
@@ -131,7 +132,7 @@ func (g *group) run(w Writer, index uint64, payload []byte) error {
 	return b.end()
 }
 
-// end lets the parts write what they have put off.
+// end lets each part flush its deferred writes.
 func (b *Tx) end() error {
 	for _, p := range b.parts {
 		if err := p.End(b); err != nil {
@@ -141,9 +142,8 @@ func (b *Tx) end() error {
 	return nil
 }
 
-// apply applies one command. An error, other than a refusal in the result, halts
-// the group: the command is in the log, so it was known and well-formed where it
-// was proposed.
+// apply applies one command. An error, unlike a rejection in the result, halts the group: the command was valid on the
+// node that proposed it, so skipping it could make the replicas diverge.
 func (g *group) apply(cmd []byte) (Result, error) {
 	tag, body, err := Split(cmd)
 	if err != nil {
@@ -167,8 +167,8 @@ func (g *group) apply(cmd []byte) (Result, error) {
 	return Result{}, UnknownTag(tag)
 }
 
-// raise raises the level. One that is reached already changes nothing; one that this
-// binary does not know halts the group.
+// raise increases the group's feature level. It has no effect if the level has already been reached. A level that this
+// binary does not support halts the group.
 func (g *group) raise(body []byte) (Result, error) {
 	c, err := Read[RaiseLevel](body)
 	if err != nil || c.To <= g.tx.Level {
@@ -187,8 +187,8 @@ func (g *group) raise(body []byte) (Result, error) {
 	return Result{}, WriteLevel(g.tx.W, g.tx.Group, c.To)
 }
 
-// Erase says that earlier contents of rows from first to last may stay in no file of the
-// replica, nor may the log up to the present entry. The state does not depend on it.
+// Erase schedules a purge of the old values of the rows from first to last, and of the Raft log up to the current
+// entry, from the replica's files. It does not affect the replicated state.
 func (b *Tx) Erase(first, last []byte) {
 	if w, ok := b.W.(Eraser); ok && !sabotage.KeepBody() {
 		w.Erase(first, last, b.TimeMS)

@@ -8,22 +8,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ReadHeader begins every request to read a group's rows, from this node or another. All
-// that follows it belongs to the machine that answers.
+// ReadHeader starts every request to read a Raft group's rows, whether it comes from this node or another. The rest of
+// the request is defined by the state machine that serves it. The encoding is:
 //
 //	wire u8 ‖ kind u8 ‖ level u8 ‖ options 2 ‖ key str8
 //
-// Kinds are numbered over all machines, and a number is never used again: 0 several reads, 1, 3, 4, 8 to 10 and 16 to 19
-// conversations, 7 map, 12 users, 13 search, 23 wrong passwords. Nodes of 0.1.0 take 2, 5 and 6 for reads that are gone.
+// Kind numbers are unique across all state machines and are never reused. For example, 0 is a multi-group read, 7 reads
+// the placement map, 12 users, 13 search and 23 failed sign-ins. Package fsm/conv/reads lists the kinds for
+// conversations. The numbers 2, 5 and 6 are retired, but nodes of release 0.1.0 still interpret them.
 type ReadHeader struct {
-	Wire    uint8 // the wire version that this request needs: older nodes are not asked
+	Wire    uint8 // the peer protocol version that the request requires; it is not sent to older nodes
 	Kind    uint8
-	Level   wire.Level // how fresh the state must be
-	Options [2]byte    // as the kind defines them
-	Key     string     // whose group answers; "" for the meta group
+	Level   wire.Level // the read consistency
+	Options [2]byte    // their meaning depends on Kind
+	Key     string     // selects the Raft group that serves the read; "" for the meta group
 }
 
-// Append appends the encoded header, unless the key is too long for it.
+// Append appends the encoded header. It returns an error if the key is longer than 255 bytes.
 func (h *ReadHeader) Append(dst []byte) ([]byte, error) {
 	if len(h.Key) > math.MaxUint8 {
 		return dst, chat.E("read", chat.Invalid, "an ID in the request is longer than 255 bytes", nil)
@@ -31,7 +32,7 @@ func (h *ReadHeader) Append(dst []byte) ([]byte, error) {
 	return flat.AppendStr8(append(dst, h.Wire, h.Kind, byte(h.Level), h.Options[0], h.Options[1]), h.Key), nil
 }
 
-// CutReadHeader reads the header of a request and gives what follows it.
+// CutReadHeader decodes the header of a request and returns the rest of the request.
 func CutReadHeader(req []byte) (h ReadHeader, rest []byte, err error) {
 	const fixed = 6
 	if len(req) < fixed || len(req) < fixed+int(req[fixed-1]) || req[0] == 0 || wire.Level(req[2]) > wire.Stale {
@@ -44,5 +45,5 @@ func CutReadHeader(req []byte) (h ReadHeader, rest []byte, err error) {
 	}, rest, nil
 }
 
-// ErrRead refuses a request that is malformed or unknown.
+// ErrRead returns the error for a malformed or unknown read request.
 func ErrRead() error { return chat.E("read", chat.Invalid, "the read request is malformed", nil) }

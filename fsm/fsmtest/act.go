@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// structure is the title of a message that mentions users, or answers an answer.
+// structure returns the expected JSON metadata of a message, such as its mentions, attachments and thread.
 func (c *Conversation) structure(cmd conv.Append) string {
 	var s struct {
 		Mentions    []chat.UserID     `json:"mentions,omitempty"`
@@ -38,12 +38,12 @@ func (c *Conversation) structure(cmd conv.Append) string {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	if err := e.Encode(s); err != nil {
-		panic(err) // strings and numbers
+		panic(err) // cannot happen with strings and numbers
 	}
 	return strings.TrimPrefix(strings.TrimSpace(b.String()), "{}")
 }
 
-// Thread goes up to the message that began the thread of another one.
+// Thread returns the first message of the thread that contains seq.
 func (c *Conversation) Thread(seq chat.Seq) chat.Seq {
 	for e := c.Entries[seq-1]; e.Type == chat.Message && e.Target != 0; e = c.Entries[seq-1] {
 		seq = e.Target
@@ -51,7 +51,7 @@ func (c *Conversation) Thread(seq chat.Seq) chat.Seq {
 	return seq
 }
 
-// Replies are the messages of a thread but the one that began it.
+// Replies returns the messages of a thread, except its first message.
 func (c *Conversation) Replies(thread chat.Seq) (list []chat.Entry) {
 	for _, e := range c.Entries {
 		if e.Type == chat.Message && e.Seq != thread && c.Thread(e.Seq) == thread {
@@ -61,7 +61,7 @@ func (c *Conversation) Replies(thread chat.Seq) (list []chat.Entry) {
 	return list
 }
 
-// message gives the message that a user can do something about, or nil.
+// message returns the message seq if the user may act on it, and otherwise nil.
 func (c *Conversation) message(u chat.UserID, seq chat.Seq) *chat.Entry {
 	if seq <= c.Trimmed || !slices.ContainsFunc(c.Visible(u), func(e chat.Entry) bool { return e.Seq == seq && e.Type == chat.Message }) {
 		return nil
@@ -69,7 +69,7 @@ func (c *Conversation) message(u chat.UserID, seq chat.Seq) *chat.Entry {
 	return &c.Entries[seq-1]
 }
 
-// about are the entries of a type that are about a message.
+// about returns the entries of the given type that refer to the message seq.
 func (c *Conversation) about(seq chat.Seq, typ chat.EntryType) (list []chat.Entry) {
 	for _, e := range c.Entries {
 		if e.Target == seq && e.Type == typ && seq != 1 {
@@ -79,7 +79,7 @@ func (c *Conversation) about(seq chat.Seq, typ chat.EntryType) (list []chat.Entr
 	return list
 }
 
-// Note is what later entries have made of a message, as a user sees it.
+// Note returns the expected note of a message, as the given user sees it.
 func (c *Conversation) Note(seq chat.Seq, u chat.UserID) chat.Note {
 	n := chat.Note{Seq: seq, Erased: len(c.about(seq, chat.Redact)) > 0}
 	edits, reacts, replies := c.about(seq, chat.Edit), c.about(seq, chat.React), c.Replies(seq)
@@ -131,7 +131,8 @@ func (c *Conversation) Note(seq chat.Seq, u chat.UserID) chat.Note {
 	return n
 }
 
-// counted leaves out the replies that were deleted when, at level 3, one of them last was.
+// counted returns the replies that the reply count includes. It omits those that were already deleted when a reply was
+// last deleted at feature level 3.
 func (c *Conversation) counted(replies []chat.Entry) []chat.Entry {
 	deleted, last := map[chat.Seq]bool{}, chat.Seq(0)
 	for _, r := range replies {
@@ -142,7 +143,7 @@ func (c *Conversation) counted(replies []chat.Entry) []chat.Entry {
 	return slices.DeleteFunc(replies, func(r chat.Entry) bool { return deleted[r.Seq] && last > c.level2 })
 }
 
-// reaction is the last entry by which a user has reacted to a message.
+// reaction returns the user's latest reaction entry for a message.
 func (c *Conversation) reaction(u chat.UserID, seq chat.Seq) (last chat.Entry) {
 	for _, e := range c.about(seq, chat.React) {
 		if e.Sender == u {
@@ -152,7 +153,7 @@ func (c *Conversation) reaction(u chat.UserID, seq chat.Seq) (last chat.Entry) {
 	return last
 }
 
-// hideAck answers a former member with the message in place of an entry that came after the removal.
+// hideAck changes the acknowledgment for a former member to refer to the target message instead of the new entry.
 func (m *Model) hideAck(c conv.Act, res fsm.Result) fsm.Result {
 	in := m.Convs[c.Conv]
 	if res.Refused() || m.level < fsm.Level3 || in.Shown().Open {
@@ -257,7 +258,7 @@ func (c *Conversation) erase(seq chat.Seq) {
 	c.dropSeed(seq)
 }
 
-// act draws a command that does something to a message: mostly to few of them.
+// act generates a random edit, deletion or reaction, usually for one of a few messages.
 func (g *Generator) act() fsm.Command {
 	c := conv.Act{
 		Conv: g.group(), Sender: g.User(), Device: "phone", ClientID: g.id(),
@@ -274,13 +275,13 @@ func (g *Generator) act() fsm.Command {
 	return c
 }
 
-// files are attachments that a message may have, the last of which no message may.
+// files are sample attachments. The last one is invalid.
 var files = []chat.Attachment{
 	{Name: "a <b> & \"c\".png", Type: "image/png", Size: 7, URL: "https://files.example.org/a?b=c&d", Width: 3, Height: 4, Alt: "茶"},
 	{Name: "b", Reference: "bucket/b"}, {Name: "c/d", Reference: "x"},
 }
 
-// post draws a message that answers another one, mentions users or has files.
+// post generates a random message that is a reply, mentions users or has attachments.
 func (g *Generator) post() fsm.Command {
 	c := conv.Append{Conv: g.group(), Sender: g.User(), Device: "phone", ClientID: g.id(), Text: g.text(), Target: chat.Seq(g.r.IntN(40))}
 	for range g.r.IntN(3) {

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// Shown walks the log for what has been changed.
+// Shown returns the conversation's current settings by replaying its entries.
 func (c *Conversation) Shown() chat.Settings {
 	s := chat.Settings{Title: c.Entries[0].Body.Title}
 	for _, e := range c.Entries {
@@ -21,7 +21,7 @@ func (c *Conversation) Shown() chat.Settings {
 	return s
 }
 
-// membersOnly is what a change by who is no member gets.
+// membersOnly returns the error code for a change by a non-member.
 func (c *Conversation) membersOnly() chat.Code {
 	if c.Shown().Open {
 		return chat.Forbidden
@@ -29,7 +29,7 @@ func (c *Conversation) membersOnly() chat.Code {
 	return chat.NotFound
 }
 
-// change is the text of the entry that an Alter writes.
+// change returns the text of the entry that an Alter writes.
 func change(c conv.Alter) string {
 	var fields []string
 	for _, s := range chat.SettingFields {
@@ -67,11 +67,11 @@ func (m *Model) alter(ms int64, salt chat.Salt, c conv.Alter, got fsm.Result) fs
 	return in.add(ms, salt, altered(c, text))
 }
 
-// Invitation is what is left of one.
+// Invitation is the model's state of an invitation.
 type Invitation struct {
 	conv.Invite
 	Left  uint32
-	After chat.Seq // the newest entry when it was made, from level 3 on
+	After chat.Seq // the latest entry when it was created, at feature level 3 or later
 }
 
 func (m *Model) invite(ms int64, c conv.Invite) fsm.Result {
@@ -152,7 +152,7 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{{User: c.User, Role: i.Role}}}))
 }
 
-// change draws a command that changes a conversation, or invites to it.
+// change generates a random command that changes a conversation or handles an invitation.
 func (g *Generator) change() fsm.Command {
 	in, hash := g.group(), chat.Hash{byte(1 + g.r.IntN(4))}
 	switch g.r.IntN(3) {
@@ -181,8 +181,8 @@ func (g *Generator) change() fsm.Command {
 	}
 }
 
-// slowed reports whether a message comes too soon behind the last one of its sender that was written
-// while he had to wait.
+// slowed reports whether slow mode rejects a message, because it follows too soon after the last message that the
+// sender wrote under slow mode.
 func (c *Conversation) slowed(ms int64, sender chat.UserID, role chat.Role) bool {
 	wait := c.Shown().SlowMode().Milliseconds()
 	for i := len(c.Entries) - 1; i >= 0 && wait > 0 && role < chat.Admin; i-- {

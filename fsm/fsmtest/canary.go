@@ -5,15 +5,16 @@ import (
 	"maps"
 )
 
-// Canary is a store that follows a word which has to go: files keep what a row has said until [fsm.Tx.Erase] names it.
+// Canary is a store that tracks a marker word to test purging. It simulates files that keep a row's old values until
+// [fsm.Tx.Erase] covers the row.
 type Canary struct {
 	*Store
 	Word   string
-	Rows   map[string]bool // by key: files have the word in what they say, or said
-	Erased int             // calls of Erase
+	Rows   map[string]bool // the keys whose current or old values in the simulated files contain the word
+	Erased int             // number of calls of Erase
 }
 
-// NewCanary puts one in the place of the store of a log.
+// NewCanary replaces the store of l with a Canary and returns it.
 func NewCanary(l *Log) *Canary {
 	c := &Canary{Store: l.Store.(*Store), Word: "canary", Rows: make(map[string]bool)}
 	l.Store = c

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// creationOf is the first entry of a creation, if it is one.
+// creationOf returns the first entry that a Create command writes, or an error code if the command is invalid.
 func (m *Model) creationOf(c conv.Create) (chat.Entry, chat.Code) {
 	e := chat.Entry{Conv: c.Conv, Sender: c.Creator, Device: c.Device, ClientID: c.ClientID, Type: chat.Created}
 	switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Mark is what a user has read and set in one conversation.
+// Mark is the model's read position and personal settings of one user in one conversation.
 type Mark struct {
 	Read, Delivered chat.Seq
 	Flags           rows.MarkFlags
@@ -20,7 +20,7 @@ type Mark struct {
 	LiftedMS        int64
 }
 
-// entryAdded follows an entry: who writes has read, and who comes has nothing unread.
+// entryAdded updates the read positions for a new entry. The sender of a message and a new member have read everything.
 func (c *Conversation) entryAdded(e chat.Entry) {
 	if c.Marks == nil {
 		c.Marks = map[chat.UserID]*Mark{}
@@ -56,8 +56,8 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 	}
 }
 
-// Raise follows the group to level 2: members of what is there have read everything, and
-// nobody has set anything.
+// Raise raises the model to feature level 2. The members of existing conversations have then read everything and have
+// default settings.
 func (m *Model) Raise() {
 	m.level = fsm.Level2
 	for _, c := range m.Convs {
@@ -152,7 +152,7 @@ func (m *Model) setMark(ms int64, salt chat.Salt, c conv.SetMark, notify *chat.N
 	return fsm.Result{}
 }
 
-// blocked reports whether the other one of a direct conversation takes no messages.
+// blocked reports whether the other user of a direct conversation has blocked the sender.
 func (c *Conversation) blocked(sender chat.UserID) bool {
 	for u, mark := range c.Marks {
 		if u != sender && mark.Flags&rows.Blocks != 0 {
@@ -162,7 +162,7 @@ func (c *Conversation) blocked(sender chat.UserID) bool {
 	return false
 }
 
-// Feed is the feed of a user, without versions.
+// Feed returns a user's expected conversation list, without versions.
 func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 	mentions := m.Mentions(u)
 	for id, c := range m.Convs {
@@ -220,7 +220,7 @@ func (m *Model) Feed(u chat.UserID) (feed []reads.FeedRow) {
 	return feed
 }
 
-// Mentions are the messages that mention a user, the newest first, but those that were erased.
+// Mentions returns the messages that mention a user and have not been erased, latest first.
 func (m *Model) Mentions(u chat.UserID) (list []rows.Mention) {
 	for _, all := range []map[chat.ConvID]*Conversation{m.Convs, m.Deleted} {
 		for id, c := range all {

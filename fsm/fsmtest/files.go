@@ -8,7 +8,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// badUploads refuses a file that the message names twice, or that another one has or had. c is nil for a conversation yet to begin.
+// badUploads returns an error code if the message lists a file twice, or uses a file that is or was attached to another
+// message. c is nil if the conversation does not exist yet.
 func (c *Conversation) badUploads(cmd conv.Append) chat.Code {
 	for i, a := range cmd.Attachments {
 		same := func(b chat.Attachment) bool { return b.File == a.File }
@@ -23,7 +24,7 @@ func (c *Conversation) badUploads(cmd conv.Append) chat.Code {
 	return chat.OK
 }
 
-// uploading sometimes gives a message uploaded files, of so few ids that they meet again.
+// uploading sometimes adds uploaded files to a message. It uses few file IDs, so that they collide.
 func (g *Generator) uploading(c conv.Append) conv.Append {
 	if g.r.IntN(5) > 0 {
 		return c

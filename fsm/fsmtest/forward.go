@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// link is the only one in generated texts.
+// link is the only URL that occurs in generated texts.
 const link = "https://tea.example/a"
 
 func hasLink(text string) bool { return slices.Contains(strings.Fields(text), link) }
@@ -21,7 +21,7 @@ func (m *Model) saved(in chat.ConvID, user chat.UserID) bool {
 	return m.level >= fsm.Level3 && in == chat.DirectID(user, user)
 }
 
-// repeats reports whether a command is a retry of the message e, whose text is still there.
+// repeats reports whether a command is a retry of the message e, which must not be erased.
 func (c *Conversation) repeats(e *chat.Entry, cmd conv.Append) bool {
 	was := e.Structure()
 	if f := was.Forward; f != nil && (cmd.SourceGone || cmd.Forward != nil && cmd.Forward.Sender == f.Sender && cmd.Forward.TimeMS == f.TimeMS) {
@@ -31,7 +31,7 @@ func (c *Conversation) repeats(e *chat.Entry, cmd conv.Append) bool {
 	return sameBody(e.Body, chat.Body{ContentType: cmd.ContentType, Text: cmd.Text, Title: c.structure(cmd)})
 }
 
-// lastPreview is what the last of these entries to say anything about the preview says.
+// lastPreview returns the link preview from the last of the entries that has one.
 func lastPreview(entries []chat.Entry) (p *chat.LinkPreview) {
 	for _, e := range entries {
 		p = cmp.Or(e.Structure().Preview, p)
@@ -39,12 +39,12 @@ func lastPreview(entries []chat.Entry) (p *chat.LinkPreview) {
 	return p
 }
 
-// onlyPreviews reports whether no edit has changed more than the preview.
+// onlyPreviews reports whether all edits changed only the link preview.
 func onlyPreviews(edits []chat.Entry) bool {
 	return !slices.ContainsFunc(edits, func(e chat.Entry) bool { return !e.Structure().AsSent })
 }
 
-// editStructure is what the title of an edit may have.
+// editStructure is the JSON metadata of an edit.
 type editStructure struct {
 	Mentions []chat.UserID     `json:"mentions,omitzero"`
 	Preview  *chat.LinkPreview `json:"preview,omitempty"`
@@ -52,11 +52,11 @@ type editStructure struct {
 }
 
 func (s editStructure) title() string {
-	b, _ := json.Marshal(s) // strings and flags
+	b, _ := json.Marshal(s) // cannot fail with strings and booleans
 	return strings.TrimPrefix(string(b), "{}")
 }
 
-// edited is the structure of an edit that gives a message this text, and these mentions unless they are nil.
+// edited returns the metadata of an edit that sets a message's text and, unless mentions is nil, its mentions.
 func (c *Conversation) edited(msg *chat.Entry, text string, mentions []chat.UserID) editStructure {
 	edits := c.about(msg.Seq, chat.Edit)
 	s := editStructure{Mentions: mentions, Preview: lastPreview(edits)}
@@ -98,7 +98,7 @@ func (m *Model) setPreview(ms int64, salt chat.Salt, c conv.SetPreview, got fsm.
 	return in.add(ms, salt, entry(c, chat.Edit, c.Target, chat.Body{Text: text, Title: edit.title()}))
 }
 
-// copying sometimes makes a message a forward or gives it a link, and sometimes replaces it by a command about a preview.
+// copying sometimes turns a message into a forward, adds a link to it, or replaces it with a link preview command.
 func (g *Generator) copying(m *Model, c conv.Append) fsm.Command {
 	preview := chat.LinkPreview{URL: link, Title: "Tea", Text: oneOf(g, "", "green")}
 	switch g.r.IntN(12) {
@@ -107,7 +107,7 @@ func (g *Generator) copying(m *Model, c conv.Append) fsm.Command {
 	case 1:
 		c.Text, c.Attachments, c.SourceGone = "", nil, true
 	case 2:
-		c.Preview = &preview // without its link
+		c.Preview = &preview // a preview whose link is not in the text
 	case 3, 4:
 		c.Text, c.Preview = "see "+link, oneOf(g, nil, &preview)
 	case 5, 6, 7:

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// ProviderUsers are ids as identity providers issue them, which a group takes from level 2
-// on, and ann.
+// ProviderUsers contains "ann" and user IDs in the formats that identity providers issue, which require feature level
+// 2.
 var ProviderUsers = []chat.UserID{
 	"ann",
 	"auth0|5f7c8ec7c33c6c004bbafe82",
@@ -23,7 +23,7 @@ var (
 	userOfLevel2 = regexp.MustCompile(`^[!$&'()*+.0-9:;<=>@A-Z\[\]^_` + "`" + `a-z{|}-]{1,120}$`)
 )
 
-// user reports whether a command may name this user at the level that the log has reached.
+// user reports whether id is a valid user ID at the model's current feature level.
 func (m *Model) user(id chat.UserID) bool {
 	if m.level < fsm.Level2 {
 		return userOfLevel1.MatchString(string(id))

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// checkCapitalized checks the command within, and gives the capitals to the entry that it has added.
+// checkCapitalized checks the wrapped command, and records the capitalization in the entry that the command added.
 func (m *Model) checkCapitalized(ms int64, salt chat.Salt, c conv.Capitalized, got fsm.Result) error {
 	cmd, err := conv.Decode(c.Command)
 	if err != nil {
@@ -23,12 +23,12 @@ func (m *Model) checkCapitalized(ms int64, salt chat.Salt, c conv.Capitalized, g
 	return nil
 }
 
-// revision is the title of an edit that replaces the mentions of its message.
+// revision returns the JSON metadata of an edit that replaces a message's mentions.
 func revision(c conv.Revise) string {
 	return cmp.Or(new(Conversation).structure(conv.Append{Mentions: c.Mentions}), `{"mentions":[]}`)
 }
 
-// mentioning is the entry that says whom a message mentions now: the message itself, or an edit.
+// mentioning returns the entry that holds a message's current mentions: the message itself or one of its edits.
 func (c *Conversation) mentioning(message chat.Entry) chat.Entry {
 	for _, e := range c.about(message.Seq, chat.Edit) {
 		if e.Structure().Mentions != nil {
@@ -38,7 +38,7 @@ func (c *Conversation) mentioning(message chat.Entry) chat.Entry {
 	return message
 }
 
-// Vary sometimes gives a command one of the forms that level 3 adds, once the model is at that level.
+// Vary sometimes converts a command to one of the variants of feature level 3, if the model has reached that level.
 func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 	if m.level >= fsm.Level3 {
 		cmd = g.varyThreads(m, cmd)

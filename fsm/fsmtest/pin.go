@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Pins walks the log for what is pinned.
+// Pins returns the pinned messages by replaying the conversation's entries.
 func (c *Conversation) Pins() (list []chat.Seq) {
 	for _, e := range c.Entries {
 		var seq chat.Seq
@@ -53,7 +53,7 @@ func (m *Model) pin(ms int64, salt chat.Salt, c conv.Pin, got fsm.Result) fsm.Re
 	return in.add(ms, salt, altered(c, text))
 }
 
-// pin draws a command about a pin: mostly of few messages.
+// pin generates a random pin or unpin command, usually for one of a few messages.
 func (g *Generator) pin() fsm.Command {
 	c := conv.Pin{
 		Conv: g.group(), Actor: g.User(), Device: "phone", ClientID: g.id(), Target: chat.Seq(g.r.IntN(12) * (1 + g.r.IntN(3))), Unpin: g.r.IntN(3) == 0,

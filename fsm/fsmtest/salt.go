@@ -8,10 +8,10 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// runEntries is how many entries have their salts from one seed.
+// runEntries is the number of entries whose salts are derived from one seed.
 const runEntries = 16
 
-// salt is that of the next entry, whose command was stamped with one.
+// salt returns the salt of the next entry, given the salt that was stamped on its command.
 func (c *Conversation) salt(typ chat.EntryType, stamped chat.Salt) chat.Salt {
 	place := len(c.Entries) % runEntries
 	if place == 0 {
@@ -28,7 +28,7 @@ func (c *Conversation) salt(typ chat.EntryType, stamped chat.Salt) chat.Salt {
 	return chat.Salt(sum[:len(stamped)])
 }
 
-// dropSeed ends the newest run's use of its seed if an entry of it is erased.
+// dropSeed discards the seed of the latest run if the erased entry belongs to that run.
 func (c *Conversation) dropSeed(erased chat.Seq) {
 	if int(erased-1)/runEntries == (len(c.Entries)-1)/runEntries {
 		c.seed = chat.Salt{}

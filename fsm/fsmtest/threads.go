@@ -7,12 +7,12 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 )
 
-// badCall reports whether a message can never stay in its thread, or address everyone, as it says.
+// badCall reports whether a message uses thread-only, @all or @here in a way that is never valid.
 func badCall(c conv.Append) bool {
 	return c.ThreadOnly && (c.Target == 0 || c.Everyone != "") || c.Everyone != "" && c.Conv[:2] == "d~"
 }
 
-// mayCall reports whether a member may address everyone.
+// mayCall reports whether a member with the given role may use @all and @here.
 func (c *Conversation) mayCall(role chat.Role) bool {
 	members := 0
 	for _, s := range c.Standings() {
@@ -21,7 +21,7 @@ func (c *Conversation) mayCall(role chat.Role) bool {
 	return role >= chat.Admin || c.Entries[0].Body.Kind == chat.Group && members <= 50
 }
 
-// join makes members follow a thread who do not yet. They have read it up to a seq.
+// join makes the given members follow a thread if they do not already, with their read position at read.
 func (c *Conversation) join(thread, read chat.Seq, users ...chat.UserID) {
 	all := c.Standings()
 	if c.followers == nil {
@@ -42,7 +42,7 @@ func (c *Conversation) join(thread, read chat.Seq, users ...chat.UserID) {
 	}
 }
 
-// posted follows the newest entry, a message.
+// posted updates the model for the latest entry, which is a message.
 func (c *Conversation) posted(level fsm.Level) {
 	e := c.Entries[len(c.Entries)-1]
 	if e.Structure().Everyone == chat.EveryoneHere {
@@ -56,7 +56,7 @@ func (c *Conversation) posted(level fsm.Level) {
 	c.followers[thread][e.Sender] = e.Seq
 }
 
-// readThreads moves a user on in one thread, or with 0 in all.
+// readThreads advances a user's read position in the thread only, or in all threads if only is 0.
 func (c *Conversation) readThreads(u chat.UserID, only, read chat.Seq) {
 	for thread, followers := range c.followers {
 		if was, follows := followers[u]; follows && (only == 0 || only == thread) {
@@ -65,7 +65,7 @@ func (c *Conversation) readThreads(u chat.UserID, only, read chat.Seq) {
 	}
 }
 
-// UnreadAnswers are the answers that a user has not read in the threads that they follow, ascending.
+// UnreadAnswers returns a user's unread replies in the threads that they follow, in ascending order.
 func (c *Conversation) UnreadAnswers(u chat.UserID) (list []chat.Entry) {
 	for _, e := range c.Entries {
 		if e.Type != chat.Message || e.Target == 0 || e.Erased() {
@@ -114,7 +114,7 @@ func (m *Model) changeThread(cmd fsm.Command) fsm.Result {
 	return fsm.Result{}
 }
 
-// attend adds to the row of a member what is unread of threads and of messages to everyone.
+// attend adds a member's unread thread replies and unread @all and @here messages to their conversation list row.
 func (c *Conversation) attend(row *reads.FeedRow, u chat.UserID) {
 	row.TimeMS = max(row.TimeMS, c.Marks[u].LiftedMS)
 	threads := map[chat.Seq]bool{}
@@ -135,8 +135,8 @@ func (c *Conversation) attend(row *reads.FeedRow, u chat.UserID) {
 	}
 }
 
-// varyThreads sometimes makes an answer stay in its thread or a message address everyone, or draws a command about threads
-// or notifications in the place of another one.
+// varyThreads sometimes makes a reply thread-only, adds @all or @here to a message, or replaces the command with a
+// random one about threads or notifications.
 func (g *Generator) varyThreads(m *Model, cmd fsm.Command) fsm.Command {
 	switch c := cmd.(type) {
 	case conv.Append:

@@ -11,27 +11,28 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Limits of the audit.
+// Limits of the audit log.
 const (
-	RecordsMax = 65_536 // that are kept
+	RecordsMax = 65_536 // records kept
 
 	textBytesMax   = 160
 	targetBytesMax = 512
-	repeatsWithin  = 64 // records, in which a repeated command finds its first one
+	repeatsWithin  = 64 // number of recent records that are searched to detect a retry
 )
 
-// Record says who has asked for what. Apply fills in N and TimeMS, and the Result of a command.
+// Record is an entry of the audit log. The state machine fills in N and TimeMS, and also Result if the record
+// accompanies a command.
 type Record struct {
-	N       uint64       `json:"n"` // counts from 1, without gaps
+	N       uint64       `json:"n"` // sequence number, starting at 1, without gaps
 	TimeMS  int64        `json:"time_ms"`
-	ID      string       `json:"-"` // drawn by the proposer, to tell a repeated command
+	ID      string       `json:"-"` // generated randomly by the proposer, to detect retries
 	Actor   string       `json:"actor"`
 	Remote  string       `json:"remote,omitempty"`
-	Node    shard.NodeID `json:"node"` // that was asked
+	Node    shard.NodeID `json:"node"` // the node that received the request
 	Request string       `json:"request_id,omitempty"`
 	Action  string       `json:"action"`
 	Target  string       `json:"target,omitempty"`
-	Result  chat.Code    `json:"result,omitempty"` // why it was refused
+	Result  chat.Code    `json:"result,omitempty"` // the error code, if the request was rejected
 }
 
 // Walk implements [fsm.Walker].
@@ -48,7 +49,7 @@ func (r *Record) Walk(f *fsm.Codec) {
 	fsm.Text(f, 10, &r.Result)
 }
 
-// Clipped is the record with its texts cut to what is kept.
+// Clipped returns the record with its strings truncated to the stored limits.
 func (r Record) Clipped() Record {
 	r.ID, r.Actor, r.Remote = clip(r.ID, textBytesMax), clip(r.Actor, textBytesMax), clip(r.Remote, textBytesMax)
 	r.Node, r.Request, r.Action = clip(r.Node, textBytesMax), clip(r.Request, textBytesMax), clip(r.Action, textBytesMax)
@@ -60,14 +61,14 @@ func clip[T ~string](s T, most int) T {
 	return T(strings.ToValidUTF8(string(s[:min(len(s), most)]), ""))
 }
 
-// Audit adds a record. With a command, the change and its record are one entry of the log.
-// It is no part of the map.
+// Audit appends a record to the audit log. If it wraps a command, the change and its record are applied atomically in
+// one Raft log entry. The audit log is not part of the placement map.
 type Audit struct {
 	Record  Record
-	Command []byte // encoded; one of this package, and no Audit or Bootstrap
+	Command []byte // an encoded command of this package, other than Audit or Bootstrap
 }
 
-// Audited wraps a command.
+// Audited returns an [Audit] command that applies c and records r.
 func Audited(r Record, c fsm.Command) Audit {
 	return Audit{Record: r.Clipped(), Command: fsm.Encode(nil, c)}
 }
@@ -84,8 +85,8 @@ func (c *Audit) Walk(f *fsm.Codec) {
 	fsm.Bytes(f, 2, &c.Command)
 }
 
-// inner decodes the command within, nil for none. It must be of the audit's level or an earlier one, so
-// that whoever can read the entry can apply it.
+// inner decodes the wrapped command, or returns nil if there is none. The command must not require a higher feature
+// level than Audit itself, so that every node that can decode the entry can also apply it.
 func (c Audit) inner() (fsm.Command, error) {
 	if len(c.Command) == 0 {
 		return nil, nil
@@ -97,7 +98,7 @@ func (c Audit) inner() (fsm.Command, error) {
 	return decode(tag, body)
 }
 
-// OnlyRecords reports whether an encoded command is an [Audit] that changes nothing else.
+// OnlyRecords reports whether an encoded command is an [Audit] without a wrapped command.
 func OnlyRecords(cmd []byte) bool {
 	tag, body, err := fsm.Split(cmd)
 	if err != nil || tag != fsm.TagAudit {
@@ -109,7 +110,7 @@ func OnlyRecords(cmd []byte) bool {
 
 func recordKey(n uint64) []byte { return binary.BigEndian.AppendUint64(key(rowAudit, ""), n) }
 
-// eachRecord visits the records behind a number, until fn returns false.
+// eachRecord calls fn for each record whose number is greater than after, until fn returns false.
 func eachRecord(r fsm.Reader, after uint64, newestFirst bool, fn func(*Record) bool) error {
 	return r.Scan(append(recordKey(after), 0), key(rowAudit+1, ""), newestFirst, func(k, v []byte) (bool, error) {
 		val, err := fsm.VerifyChecksum(k, v)
@@ -145,8 +146,8 @@ func applyAudit(tx *fsm.Tx, d Audit, c cluster) (res fsm.Result, err error) {
 		res, err = apply(tx, cmd, c)
 		rec.Result = res.Code
 	}
-	// Who is no operator must not be able to push the records out: a refused join is recorded
-	// only if its token is known, and not again and again.
+	// An unauthenticated peer must not be able to flood the audit log. A rejected join is therefore recorded only if
+	// its token is known and the same rejection has not been recorded recently.
 	again := func(r Record) bool { return r.Actor == rec.Actor && r.Result == rec.Result }
 	if _, joins := cmd.(JoinNode); err != nil || joins && res.Refused() && (res.Code == chat.BadToken || slices.ContainsFunc(recent, again)) {
 		return res, err

@@ -8,29 +8,30 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-const readMeta = 7 // as [fsm.ReadHeader] numbers it
+const readMeta = 7 // the value of the Kind field of [fsm.ReadHeader]
 
-// What a read is about, in its first option. Front-ends may ask for each: none tells a secret.
+// The subjects of a read, sent as the header's first option. Front-ends may request all of them, because none reveals a
+// secret.
 const (
 	aboutMap    = 0
 	aboutTokens = 1
 	aboutAudit  = 2
 )
 
-// MapQuery asks the meta group for the map as of now.
+// MapQuery asks the meta group for the current placement map.
 type MapQuery struct{}
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (MapQuery) Request() ([]byte, error) {
 	h := fsm.ReadHeader{Wire: 1, Kind: readMeta}
 	b, err := h.Append(nil)
-	return append(b, make([]byte, 8)...), err // the fields of other kinds
+	return append(b, make([]byte, 8)...), err // zeros for the fields that other kinds of reads use
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (MapQuery) Decode(b []byte) (*shard.Map, error) { return shard.Decode(b) }
 
-// TokensQuery asks for the one-use join tokens, the expired ones that are still there included.
+// TokensQuery asks for the single-use join tokens, including expired ones that have not been deleted yet.
 type TokensQuery struct{}
 
 type tokenList struct{ all []Token }
@@ -38,21 +39,21 @@ type tokenList struct{ all []Token }
 // Walk implements [fsm.Walker].
 func (l *tokenList) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, tokensMax, (*Token).walk) }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (TokensQuery) Request() ([]byte, error) {
 	return (&fsm.ReadHeader{Wire: 3, Kind: readMeta, Options: [2]byte{aboutTokens}}).Append(nil)
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (TokensQuery) Decode(b []byte) ([]Token, error) {
 	l, err := fsm.Read[tokenList](b)
 	return l.all, err
 }
 
-// RecordsPageMax is how many records one answer has.
+// RecordsPageMax is the maximum number of audit records in one response.
 const RecordsPageMax = 500
 
-// AuditQuery asks for a page of the audit's records that are behind both a number and a time.
+// AuditQuery asks for a page of audit records whose number is greater than After and whose time is later than SinceMS.
 type AuditQuery struct {
 	After       uint64
 	SinceMS     int64
@@ -71,19 +72,19 @@ type recordList struct{ all []Record }
 // Walk implements [fsm.Walker].
 func (l *recordList) Walk(f *fsm.Codec) { fsm.List(f, 1, &l.all, RecordsPageMax, (*Record).Walk) }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q AuditQuery) Request() ([]byte, error) {
 	b, err := (&fsm.ReadHeader{Wire: 3, Kind: readMeta, Options: [2]byte{aboutAudit}}).Append(nil)
 	return fsm.Write(b, q), err
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (AuditQuery) Decode(b []byte) ([]Record, error) {
 	l, err := fsm.Read[recordList](b)
 	return l.all, err
 }
 
-// Answer reads what an encoded request asks for, and appends the encoded answer to dst.
+// Answer executes an encoded read request and appends the encoded response to dst.
 func Answer(dst []byte, r fsm.Reader, req []byte) ([]byte, error) {
 	h, rest, err := fsm.CutReadHeader(req)
 	if err != nil || h.Kind != readMeta {
@@ -120,7 +121,7 @@ func answerAudit(dst []byte, r fsm.Reader, req []byte) ([]byte, error) {
 	var page recordList
 	err = eachRecord(r, q.After, q.NewestFirst, func(rec *Record) bool {
 		if rec.TimeMS <= q.SinceMS {
-			return !q.NewestFirst // times never fall
+			return !q.NewestFirst // record times never decrease
 		}
 		page.all = append(page.all, *rec)
 		return len(page.all) < RecordsPageMax

@@ -13,16 +13,17 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Limits of one-use join tokens.
+// Limits of single-use join tokens.
 const (
 	TokensOpenMax  = 100
 	TokenLifeMinMS = 60_000
 	TokenLifeMaxMS = 30 * 24 * 3_600_000
 
-	tokensMax = 1000 // with the used ones, which stay until they expire
+	tokensMax = 1000 // includes used tokens, which are kept until they expire
 )
 
-// ID names a token in public. The hash itself is as good as the token: enrolment is proven by it.
+// ID returns the public identifier of a token. The hash itself must stay secret, because a joining node uses it to
+// prove that it has the token.
 func (h TokenHash) ID() string {
 	sum := sha256.Sum256(append([]byte("chatnode join token id\x00"), h[:]...))
 	return hex.EncodeToString(sum[:6])
@@ -32,14 +33,14 @@ func (h TokenHash) equal(other TokenHash) bool {
 	return subtle.ConstantTimeCompare(h[:], other[:]) == 1
 }
 
-// CreateToken adds a join token that lets one node in. Repeated, it is accepted again.
+// CreateToken creates a single-use join token. The command is idempotent.
 type CreateToken struct {
 	Token  TokenHash
 	LifeMS int64
-	For    shard.NodeID // "" for any
+	For    shard.NodeID // the only node that may use the token; "" for any node
 }
 
-// RevokeToken ends a one-use join token.
+// RevokeToken deletes a single-use join token.
 type RevokeToken struct {
 	ID string
 }
@@ -66,7 +67,7 @@ func (c *CreateToken) Walk(f *fsm.Codec) {
 // Walk implements [fsm.Walker].
 func (c *RevokeToken) Walk(f *fsm.Codec) { fsm.Text(f, 1, &c.ID) }
 
-// Token is what may be told of a one-use join token.
+// Token holds the non-secret attributes of a single-use join token.
 type Token struct {
 	ID        string       `json:"id"`
 	ExpiresMS int64        `json:"expires_ms"`
@@ -81,7 +82,7 @@ func (t *Token) walk(f *fsm.Codec) {
 	fsm.Text(f, 4, &t.UsedBy)
 }
 
-// tokenRow is the row of a one-use join token.
+// tokenRow is the stored form of a single-use join token.
 type tokenRow struct {
 	Token
 	hash TokenHash
@@ -108,8 +109,8 @@ func readTokens(r fsm.Reader) (all []Token, err error) {
 	return all, err
 }
 
-// FindToken gives the hash of the shared or one-use token that has an id. No read that another
-// process can ask for does.
+// FindToken returns the hash of the shared or single-use token with the given ID. It is for local use only, and no
+// remote read exposes the hash.
 func FindToken(r fsm.Reader, id string) (h TokenHash, ok bool, err error) {
 	c, known, err := readCluster(r)
 	if err != nil || !known || c.token.ID() == id {
@@ -156,8 +157,8 @@ func applyRevokeToken(w fsm.Writer, d RevokeToken) (fsm.Result, error) {
 	return fsm.Result{}, w.Delete(key(rowToken, d.ID))
 }
 
-// applyJoin lets a node in by the shared token or by a one-use token, which is spent with that.
-// The node that spent it may repeat its join: [addNode] refuses any other directory of that id.
+// applyJoin adds a node that presents the shared token or a single-use token, and marks a single-use token as used. The
+// node that used a token may retry its join. [addNode] rejects any other data directory with that node ID.
 func applyJoin(tx *fsm.Tx, d JoinNode, c cluster) (fsm.Result, bool, error) {
 	if d.Token.equal(c.token) {
 		return addNode(tx.W, tx.Level, d.Node)
@@ -182,5 +183,5 @@ func applyJoin(tx *fsm.Tx, d JoinNode, c cluster) (fsm.Result, bool, error) {
 	return res, changed, t.write(tx.W)
 }
 
-// UnknownToken is what a node is told whose join token the cluster does not have.
+// UnknownToken is the error message for a join token that the cluster does not know.
 const UnknownToken = "the join token is not valid for this cluster"

@@ -10,21 +10,22 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Authority signs the certificates of the cluster's processes. Apply does not look into it.
+// Authority is a certificate authority (CA) that signs the certificates of the cluster's processes. The state machine
+// treats it as opaque bytes.
 type Authority struct {
 	Certificate []byte // DER
 	Key         []byte // PKCS #8
 }
 
-// AddAuthority gives the cluster its first authority, or begins to replace the one that it has.
-// Repeated, it is accepted again.
+// AddAuthority adds the cluster's first CA, or starts the rotation of its current one. The command is idempotent.
 type AddAuthority struct {
-	From      uint64 // the version of the trust that the proposer saw
+	From      uint64 // the version of the [shard.Trust] that the proposer saw
 	Authority Authority
-	Founding  bool // the proposer is the only node, and nobody is connected to it: TLS is required at once
+	Founding  bool // the proposer is the only node and has no peers, so require TLS immediately
 }
 
-// AdvanceTrust takes the next step of a change, when every process has followed version From.
+// AdvanceTrust takes the next step of enabling TLS or rotating the CA. It is proposed once every process has adopted
+// version From.
 type AdvanceTrust struct {
 	From uint64
 }
@@ -57,7 +58,7 @@ func (c *AddAuthority) Walk(f *fsm.Codec) {
 // Walk implements [fsm.Walker].
 func (c *AdvanceTrust) Walk(f *fsm.Codec) { fsm.Uint(f, 1, &c.From, math.MaxUint64) }
 
-// trust is the row of a [shard.Trust], with the keys.
+// trust is the stored form of a [shard.Trust], including the private keys.
 type trust struct {
 	version     uint64
 	mode        shard.TLSMode
@@ -97,7 +98,8 @@ func (t *trust) write(w fsm.Writer) (fsm.Result, bool, error) {
 	return fsm.Result{}, true, set(w, key(rowTrust, ""), fsm.Write(nil, *t))
 }
 
-// ReadAuthority gives the authority that has a certificate. No read that another process can ask for does.
+// ReadAuthority returns the CA with the given certificate, including its private key. It is for local use only, and no
+// remote read exposes the key.
 func ReadAuthority(r fsm.Reader, certificate []byte) (a Authority, ok bool, err error) {
 	t, err := readTrust(r)
 	if i := t.find(certificate); err == nil && i >= 0 {
@@ -130,7 +132,7 @@ func applyAuthority(w fsm.Writer, d AddAuthority) (fsm.Result, bool, error) {
 func applyAdvance(w fsm.Writer, d AdvanceTrust) (fsm.Result, bool, error) {
 	t, err := readTrust(w)
 	switch {
-	case err != nil || t.version != d.From || t.mode == shard.TLSOff: // a repetition finds the step taken
+	case err != nil || t.version != d.From || t.mode == shard.TLSOff: // on a retry, the step has already been taken
 		return fsm.Result{}, false, err
 	case t.mode < shard.TLSRequired:
 		t.mode++

@@ -7,9 +7,9 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// SetActive disables or enables an account as an [Order] says, and makes it if there is none. Orders may arrive twice and
-// in any order: one that is older than the last is refused with conflict. It enables only an account that an order has
-// disabled, since providers repeat that somebody is active with every change.
+// SetActive enables or disables an account according to a SCIM [Order], and creates the account if necessary. Orders
+// may be duplicated or reordered, so one that is older than the last applied order is rejected with conflict. It
+// re-enables an account only if an order disabled it, because identity providers send active=true with every change.
 type SetActive struct {
 	User   chat.UserID
 	Active bool
@@ -34,10 +34,10 @@ func (c SetActive) user() chat.UserID { return c.User }
 // kindLastOrder is the kind of the row with a [lastOrder].
 const kindLastOrder byte = 0x16
 
-// lastOrder is what an account remembers of its orders.
+// lastOrder records the last SCIM order that was applied to an account.
 type lastOrder struct {
 	stamp    uint64
-	disabled bool // by an order, and not by an administrator before or after that
+	disabled bool // an order disabled the account, and no administrator has made that decision too
 }
 
 // Walk implements [fsm.Walker].
@@ -46,7 +46,7 @@ func (o *lastOrder) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 2, &o.disabled)
 }
 
-// overruleOrder keeps later orders from undoing what an administrator has decided.
+// overruleOrder prevents later SCIM orders from re-enabling an account that an administrator has disabled.
 func (in *change) overruleOrder() error {
 	key := in.key(kindLastOrder, "")
 	last, _, err := find[lastOrder](in.W, key)

@@ -9,24 +9,25 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// How long links hold.
+// Time limits for revalidating SSO sessions with the identity provider (ADR 0057).
 const (
-	CheckLeaseMS  = 60_000            // a check without an outcome keeps others from using its token
-	UncheckedMS   = 24 * 3600_000     // a session without a refresh token, which cannot be checked
-	UnconfirmedMS = 7 * 24 * 3600_000 // a session whose provider gives no answer
+	CheckLeaseMS  = 60_000            // how long an unfinished check has exclusive use of its refresh token
+	UncheckedMS   = 24 * 3600_000     // lifetime of a session that cannot be checked because it has no refresh token
+	UnconfirmedMS = 7 * 24 * 3600_000 // lifetime of a session while its identity provider does not respond
 )
 
-// DueCheck says when the identity provider is to be asked about a user again.
+// DueCheck is the time at which a user's SSO sessions must next be revalidated with the identity provider.
 type DueCheck struct {
 	DueMS int64
 	User  chat.UserID
 }
 
-// BeginCheck hands out one [Link] of a user whose check is due: the one that was checked longest ago. Providers may accept
-// a refresh token only once, so the log decides who uses it. The answer is empty if there is nothing to do.
+// BeginCheck starts the revalidation of one SSO session of a user whose check is due. It returns the [Link] that was
+// checked least recently. An identity provider may accept each refresh token only once, so the Raft log decides which
+// node uses it. The result is empty if there is nothing to check.
 type BeginCheck struct {
 	User    chat.UserID
-	EveryMS int64 // until the next check
+	EveryMS int64 // interval until the next check
 }
 
 // Walk implements [fsm.Walker].
@@ -78,7 +79,7 @@ func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 	return fsm.Result{Data: appendRow(nil, string(next.Device), fsm.Write(nil, *next))}, in.writeLink(next)
 }
 
-// ReadBegun gives the link that an accepted [BeginCheck] has handed out, if any.
+// ReadBegun decodes the link from the result of a successful [BeginCheck]. ok is false if there was nothing to check.
 func ReadBegun(data []byte) (l Link, ok bool, err error) {
 	all, err := readList(data, readLink)
 	if err != nil || len(all) == 0 {
@@ -87,13 +88,14 @@ func ReadBegun(data []byte) (l Link, ok bool, err error) {
 	return all[0], true, nil
 }
 
-// EndCheck records the outcome of a [BeginCheck]. With neither a token nor a refusal the provider gave no answer.
+// EndCheck records the outcome of a [BeginCheck]. If Token is empty and Refused is false, the identity provider did not
+// respond.
 type EndCheck struct {
 	User    chat.UserID
 	Device  chat.DeviceID
-	AskedMS int64  // of the link that was handed out
-	Token   []byte // the provider vouches for the user, and this is the token for the next check
-	Refused bool   // the session ends, and the user's next one is due at once
+	AskedMS int64  // copied from the link that BeginCheck returned
+	Token   []byte // the refresh token for the next check, if the provider confirmed the user
+	Refused bool   // the provider rejected the token: end the session and check the user's next session immediately
 }
 
 // Walk implements [fsm.Walker].
@@ -133,10 +135,10 @@ func (in *change) endCheck(c EndCheck) (fsm.Result, error) {
 	return fsm.Result{}, in.writeLink(&l)
 }
 
-// ChecksQuery asks a group for the checks that are due, the oldest first, at most [ListMax].
+// ChecksQuery asks a Raft group for up to [ListMax] SSO revalidations that are due, oldest first.
 type ChecksQuery struct {
 	UntilMS int64
-	After   DueCheck // the last of the page before
+	After   DueCheck // the last item of the previous page
 }
 
 // Walk implements [fsm.Walker].
@@ -146,13 +148,13 @@ func (q *ChecksQuery) Walk(f *fsm.Codec) {
 	fsm.Text(f, 3, &q.After.User)
 }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q ChecksQuery) Request() ([]byte, error) {
 	b, err := request(aboutChecks, "", wire.Leader, "")
 	return fsm.Write(b, q), err
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (ChecksQuery) Decode(b []byte) ([]DueCheck, error) {
 	return readList(b, func(user string, val []byte) (DueCheck, error) {
 		dueMS, err := readCount(val)

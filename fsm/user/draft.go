@@ -11,22 +11,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Limits of the drafts of one user.
+// Limits on the drafts of one user.
 const (
-	DraftsMax           = 200 // with a text or a reply
-	ClearedDraftsMax    = 200 // that are remembered, so that a device that was away cannot bring them back; the oldest gives way
+	DraftsMax           = 200 // non-empty drafts, which have a text or a reply target
+	ClearedDraftsMax    = 200 // tombstones that stop an offline device from restoring a cleared draft; the oldest is evicted
 	draftsPageBytesSoft = 256 << 10
 )
 
-// SaveDraft replaces what a user is about to write in a conversation or thread. Without a text and a reply it clears the draft.
-//
-// It is a compare-and-set: a device can only replace the version that it has seen. Versions count the changes of all drafts of the user.
+// SaveDraft replaces a user's draft for a conversation or thread. If Text and Reply are both empty, it clears the
+// draft. It is a compare-and-set operation, so a device can replace only the version that it has seen. Versions come
+// from one counter for all of the user's drafts.
 type SaveDraft struct {
 	User   chat.UserID
 	Conv   chat.ConvID
-	Thread chat.Seq // its first message; 0 for the conversation itself
+	Thread chat.Seq // the thread's first message; 0 for the conversation itself
 	Text   string
-	Reply  chat.Seq // the message that it answers
+	Reply  chat.Seq // the message that the draft replies to
 	Base   uint64   // the version that it replaces; 0 for none
 }
 
@@ -48,14 +48,14 @@ func (c *SaveDraft) Walk(f *fsm.Codec) {
 
 func (c SaveDraft) user() chat.UserID { return c.User }
 
-// Saved reads the result of the command: the draft as it is stored.
+// Saved returns the stored draft, given the result of the command.
 func (c SaveDraft) Saved(r fsm.Result) (wire.SavedDraft, error) {
 	d, err := readRow[draft](r.Data)
 	d.Text = c.Text
 	return wire.SavedDraft(d), err
 }
 
-// draft is the row of a draft, which stays for a while after it was cleared.
+// draft is the row of a draft. A cleared draft is kept as a tombstone for a while.
 type draft wire.SavedDraft
 
 // Walk implements [fsm.Walker].
@@ -70,21 +70,21 @@ func (d *draft) Walk(f *fsm.Codec) {
 
 func (d *draft) cleared() bool { return d.Text == "" && d.Reply == 0 }
 
-// name is the end of its key. No id has a zero byte.
+// name returns the last part of the draft's key. The separator is a zero byte, which no ID contains.
 func (d *draft) name() string {
 	return string(binary.BigEndian.AppendUint64(append([]byte(d.Conv), 0), uint64(d.Thread)))
 }
 
-// result answers with the draft, without the text that the caller has.
+// result returns the draft as a command result. It omits the text, which the caller already has.
 func (d *draft) result() fsm.Result {
 	short := *d
 	short.Text = ""
 	return fsm.Result{Data: fsm.Write(nil, short)}
 }
 
-// draftCounts is the row without a name among the drafts of a user.
+// draftCounts holds the totals of a user's drafts. It is stored in the draft row with an empty name.
 type draftCounts struct {
-	version uint64 // of the last change
+	version uint64 // the version of the latest change
 	open    uint64
 	cleared uint64
 }
@@ -116,8 +116,8 @@ func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	// A draft is often the text of a message, which may be erased later, so no earlier version may stay in the files.
-	// A command that changes nothing is in the log with its text, too.
+	// A draft often becomes a message that may be deleted later, so its earlier versions must be purged from disk. This
+	// also applies to a command that changes nothing, because its text is still in the Raft log.
 	in.Erase(key, key)
 	switch {
 	case had && old.Text == c.Text && old.Reply == c.Reply: // a retry, or another tab was faster
@@ -179,13 +179,13 @@ type DraftsQuery struct {
 	Since uint64
 }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q DraftsQuery) Request() ([]byte, error) {
 	b, err := request(aboutDrafts, string(q.User), wire.Linearizable, "")
 	return fsm.Write(b, count{q.Since}), err
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (DraftsQuery) Decode(b []byte) (wire.DraftPage, error) {
 	page, err := fsm.Read[draftPage](b)
 	return wire.DraftPage(page), err

@@ -6,13 +6,13 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Identity is what an identity provider said last about a user. Where the profile differs from it, the user has made
-// a choice of their own.
+// Identity holds the attributes that an identity provider last reported for a user. If the profile differs from it, the
+// user has changed that field themselves.
 type Identity struct {
-	Known   bool // always true in a row
+	Known   bool // always true in a stored row
 	Name    string
 	Address string
-	Avatar  string // as the profile had it for the provider's picture
+	Avatar  string // the profile's avatar value for the provider's image
 	Admin   bool   // the provider's groups made the user an administrator
 }
 
@@ -25,7 +25,7 @@ func (i *Identity) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 5, &i.Admin)
 }
 
-// SetIdentity replaces the [Identity] of a user, and makes the account if there is none.
+// SetIdentity replaces the [Identity] of a user, and creates the account if necessary.
 type SetIdentity struct {
 	User     chat.UserID
 	Identity Identity
@@ -59,10 +59,10 @@ func (in *change) setIdentity(c SetIdentity) (fsm.Result, error) {
 // IdentityQuery asks for the [Identity] of a user.
 type IdentityQuery struct{ User chat.UserID }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q IdentityQuery) Request() ([]byte, error) {
 	return request(aboutIdentity, string(q.User), wire.Linearizable, "")
 }
 
-// Decode reads the answer, the zero value for a user whom no provider has described.
+// Decode decodes the response, which is the zero value if no identity provider has reported on the user.
 func (IdentityQuery) Decode(b []byte) (Identity, error) { return readRow[Identity](b) }

@@ -18,17 +18,17 @@ const (
 	LinkNameBytes     = 16
 )
 
-// Link ties a session to the sign-in at an identity provider that it came from. It lives as long as the session.
+// Link associates a session with the SSO sign-in that created it. It is deleted with the session.
 type Link struct {
-	Subject []byte // hash of the provider's name for the user
-	SID     []byte // hash of the provider's name for the sign-in; may be empty
+	Subject []byte // hash of the identity provider's ID for the user
+	SID     []byte // hash of the identity provider's session ID; may be empty
 	IssuedS int64  // when the user signed in, by the provider's clock
 	Token   []byte // the provider's refresh token, encrypted; may be empty
 
-	Device      chat.DeviceID // in the key of its row
-	ConfirmedMS int64         // when the provider last vouched for the user
-	AskedMS     int64         // when the last check began; it names that check
-	Asking      bool          // that check has no outcome yet
+	Device      chat.DeviceID // stored in the row's key
+	ConfirmedMS int64         // when the provider last confirmed the user
+	AskedMS     int64         // when the last check started; also identifies that check
+	Asking      bool          // that check is still in progress
 }
 
 // Walk implements [fsm.Walker].
@@ -52,10 +52,10 @@ func readLink(device string, val []byte) (Link, error) {
 	return l, err
 }
 
-// MakeLinkedTicket is [MakeTicket] for a session that gets a [Link].
+// MakeLinkedTicket is a [MakeTicket] for an SSO sign-in. The session that the ticket opens gets the [Link].
 type MakeLinkedTicket struct {
 	MakeTicket
-	EveryMS int64 // until the first check
+	EveryMS int64 // interval until the first check
 	Link    Link
 }
 
@@ -80,17 +80,17 @@ func (in *change) makeLinkedTicket(c MakeLinkedTicket) (fsm.Result, error) {
 	return in.keepTicket(c.Number, ticket{EndsMS: c.EndsMS, EveryMS: c.EveryMS, Link: fsm.Write(nil, c.Link)})
 }
 
-// The two indexes of links in a group. A key is 'I' ‖ index ‖ 8 bytes ‖ user, and has no value.
+// The two indexes of SSO links in a Raft group. A key is 'I' ‖ index ‖ 8 bytes ‖ user, and the value is empty.
 const (
-	byDue  = 'd' // when the user's next check is due
-	byName = 'n' // the start of a Subject or SID; behind the user come 0 ‖ device
+	byDue  = 'd' // the 8 bytes are the time at which the user's next check is due
+	byName = 'n' // the 8 bytes are a prefix of Subject or SID; the user is followed by 0 ‖ device
 )
 
 func indexKey(group uint32, index byte, by []byte, rest string) []byte {
 	return append(append(append(fsm.AppendPrefix(nil, group, fsm.AreaGroup), 'I', index), by...), rest...)
 }
 
-// nameKeys are the rows by which a logout finds a link.
+// nameKeys returns the index keys by which a logout at the identity provider finds the link.
 func (in *change) nameKeys(l *Link) (keys [][]byte) {
 	for _, name := range [][]byte{l.Subject, l.SID} {
 		if len(name) > 0 {
@@ -100,7 +100,8 @@ func (in *change) nameKeys(l *Link) (keys [][]byte) {
 	return keys
 }
 
-// link gives a new session the link of its ticket, if that has one, in place of the link of the device's last session.
+// link deletes the link of the device's previous session. If the ticket has a link, it attaches that link to the new
+// session.
 func (in *change) link(device chat.DeviceID, t ticket) error {
 	if err := in.dropLink(device); err != nil || len(t.Link) == 0 {
 		return err
@@ -139,7 +140,7 @@ func (in *change) findLink(device chat.DeviceID) (Link, bool, error) {
 
 func (in *change) links() (all []Link, err error) {
 	err = each(in.W, in.Group, in.User, kindLink, "", func(device string, val []byte) (bool, error) {
-		if device == "" { // the time of the next check
+		if device == "" { // this row holds the time of the next check
 			return true, nil
 		}
 		l, err := readLink(device, val)
@@ -149,7 +150,8 @@ func (in *change) links() (all []Link, err error) {
 	return all, err
 }
 
-// dropLink leaves the user's next check scheduled: that check finds out whether any link is left.
+// dropLink deletes the link of a device. It leaves the user's next check scheduled, because that check finds out
+// whether any link remains.
 func (in *change) dropLink(device chat.DeviceID) error {
 	l, ok, err := in.findLink(device)
 	if !ok || err != nil {
@@ -163,7 +165,7 @@ func (in *change) dropLink(device chat.DeviceID) error {
 	return nil
 }
 
-// dropLinks drops all but that of one device.
+// dropLinks deletes all of the user's links, except that of the given device.
 func (in *change) dropLinks(but chat.DeviceID) error {
 	all, err := in.links()
 	for _, l := range all {
@@ -177,7 +179,7 @@ func (in *change) dropLinks(but chat.DeviceID) error {
 	return err
 }
 
-// schedule moves the user's next check, or with 0 cancels it.
+// schedule sets the time of the user's next check. A time of 0 cancels the check.
 func (in *change) schedule(dueMS int64) error {
 	own := in.key(kindLink, "")
 	was, err := findCount(in.W, own)
@@ -200,12 +202,12 @@ func checkKey(group uint32, c DueCheck) []byte {
 	return indexKey(group, byDue, binary.BigEndian.AppendUint64(nil, uint64(c.DueMS)), string(c.User))
 }
 
-// EndLinked ends the sessions whose [Link] has a name as its Subject or SID. Those that began after the provider had
-// said so stay, so that a repeated logout does no harm.
+// EndLinked applies a logout at the identity provider. It revokes the sessions whose [Link] has Name as its Subject or
+// SID. Sessions that started after IssuedS are kept, so a replayed logout is harmless.
 type EndLinked struct {
 	User    chat.UserID
 	Name    []byte
-	IssuedS int64 // by the provider's clock
+	IssuedS int64 // the time of the logout, by the provider's clock
 }
 
 // Walk implements [fsm.Walker].
@@ -236,16 +238,16 @@ func (in *change) endLinked(c EndLinked) (fsm.Result, error) {
 	return fsm.Result{}, err
 }
 
-// LinkedQuery asks a group for the users who may have a [Link] with a name as its Subject or SID.
+// LinkedQuery asks a Raft group for the users who may have a [Link] with Name as its Subject or SID.
 type LinkedQuery struct{ Name []byte }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q LinkedQuery) Request() ([]byte, error) {
 	b, err := request(aboutLinked, "", wire.Leader, "")
 	return append(b, q.Name...), err
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (LinkedQuery) Decode(b []byte) ([]chat.UserID, error) {
 	all, err := readList(b, readName[chat.UserID])
 	return slices.Compact(all), err

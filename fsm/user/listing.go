@@ -6,24 +6,24 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// FindableSetting is the setting in which users say who may find them.
+// FindableSetting is the name of the setting that controls who can find a user in user search.
 const FindableSetting = "findable"
 
-// Place is what the keys of a user's rows have behind their area.
+// Place is the key prefix of a user's rows, which follows the area byte.
 type Place = [16]byte
 
 const placeAt = fsm.GroupBytes + 1
 
-// Listing is all that a search for people needs of a user.
+// Listing holds the data about a user that user search needs.
 type Listing struct {
 	Account
 	Profile  []byte
 	Findable []byte   // the value of [FindableSetting]
-	Address  string   // that an identity provider has vouched for
-	Handles  []string // that nobody has checked
+	Address  string   // the email address that an identity provider has verified
+	Handles  []string // unverified email addresses
 }
 
-// ReadListing reads the user at a place. ok is false where there is none.
+// ReadListing reads the listing of the user with the given key prefix. ok is false if there is no such user.
 func ReadListing(r fsm.Reader, group uint32, at Place) (l Listing, ok bool, err error) {
 	l.Account, ok, err = find[Account](r, append(append(fsm.AppendPrefix(nil, group, fsm.AreaUser), at[:]...), kindAccount))
 	if !ok || err != nil {
@@ -46,10 +46,10 @@ func ReadListing(r fsm.Reader, group uint32, at Place) (l Listing, ok bool, err 
 	return l, err == nil, err
 }
 
-// Places lists the places of all users of a group.
+// Places returns the key prefixes of all users in a Raft group.
 func Places(r fsm.Reader, group uint32) (all []Place, err error) {
 	lower, upper := fsm.AppendPrefix(nil, group, fsm.AreaUser), fsm.AppendPrefix(nil, group, fsm.AreaUser+1)
-	for n := 0; err == nil && n == len(all); n++ { // one seek for each, past their pictures and drafts
+	for n := 0; err == nil && n == len(all); n++ { // seek once per user, to skip their images and drafts
 		err = r.Scan(lower, upper, false, func(k, _ []byte) (bool, error) {
 			all = append(all, Place(k[placeAt:]))
 			return false, nil
@@ -61,18 +61,19 @@ func Places(r fsm.Reader, group uint32) (all []Place, err error) {
 	return all, err
 }
 
-// Watcher hears of changes to listings while a batch is applied, which is before any view shows them. It must not block.
+// Watcher is notified of changes to listings while a batch is applied, before the changes are visible in any view. It
+// must not block.
 type Watcher interface {
-	// Changed says that the listing at a place may be another one from an index of the log on.
+	// Changed is called when the listing with the given key prefix may have changed at the given Raft log index.
 	Changed(at Place, index uint64)
-	// Replaced says that all rows may be others.
+	// Replaced is called when any row may have changed.
 	Replaced()
 }
 
-// Watch returns a machine that tells w of its changes.
+// Watch returns a Machine that notifies w of its changes.
 func (Machine) Watch(w Watcher) Machine { return Machine{watched: &watched{watcher: w}} }
 
-// watched stands between a command and the rows, so that no command can forget to tell the watcher.
+// watched wraps the Writer that commands use, so that the watcher is notified of every relevant write.
 type watched struct {
 	fsm.Writer
 	watcher Watcher

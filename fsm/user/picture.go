@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// SetPicture replaces the picture of a user, together with the profile that has its address. The picture is kept for as
-// long as the profile contains its [chat.PictureVersion], so a [SetProfile] without it removes the picture.
+// SetPicture replaces a user's avatar image, together with the profile that contains the image's URL. The image is kept
+// as long as the profile contains its [chat.PictureVersion], so a [SetProfile] without that version deletes the image.
 type SetPicture struct {
 	User    chat.UserID
 	Picture []byte
@@ -49,7 +49,7 @@ func namesPicture(profile, picture []byte) bool {
 	return bytes.Contains(profile, []byte(chat.PictureVersion(picture)))
 }
 
-// erasePictureUnless erases the picture of the user unless the given profile names it.
+// erasePictureUnless erases the user's avatar image unless the given profile refers to it.
 func (in *change) erasePictureUnless(profile []byte) error {
 	key := in.key(kindPicture, "")
 	picture, ok, err := get(in.W, key)
@@ -60,13 +60,13 @@ func (in *change) erasePictureUnless(profile []byte) error {
 	return in.W.Delete(key)
 }
 
-// PictureQuery asks for the picture of a user.
+// PictureQuery asks for a user's avatar image.
 type PictureQuery struct{ User chat.UserID }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q PictureQuery) Request() ([]byte, error) {
 	return request(aboutPicture, string(q.User), wire.Leader, "")
 }
 
-// Decode reads the answer, which is empty for a user without a picture.
+// Decode decodes the response, which is empty if the user has no avatar image.
 func (PictureQuery) Decode(b []byte) ([]byte, error) { return bytes.Clone(b), nil }

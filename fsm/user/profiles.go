@@ -6,7 +6,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ProfilesMax bounds the users of a [ProfilesQuery], so that the largest profiles fit into one answer.
+// ProfilesMax is the maximum number of users in a [ProfilesQuery]. It is chosen so that profiles of the maximum size
+// fit into one response.
 const ProfilesMax = (512 << 10) / ProfileBytesMax
 
 // ProfilesQuery asks a group for the profiles of several of its users.
@@ -15,13 +16,13 @@ type ProfilesQuery struct{ Users []chat.UserID }
 // Walk implements [fsm.Walker].
 func (q *ProfilesQuery) Walk(f *fsm.Codec) { fsm.Texts(f, 1, &q.Users, ProfilesMax) }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q ProfilesQuery) Request() ([]byte, error) {
 	b, err := request(aboutProfiles, "", wire.Leader, "")
 	return fsm.Write(b, q), err
 }
 
-// Decode reads the answer. It lacks the users who have no account, and is empty for those who have no profile.
+// Decode decodes the response. It omits users without an account, and has an empty value for users without a profile.
 func (ProfilesQuery) Decode(b []byte) (map[chat.UserID][]byte, error) {
 	all := make(map[chat.UserID][]byte)
 	return all, eachRow(b, func(user string, profile []byte) error {

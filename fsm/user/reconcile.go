@@ -9,19 +9,20 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Cluster is the rows of all groups of a cluster that does not run yet. Keys say which group they are of. Reads do not
-// show the writes, and may happen during a scan.
+// Cluster provides offline access to the rows of all Raft groups of a cluster that is being restored. Each key
+// identifies its group. Reads do not reflect writes made through the Cluster, and are allowed during a scan.
 type Cluster interface {
 	fsm.Writer
 	GroupOf(id string) uint32
-	// Newest gives the numbers of a conversation's newest entry, zero if there is no such conversation.
+	// Newest returns the sequence number and message number of a conversation's latest entry, or zeros if the
+	// conversation does not exist.
 	Newest(conv chat.ConvID) (chat.Seq, chat.MsgNo, error)
 	// IsMember reports whether a user is in any conversation.
 	IsMember(u chat.UserID) (bool, error)
 }
 
-// Reconcile mends what the groups from 1 on say of each other, after each was restored to a moment of its own. It returns
-// the administrator whose account is the oldest, "" if there is none.
+// Reconcile repairs references between the Raft groups 1 to groups, after each was restored to a different point in
+// time. It returns the administrator with the oldest account, or "" if there is none.
 func Reconcile(c Cluster, groups uint32) (chat.UserID, error) {
 	r := reconciler{Cluster: c}
 	for g := uint32(1); g <= groups; g++ {
@@ -33,7 +34,8 @@ func Reconcile(c Cluster, groups uint32) (chat.UserID, error) {
 	return r.admin.User, nil
 }
 
-// RecountTargets writes the number of push targets of a group whose users came from other groups.
+// RecountTargets recomputes the number of push subscriptions in a Raft group whose users were restored from other
+// groups.
 func RecountTargets(w fsm.Writer, group uint32) error {
 	var n count
 	err := scanArea(w, group, fsm.AreaUser, func(key, _ []byte) error {
@@ -48,7 +50,7 @@ func RecountTargets(w fsm.Writer, group uint32) error {
 	return set(w, targetsKey(group), fsm.Write(nil, n))
 }
 
-// scanArea visits the rows of an area, with their values checked.
+// scanArea calls fn for each row in a key area, after verifying the row's checksum.
 func scanArea(r fsm.Reader, group uint32, area byte, fn func(key, val []byte) error) error {
 	return r.Scan(fsm.AppendPrefix(nil, group, area), fsm.AppendPrefix(nil, group, area+1), false, func(key, val []byte) (bool, error) {
 		val, err := fsm.VerifyChecksum(key, val)
@@ -59,7 +61,7 @@ func scanArea(r fsm.Reader, group uint32, area byte, fn func(key, val []byte) er
 	})
 }
 
-// cutKind reads what follows the place in a key of [fsm.AreaUser].
+// cutKind parses the kind and the name that follow the key prefix in a key of [fsm.AreaUser].
 func cutKind(key []byte) (kind byte, name string) {
 	const at = fsm.GroupBytes + 1 + 16
 	if len(key) <= at {
@@ -70,7 +72,7 @@ func cutKind(key []byte) (kind byte, name string) {
 
 type reconciler struct {
 	Cluster
-	account Account // whose rows are being visited: it is the first of them
+	account Account // the account whose rows are being scanned; its own row comes first
 	admin   Account
 }
 
@@ -88,7 +90,8 @@ func (r *reconciler) userRow(key, val []byte) (err error) {
 	return err
 }
 
-// checkAccount has a deleted user leave again where his conversations are of a moment before he left.
+// checkAccount lists a deleted user as leaving again if their conversations were restored to a time before they left.
+// It also tracks the oldest administrator.
 func (r *reconciler) checkAccount() error {
 	a := &r.account
 	if a.Flags&Admin != 0 && (r.admin.User == "" || a.CreatedMS < r.admin.CreatedMS) {
@@ -103,10 +106,11 @@ func (r *reconciler) checkAccount() error {
 	return set(r, leavingKey(r.GroupOf(string(a.User)), a.User), nil)
 }
 
-// isAddress tells e-mail addresses, which have a note at their user, from other handles.
+// isAddress reports whether a handle is an email address. Unlike other handles, email addresses are also listed in
+// their user's account.
 func isAddress(handle string) bool { return strings.Contains(handle, "@") }
 
-// checkNote removes the note of an address by which its user cannot sign in.
+// checkNote removes an email address from a user's account if the address is not claimed for that user.
 func (r *reconciler) checkNote(key []byte, handle string) error {
 	row, _, err := find[ClaimHandle](r, placeKey(r.GroupOf(handle), fsm.AreaHandle, handle))
 	if err != nil || !isAddress(handle) || row.User == r.account.User {
@@ -115,7 +119,8 @@ func (r *reconciler) checkNote(key []byte, handle string) error {
 	return r.Delete(key)
 }
 
-// handleRow frees an address whose user does not list it. Nobody else could: it would outlast his account.
+// handleRow releases an email address that its user's account does not list. Nothing else would release it, so it would
+// outlive the account.
 func (r *reconciler) handleRow(key, val []byte) error {
 	row, err := readRow[ClaimHandle](val)
 	if err != nil || !isAddress(row.Handle) {
@@ -127,7 +132,8 @@ func (r *reconciler) handleRow(key, val []byte) error {
 	return r.Delete(key)
 }
 
-// checkHook moves a hook's cursor back to the end of its conversation. The hook would miss the entries that get those numbers again.
+// checkHook rewinds a webhook's cursor that is past the end of its conversation. Otherwise the webhook would miss the
+// new entries that reuse those sequence numbers.
 func (r *reconciler) checkHook(key []byte, name string, val []byte) error {
 	_, conv, _ := strings.Cut(name, hookSplit)
 	cursor, err := readCount(val)
@@ -141,7 +147,7 @@ func (r *reconciler) checkHook(key []byte, name string, val []byte) error {
 	return set(r, key, fsm.Write(nil, count{uint64(seq)}))
 }
 
-// dueRow does the same for the messages of which a user was told.
+// dueRow rewinds push notification positions that are past the end of their conversations.
 func (r *reconciler) dueRow(key, val []byte) error {
 	d, err := readRow[dueRow](val)
 	if err != nil {

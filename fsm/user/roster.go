@@ -12,17 +12,17 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// A roster is the people whom one identity provider pushes. All of it lies in the group of its name, so that one command
-// decides what is unique, and one read pages through it (ADR 0061).
+// A roster is the set of users that one identity provider has provisioned through SCIM. The whole roster is stored in
+// the Raft group that owns its name, so one command can enforce uniqueness and one read can page through it (ADR 0061).
 
 // Limits of a roster.
 const (
 	RecordsMax      = 1_000_000
-	RecordBytesMax  = 32 << 10 // of an encoded record
-	recordsPerBlock = 256      // numbers that share a count, by which a page is found without a walk
+	RecordBytesMax  = 32 << 10 // size of an encoded record
+	recordsPerBlock = 256      // record numbers per count row; the counts locate a page without scanning the records
 )
 
-// Kinds of rows behind a roster's place. The rows of terms have the number of their record as the value.
+// The kinds of rows that follow a roster's key prefix. The value of a search term's row is the number of its record.
 const (
 	rosterHead   byte = 0x01
 	rosterRecord byte = 0x02 // ‖ number u64
@@ -32,7 +32,7 @@ const (
 	rosterUnique byte = 0x06 // ‖ 16 bytes of the term's sha256
 )
 
-// Standing is what a provider wants of an account.
+// Standing is the state that an identity provider wants an account to have.
 type Standing struct {
 	User    chat.UserID
 	Active  bool
@@ -48,18 +48,18 @@ func (s *Standing) Walk(f *fsm.Codec) {
 	fsm.Text(f, 4, &s.Address)
 }
 
-// Record is one person of a roster.
+// Record is one provisioned user in a roster.
 type Record struct {
-	ID chat.ClientID // for good, even when User changes
+	ID chat.ClientID // permanent, even if User changes
 	Standing
-	Key      string   // no other record has it; [KeyTerm] finds it
-	Terms    []string // find it, too
-	Resource []byte   // what the provider has sent
+	Key      string   // unique within the roster; look it up with [KeyTerm]
+	Terms    []string // additional search terms, which need not be unique
+	Resource []byte   // the SCIM resource that the provider sent
 
-	// The roster sets these.
-	Number    uint64 // counts its records
+	// The state machine sets these fields.
+	Number    uint64 // assigned sequentially within the roster
 	CreatedMS int64
-	Stamp     uint64 // of the last change: its time in milliseconds, or more, since no two are equal
+	Stamp     uint64 // version: the time of the last change in milliseconds, increased if needed to be unique
 }
 
 // Walk implements [fsm.Walker].
@@ -74,27 +74,27 @@ func (l *Record) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 8, &l.Stamp, math.MaxInt64)
 }
 
-// IDTerm finds the record with an id.
+// IDTerm returns the search term that finds a record by its ID.
 func IDTerm(id chat.ClientID) string { return "\x00i" + string(id[:]) }
 
-// KeyTerm finds the record with a key.
+// KeyTerm returns the search term that finds a record by its Key.
 func KeyTerm(key string) string { return "\x00k" + key }
 
 func userTerm(u chat.UserID) string { return "\x00u" + string(u) }
 
-// isUnique reports whether a term is of those three. Their rows are read by key, so that a command never scans: that would
-// go through all of the roster that the store has in memory.
+// isUnique reports whether a term is an ID, key or user term. The rows of these terms are read by exact key, so
+// commands never need a scan, which would traverse all of the roster's rows in the store's write buffer.
 func isUnique(term string) bool { return strings.HasPrefix(term, "\x00") }
 
 func (l *Record) allTerms() []string {
 	return append([]string{IDTerm(l.ID), KeyTerm(l.Key), userTerm(l.User)}, l.Terms...)
 }
 
-// Order is a change that an account, which is in another group, has yet to follow.
+// Order is a pending update from the roster to an account, which may be stored in another Raft group.
 type Order struct {
 	Standing
 	Stamp uint64
-	Gone  bool // no record is about the user any more
+	Gone  bool // the roster no longer has a record for the user
 }
 
 // Walk implements [fsm.Walker].
@@ -107,8 +107,8 @@ func (o *Order) Walk(f *fsm.Codec) {
 // SetRecord adds, replaces or removes a record. Its result is a [RosterChange].
 type SetRecord struct {
 	Roster string
-	Record Record // with the Stamp that it was read with, 0 for a new one
-	Remove bool   // only the ID counts
+	Record Record // its Stamp must be the one that was read, or 0 for a new record
+	Remove bool   // if set, only Record.ID is used
 }
 
 // Walk implements [fsm.Walker].
@@ -124,10 +124,10 @@ func (SetRecord) Tag() fsm.Tag { return fsm.TagSetRecord }
 // AppendBody implements [fsm.Command].
 func (c SetRecord) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
-// RosterChange is what a [SetRecord] has done.
+// RosterChange is the result of a [SetRecord] command.
 type RosterChange struct {
 	Stamp  uint64
-	Former chat.UserID // whom the record is no longer about, if anybody
+	Former chat.UserID // the user that the record referred to before, if it no longer does
 }
 
 // Walk implements [fsm.Walker].
@@ -136,7 +136,7 @@ func (r *RosterChange) Walk(f *fsm.Codec) {
 	fsm.Text(f, 2, &r.Former)
 }
 
-// Orders lists what follows from the change that a command has made, in the order in which to carry it out.
+// Orders returns the account updates that result from the command c, in the order in which they must be applied.
 func (r RosterChange) Orders(c *SetRecord) (all []Order) {
 	if r.Former != "" {
 		all = append(all, Order{Standing: Standing{User: r.Former}, Stamp: r.Stamp, Gone: true})
@@ -147,7 +147,7 @@ func (r RosterChange) Orders(c *SetRecord) (all []Order) {
 	return all
 }
 
-// EndOrder says that an account has followed an order. A later order for it stays.
+// EndOrder deletes an [Order] after it has been applied to the account. A newer order for the same account is kept.
 type EndOrder struct {
 	Roster string
 	User   chat.UserID
@@ -167,7 +167,7 @@ func (EndOrder) Tag() fsm.Tag { return fsm.TagEndOrder }
 // AppendBody implements [fsm.Command].
 func (c EndOrder) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
-// rosterCounts is the row about a whole roster.
+// rosterCounts is the row with the totals of a roster.
 type rosterCounts struct{ records, number, stamp uint64 }
 
 // Walk implements [fsm.Walker].
@@ -177,7 +177,7 @@ func (h *rosterCounts) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &h.stamp, math.MaxInt64)
 }
 
-// roster reads the rows of one.
+// roster reads the rows of one roster.
 type roster struct {
 	r     fsm.Reader
 	place []byte
@@ -205,7 +205,7 @@ func (ro roster) termKey(term string, number uint64) []byte {
 
 func numberOf(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(key)-8:]) }
 
-// numbers lists the records that a term finds, behind a number.
+// numbers returns the numbers of the records that match a term and are greater than after.
 func (ro roster) numbers(term string, after uint64, most int) (all []uint64, err error) {
 	if isUnique(term) {
 		n, err := findCount(ro.r, ro.termKey(term, 0))
@@ -222,7 +222,7 @@ func (ro roster) numbers(term string, after uint64, most int) (all []uint64, err
 	return all, err
 }
 
-// first gives the oldest record that a term finds.
+// first returns the oldest record that matches a term.
 func (ro roster) first(term string) (l Record, ok bool, err error) {
 	found, err := ro.numbers(term, 0, 1)
 	if err != nil || len(found) == 0 {
@@ -257,7 +257,7 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 			return res, err
 		}
 	}
-	// By the time, so that accounts go on following a roster that a restore has set back.
+	// Base the stamp on the time, so that accounts still accept updates after a restore has rolled the roster back.
 	counts.stamp = max(counts.stamp+1, uint64(tx.TimeMS))
 	done := RosterChange{Stamp: counts.stamp}
 	l.Number, l.CreatedMS, l.Stamp = old.Number, old.CreatedMS, counts.stamp
@@ -282,7 +282,7 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 	return fsm.Result{Data: fsm.Write(nil, done)}, cmp.Or(err, set(tx.W, ro.key(rosterHead), fsm.Write(nil, counts)))
 }
 
-// refuseTaken refuses a record whose key or user belongs to another one.
+// refuseTaken rejects a record whose key or user ID already belongs to another record.
 func (ro roster) refuseTaken(l *Record) (fsm.Result, error) {
 	for _, unique := range [][2]string{{KeyTerm(l.Key), "this user name"}, {userTerm(l.User), "the user ID " + string(l.User)}} {
 		other, ok, err := ro.first(unique[0])
@@ -327,7 +327,7 @@ func endOrder(tx *fsm.Tx, c EndOrder) (fsm.Result, error) {
 	if err != nil || !ok || o.Stamp != c.Stamp {
 		return fsm.Result{}, err
 	}
-	if o.Gone { // earlier orders had a name and an address
+	if o.Gone { // earlier orders contained the user's name and email address
 		tx.Erase(key, key)
 	}
 	return fsm.Result{}, tx.W.Delete(key)

@@ -9,16 +9,16 @@ import (
 
 const (
 	rosterPageBytesSoft = 512 << 10
-	ordersMax           = 256 // of one answer
+	ordersMax           = 256 // per response
 )
 
 // RosterQuery asks for records of a roster, in the order in which they were added.
 type RosterQuery struct {
 	Roster string
-	Term   string // only those that it finds; "" for all
-	After  uint64 // only those with a higher number
-	Skip   uint64 // without Term and After: how many to leave out
-	Limit  int    // 1 to [ListMax]; an answer of large records has fewer
+	Term   string // only records that match this term; "" for all
+	After  uint64 // only records with a higher number
+	Skip   uint64 // number of records to skip; only without Term and After
+	Limit  int    // 1 to [ListMax]; a response with large records may have fewer
 }
 
 // Walk implements [fsm.Walker].
@@ -29,9 +29,9 @@ func (q *RosterQuery) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 4, &q.Limit, ListMax)
 }
 
-// RosterPage answers a [RosterQuery].
+// RosterPage is the response to a [RosterQuery].
 type RosterPage struct {
-	Total   uint64 // records of the roster
+	Total   uint64 // total number of records in the roster
 	More    bool   // the page is full
 	Records []Record
 }
@@ -43,13 +43,13 @@ func (p *RosterPage) Walk(f *fsm.Codec) {
 	fsm.List(f, 3, &p.Records, ListMax, (*Record).Walk)
 }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q RosterQuery) Request() ([]byte, error) {
 	b, err := request(aboutRoster, q.Roster, wire.Linearizable, "")
 	return fsm.Write(b, q), err
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (RosterQuery) Decode(b []byte) (RosterPage, error) { return fsm.Read[RosterPage](b) }
 
 func (ro roster) answer(dst, query []byte) ([]byte, error) {
@@ -122,15 +122,15 @@ func scanRows(r fsm.Reader, lower, upper []byte, fn func(key, val []byte) (more 
 	})
 }
 
-// OrdersQuery asks for some of the orders of a roster that accounts have yet to follow.
+// OrdersQuery asks for a batch of a roster's pending account updates.
 type OrdersQuery struct{ Roster string }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q OrdersQuery) Request() ([]byte, error) {
 	return request(aboutOrders, q.Roster, wire.Leader, "")
 }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (OrdersQuery) Decode(b []byte) ([]Order, error) {
 	return readList(b, func(_ string, val []byte) (Order, error) { return readRow[Order](val) })
 }

@@ -5,7 +5,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// rules lists the commands of this package. The type of each follows from the function that applies it.
+// rules maps each command tag of this package to its implementation. The command's type is inferred from the function
+// that applies it.
 var rules = map[fsm.Tag]rule{
 	fsm.TagRegister:       ofAnyUser((*change).register),
 	fsm.TagRenewSession:   ofAnyUser((*change).renew),
@@ -44,7 +45,7 @@ type rule struct {
 	apply  func(tx *fsm.Tx, body []byte) (fsm.Result, error)
 }
 
-// Decode decodes a command of this package. Nothing of b is kept.
+// Decode decodes a command of this package. It does not retain b.
 func Decode(b []byte) (fsm.Command, error) {
 	tag, body, err := fsm.Split(b)
 	if err != nil {
@@ -53,7 +54,7 @@ func Decode(b []byte) (fsm.Command, error) {
 	return decode(tag, body)
 }
 
-// Check reports whether body is the message of a command of this package.
+// Check returns an error unless body is a valid encoding of the user command with the given tag.
 func Check(tag fsm.Tag, body []byte) error {
 	_, err := decode(tag, body)
 	return err
@@ -79,7 +80,7 @@ func ofGroup[C fsm.Command, P fsm.Walker[C]](apply func(*fsm.Tx, C) (fsm.Result,
 	}
 }
 
-// ofAnyUser loads the account that a command is about, even a deleted one.
+// ofAnyUser returns a rule that loads the command's account, even if it is deleted, and then calls apply.
 func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Result, error)) rule {
 	return ofGroup[C, P](func(tx *fsm.Tx, c C) (fsm.Result, error) {
 		if !chat.ValidUserID(string(c.user())) {
@@ -96,7 +97,7 @@ func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Resul
 	})
 }
 
-// ofUser is like ofAnyUser, but refuses deleted users.
+// ofUser is like ofAnyUser, but rejects commands for deleted users.
 func ofUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Result, error)) rule {
 	return ofAnyUser[C, P](func(in *change, c C) (fsm.Result, error) {
 		if in.Flags&Deleted != 0 {

@@ -6,21 +6,21 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// TargetsQuery asks how the devices of a user hear of messages.
+// TargetsQuery asks for the push subscriptions and webhooks of a user's devices.
 type TargetsQuery struct{ User chat.UserID }
 
-// ReachedQuery asks which users have a target. All are of one group.
+// ReachedQuery asks which users have a push subscription or webhook. All users must belong to the same Raft group.
 type ReachedQuery struct{ Users []chat.UserID }
 
-// TargetCountQuery asks a group how many targets its users have.
+// TargetCountQuery asks a Raft group for the total number of its users' push subscriptions and webhooks.
 type TargetCountQuery struct{}
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q TargetsQuery) Request() ([]byte, error) {
 	return request(aboutTargets, string(q.User), wire.Linearizable, "")
 }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (q ReachedQuery) Request() ([]byte, error) {
 	if len(q.Users) == 0 || len(q.Users) > ListMax {
 		return nil, fsm.ErrRead()
@@ -32,16 +32,16 @@ func (q ReachedQuery) Request() ([]byte, error) {
 // Walk implements [fsm.Walker].
 func (q *ReachedQuery) Walk(f *fsm.Codec) { fsm.Texts(f, 1, &q.Users, ListMax) }
 
-// Request encodes the query for who answers it.
+// Request encodes the query.
 func (TargetCountQuery) Request() ([]byte, error) { return request(aboutCount, "", wire.Leader, "") }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (TargetsQuery) Decode(b []byte) ([]Target, error) { return readList(b, readTarget) }
 
-// Decode gives for each of the users whether he has one.
+// Decode reports, for each user in the query, whether they have a push subscription or webhook.
 func (q ReachedQuery) Decode(b []byte) ([]bool, error) { return readBools(b, len(q.Users)) }
 
-// Decode reads the answer.
+// Decode decodes the response.
 func (TargetCountQuery) Decode(b []byte) (uint64, error) { return readCount(b) }
 
 func reached(dst []byte, r fsm.Reader, group uint32, query []byte) ([]byte, error) {
