@@ -12,26 +12,27 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A backup that follows reads the logs, so it counts as one more member that lags, within the same bounds
-// (docs/adr/0064). It is away when it has not been heard of for archiveAway, and is waited for no more after archiveGone.
+// A continuous backup reads the Raft logs, so log truncation treats it like a lagging replica, within the same limits
+// (ADR 0064). A backup counts as offline if it has not reported for archiveAway. After archiveGone, logs are no longer
+// kept for it.
 const (
 	archiveAway = 2 * time.Minute
 	archiveGone = 26 * time.Hour
 )
 
-// Archive is how far a backup has read the logs.
+// Archive is the progress of a continuous backup through the Raft logs.
 type Archive struct {
-	Indexes []uint64  `json:"indexes"` // of the last entry that it has, for each group from 1 on
+	Indexes []uint64  `json:"indexes"` // the last log index that the backup has, for each group starting with group 1
 	Heard   time.Time `json:"heard"`
 }
 
-// Gone reports whether logs are no longer kept for it.
+// Gone reports whether the backup has been offline so long that logs are no longer kept for it.
 func (a Archive) Gone() bool { return time.Since(a.Heard) > archiveGone }
 
-// KeepLogsFor replaces the backups that logs are kept for. The caller does not change the list afterwards.
+// KeepLogsFor sets the backups for which Raft logs are kept. The caller must not modify the slice afterward.
 func (h *Host) KeepLogsFor(archives []Archive) { h.archives.Store(&archives) }
 
-// archives visits the last entry that each backup has of this group, and whether that backup is following now.
+// archives yields, for each backup, the last log index that it has of this group and whether the backup is online.
 func (g *group) archives(yield func(has uint64, follows bool) bool) {
 	all := g.host.archives.Load()
 	if all == nil || g.id == shard.Meta {
@@ -44,7 +45,7 @@ func (g *group) archives(yield func(has uint64, follows bool) bool) {
 	}
 }
 
-// archived gives the last entry that all backups have.
+// archived returns the highest log index that all backups have.
 func (g *group) archived() uint64 {
 	all := uint64(math.MaxUint64)
 	for has := range g.archives {
@@ -53,8 +54,8 @@ func (g *group) archived() uint64 {
 	return all
 }
 
-// archiveFloor gives the first entry that a compaction should leave for backups. Only the leader keeps much, and only
-// while its disk has room.
+// archiveFloor returns the first log entry that truncation should keep for backups. Only the leader keeps a long
+// backlog, and only while it has free disk space.
 func (g *group) archiveFloor(leads bool) uint64 {
 	first := uint64(math.MaxUint64)
 	for has, follows := range g.archives {
@@ -67,14 +68,14 @@ func (g *group) archiveFloor(leads bool) uint64 {
 	return first
 }
 
-// Mark names an entry of a log.
+// Mark identifies a Raft log entry by its index and term.
 type Mark struct{ Index, Term uint64 }
 
 var errLogCut = chat.E("read log", chat.Expired, "the requested entries have been truncated from the Raft log", nil)
 
-// ReadLog visits the batches that the local replica of g has applied behind an entry, until visit returns false. It
-// may keep them. last is the entry up to which the log was read, and all says whether that is all that was applied.
-// The code expired says that the log was cut.
+// ReadLog calls visit for each batch that the local replica of g has applied after the given entry, until visit returns
+// false. visit may retain the batch. last is the last entry that was read, and all reports whether that is the last
+// applied entry. An error with the code expired means that the requested entries have been truncated.
 func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []byte) bool) (last Mark, all bool, err error) {
 	gr := h.group(g)
 	if gr == nil {
@@ -90,8 +91,8 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 	if applied <= after.Index {
 		return after, true, nil
 	}
-	// Right after a snapshot was installed, the log may still have entries that lost. One that has the last entry of
-	// the state agrees with it in all before.
+	// Right after a snapshot was installed, the log may still contain entries that were never committed. If the log has
+	// the state's last entry, it also agrees with the state on all earlier entries.
 	if e, err := read(applied); err != nil || e.Term != term {
 		return after, false, errLogCut
 	}

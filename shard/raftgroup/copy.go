@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Position gives an entry that the state of any replica of g has to contain to show all that
-// was acknowledged before the call. Only the leader can tell.
+// Position returns a log index that covers everything acknowledged in group g before the call. Any replica that has
+// applied that index includes those writes. Position succeeds only on the leader.
 func (h *Host) Position(ctx context.Context, g shard.GroupID) (index uint64, err error) {
 	if err := h.ReadIndex(ctx, g); err != nil {
 		return 0, err
@@ -20,7 +20,7 @@ func (h *Host) Position(ctx context.Context, g shard.GroupID) (index uint64, err
 	return h.Applied(g), nil
 }
 
-// Snapshot takes the local state of g as a stream. It must be closed before the state is.
+// Snapshot returns a snapshot stream of the local state of g. The snapshot must be closed before the state is closed.
 func (h *Host) Snapshot(g shard.GroupID) (*store.Snapshot, error) {
 	gr := h.group(g)
 	if gr == nil {
@@ -32,9 +32,9 @@ func (h *Host) Snapshot(g shard.GroupID) (*store.Snapshot, error) {
 	return gr.machine.state.Snapshot()
 }
 
-// Adopt makes a state that came from another cluster that of a group whose only member is self, durably. The
-// group goes on in the term of the state, which its new log has to know: Raft would begin
-// with the first, and no entry of that may follow.
+// Adopt durably turns a state from another cluster into the state of a Raft group whose only member is self. It stores
+// the state's term in the new log, because Raft would otherwise start at term 1, which must not follow the entries that
+// the state already contains.
 func Adopt(logs store.Log, state *store.GroupState, self shard.NodeID) error {
 	index, term := state.Applied()
 	if index == 0 || term == 0 {

@@ -30,6 +30,7 @@ func (h *Host) peerDead(id shard.NodeID) {
 	if h.ctx.Err() != nil {
 		return
 	}
+	// Do not reword this message: the admin console of released versions matches it.
 	h.log.Warn("the process of a peer has ended", "peer", string(id))
 	count(h.deps.Metrics.PeerDead)
 	for g := range h.running {

@@ -14,24 +14,24 @@ import (
 )
 
 const (
-	transfersMax = 32 // at a time
-	abstainFor   = 5  // election timeouts; other voters notice a silent leader within three
+	transfersMax = 32 // concurrent leadership transfers
+	abstainFor   = 5  // in election timeouts; other voters detect an unresponsive leader within three
 )
 
-// Retire prepares the host for its end. Its replicas go on voting and replicating, but decline
-// transfers of leadership, and stand for election only after the other voters have had their turn.
+// Retire prepares the host for shutdown. Its replicas continue to vote and replicate, but decline leadership transfers,
+// and stand for election only after the other voters have had a chance to.
 func (h *Host) Retire() { h.retired.Store(true) }
 
-// abstains reports whether a retired replica still waits for another one to be elected. It
-// does not wait for ever: it may be the only one whose log is complete.
+// abstains reports whether a retired replica is still waiting for another replica to be elected. The wait is limited,
+// because this replica may be the only one with a complete log.
 func (g *group) abstains() bool {
 	r := g.raft.Load()
 	return g.host.retired.Load() && r != nil && time.Since(r.LastContact()) < abstainFor*g.host.cfg.Heartbeat
 }
 
-// HandOver transfers all leaderships side by side while the node still serves, so that clients
-// see a pause of one round and no election. It takes at most a third of the time that ctx
-// has left, since a node that stops has more to do.
+// HandOver concurrently transfers the leadership of all groups that this node leads, while the node still serves
+// requests. Clients then see a pause of one round trip instead of an election. It uses at most a third of the time left
+// in ctx, to leave time for the rest of the shutdown.
 func (h *Host) HandOver(ctx context.Context) {
 	begin := time.Now()
 	if end, ok := ctx.Deadline(); ok {
@@ -63,9 +63,9 @@ func (h *Host) HandOver(ctx context.Context) {
 	}
 }
 
-// abandonAll asks another voter of every group that this node leads to stand for
-// election. It is for a disk that is slow or hangs: a transfer by Raft would
-// wait until the other one's entries are acknowledged, which wait for this disk.
+// abandonAll asks another voter of every group that this node leads to start an election. It is used when the disk is
+// slow or hung. A regular Raft transfer would wait for the target's entries to be acknowledged, which in turn waits for
+// this disk.
 func (h *Host) abandonAll() {
 	var wg sync.WaitGroup
 	for g := range h.running {

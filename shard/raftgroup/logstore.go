@@ -16,7 +16,7 @@ import (
 
 // logStore is Raft's log and stable store on a store.GroupLog. StoreLogs returns
 // before the entries are durable; who may see an acknowledgement of them waits
-// (docs/adr/0002). Raft calls StoreLogs and DeleteRange from one goroutine,
+// (ADR 0002). Raft calls StoreLogs and DeleteRange from one goroutine,
 // except for compaction.
 type logStore struct {
 	log   store.GroupLog

@@ -11,21 +11,22 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// OfflineState is how far a replica that does not run has come, committed or not.
+// OfflineState describes the progress of a stopped replica, including uncommitted log entries.
 type OfflineState struct {
-	Index, Term uint64         // of its last entry that can be read
+	Index, Term uint64         // of the last readable log entry
 	Time        time.Time      // when the leader appended that entry; zero if the log does not have it
-	Voters      []shard.NodeID // by its newest configuration
-	TailBytes   uint64         // of the entries that its state lacks
-	Damage      error          // of its log: the replica may have had more
+	Voters      []shard.NodeID // according to the replica's latest Raft configuration
+	TailBytes   uint64         // size of the log entries that have not been applied to the state
+	Damage      error          // set if the log is corrupt, in which case the replica may have had more entries
 }
 
-// Compare orders replicas as an election does: the greater one has every committed entry that the other has.
+// Compare orders replicas by term and then by index, as a Raft election does. The greater replica has every committed
+// entry that the other has.
 func (r *OfflineState) Compare(other *OfflineState) int {
 	return cmp.Or(cmp.Compare(r.Term, other.Term), cmp.Compare(r.Index, other.Index))
 }
 
-// Examine reads the log of a replica that does not run, up to its end or its first damaged entry. It changes nothing.
+// Examine reads the log of a stopped replica up to its end or its first corrupt entry. It modifies nothing.
 func Examine(log store.GroupLog, state *store.GroupState, promise store.Watermark) (r OfflineState, err error) {
 	r.Damage = CheckLog(log, state, promise)
 	r.Index, r.Term = state.Applied()
@@ -53,7 +54,8 @@ func Examine(log store.GroupLog, state *store.GroupState, promise store.Watermar
 	return r, err
 }
 
-// EachEntry gives the entries of a log that follow after, up to last. batch is nil for one that holds no commands.
+// EachEntry calls fn for each log entry with an index greater than after, up to and including last. batch is nil for an
+// entry that holds no commands.
 func EachEntry(log store.GroupLog, after, last uint64, fn func(index, term uint64, batch []byte) error) error {
 	var e store.LogEntry
 	for i := after + 1; i <= last; i++ {

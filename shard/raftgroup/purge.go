@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Erasures says what the local replica of g has still to get out of its files.
+// Erasures reports the erased data that the local replica of g has not yet purged from its files.
 func (h *Host) Erasures(g shard.GroupID) store.Erasures {
 	if gr := h.group(g); gr != nil {
 		return gr.machine.state.Erasures()
@@ -18,8 +18,8 @@ func (h *Host) Erasures(g shard.GroupID) store.Erasures {
 	return store.Erasures{}
 }
 
-// Purge gets the texts that were erased up to the log entry index out of the tables of the
-// local replica. Its log has to be cut and purged before.
+// Purge removes the data that was erased up to the given log index from the local replica's tables. The caller must
+// first truncate and purge the Raft log.
 func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64) error {
 	if gr := h.group(g); gr != nil {
 		return gr.machine.state.Purge(ctx, index)
@@ -27,9 +27,9 @@ func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64) error {
 	return nil
 }
 
-// CutBehind removes the entries up to index from the log of the local replica, also where a
-// group has nothing else to do. Who lacks one of them will need a snapshot, so a patient
-// caller is refused while somebody does.
+// CutBehind truncates the local replica's log up to and including index, even if the group is idle. A replica that is
+// missing one of those entries will need a snapshot. If patient is true, CutBehind therefore fails with the code busy
+// while a replica or a backup still needs them.
 func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 	gr := h.group(g)
 	if gr == nil {
@@ -46,7 +46,7 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 	case patient && gr.archived() < index:
 		return chat.E("truncate log", chat.Busy, "a backup has not read all log entries yet", nil)
 	case log.LastIndex() > index:
-	case r.State() == raft.Leader: // Raft wants an entry to remain
+	case r.State() == raft.Leader: // Raft requires at least one entry to remain, so append one
 		if err := endWith(r.Barrier(0), *gr.gone.Load()).Error(); err != nil {
 			return proposeError(err)
 		}
@@ -62,8 +62,8 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 	return gr.cutResting(index)
 }
 
-// cutResting removes entries up to index of a log from which nothing was applied since the
-// start: for Raft there is nothing new to compact, as the state had them all on disk then.
+// cutResting removes the entries up to index from a log of which nothing has been applied since startup. Raft does not
+// compact such a log itself, because the on-disk state already included all its entries at startup.
 func (g *group) cutResting(index uint64) error {
 	select {
 	case g.compacting <- struct{}{}:

@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 )
 
-// proposeTraced is propose for a command of a traced request.
+// proposeTraced is like propose, but records a tracing span under parent.
 func (p *proposer) proposeTraced(parent *trace.Span, cmd []byte, done func(fsm.Result, error)) {
 	span := parent.Child("propose")
 	end := func(r fsm.Result, err error) {
@@ -19,7 +19,8 @@ func (p *proposer) proposeTraced(parent *trace.Span, cmd []byte, done func(fsm.R
 	}
 }
 
-// trace shows each traced command of the batch what became of its entry. The time before is that of the queue.
+// trace adds commit and apply spans to each traced command in the batch. The time before the commit span was spent in
+// the queue.
 func (w *worker) trace(start time.Time, index uint64, o *outcome) {
 	for i := range w.batch {
 		if span := w.batch[i].span; span != nil {
@@ -31,7 +32,7 @@ func (w *worker) trace(start time.Time, index uint64, o *outcome) {
 	}
 }
 
-// stamp notes in the outcomes of a transaction when it began, and that it ends now.
+// stamp records the start time of a transaction in its outcomes, and the current time as its end.
 func stamp(outcomes []any, began time.Time) {
 	ended := time.Now()
 	for _, out := range outcomes {

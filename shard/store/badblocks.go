@@ -8,11 +8,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// When the checksum of a block fails, Pebble searches for the flipped bit by computing it again for
-// every bit: half a second for one of our blocks. Readers of one block take turns, so that twenty of
-// them would wait ten seconds to learn the same. A block that has failed once therefore fails at once.
+// When a block's checksum fails, Pebble searches for a flipped bit by recomputing the checksum for every bit, which
+// takes half a second for our block size. Reads of the same block are serialized, so twenty readers would wait ten
+// seconds for the same error. The error is therefore cached, and later reads of the block fail immediately.
 
-// badBlocks has the error of each block that is known to be damaged, by its blockPlace.
+// badBlocks caches the error of each block that is known to be corrupt, keyed by blockPlace.
 type badBlocks struct{ errs sync.Map }
 
 type blockPlace struct {
@@ -20,7 +20,7 @@ type blockPlace struct {
 	offset int64
 }
 
-// mismatch finds the offset of a block in Pebble's error, which has no field for it.
+// mismatch extracts the block offset from the text of Pebble's error, which does not expose it as a field.
 var mismatch = regexp.MustCompile(`block (\d+)/\d+: \w+ checksum mismatch`)
 
 func (b *badBlocks) note(file string, err error) {
@@ -40,7 +40,7 @@ func (f engineFS) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	return readFile{file, &f.e.badBlocks, name}, nil
 }
 
-// readFile is a file that Pebble reads.
+// readFile wraps a file that Pebble reads, and fails reads of known corrupt blocks immediately.
 type readFile struct {
 	vfs.File
 	bad  *badBlocks

@@ -8,13 +8,13 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// corruptError says where damage was found.
+// corruptError records where corrupt data was found.
 type corruptError struct {
 	place string
 	cause error // may be nil
 }
 
-// Error gives one line: the errors of Pebble have several.
+// Error returns a single line, although Pebble's errors may have several.
 func (e *corruptError) Error() string {
 	if e.cause == nil {
 		return fmt.Sprintf("%s: %v", e.place, ErrCorrupt)
@@ -23,7 +23,7 @@ func (e *corruptError) Error() string {
 	return fmt.Sprintf("%s: %v: %s", e.place, ErrCorrupt, cause)
 }
 
-// Unwrap gives [ErrCorrupt] and the cause.
+// Unwrap returns [ErrCorrupt] and the cause.
 func (e *corruptError) Unwrap() []error {
 	if e.cause == nil {
 		return []error{ErrCorrupt}
@@ -31,8 +31,8 @@ func (e *corruptError) Unwrap() []error {
 	return []error{ErrCorrupt, e.cause}
 }
 
-// Corrupt makes an error that says what is damaged and is [ErrCorrupt]. A cause that knows its file
-// names the place instead.
+// Corrupt returns an error that wraps [ErrCorrupt] and describes what is corrupt. If cause identifies a Pebble file,
+// the file's path replaces place.
 func Corrupt(place string, cause error) error {
 	if info := pebble.ExtractDataCorruptionInfo(cause); info != nil {
 		place = info.Path
@@ -40,7 +40,7 @@ func Corrupt(place string, cause error) error {
 	return &corruptError{place, cause}
 }
 
-// DamagedPlace names the file, or the part of a store, that an [ErrCorrupt] is about.
+// DamagedPlace returns the file, or the part of a store, that an [ErrCorrupt] error refers to.
 func DamagedPlace(err error) string {
 	if e, ok := errors.AsType[*corruptError](err); ok {
 		return e.place
@@ -48,7 +48,7 @@ func DamagedPlace(err error) string {
 	return "the Raft log"
 }
 
-// readError gives a Pebble error of a read its meaning.
+// readError converts an error from a Pebble read to this package's errors.
 func readError(op string, err error) error {
 	switch {
 	case err == nil:

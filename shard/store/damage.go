@@ -18,21 +18,21 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Damage is a table of a group whose bytes do not match their checksums.
+// Damage describes a corrupt table file of a Raft group.
 type Damage struct {
 	File     string
-	Blocking bool // merging or applying cannot get past it
+	Blocking bool // the corruption blocks compaction or the applying of log entries
 }
 
-// damages are the damaged tables that were found so far.
+// damages records the corrupt tables that have been found so far.
 type damages struct {
-	tell func() // nil when nobody repairs
+	tell func() // notifies the owner; nil if the owner does not repair corruption
 
-	mu       sync.Mutex      // guards blocking; taken under Pebble's locks
+	mu       sync.Mutex      // guards blocking; acquired while Pebble's locks are held
 	blocking map[string]bool // by file
 }
 
-// note records damage, and reports whether that is news.
+// note records a corrupt table, and reports whether it is newly found or has become blocking.
 func (d *damages) note(found Damage) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -50,15 +50,16 @@ func (d *damages) note(found Damage) bool {
 	return true
 }
 
-// found records a damaged table and logs it once, however many reads meet it.
+// found records a corrupt table and logs it once, no matter how many reads hit it.
 func (e *Engine) found(file string, cause error) {
 	e.badBlocks.note(file, cause)
 	if e.damages.note(Damage{File: file}) {
-		e.Logger.Error("stored data is corrupt", "of", e.Name, "file", file, "err", cause.Error()) // without its trace
+		e.Logger.Error("stored data is corrupt", "of", e.Name, "file", file, "err", cause.Error()) // omit the stack trace
 	}
 }
 
-// leaveToRepair reports whether err comes from a damaged table that the owner will replace.
+// leaveToRepair reports whether err was caused by a corrupt table that the owner will repair. If so, it marks the
+// corruption as blocking.
 func (e *Engine) leaveToRepair(err error) bool {
 	info := pebble.ExtractDataCorruptionInfo(err)
 	if info == nil || e.OnDamage == nil {
@@ -68,11 +69,11 @@ func (e *Engine) leaveToRepair(err error) bool {
 	return true
 }
 
-// LeaveToRepair takes an error that has halted a group. If a damaged table caused it and the owner
-// repairs those, it marks the damage as blocking and reports true: other groups can go on.
+// LeaveToRepair classifies an error that has halted a group. If a corrupt table caused it and the owner repairs such
+// tables, it marks the corruption as blocking and returns true. The other groups can then keep running.
 func (s *State) LeaveToRepair(err error) bool { return s.engine.leaveToRepair(err) }
 
-// Damaged lists the groups that use a table in which damage was found.
+// Damaged returns the Raft groups that use a table in which corruption was found.
 func (s *State) Damaged() map[shard.GroupID]Damage {
 	d := &s.engine.damages
 	d.mu.Lock()
@@ -111,17 +112,18 @@ func (s *State) tablesInUse() (all []tableInUse) {
 	return all
 }
 
-// scrubBytesPerSec leaves the disk to others, and still covers 700 GB a day.
+// scrubBytesPerSec limits the read rate of a scrub. It leaves disk bandwidth for other work and still covers 700 GB per
+// day.
 const scrubBytesPerSec = 8 << 20
 
-// Scrub verifies the checksums of all tables, past the block cache. Nothing else reads a follower's
-// old history, so its damage would show only when it is the last copy. Findings go to [State.Damaged].
+// Scrub verifies the checksums of all tables, bypassing the block cache. Nothing else reads a follower's old history,
+// so corruption there would otherwise go unnoticed until it is the last copy. [State.Damaged] reports the findings.
 func (s *State) Scrub(ctx context.Context) {
 	for _, t := range s.tablesInUse() {
 		switch err := s.verifyTable(ctx, t.file); {
 		case pebble.IsCorruptionError(err):
 			s.engine.found(t.file, err)
-		case err != nil && !errors.Is(err, fs.ErrNotExist): // else it was merged meanwhile
+		case err != nil && !errors.Is(err, fs.ErrNotExist): // a missing file has been compacted in the meantime
 			s.log.Warn("failed to verify a table file", "file", t.file, "err", err)
 		}
 		if !mono.Sleep(ctx, time.Duration(t.bytes)*time.Second/scrubBytesPerSec) {

@@ -10,25 +10,25 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// A text that was erased is in no row any more, and still in older tables and in the log. What
-// has to leave them is noted with the rows that replaced it, for each replica by itself: its
-// files are its own, and a replica that was away has more to do than others.
+// Erased data is no longer in any current row, but remains in older tables and in the Raft log until it is purged. The
+// key ranges that need purging are stored together with the rows that replaced the data. Each replica tracks them
+// separately, because it has its own files, and a replica that was offline has more to purge than the others.
 
-// erased are rows that were erased since a moment.
+// erased is a range of rows whose old values still have to be purged.
 type erased struct {
-	count       uint64 // of [Batch.Erase]
-	sinceMS     int64  // of the first of them
-	index       uint64 // of the last of them: log entries up to it may have what was erased
+	count       uint64 // number of calls of [Batch.Erase]
+	sinceMS     int64  // time of the first call
+	index       uint64 // log index of the last call; entries up to it may contain the erased data
 	first, last []byte // keys without the group's prefix
 }
 
-// erasedMax bounds the ranges that are kept apart; more are joined, which costs Purge more.
+// erasedMax limits the number of separate ranges. Beyond it, ranges are merged, which makes Purge do more work.
 const erasedMax = 512
 
 // Erase implements [fsm.Eraser].
 func (b *Batch) Erase(first, last []byte, timeMS int64) {
 	count := uint64(1)
-	if first[fsm.GroupBytes] == fsm.AreaSummary && len(b.erased) > 0 { // it goes with a message, which is counted
+	if first[fsm.GroupBytes] == fsm.AreaSummary && len(b.erased) > 0 { // a summary is erased along with a message, which is already counted
 		count = 0
 	}
 	b.erased = append(b.erased, erased{
@@ -36,9 +36,9 @@ func (b *Batch) Erase(first, last []byte, timeMS int64) {
 	})
 }
 
-// addErased adds what a batch erased, which ends with the entry index.
+// addErased returns all plus the ranges that a batch has erased. index is the batch's last log index.
 func addErased(all, more []erased, index uint64) []erased {
-	all = slices.Clone(all) // a flush may be writing the old one
+	all = slices.Clone(all) // a flush may still be reading the old slice
 	for _, e := range more {
 		e.index = index
 		all = append(all, e)
@@ -46,8 +46,8 @@ func addErased(all, more []erased, index uint64) []erased {
 	if len(all) <= erasedMax {
 		return all
 	}
-	// What is joined waits for a purge up to the newest of it. So those that came first stay as they
-	// are, or a group that always erases would never be done with any.
+	// A merged range cannot be purged before its newest part. Merge only the newer half, so that a group that erases
+	// continuously still finishes purging the older ranges.
 	joined, later := all[:erasedMax/2], all[erasedMax/2:]
 	slices.SortFunc(later, func(a, b erased) int { return bytes.Compare(a.first, b.first) })
 	for pair := range slices.Chunk(later, 2) {
@@ -64,14 +64,14 @@ func addErased(all, more []erased, index uint64) []erased {
 	return joined
 }
 
-// Erasures says what a replica's files may still have although it was erased.
+// Erasures describes the erased data that a replica's files may still contain.
 type Erasures struct {
 	Waiting uint64
-	Oldest  time.Time // when the first of them was erased, by the clock of the log
-	Index   uint64    // log entries up to this one may have the texts
+	Oldest  time.Time // time of the oldest erasure, by the timestamps in the Raft log
+	Index   uint64    // log entries up to this index may contain the data
 }
 
-// Erasures gives the present figures.
+// Erasures returns the erasures that have not been purged yet.
 func (g *GroupState) Erasures() (e Erasures) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -86,11 +86,11 @@ func (g *GroupState) Erasures() (e Erasures) {
 	return e
 }
 
-// Purge merges the tables that have what was erased up to the log entry index, and forgets
-// about it: the log must have been cut behind that entry and purged before. It waits until views
-// and snapshots of before are closed, which keep the tables on disk.
+// Purge compacts the tables that contain data erased up to the given log index, and then removes those ranges from the
+// pending list. The caller must first truncate the Raft log past that index and purge it. Purge waits until earlier
+// views and snapshots are closed, because they keep the old tables on disk.
 func (g *GroupState) Purge(ctx context.Context, index uint64) error {
-	if err := g.Barrier(); err != nil { // or newer rows would still be in memory
+	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
 		return err
 	}
 	g.mu.Lock()
@@ -114,9 +114,9 @@ func (g *GroupState) Purge(ctx context.Context, index uint64) error {
 	return g.Barrier()
 }
 
-// The row of what was erased, of which there is none while there is nothing to purge:
-// crc32c u32 | format u8 | { count | since_ms | index | first | last } …
-// with uvarints, and keys behind their length.
+// appendErased encodes the row of pending purges, which exists only while there is something to purge. Its layout is
+// crc32c u32 | format u8 | { count | since_ms | index | first | last } …, where numbers are uvarints and each key is
+// preceded by its length.
 func appendErased(dst []byte, all []erased) []byte {
 	start := len(dst)
 	dst = append(dst, 0, 0, 0, 0, rowFormat)

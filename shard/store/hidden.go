@@ -2,16 +2,17 @@ package store
 
 import "github.com/chatnode/chatnode/fsm"
 
-// While slots move, a group has rows that are not its own yet, or not any more. Views leave them out, so that no reader can forget
-// to. Batches and snapshots have all rows.
+// During a slot move, a group stores rows that it does not own yet or no longer owns. Views filter these rows out, so
+// that individual readers do not have to. Batches and snapshots include all rows.
 
-// Holding says which slots the group serves as of this view; nil for one that never took part in a move.
+// Holding returns the group's slot ownership as of this view, or nil if the group has never been involved in a slot
+// move.
 func (v *View) Holding() *fsm.SlotOwnership { return v.mem.holding }
 
-// ShowHidden makes the view show the rows that [fsm.SlotOwnership.Hides], too.
+// ShowHidden makes the view include the rows that [fsm.SlotOwnership.Hides] would hide.
 func (v *View) ShowHidden() { v.hides = nil }
 
-// visible wraps fn so that it gets no hidden row.
+// visible wraps fn so that it skips hidden rows.
 func (v *View) visible(fn func(k, v []byte) (bool, error)) func(k, v []byte) (bool, error) {
 	return func(key, val []byte) (bool, error) {
 		if v.hides.Hides(key) {

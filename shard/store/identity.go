@@ -11,24 +11,24 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Identity says whose directory it is, and who can read it.
+// Identity records which node and cluster a data directory belongs to, and which feature level is needed to read it.
 type Identity struct {
-	Cluster string // id of the cluster
+	Cluster string // the cluster ID
 	Node    shard.NodeID
-	Level   fsm.Level // that the cluster had reached; a binary that does not know it is refused
+	Level   fsm.Level // the cluster's feature level; a binary that does not support it cannot open the directory
 }
 
 const identityMagic = "chatnode-identity"
 
-// Identity gives the identity; ok is false for a new directory.
+// Identity returns the directory's identity. ok is false for a new directory.
 func (d *Dir) Identity() (id Identity, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.identity, d.identity != Identity{}
 }
 
-// IdentityAt reads the identity of the directory at path, which may be in use; ok is false
-// where there is none that can be read.
+// IdentityAt reads the identity of the data directory at path, which another process may be using. ok is false if there
+// is no readable identity.
 func IdentityAt(path string) (id Identity, ok bool) {
 	b, err := os.ReadFile(filepath.Join(path, identityFile))
 	if err != nil {
@@ -38,8 +38,8 @@ func IdentityAt(path string) (id Identity, ok bool) {
 	return id, err == nil
 }
 
-// Claim makes the directory that of node in cluster, durably. Claiming it again
-// for the same is nothing; for another it is [ErrIdentity].
+// Claim durably assigns the directory to a node of a cluster. It does nothing if the directory already has that
+// identity, and returns [ErrIdentity] if it has a different one.
 func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -61,8 +61,8 @@ func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 	return nil
 }
 
-// Raise notes, durably, that the directory of a cluster member may hold what came with
-// a level. From then on older binaries do not open it. The level only rises.
+// Raise durably records that the directory may contain data of the given feature level. Binaries that do not support
+// that level then refuse to open it. The recorded level never decreases.
 func (d *Dir) Raise(to fsm.Level) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -78,15 +78,15 @@ func (d *Dir) Raise(to fsm.Level) error {
 	return nil
 }
 
-// TooNew is the error of a binary that is older than the cluster's level.
+// TooNew returns the error for a feature level that this binary does not support.
 func TooNew(level fsm.Level) error {
 	return chat.E("open data directory", chat.UnsupportedVer, fmt.Sprintf(
 		"the cluster uses level %d, by chatnode upgrade --finalize or because a newer version created it, "+
 			"but this version supports feature levels only up to %d: start the newer version", level, fsm.LevelMax), nil)
 }
 
-// appendTo appends: magic, level u32, two strings with a length byte each,
-// CRC-32C of all before it.
+// appendTo appends the content of the identity file: the magic string, the level as a u32, the cluster ID and node ID
+// with a length byte each, and a CRC-32C of all preceding bytes.
 func (id Identity) appendTo(b []byte) []byte {
 	start := len(b)
 	b = append(b, identityMagic...)

@@ -7,9 +7,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Install takes a snapshot stream and makes it the state of the group. Write
-// checks what arrives and writes it to tables; nothing of it is visible before
-// Commit, which swaps the group's whole range at once. One goroutine uses it.
+// Install replaces the state of a group with a snapshot stream. Write verifies the incoming data and writes it to
+// tables. Nothing is visible until Commit atomically replaces the group's whole key range. An Install is not safe for
+// concurrent use.
 type Install struct {
 	g      *GroupState
 	stream reading
@@ -18,15 +18,15 @@ type Install struct {
 	err    error
 }
 
-// ErrIncomplete means an install ended before its stream did.
+// ErrIncomplete is returned if a snapshot stream ends before it is complete.
 var ErrIncomplete = errors.New("the snapshot stream is incomplete")
 
-// NewInstall begins one. It must be ended with Commit or Abort.
+// NewInstall starts the installation of a snapshot. The caller must end it with Commit or Abort.
 func (g *GroupState) NewInstall() (*Install, error) {
 	if err := g.s.usable(); err != nil {
 		return nil, err
 	}
-	// As compactions write for the last level, which is where they come to lie.
+	// Use the table options of the last level, because that is where these tables are ingested.
 	last := len(g.s.opts.Levels) - 1
 	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: last}}
 	in.tables.room = in.room
@@ -34,13 +34,13 @@ func (g *GroupState) NewInstall() (*Install, error) {
 	return in, nil
 }
 
-// Header is that of the stream; ok is false until it has arrived.
+// Header returns the stream's header. ok is false until the header has arrived.
 func (in *Install) Header() (h Header, ok bool) {
 	return in.stream.header, in.stream.stage != wantHeader
 }
 
-// Write takes the next bytes of the stream, in pieces of any size. After an
-// error the install can only be aborted.
+// Write consumes the next bytes of the stream, in pieces of any size. After an error, the installation can only be
+// aborted.
 func (in *Install) Write(p []byte) (int, error) {
 	if in.err == nil {
 		in.err = in.stream.write(p)
@@ -63,10 +63,10 @@ func (in *Install) put(key, val []byte) error {
 	return in.tables.put(in.key, val, false)
 }
 
-// installSmall is the size of a stream that may take what the reserve is for.
+// installSmall is the size up to which a snapshot may use the reserved disk space.
 const installSmall = 8 << 20
 
-// room refuses to begin another table that would take the reserve of the disk.
+// room returns an error if writing another table would use the reserved disk space.
 func (in *Install) room() error {
 	if in.stream.header.Size <= installSmall || in.stream.stage != wantFrame {
 		return nil
@@ -78,8 +78,8 @@ func (in *Install) room() error {
 	return nil
 }
 
-// Commit makes the snapshot the state of the group, durably. The state is the
-// old one when it returns an error. A snapshot older than the state is refused.
+// Commit durably replaces the group's state with the snapshot. If it returns an error, the old state is unchanged. It
+// rejects a snapshot that is older than the current state.
 func (in *Install) Commit() error {
 	if in.err == nil && !in.stream.whole() {
 		in.err = ErrIncomplete
@@ -102,7 +102,7 @@ func (in *Install) Commit() error {
 	return nil
 }
 
-// putOwnRows writes the table of the store's rows, which come before all others.
+// putOwnRows writes the table with the store's metadata rows, which sort before all other rows.
 func (in *Install) putOwnRows() error {
 	h := in.stream.header
 	own := storeRows{
@@ -115,7 +115,7 @@ func (in *Install) putOwnRows() error {
 	return in.tables.close()
 }
 
-// Abort removes what was written. It may follow Commit and does nothing then.
+// Abort removes the tables that have been written. It does nothing after Commit.
 func (in *Install) Abort() {
 	if errors.Is(in.err, ErrClosed) {
 		return

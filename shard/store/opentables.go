@@ -6,11 +6,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// OpenTables makes the cache by which a Pebble keeps up to most tables open, 0 for
-// [DefaultTablesMax]. Its own option has a least value, which is more than half of all files
-// that some systems let a process open. Who makes it gives up a reference.
+// OpenTables returns a file cache that limits how many tables Pebble keeps open. If most is 0, the limit is
+// [DefaultTablesMax]. Pebble's own option has a minimum that exceeds half of the file descriptor limit on some systems.
+// The caller must release its reference to the cache.
 func OpenTables(most int) *pebble.FileCache {
-	const shardLeast = 8 // tables that are read at once
+	const shardLeast = 8 // minimum tables per cache shard, which may be read concurrently
 	if most <= 0 {
 		most = DefaultTablesMax
 	}

@@ -12,7 +12,7 @@ import (
 // Merging what much load has left behind would take a processor and the disk for
 // minutes, also from the little load that comes after. It has all the time that
 // there is, so it is slow, and faster the more tables lie over each other. When they are so many
-// that reads suffer, it goes as fast as it can (docs/adr/0006).
+// that reads suffer, it goes as fast as it can (ADR 0006).
 const (
 	paceBytes  = 512 << 10 // of merged tables a second, for each that lies over others
 	paceLeast  = 4 << 20   // a second, however few they are

@@ -9,20 +9,21 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// How a purge waits for readers.
+// The polling interval and the timeout with which a purge waits for readers.
 const (
 	readersPoll = 10 * time.Millisecond
 	readersWait = time.Minute
 )
 
-// readers counts the open views and snapshots of a group in turns, so that a purge can wait for those that were
-// opened before it: they keep old tables on disk.
+// readers counts the open views and snapshots of a group in two alternating generations. A purge uses it to wait for
+// the readers that were opened earlier, because they keep old tables on disk.
 type readers struct {
 	turn atomic.Uint32
 	open [2]atomic.Int64
 }
 
-// enter counts a reader, which leaves by the number that it gets. It looks at the tables only after that.
+// enter registers a reader and returns the generation to pass to leave. The reader must call it before it accesses any
+// table.
 func (r *readers) enter() uint32 {
 	turn := r.turn.Load() & 1
 	r.open[turn].Add(1)
@@ -31,11 +32,11 @@ func (r *readers) enter() uint32 {
 
 func (r *readers) leave(turn uint32) { r.open[turn].Add(-1) }
 
-// wait returns when the readers of now are gone. One purge waits at a time.
+// wait blocks until all readers that are currently open have been closed. Only one purge may wait at a time.
 func (r *readers) wait(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readersWait)
 	defer cancel()
-	for range r.open { // first those whom a purge before has not waited for
+	for range r.open { // wait for both generations, because an earlier purge may have timed out on one
 		turn := r.turn.Add(1) & 1
 		for r.open[turn^1].Load() > 0 {
 			if !mono.Sleep(ctx, readersPoll) {

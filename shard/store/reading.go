@@ -7,16 +7,15 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// reading takes a snapshot stream apart, in pieces of any size, and checks every byte of
-// it.
+// reading is an incremental parser for a snapshot stream. It accepts pieces of any size and verifies every byte.
 type reading struct {
 	begin func(Header) error           // once, before the first row
-	row   func(key, val []byte) error  // the key without the group's prefix; neither may be kept
+	row   func(key, val []byte) error  // key has no group prefix; neither slice may be retained
 	end   func() error                 // after the last row
-	read  struct{ rows, bytes uint64 } // of rows
+	read  struct{ rows, bytes uint64 } // totals of the rows read so far
 
 	header Header
-	buf    []byte // of the header or frame that is not complete yet
+	buf    []byte // the incomplete header or frame
 	chain  uint32
 	seen   uint64
 	stage  readingStage
@@ -31,7 +30,7 @@ const (
 	wantZeros
 )
 
-// write takes the next bytes. After an error there is nothing more to take.
+// write parses the next bytes of the stream. It must not be called again after an error.
 func (r *reading) write(p []byte) (err error) {
 	for len(p) > 0 && err == nil {
 		if r.stage == wantZeros {
@@ -42,11 +41,10 @@ func (r *reading) write(p []byte) (err error) {
 	return err
 }
 
-// whole reports whether the stream has come to its end.
+// whole reports whether the complete stream has been read.
 func (r *reading) whole() bool { return r.stage == wantZeros && r.seen == r.header.Size }
 
-// take moves bytes into the buffer until it holds a complete header or frame,
-// and handles that.
+// take buffers bytes until it has a complete header or frame, and then processes it.
 func (r *reading) take(p []byte) (rest []byte, err error) {
 	for {
 		need, err := r.need()
@@ -73,7 +71,7 @@ func (r *reading) take(p []byte) (rest []byte, err error) {
 	return p, err
 }
 
-// need is the length of what is being gathered, as far as it is known.
+// need returns the length of the header or frame that is being buffered, as far as it is known yet.
 func (r *reading) need() (int, error) {
 	if r.stage == wantHeader {
 		return headerNeed(r.buf)

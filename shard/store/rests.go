@@ -6,19 +6,19 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A flush would keep a processor busy for up to a second, while requests wait for it. There is
-// time until the memory is needed, so it rests most of that.
+// An unthrottled flush would occupy a CPU core for up to a second and delay requests. The flushed memory is not needed
+// immediately, so a flush sleeps for most of its duration.
 const (
-	restEvery = 64 << 10 // bytes of rows
-	restShare = 3        // times as long as it has worked
+	restEvery = 64 << 10 // bytes of rows written between sleeps
+	restShare = 3        // ratio of sleep time to work time
 	restMax   = 20 * time.Millisecond
 )
 
-// rests are those of one flush.
+// rests throttles one flush.
 type rests struct {
 	s     *State
-	bytes int   // of rows since the last one
-	since int64 // which ended then, as mono.Now
+	bytes int   // bytes of rows written since the last sleep
+	since int64 // mono.Now time at which the last sleep ended
 }
 
 func (r *rests) wrote(bytes int) {

@@ -2,19 +2,19 @@ package store
 
 import "github.com/chatnode/chatnode/shard/store/rowbuf"
 
-// Revision names the rows of a group at one moment, for as long as the [State] is open.
+// Revision identifies the version of a group's rows at one moment. It is valid as long as the [State] is open.
 type Revision struct {
 	group *GroupState
-	layer uint64 // rises with each flush, install and drop
+	layer uint64 // increases with each flush, snapshot installation and drop
 	end   rowbuf.Mark
 }
 
-// Revision is that of the rows in the view.
+// Revision returns the revision of the rows in the view.
 func (v *View) Revision() Revision { return Revision{v.g, v.mem.seq, v.mem.snaps[0].Mark()} }
 
-// Changes calls fn with each key that was set or deleted between a revision and the view, perhaps more than once. It
-// takes them from the rows in memory, so writers pay nothing for it. It reports false, without a call, if they have left
-// memory, if they fill more than about bytesMax, or if the view is the older of the two.
+// Changes calls fn with each key that was set or deleted between the revision since and the view, possibly more than
+// once. It reads the keys from the write buffer, so it adds no cost for writers. It returns false without calling fn if
+// the changes have already been flushed, if they exceed about bytesMax, or if the view is older than since.
 func (v *View) Changes(since Revision, bytesMax int, fn func(key []byte)) bool {
 	now := v.Revision()
 	if since.group != now.group || since.layer != now.layer || since.end > now.end || int64(now.end-since.end) > int64(bytesMax) {

@@ -10,15 +10,16 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Bytes is about what a snapshot of the group holds: the rows that were set
-// since the last exact count are counted even where they replaced others.
+// Bytes returns the approximate size of a snapshot of the group. It may be too high, because rows written since the
+// last exact count are included even if they replaced other rows.
 func (g *GroupState) Bytes() int64 {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return int64(g.pos.bytes)
 }
 
-// Recount makes [GroupState.Bytes] exact again, after many rows were deleted. It reads all keys of the group.
+// Recount makes [GroupState.Bytes] exact again, which is useful after many rows were deleted. It reads all keys of the
+// group.
 func (g *GroupState) Recount(ctx context.Context) error {
 	s, err := g.Snapshot()
 	if err != nil {
@@ -31,7 +32,8 @@ func (g *GroupState) Recount(ctx context.Context) error {
 	return errors.Join(err, s.Close())
 }
 
-// HistoryBytes estimates what the conversations of the slots from first to last take in the tables. It reads indexes only.
+// HistoryBytes estimates the table space used by the conversations in the slots from first to last. It reads only table
+// indexes.
 func (g *GroupState) HistoryBytes(first, last shard.Slot) (int64, error) {
 	area := fsm.AppendPrefix(nil, uint32(g.id), fsm.AreaConv)
 	lower := binary.BigEndian.AppendUint16(slices.Clone(area), uint16(first)<<4)

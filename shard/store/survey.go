@@ -1,19 +1,19 @@
 package store
 
-// Survey checks a snapshot stream that is kept instead of installed. One goroutine uses it.
+// Survey verifies a snapshot stream without installing it. It is not safe for concurrent use.
 type Survey struct {
 	in  reading
 	err error
 }
 
-// Surveyed is what a complete stream holds.
+// Surveyed describes the content of a complete snapshot stream.
 type Surveyed struct {
 	Header
 	Rows  uint64
-	Bytes uint64 // of rows
+	Bytes uint64 // total size of the rows
 }
 
-// NewSurvey begins one.
+// NewSurvey returns a Survey for one stream.
 func NewSurvey() *Survey {
 	return &Survey{in: reading{
 		begin: func(Header) error { return nil },
@@ -22,13 +22,14 @@ func NewSurvey() *Survey {
 	}}
 }
 
-// Visit has fn see each row, whose key begins behind the group's number. fn may keep neither key nor value.
+// Visit sets a function that is called for each row. The key has no group prefix. fn must not retain the key or the
+// value.
 func (s *Survey) Visit(fn func(key, val []byte) error) *Survey {
 	s.in.row = fn
 	return s
 }
 
-// Write takes the next bytes of the stream, in pieces of any size.
+// Write consumes the next bytes of the stream, in pieces of any size.
 func (s *Survey) Write(p []byte) (int, error) {
 	if s.err == nil {
 		s.err = s.in.write(p)
@@ -39,7 +40,7 @@ func (s *Survey) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Result says what the stream holds, or [ErrIncomplete] when it has not come to its end.
+// Result describes the stream's content. It returns [ErrIncomplete] if the stream has not been written completely.
 func (s *Survey) Result() (Surveyed, error) {
 	if s.err == nil && !s.in.whole() {
 		return Surveyed{}, ErrIncomplete

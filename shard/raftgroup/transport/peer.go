@@ -278,6 +278,7 @@ func (p *peer) refused(err error, first bool) {
 	p.refusal = text
 	p.mu.Unlock()
 	if logIt {
+		// Do not reword this message: the admin console of released versions matches it.
 		p.hub.log.Warn("cannot connect to a peer", "peer", string(p.id), "err", err)
 	}
 	if fresh && errors.Is(err, syscall.ECONNREFUSED) {

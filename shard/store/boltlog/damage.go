@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// guard calls fn, which uses the file at path, and gives [store.ErrCorrupt] if that is damaged. Bolt's
-// pages have no checksums: it meets a damaged one with a panic, or reads outside of its memory map.
+// guard calls fn, which uses the Bolt file at path, and returns [store.ErrCorrupt] if the file is corrupt. Bolt's pages
+// have no checksums, so a corrupt page causes a panic or a read outside the memory map, which guard recovers from.
 func guard(path string, fn func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {

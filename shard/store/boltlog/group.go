@@ -32,21 +32,21 @@ type group struct {
 	path string
 	db   atomic.Pointer[raftboltdb.BoltStore] // nil while there is no file
 
-	// The bounds change with mu held and are read without it: read loops ask for them,
-	// and a write may wait for the disk.
+	// first and last are changed with mu held but read without it, because the transport's read loops need them while a
+	// write may be waiting for the disk.
 	first, last atomic.Uint64
 
 	closed atomic.Bool
-	swap   sync.RWMutex // held alone while the file is exchanged, shared while it is read
+	swap   sync.RWMutex // locked exclusively while the file is replaced, and shared while it is read
 
-	mu     sync.Mutex // guards what follows, and one write at a time
+	mu     sync.Mutex // guards the fields below and serializes writes
 	notify func(uint64)
 	err    error // the first failed write
 }
 
 var _ store.GroupLog = (*group)(nil)
 
-// open opens the file, or makes it. mu is held, or nobody else has g yet.
+// open opens or creates the file. The caller must hold mu, unless g is not shared yet.
 func (g *group) open() error {
 	if err := os.MkdirAll(filepath.Dir(g.path), 0o700); err != nil {
 		return err
@@ -75,7 +75,7 @@ func (g *group) openBolt() error {
 	return nil
 }
 
-// rewriteFile makes durable what is found, and the name of a new file.
+// rewriteFile makes the existing content of a file durable, as well as the directory entry of a new file.
 func rewriteFile(path string) error {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -87,10 +87,10 @@ func rewriteFile(path string) error {
 	return syncDir(filepath.Dir(path))
 }
 
-// rewriteMeta writes the first two pages again, which say which transaction was the last one.
-// When the sync of one has failed, Linux keeps it as written and takes it for clean: it can be
-// read, the disk has the state before, and the next transaction would overwrite that. All
-// other pages are on the disk before these are written.
+// rewriteMeta rewrites Bolt's two meta pages, which identify the last transaction. After a failed fsync, Linux keeps
+// the written page in its cache but marks it clean. Reads then return the new content while the disk still has the old
+// state, whose pages the next transaction would overwrite. All other pages are already durable when a meta page is
+// written.
 func rewriteMeta(f interface {
 	io.ReaderAt
 	io.WriterAt
@@ -108,7 +108,7 @@ func rewriteMeta(f interface {
 	return f.Sync()
 }
 
-// close frees the file.
+// close closes the file.
 func (g *group) close() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -122,7 +122,7 @@ func (g *group) close() error {
 	return nil
 }
 
-// forget closes the file of a group that is dropped. The next write begins another.
+// forget closes the file of a group that is being dropped. The next write creates a new file.
 func (g *group) forget() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -200,7 +200,7 @@ func (g *group) Append(entries []store.LogEntry) error {
 	return nil
 }
 
-// write runs a transaction, and makes the file for the first. mu is held.
+// write runs a transaction, creating the file first if necessary. The caller must hold mu.
 func (g *group) write(fn func(*raftboltdb.BoltStore) error) error {
 	if g.db.Load() == nil {
 		if err := g.log.o.Reserve.Await(nil, "log", g.open); err != nil {
@@ -216,9 +216,9 @@ func (g *group) write(fn func(*raftboltdb.BoltStore) error) error {
 	return err
 }
 
-// commit calls fn, a transaction, until there is space for it: Bolt takes one back that finds
-// none while it writes its pages. One whose sync fails is lost, whatever the reason, and the
-// log with it; one that the node's end finds waiting is not.
+// commit runs the transaction fn, and retries it while the disk is full. That is safe if writing the pages failed,
+// because Bolt then rolls the transaction back. A failed sync is never retried, whatever its cause, and makes the log
+// unusable. A shutdown that interrupts the wait for space does not.
 func commit(reserve *store.Reserve, fn func() error) error {
 	return reserve.Await(nil, "log", func() error {
 		err := fn()
@@ -241,7 +241,7 @@ func entrySum(e *store.LogEntry, data []byte) uint32 {
 	return crc32.Update(sum, sums, e.Extensions)
 }
 
-// appendSum gives the stored form of an entry's data: the data, then its sum.
+// appendSum returns the stored form of an entry's data: the data followed by its checksum.
 func appendSum(e *store.LogEntry) []byte {
 	out := make([]byte, 0, len(e.Data)+4)
 	out = append(out, e.Data...)
@@ -281,12 +281,13 @@ func (g *group) Entry(index uint64, into *store.LogEntry) error {
 	return nil
 }
 
-// missing says why an entry is not in the file: the log has no holes, so one between the first and the last has a damaged key.
+// missing returns the error for an entry that is not in the file. The log has no gaps, so a missing entry between the
+// first and the last means that its key is corrupt.
 func (g *group) missing(db *raftboltdb.BoltStore, index uint64) error {
 	return guard(g.path, func() error {
 		first, err1 := db.FirstIndex()
 		last, err2 := db.LastIndex()
-		// It is looked for once more, since it may have been appended meanwhile.
+		// Look the entry up again, because it may have been appended in the meantime.
 		if errors.Join(err1, err2) != nil || index <= first || index >= last || db.GetLog(index, new(raft.Log)) == nil {
 			return store.ErrNotFound
 		}
@@ -297,7 +298,7 @@ func (g *group) missing(db *raftboltdb.BoltStore, index uint64) error {
 // EntryBytes implements store.GroupLog.
 func (g *group) EntryBytes(index uint64) int {
 	var e store.LogEntry
-	if g.Entry(index, &e) != nil { // who needs the entry will tell
+	if g.Entry(index, &e) != nil { // a later read of the entry reports the error
 		return 0
 	}
 	return len(e.Data) + len(e.Extensions)

@@ -20,7 +20,7 @@ type Log struct {
 	dir string
 	o   store.LogOptions
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	groups map[shard.GroupID]*group
 	closed bool
 
@@ -30,7 +30,7 @@ type Log struct {
 
 var _ store.Log = (*Log)(nil)
 
-// Open gives the log in dir, which it makes with the first write.
+// Open returns the log in dir. The directory is created by the first write.
 func Open(dir string, o store.LogOptions) (*Log, error) {
 	return &Log{dir: dir, o: o, groups: make(map[shard.GroupID]*group)}, nil
 }
@@ -84,7 +84,7 @@ func (l *Log) Drop(id shard.GroupID) error {
 			return err
 		}
 	}
-	if err := os.Remove(l.path(id) + purgeSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) { // a crash may leave it
+	if err := os.Remove(l.path(id) + purgeSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) { // a crash during a purge may have left this file
 		return err
 	}
 	switch err := os.Remove(l.path(id)); {

@@ -14,11 +14,11 @@ import (
 )
 
 const (
-	purgeSuffix   = ".purged" // of a file that takes the place of another
-	purgePairsMax = 256       // of one transaction, which are in memory
+	purgeSuffix   = ".purged" // suffix of the temporary file that replaces a group's file
+	purgePairsMax = 256       // key-value pairs per transaction, which are held in memory
 )
 
-// Purge implements [store.Log]: Bolt leaves what is deleted in pages that are free.
+// Purge implements [store.Log]. It rewrites each file, because Bolt leaves deleted data in its free pages.
 func (l *Log) Purge() error {
 	l.mu.Lock()
 	if l.closed {
@@ -37,7 +37,7 @@ func (l *Log) Purge() error {
 	return errors.Join(errs...)
 }
 
-// purge exchanges the file for one with the same content and no free pages.
+// purge replaces the group's file with a copy that has no free pages.
 func (g *group) purge() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -45,14 +45,14 @@ func (g *group) purge() error {
 	if g.err != nil || db == nil {
 		return g.err
 	}
-	g.swap.Lock() // who reads waits
+	g.swap.Lock() // blocks readers
 	defer g.swap.Unlock()
 	err := db.Close()
 	if err == nil {
 		err = guard(g.path, func() error { return rewrite(g.path) })
 	}
 	if oerr := g.open(); oerr != nil {
-		g.err = oerr // nothing can be written any more
+		g.err = oerr // the log can no longer be written
 	}
 	return errors.Join(err, g.err)
 }
@@ -79,8 +79,7 @@ func rewrite(path string) error {
 	return syncDir(filepath.Dir(path))
 }
 
-// copyBuckets copies all buckets, which have no others within. The new file is synced once, at
-// its end.
+// copyBuckets copies all buckets, none of which is nested. It syncs the new file once, at the end.
 func copyBuckets(to, from *bbolt.DB) error {
 	to.NoSync = true
 	err := from.View(func(old *bbolt.Tx) error {
@@ -92,7 +91,7 @@ func copyBuckets(to, from *bbolt.DB) error {
 					if err != nil {
 						return err
 					}
-					into.FillPercent = 0.9 // they come in order
+					into.FillPercent = 0.9 // keys are inserted in order
 					for n := 0; n < purgePairsMax && k != nil; n++ {
 						if err := into.Put(k, v); err != nil {
 							return err

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Open refuses: raft-boltdb does not build for this processor.
+// Open always returns an error, because raft-boltdb does not build for this CPU architecture.
 func Open(string, store.LogOptions) (store.Log, error) {
 	return nil, errors.New("the Bolt log store is not available on this CPU architecture: set storage.log to segment")
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// stopWrites is how many memtables there may be. Pebble keeps one file more of its own log
-// to be used again.
+// stopWrites is the maximum number of memtables. Pebble keeps one more than this many write-ahead log files for
+// recycling.
 const stopWrites = 4
 
 // Purge implements [store.Log].
@@ -23,7 +23,7 @@ func (l *pebbleLog) Purge() error {
 	defer l.purging.Unlock()
 	l.fs.fresh.Store(true)
 	defer l.fs.fresh.Store(false)
-	for range stopWrites + 3 { // each begins another file: those that are kept, the present one, and what these began
+	for range stopWrites + 3 { // each flush starts a new file; cycle through the recycled files, the current one and their successors
 		if err := l.fatal.Outlast(l.db.Flush); err != nil {
 			return fmt.Errorf("purge log: %w", err)
 		}
@@ -31,7 +31,8 @@ func (l *pebbleLog) Purge() error {
 	return l.engine.Compact(context.Background(), nil, []byte{0xff})
 }
 
-// freshFS can begin new files where Pebble would write over old ones, whose end stays.
+// freshFS creates new files while fresh is set, where Pebble would recycle old ones. A recycled file would keep stale
+// data past the part that is overwritten.
 type freshFS struct {
 	vfs.FS
 	fresh *atomic.Bool

@@ -5,12 +5,12 @@ import (
 	"path/filepath"
 )
 
-// filesKept is how many of the newest segments stay open in any case: who reads the log is
-// mostly not far behind.
+// filesKept is the number of most recent segments that always stay open, because most readers are near the end of the
+// log.
 const filesKept = 2
 
-// onDemand is the file of a segment that is read seldom: it is open while it is used. A log of
-// many groups can have more segments than the process may open files.
+// onDemand is the file of a rarely read segment, which is opened for each operation. A log with many groups can have
+// more segments than the process has file descriptors.
 type onDemand struct {
 	fs   FS
 	path string
@@ -45,7 +45,7 @@ func (r onDemand) WriteAt(b []byte, off int64) (n int, err error) {
 // Sync implements [File].
 func (r onDemand) Sync() error { return r.with(File.Sync) }
 
-// WriteBack implements [File]: nobody writes to it.
+// WriteBack implements [File]. It does nothing, because nothing is appended to such a segment.
 func (r onDemand) WriteBack(int64, int64) {}
 
 // Size implements [File].
@@ -60,13 +60,13 @@ func (r onDemand) Size() (n int64, err error) {
 // Close implements [File].
 func (r onDemand) Close() error { return nil }
 
-// openOnDemand gives the file of a segment that is not kept open.
+// openOnDemand returns the file of a segment that is not kept open.
 func (l *segLog) openOnDemand(s *segment) onDemand {
 	return onDemand{l.fs, filepath.Join(l.dir, segName(s.header.number))}
 }
 
-// closeOldSegments closes the files of the oldest segments beyond FilesMax. A segment that a
-// reader has, or the writer, is left for the next time.
+// closeOldSegments closes the files of the oldest segments until at most FilesMax remain open. It skips segments that a
+// reader or the writer is using, until the next call.
 func (l *segLog) closeOldSegments() error {
 	var files []File
 	l.mu.Lock()

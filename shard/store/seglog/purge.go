@@ -7,11 +7,11 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Deleted entries stay in their segment until it is used again, and what the new entries do
-// not reach of it stays for longer. To purge the log is to go on in a file of zeros, to copy
-// what still counts there, and to remove all files of before.
+// Deleted entries stay in their segment file until it is recycled, and even then only the overwritten part is cleared.
+// A purge therefore continues the log in a new zero-filled file, copies the live entries there, and removes all older
+// files.
 
-// purge is a request to the cleaner, whose goroutine does it.
+// purge is a request that the cleaner's goroutine executes.
 type purge struct {
 	err  error
 	done chan struct{}
@@ -38,7 +38,7 @@ func (l *segLog) Purge() error {
 	}
 }
 
-// renew does what Purge asks for.
+// renew executes the pending purge request, if there is one.
 func (l *segLog) renew() error {
 	l.mu.Lock()
 	p := l.purge
@@ -59,14 +59,14 @@ func (l *segLog) renew() error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.usable() == nil { // else Purge sees the end of the cleaner
+	if l.usable() == nil { // otherwise Purge returns when the cleaner exits
 		l.purge, p.err = nil, err
 		close(p.done)
 	}
 	return nil
 }
 
-// freshFile makes a spare file that never had anything but zeros.
+// freshFile creates a spare segment file that has never contained anything but zeros.
 func (l *segLog) freshFile() (string, error) {
 	if err := l.room(); err != nil {
 		return "", err
@@ -74,12 +74,12 @@ func (l *segLog) freshFile() (string, error) {
 	return l.makeSpare()
 }
 
-// goOnIn makes appends go to a fresh file, and removes the spare ones.
+// goOnIn redirects appends to the fresh file, and removes the existing spare files.
 func (l *segLog) goOnIn(fresh string) error {
 	l.mu.Lock()
 	old := l.spares
 	l.spares = []string{fresh}
-	if l.next != nil { // it has a file already
+	if l.next != nil { // the next segment already has an old file, so rotate past it
 		l.rotate()
 	}
 	l.purged = l.segs[len(l.segs)-1].header.number
@@ -93,7 +93,7 @@ func (l *segLog) goOnIn(fresh string) error {
 	return nil
 }
 
-// purgeable gives a segment that has to go, nil when there is none, or the log ends.
+// purgeable returns the next segment to remove, or nil if there is none or the log is closing.
 func (l *segLog) purgeable() *segment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -103,8 +103,8 @@ func (l *segLog) purgeable() *segment {
 	return nil
 }
 
-// empty copies what counts of a segment to the end of the log, waits until nobody needs the
-// file, and removes it.
+// empty copies a segment's live entries to the end of the log, waits until the segment is no longer needed, and removes
+// its file.
 func (l *segLog) empty(s *segment) error {
 	if err := l.forward(s); err != nil {
 		return err

@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// RunPurge deletes entries of the log in dir in all ways, and looks for them in its files.
-// What is left has to be there afterwards, and after another start.
+// RunPurge tests that Purge removes deleted entries from the files of the log in dir, for every way of deleting them.
+// It also checks that the remaining entries are intact, both immediately and after reopening the log.
 func RunPurge(t *testing.T, dir string, open Opener) {
 	t.Helper()
 	const gone, kept = "gone-for-good", "kept"
@@ -48,14 +48,14 @@ func RunPurge(t *testing.T, dir string, open Opener) {
 	text(idle, 1, 4, kept)
 	text(idle, 5, 4, gone)
 	text(dropped, 1, 8, gone)
-	for round := range uint64(5) { // so that files are used again
+	for round := range uint64(5) { // enough rounds for files to be recycled
 		text(busy, 20*round+1, 20, gone)
 		if err := busy.DeleteRange(20*round+1, 20*round+20); err != nil {
 			t.Fatal(err)
 		}
 	}
 	text(busy, 101, 10, kept)
-	if err := idle.DeleteRange(5, 8); err != nil { // as a conflict does
+	if err := idle.DeleteRange(5, 8); err != nil { // as Raft does after a log conflict
 		t.Fatal(err)
 	}
 	if err := l.Drop(3); err != nil {
@@ -68,7 +68,7 @@ func RunPurge(t *testing.T, dir string, open Opener) {
 		t.Fatal(err)
 	}
 	check(l)
-	if err := l.Purge(); err != nil { // with nothing to do
+	if err := l.Purge(); err != nil { // a second purge has nothing to do
 		t.Fatal(err)
 	}
 	mustClose(t, l)
