@@ -68,7 +68,7 @@ func TestResultLines(t *testing.T) {
 	}
 	// A line of chaos is JSON, too, and would make an empty page.
 	_, err = bench.ReadResults(strings.NewReader(`{"kind":"chaos","seed":1,"ok":true}`))
-	if err == nil || !strings.Contains(err.Error(), "line 1: no result of a workload") {
+	if err == nil || !strings.Contains(err.Error(), "line 1: not a workload result") {
 		t.Errorf("a line of something else gives %v", err)
 	}
 }

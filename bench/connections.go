@@ -37,13 +37,13 @@ func (w Connections) Validate() error {
 		errs.Within("connections", n, 1, connectionsMax)
 	}
 	if !slices.IsSorted(w.Connections) {
-		errs.Addf("connections: give the numbers in growing order, since a node keeps the memory of those before")
+		errs.Addf("connections: list the numbers in ascending order, because a node keeps the memory that earlier connections used")
 	}
 	if w.Hold < 0 || w.Hold > 24*time.Hour {
-		errs.Addf("hold: %v is not within 0 and a day", w.Hold)
+		errs.Addf("hold: %v must be between 0 and 24h", w.Hold)
 	}
 	if len(w.Connections) == 0 || w.AtOnce < 1 || w.AtOnce > 10_000 || !(w.Active >= 0 && w.Active <= 1) || w.Idle <= 0 || w.Duration <= 0 {
-		errs.Addf("give connections, 1 to 10000 at once, a share from 0 to 1 and positive times")
+		errs.Addf("connections is required, at-once must be between 1 and 10000, active must be between 0 and 1, and durations must be positive")
 	}
 	return errs.Err()
 }
@@ -51,7 +51,7 @@ func (w Connections) Validate() error {
 // Run measures one point per number of connections.
 func (w Connections) Run(ctx context.Context, r *Run) error {
 	if w.Hold > 0 && (len(r.Target.Frontends) < 2 || len(r.Target.Nodes) < 3) {
-		return errors.New("connections: to hold them while others end needs three nodes and two front-ends: --spawn 3 --frontends 2")
+		return errors.New("connections: --hold requires three nodes and two front-ends; use --spawn 3 --frontends 2")
 	}
 	// A node keeps memory that connections of an earlier point have left, so all
 	// points count from the same beginning.

@@ -24,11 +24,11 @@ func cutTexts(r io.Reader, n, chars int) ([]string, error) {
 		c, size, err := in.ReadRune()
 		switch {
 		case errors.Is(err, io.EOF):
-			return nil, fmt.Errorf("it has text for %d messages of %d characters, not for %d: give a longer one, or fewer messages", len(texts), chars, n)
+			return nil, fmt.Errorf("the file has enough text for %d messages of %d characters, but not for %d: use a longer file or fewer messages", len(texts), chars, n)
 		case err != nil:
 			return nil, err
 		case c == 0 || c == utf8.RuneError && size == 1:
-			return nil, fmt.Errorf("byte %d is no text in UTF-8", at)
+			return nil, fmt.Errorf("invalid UTF-8 at byte %d", at)
 		case unicode.IsSpace(c) || unicode.IsControl(c):
 			c = ' '
 		}

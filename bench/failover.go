@@ -35,14 +35,14 @@ type Failover struct {
 
 // FailoverFaults are the faults with what they do.
 var FailoverFaults = map[string]string{
-	"kill":      "SIGKILL to the node that leads most groups, then start it again",
-	"pause":     "SIGSTOP to that node, SIGCONT after the pause",
-	"stop":      "graceful stop of that node, then start it again",
-	"partition": "that node and the others do not reach each other, until the pause is over (root)",
-	"one-way":   "that node does not hear the others, which hear it, until the pause is over (root)",
-	"replace":   "a new node joins, and that node is removed from the cluster",
-	"transfer":  "a storm of leadership transfers",
-	"rolling":   "graceful restart of one node after the other",
+	"kill":      "kill the node that leads the most Raft groups (SIGKILL), then restart it",
+	"pause":     "suspend that node (SIGSTOP), and resume it after --pause",
+	"stop":      "stop that node gracefully, then restart it",
+	"partition": "block all traffic between that node and the others for --pause (requires root)",
+	"one-way":   "block traffic from the other nodes to that node for --pause (requires root)",
+	"replace":   "add a new node, and remove that node from the cluster",
+	"transfer":  "transfer leadership repeatedly for --pause",
+	"rolling":   "restart all nodes gracefully, one at a time",
 }
 
 // CutsNetwork reports whether the fault needs a cluster with a network of its
@@ -54,7 +54,7 @@ func (w Failover) CutsNetwork() bool { return w.Fault == "partition" || w.Fault 
 func (w Failover) Harmless() bool { return w.Fault == "transfer" }
 
 // ErrNotSpawned says that a fault is not for a cluster that others may use.
-var ErrNotSpawned = errors.New("failover: only a spawned cluster may be broken (--spawn)")
+var ErrNotSpawned = errors.New("failover: this fault can be injected only into a spawned cluster; use --spawn")
 
 // DefaultFailover kills a leader twenty times.
 func DefaultFailover() Failover {
@@ -68,7 +68,7 @@ func DefaultFailover() Failover {
 func (w Failover) Validate() error {
 	var errs valid.Errors
 	if _, ok := FailoverFaults[w.Fault]; !ok {
-		errs.Addf("fault: %q is none of %s", w.Fault,
+		errs.Addf("fault: %q is not one of %s", w.Fault,
 			strings.Join(slices.Sorted(maps.Keys(FailoverFaults)), ", "))
 	}
 	errs.Within("repetitions", w.Repetitions, 1, 10_000)
@@ -115,7 +115,7 @@ func (w Failover) Run(ctx context.Context, r *Run) error {
 			}
 		}
 		worst.Record(most)
-		r.say("%s %d of %d: %d of %d conversations noticed, the longest gap %v", w.Fault, i+1, w.Repetitions,
+		r.say("%s %d of %d: %d of %d conversations affected, longest gap %v", w.Fault, i+1, w.Repetitions,
 			gaps.Count()-before, len(one), most.Round(time.Millisecond))
 	}
 	res := r.result(ctx, "failover", w.Fault, map[string]any{

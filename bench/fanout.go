@@ -53,16 +53,16 @@ func (w Fanout) Validate() error {
 		errs.Within("subscribers", n, 1, connectionsMax)
 	}
 	if len(w.Subscribers) == 0 || !(w.Rate > 0 && w.Rate <= 1e5) || w.Bytes < stampBytes || w.Bytes > chat.TextRunesMax || w.Duration <= 0 || w.Warmup < 0 {
-		errs.Addf("give subscribers, a rate up to 100000, a payload of %d to %d bytes and positive times", stampBytes, chat.TextRunesMax)
+		errs.Addf("subscribers is required, rate must be at most 100000, payload must be %d to %d bytes, and durations must be positive", stampBytes, chat.TextRunesMax)
 	}
 	if n := w.Rate * w.Duration.Seconds(); !(n >= 1) {
-		errs.Addf("rate: %g a second sends nothing within %v", w.Rate, w.Duration)
+		errs.Addf("rate: %g per second sends no message within %v", w.Rate, w.Duration)
 	}
 	if w.Live {
 		errs.Within("processes", w.Processes, 0, processesMax)
 		errs.Within("burst", w.Burst, 1, 10_000)
 		if !(w.Others > 0 && w.Others <= 1e5) || w.Idle <= 0 {
-			errs.Addf("others and idle: give a rate above 0 and up to 100000, and a positive time")
+			errs.Addf("others must be positive and at most 100000, and idle must be positive")
 		}
 	}
 	return errs.Err()

@@ -37,14 +37,14 @@ func DefaultGrow() Grow {
 func (w Grow) Validate() error {
 	var errs valid.Errors
 	if !(w.Rate >= 1 && w.Rate <= 100_000) {
-		errs.Addf("rate: %g is not within 1 and 100000", w.Rate)
+		errs.Addf("rate: %g must be between 1 and 100000", w.Rate)
 	}
 	errs.Within("conversations", w.Conversations, 1, 1000)
 	errs.Within("payload", w.Bytes, stampBytes, chat.TextRunesMax)
 	errs.Within("add", w.Add, 1, 255)
 	errs.Within("join", w.Join, 0, 13)
 	if w.Before <= 0 || w.Patience <= 0 || w.Before > time.Hour || w.Patience > time.Hour {
-		errs.Addf("before and patience: give times above 0, and at most an hour")
+		errs.Addf("before and patience must be positive and at most 1h")
 	}
 	return errs.Err()
 }
@@ -89,7 +89,7 @@ type growing struct {
 // Run gives one result. It fails when a message did, or when anything is not as it was acknowledged.
 func (w Grow) Run(ctx context.Context, r *Run) error {
 	if !r.Target.Spawned() {
-		return errors.New("grow: added groups stay, so only a spawned cluster may be grown (--spawn)")
+		return errors.New("grow: Raft groups cannot be removed again, so this workload requires --spawn")
 	}
 	g := &growing{w: w, usage: r.Target.Usage, sent: make([][]growMessage, w.Conversations), received: make([]int, w.Conversations)}
 	closeClients := sync.OnceFunc(func() { closeAll(slices.Concat(g.senders, g.readers)) })
@@ -245,7 +245,7 @@ func (g *growing) deliver(k int, entries []chat.Entry) {
 			continue
 		}
 		if at := g.received[k]; at == len(g.sent[k]) || g.sent[k][at].due != due {
-			g.disorder = fmt.Errorf("the subscriber of %s got another message at seq %d than the next one that was sent", g.convs[k], entries[i].Seq)
+			g.disorder = fmt.Errorf("the subscriber of %s received an unexpected message at seq %d", g.convs[k], entries[i].Seq)
 			continue
 		}
 		g.received[k]++

@@ -47,7 +47,7 @@ func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent
 			return err
 		}
 		if len(page.Entries) == 0 {
-			return fmt.Errorf("it ends at %d, and its head is %d", after, info.Head)
+			return fmt.Errorf("the last entry is %d, but the head is %d", after, info.Head)
 		}
 		for i := range page.Entries {
 			e := &page.Entries[i]
@@ -61,10 +61,10 @@ func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent
 		}
 	}
 	if !slices.Equal(found, sent) {
-		return fmt.Errorf("its %d messages are not the %d that were sent, at the seqs that were acknowledged", len(found), len(sent))
+		return fmt.Errorf("the %d stored messages do not match the %d sent messages and their acknowledged sequence numbers", len(found), len(sent))
 	}
 	if tree.Root().Hash != info.Root {
-		return errors.New("its entries do not hash to its root")
+		return errors.New("the entries do not match the Merkle root")
 	}
 	return nil
 }

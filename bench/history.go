@@ -35,7 +35,7 @@ func DefaultHistory() History {
 func (w History) Validate() error {
 	var errs valid.Errors
 	if w.Corpus == "" {
-		errs.Addf("corpus: name a file with text that people wrote; made-up text is not packed as theirs is")
+		errs.Addf("corpus: specify a file of natural-language text, because generated text compresses differently")
 	}
 	errs.Within("conversations", w.Conversations, 1, 100_000)
 	errs.Within("messages", w.Messages, max(w.Conversations, 1), 10_000_000)
@@ -66,7 +66,7 @@ type historySize struct{ state, index int64 }
 // Run measures one point.
 func (w History) Run(ctx context.Context, r *Run) (err error) {
 	if !r.Target.Spawned() {
-		return errors.New("history looks into the directories of the nodes: it needs --spawn")
+		return errors.New("history requires --spawn, because it reads the nodes' data directories")
 	}
 	texts, err := w.texts()
 	if err != nil {
@@ -84,7 +84,7 @@ func (w History) Run(ctx context.Context, r *Run) (err error) {
 	if err := w.fill(ctx, all, texts); err != nil {
 		return err
 	}
-	resting, cancel := context.WithTimeoutCause(ctx, w.Wait, fmt.Errorf("wait: the nodes are not at rest after %v", w.Wait))
+	resting, cancel := context.WithTimeoutCause(ctx, w.Wait, fmt.Errorf("wait: the nodes are still busy after %v", w.Wait))
 	defer cancel()
 	if err := each(len(all), len(all), func(i int) error { return all[i].rest(resting) }); err != nil {
 		return errors.Join(context.Cause(resting), err)

@@ -30,7 +30,7 @@ func (w Connections) hold(ctx context.Context, r *Run, clients []*client.Client)
 		if err := disturb(ctx, r.Target); err != nil {
 			return err
 		}
-		r.say("%d connections lost until now", connects(clients)-made)
+		r.say("%d connections lost so far", connects(clients)-made)
 	}
 	if !mono.Sleep(ctx, w.Hold-time.Since(begin)) {
 		return ctx.Err()

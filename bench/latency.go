@@ -46,27 +46,27 @@ const stampBytes = 20
 func (w LatencyLoad) Validate() error {
 	var errs valid.Errors
 	if len(w.Rates) == 0 && len(w.Shares) == 0 {
-		errs.Addf("rate: give a rate or a share")
+		errs.Addf("rate: specify --rate or --share")
 	}
 	for _, v := range w.Rates {
 		if !(v > 0 && v <= 1e6) { // no number is neither
-			errs.Addf("rate: %g is not within 0 and 1000000", v)
+			errs.Addf("rate: %g must be between 0 and 1000000", v)
 		}
 	}
 	for _, v := range w.Shares {
 		if !(v > 0 && v <= 1) {
-			errs.Addf("share: %g is not within 0 and 1", v)
+			errs.Addf("share: %g must be between 0 and 1", v)
 		}
 	}
 	if !(w.Max >= 0 && w.Max <= 1e9) {
-		errs.Addf("max: %g is not within 0 and 1e9", w.Max)
+		errs.Addf("max: %g must be between 0 and 1e9", w.Max)
 	}
 	if w.Connections < 0 {
-		errs.Addf("connections: %d is below 0", w.Connections)
+		errs.Addf("connections: %d must not be negative", w.Connections)
 	}
 	errs.Within("conversations", w.Conversations, 1, 1000)
 	if w.Bytes < stampBytes || w.Bytes > chat.TextRunesMax {
-		errs.Addf("payload: %d bytes is not within %d and %d", w.Bytes, stampBytes, chat.TextRunesMax)
+		errs.Addf("payload: %d bytes is out of range; use %d to %d", w.Bytes, stampBytes, chat.TextRunesMax)
 	}
 	if w.Duration <= 0 || w.Warmup < 0 {
 		errs.Addf("duration: %v and warm-up %v must be positive", w.Duration, w.Warmup)
@@ -77,7 +77,7 @@ func (w LatencyLoad) Validate() error {
 // Run measures one point per rate.
 func (w LatencyLoad) Run(ctx context.Context, r *Run) error {
 	if w.Connections == 1 && len(r.Target.Nodes) > 1 {
-		return errors.New("connections: with 1 the subscriber would be on the node that is sent to; give 2 or more")
+		return errors.New("connections: use at least 2, so that the sender and the subscriber connect to different nodes")
 	}
 	convs, err := r.prepare(ctx, w.Conversations)
 	var most float64
@@ -137,7 +137,7 @@ func (w LatencyLoad) point(ctx context.Context, r *Run, convs []chat.ConvID, rat
 		f.close()
 		return err
 	}
-	r.say("%s: %v warm-up, %v window", label, w.Warmup, w.Duration)
+	r.say("%s: warming up for %v, then measuring for %v", label, w.Warmup, w.Duration)
 	elections := r.elections(ctx)
 	before := make(chan launch.Usage, 1)
 	f.begin = time.Now()

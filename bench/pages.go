@@ -35,7 +35,7 @@ func (w Throughput) fill(ctx context.Context, r *Run, convs []chat.ConvID, texts
 		return err
 	}
 	defer closeAll(clients)
-	r.say("%d messages into each of %d conversations", w.Preload, len(convs))
+	r.say("writing %d messages to each of %d conversations", w.Preload, len(convs))
 	r.storing()
 	r.appended += int64(w.Preload) * int64(len(convs))
 	return each(len(clients), len(clients), func(i int) error {

@@ -44,17 +44,17 @@ const circle = 100
 func (w Presence) Validate() error {
 	var errs valid.Errors
 	if w.Users < 2 || w.Users > connectionsMax {
-		errs.Addf("users: %d is not within 2 and %d", w.Users, connectionsMax)
+		errs.Addf("users: %d must be between 2 and %d", w.Users, connectionsMax)
 	} else if most := min(circle, w.Users) - 1; w.Watched < 1 || w.Watched > most {
-		errs.Addf("watched: %d is not within 1 and %d", w.Watched, most)
+		errs.Addf("watched: %d must be between 1 and %d", w.Watched, most)
 	}
 	if !(w.Watchers < 1 && w.Watchers*float64(w.Users) >= 1) {
-		errs.Addf("watchers: %g of the users are none of them, or all", w.Watchers)
+		errs.Addf("watchers: %g must select at least one user, but not all users", w.Watchers)
 	}
 	if w.Session <= 0 || w.Look <= 0 || w.Calm <= 0 || w.Duration <= 0 {
 		errs.Addf("session, look, calm and duration must be positive")
 	} else if gone := (w.Duration + awayFor).Seconds() / w.Session.Seconds(); gone > 1-w.Watchers {
-		errs.Addf("session: with %v users would go more than once in a duration of %v", w.Session, w.Duration)
+		errs.Addf("session: %v is too short, because users would disconnect more than once in a duration of %v", w.Session, w.Duration)
 	}
 	return errs.Err()
 }
@@ -62,7 +62,7 @@ func (w Presence) Validate() error {
 // Run measures one point.
 func (w Presence) Run(ctx context.Context, r *Run) error {
 	if !r.Target.SignsTokens() {
-		return errors.New("presence: many users need the secret of the tokens; one token is not enough")
+		return errors.New("presence: this workload signs in many users, so it requires the token secret instead of --token")
 	}
 	p := newPeople(w, r)
 	defer p.close()
@@ -78,7 +78,7 @@ func (w Presence) Run(ctx context.Context, r *Run) error {
 		return ctx.Err()
 	}
 	calm := busyOf(r.Target).cores(before, w.Calm)
-	r.say("%d of them look at %d others each", len(p.watchers), w.Watched)
+	r.say("%d users are watching %d other users each", len(p.watchers), w.Watched)
 	stop := p.watchAll(ctx)
 	defer stop()
 	gone := p.comeAndGo(ctx)

@@ -207,7 +207,7 @@ func (p *probes) recovered(ctx context.Context, after time.Time) error {
 				break
 			}
 			if !mono.Sleep(ctx, 2*time.Millisecond) {
-				return fmt.Errorf("conversation %s is not served: %w", c.conv, ctx.Err())
+				return fmt.Errorf("conversation %s is unavailable: %w", c.conv, ctx.Err())
 			}
 		}
 	}

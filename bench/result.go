@@ -172,7 +172,7 @@ func ReadResults(r io.Reader) ([]Result, error) {
 			return nil, fmt.Errorf("results: line %d: %w", n, err)
 		}
 		if one.Workload == "" {
-			return nil, fmt.Errorf("results: line %d: no result of a workload", n)
+			return nil, fmt.Errorf("results: line %d: not a workload result", n)
 		}
 		all = append(all, one)
 	}

@@ -103,7 +103,7 @@ func (r *Run) storedEach() float64 {
 // process: a window in which one ended by itself has no figures.
 func (r *Run) use(res *Result, u launch.Usage) error {
 	if err := r.Target.Alive(); err != nil {
-		return fmt.Errorf("while it was measured: %w", err)
+		return fmt.Errorf("during the measurement: %w", err)
 	}
 	res.Resources = Resources{
 		NodeCPUSeconds: u.CPU.Seconds(), LoadCPUSeconds: u.OwnCPU.Seconds(),

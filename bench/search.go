@@ -34,14 +34,14 @@ func (w Search) Validate() error {
 	var errs valid.Errors
 	errs.Within("conversations", w.Conversations, 1, 100_000)
 	if w.Messages < w.Conversations || w.Messages > 100_000_000 {
-		errs.Addf("messages: %d is not within the number of conversations and 100000000", w.Messages)
+		errs.Addf("messages: %d must be between the number of conversations and 100000000", w.Messages)
 	}
 	errs.Within("samples", w.Samples, 1, 1_000_000)
 	if w.IndexWait < 0 {
-		errs.Addf("index-wait: %v is below 0", w.IndexWait)
+		errs.Addf("index-wait: %v must not be negative", w.IndexWait)
 	}
 	if w.Name != "" && !chat.ValidConvID([]byte(w.Name+"-0")) {
-		errs.Addf("name: %q cannot begin the id of a conversation", w.Name)
+		errs.Addf("name: %q is not a valid prefix for a conversation ID", w.Name)
 	}
 	return errs.Err()
 }
@@ -167,7 +167,7 @@ func (w Search) awaitIndex(ctx context.Context, r *Run, at time.Time) error {
 			return err
 		}
 		if !behind {
-			r.say("the index had caught up after %v", time.Since(at).Round(time.Second))
+			r.say("the search index caught up after %v", time.Since(at).Round(time.Second))
 			return nil
 		}
 		if time.Since(at) > w.IndexWait {

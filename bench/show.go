@@ -197,7 +197,7 @@ func (s *show) measure(ctx context.Context, calmCores float64, calmRSS int64) er
 		return err
 	}
 	if v := res.Values; v["gaps"] > 0 || v["behind"] > 0 {
-		return fmt.Errorf("entries and skips do not cover the channel: %.0f gaps, and %.0f viewers did not reach its end", v["gaps"], v["behind"])
+		return fmt.Errorf("some entries were neither delivered nor reported as skipped: %.0f gaps, and %.0f viewers did not reach the last entry", v["gaps"], v["behind"])
 	}
 	return nil
 }

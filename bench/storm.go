@@ -46,7 +46,7 @@ func (w Storm) Validate() error {
 // Run kills the first front-end once.
 func (w Storm) Run(ctx context.Context, r *Run) error {
 	if len(r.Target.Frontends) < 2 {
-		return errors.New("storm: needs two front-ends or more: --spawn 3 --frontends 3")
+		return errors.New("storm: at least two front-ends are required; use --spawn 3 --frontends 3")
 	}
 	// Who writes is on another front-end than the one that is killed.
 	urls, begin := r.Target.URLs(), time.Now()

@@ -46,30 +46,30 @@ const membershipsMax = 20_000_000
 func (w Sync) Validate() error {
 	var errs valid.Errors
 	if w.Users < 1 || w.Conversations < 1 || w.Users > membershipsMax || w.Conversations > membershipsMax/w.Users {
-		errs.Addf("users and conversations: %d × %d is not within 1 and %d", w.Users, w.Conversations, membershipsMax)
+		errs.Addf("users and conversations: %d × %d must be between 1 and %d", w.Users, w.Conversations, membershipsMax)
 	}
 	errs.Within("members", w.Members, 1, min(w.Users, chat.GroupMembersMax-1))
 	if w.Samples < 1 || w.Samples > w.Users {
-		errs.Addf("samples: %d is not within 1 and the number of users, %d", w.Samples, w.Users)
+		errs.Addf("samples: %d must be between 1 and the number of users, %d", w.Samples, w.Users)
 	}
 	errs.Within("changes", w.Changes, 0, 1_000_000)
 	if !(w.Rate > 0 && w.Rate <= 1e5) {
-		errs.Addf("rate: %g is not within 0 and 100000", w.Rate)
+		errs.Addf("rate: %g must be between 0 and 100000", w.Rate)
 	}
 	if !(w.Share > 0 && w.Share <= 1) {
-		errs.Addf("share: %g is not within 0 and 1", w.Share)
+		errs.Addf("share: %g must be between 0 and 1", w.Share)
 	}
 	if !(w.Max >= 0 && w.Max <= 1e9) {
-		errs.Addf("max: %g is not within 0 and 1e9", w.Max)
+		errs.Addf("max: %g must be between 0 and 1e9", w.Max)
 	}
 	if w.Name != "" && !chat.ValidConvID([]byte(w.Name+"-0")) {
-		errs.Addf("name: %q cannot begin the id of a conversation", w.Name)
+		errs.Addf("name: %q is not a valid prefix for a conversation ID", w.Name)
 	}
 	if w.Warmup < 0 {
-		errs.Addf("warmup: %v is below 0", w.Warmup)
+		errs.Addf("warmup: %v must not be negative", w.Warmup)
 	}
 	if w.Bytes < 1 || w.Bytes > chat.TextRunesMax {
-		errs.Addf("payload: %d bytes is not within 1 and %d", w.Bytes, chat.TextRunesMax)
+		errs.Addf("payload: %d bytes is out of range; use 1 to %d", w.Bytes, chat.TextRunesMax)
 	}
 	return errs.Err()
 }
@@ -95,7 +95,7 @@ func (w Sync) members(rnd *rand.Rand) [][]chat.Change {
 // Run measures one point.
 func (w Sync) Run(ctx context.Context, r *Run) error {
 	if !r.Target.SignsTokens() {
-		return errors.New("sync: many users need the secret of the tokens; one token is not enough")
+		return errors.New("sync: this workload signs in many users, so it requires the token secret instead of --token")
 	}
 	rnd := rand.New(rand.NewPCG(r.Seed, 5))
 	clients, err := r.dial(ctx, 4*len(r.Target.Nodes), inFlight(1<<14))
@@ -156,7 +156,7 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	})
 	begin, before, written := time.Now(), r.Target.Usage(), load.acked.Load()
 	tokens := make([]string, len(users))
-	r.say("first screens of %d users", len(users))
+	r.say("loading the first screen for %d users", len(users))
 	first, err := w.each(ctx, users, func(i int) (err error) {
 		tokens[i], err = feeds.screen(ctx, i, syncUser(users[i]))
 		return err
@@ -167,12 +167,12 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	// A message reaches every member of its conversation, and all are written to alike.
 	due := load.acked.Load() + int64(w.Changes)*int64(len(load.convs))/int64(w.Conversations)
 	for load.acked.Load() < due {
-		r.say("%d messages to go until every user has %d changes", due-load.acked.Load(), w.Changes)
+		r.say("sending %d more messages so that every user has %d changes", due-load.acked.Load(), w.Changes)
 		if !mono.Sleep(ctx, min(time.Second, time.Duration(float64(due-load.acked.Load())/load.rate*float64(time.Second))+time.Millisecond)) {
 			return ctx.Err()
 		}
 	}
-	r.say("syncs of the same users")
+	r.say("syncing the same users")
 	later, err := w.each(ctx, users, func(i int) error { return feeds.sync(ctx, i, syncUser(users[i]), tokens[i]) })
 	if err != nil {
 		return fmt.Errorf("sync: %w", err)

@@ -46,23 +46,23 @@ func (w Throughput) Validate() error {
 		errs.Within("outstanding", n, 1, 65_536)
 	}
 	if len(w.Outstanding) == 0 {
-		errs.Addf("outstanding: give at least one number")
+		errs.Addf("outstanding: at least one number is required")
 	}
 	errs.Within("conversations", w.Conversations, 1, 1_000_000)
 	if w.Zipf != 0 && !(w.Zipf > 1 && w.Zipf <= 1e6) {
-		errs.Addf("zipf: %g is neither 0 nor above 1 and at most 1e6", w.Zipf)
+		errs.Addf("zipf: %g must be 0, or greater than 1 and at most 1e6", w.Zipf)
 	}
 	if w.Bytes < 1 || w.Bytes > chat.TextBytesMax {
-		errs.Addf("payload: %d bytes is not within 1 and %d", w.Bytes, chat.TextBytesMax)
+		errs.Addf("payload: %d bytes is out of range; use 1 to %d", w.Bytes, chat.TextBytesMax)
 	}
 	if !(w.Reads >= 0 && w.Reads <= 1) {
-		errs.Addf("reads: %g is not within 0 and 1", w.Reads)
+		errs.Addf("reads: %g must be between 0 and 1", w.Reads)
 	}
 	if w.Reads > 0 && (w.PageLimit < 1 || w.Preload < w.PageLimit) {
 		errs.Addf("preload: %d messages do not fill a page of %d", w.Preload, w.PageLimit)
 	}
 	if w.Reads > 0 && float64(w.Preload)*float64(w.Conversations)*float64(textBytes(w.Bytes)) > preloadBytesMax {
-		errs.Addf("preload: %d messages of %d bytes in each of %d conversations are more than %d GiB; take fewer",
+		errs.Addf("preload: %d messages of %d bytes in each of %d conversations exceed %d GiB; preload fewer messages",
 			w.Preload, textBytes(w.Bytes), w.Conversations, preloadBytesMax>>30)
 	}
 	if w.Duration <= 0 || w.Warmup < 0 || w.Settle < 0 {

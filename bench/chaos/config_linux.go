@@ -61,21 +61,21 @@ func (c Config) Validate() error {
 	errs.Within("guests", c.Guests, 0, 20)
 	errs.Within("text_bytes_max", c.TextBytesMax, 1, 64<<10)
 	if c.Binary == "" || c.Dir == "" {
-		errs.Addf("binary and dir: give both")
+		errs.Addf("binary and dir are both required")
 	}
 	if c.Load <= 0 || c.Load > 24*time.Hour || c.Liveness <= 0 || c.Calm <= 0 {
-		errs.Addf("load, calm and liveness: give times above 0, load at most a day")
+		errs.Addf("load, calm and liveness must be positive, and load must be at most 24h")
 	}
 	if ops := c.Rate * float64(c.Clients) * c.Load.Seconds(); !(c.Rate > 0 && ops <= OpsMax) {
-		errs.Addf("rate: %v a second are %.0f operations, not within 1 and %d", c.Rate, ops, OpsMax)
+		errs.Addf("rate: %v per second results in %.0f operations; the total must be between 1 and %d", c.Rate, ops, OpsMax)
 	}
 	for _, name := range c.Faults {
 		f, ok := find(name)
 		switch {
 		case !ok:
-			errs.Addf("faults: %q is none of %v", name, Names())
+			errs.Addf("faults: %q is not one of %v", name, Names())
 		case f.needs.whole && c.Nodes < wholeNodes:
-			errs.Addf("faults: %s takes a node's data, which %d nodes cannot bear; give %d", name, c.Nodes, wholeNodes)
+			errs.Addf("faults: %s destroys a node's data, which a cluster of %d nodes cannot tolerate; use at least %d nodes", name, c.Nodes, wholeNodes)
 		}
 	}
 	return errs.Err()

@@ -30,7 +30,7 @@ type Config struct {
 	Seed          uint64
 }
 
-// DefaultConfig is the comparison of docs/performance.md.
+// DefaultConfig returns the configuration of the comparison in docs/reference/performance.md.
 func DefaultConfig() Config {
 	var works []Work
 	for _, n := range []int{1, 16, 64, 256, 1024} {
@@ -46,18 +46,18 @@ func DefaultConfig() Config {
 func (c Config) Validate() error {
 	var errs valid.Errors
 	if c.JetStream == "" && c.Etcd == "" && c.Centrifugo == "" {
-		errs.Addf("give --jetstream, --etcd or --centrifugo: the binaries to compare with")
+		errs.Addf("no system to compare with: specify a binary with --jetstream, --etcd or --centrifugo")
 	}
 	for flag, path := range map[string]string{"--peerbench": c.PeerBench, "--jetstream": c.JetStream, "--etcd": c.Etcd, "--centrifugo": c.Centrifugo} {
 		if path == "" && flag != "--peerbench" {
 			continue
 		}
 		if _, err := exec.LookPath(path); err != nil {
-			errs.Addf("%s: %w (build the driver by: go build -C bench/peers -o ../../bin/peerbench .)", flag, err)
+			errs.Addf("%s: %w (build the driver with: go build -C bench/peers -o ../../bin/peerbench .)", flag, err)
 		}
 	}
 	if len(c.Works) == 0 {
-		errs.Addf("--work: give at least one")
+		errs.Addf("--work: at least one workload is required")
 	}
 	for _, w := range c.Works {
 		if err := c.validate(w); err != nil {
@@ -66,21 +66,21 @@ func (c Config) Validate() error {
 	}
 	for _, w := range c.Works {
 		if systems := c.systems(w); len(systems) < 2 {
-			errs.Addf("--work: of the systems given none does %s", w.Name())
+			errs.Addf("--work: none of the specified systems supports %s", w.Name())
 		}
 	}
 	errs.Within("--turns", c.Turns, 1, 100)
 	errs.Within("--payload", c.Bytes, 8, 64<<10)
 	errs.Within("--streams", c.Streams, 1, 64)
 	if c.Duration <= 0 || c.Duration > peerDurationMax {
-		errs.Addf("--duration: %v is not above 0 and at most %v", c.Duration, peerDurationMax)
+		errs.Addf("--duration: %v must be positive and at most %v", c.Duration, peerDurationMax)
 	}
 	if c.Settle < 0 || c.Settle > peerDurationMax {
-		errs.Addf("--settle: %v is not within 0 and %v", c.Settle, peerDurationMax)
+		errs.Addf("--settle: %v must be between 0 and %v", c.Settle, peerDurationMax)
 	}
 	errs.Within("--rounds", c.Rounds, 1, peerRoundsMax)
 	if c.Conversations < 1 {
-		errs.Addf("--conversations: %d is below 1", c.Conversations)
+		errs.Addf("--conversations: %d must be at least 1", c.Conversations)
 	}
 	return errs.Err()
 }

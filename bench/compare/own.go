@@ -40,7 +40,7 @@ func (c Config) own(ctx context.Context, w Work) (m measurement, res bench.Resul
 		return m, res, err
 	}
 	if n := l.res.Errors; w.Kind == "pages" && len(n) > 0 {
-		return m, l.res, fmt.Errorf("pages were not answered: %v", n)
+		return m, l.res, fmt.Errorf("history requests failed: %v", n)
 	}
 	return measured(l.res), l.res, nil
 }

@@ -37,11 +37,11 @@ func (w Work) validate() error {
 	case !slices.Contains([]string{"append", "pages", "latency", "failover", "fanout"}, w.Kind):
 		return fmt.Errorf("work %q: want append, pages, latency, failover or fanout", w.Kind)
 	case (w.Kind == "append" || w.Kind == "pages") && (w.Outstanding < 1 || w.Outstanding > 4096):
-		return fmt.Errorf("work %s: %d outstanding is not within 1 and 4096", w.Kind, w.Outstanding)
+		return fmt.Errorf("work %s: %d outstanding requests is out of range; use 1 to 4096", w.Kind, w.Outstanding)
 	case w.Kind == "latency" && w.Share != 0 && (w.Share < 1 || w.Share > 100):
-		return fmt.Errorf("work latency: a share of %d%% is not within 1 and 100", w.Share)
+		return fmt.Errorf("work latency: the share %d%% must be between 1 and 100", w.Share)
 	case w.Kind == "latency" && w.Share == 0 && w.Rate < 1:
-		return fmt.Errorf("work latency: a rate of %d is below 1", w.Rate)
+		return fmt.Errorf("work latency: the rate %d must be at least 1", w.Rate)
 	}
 	return nil
 }
@@ -56,7 +56,7 @@ func ParseWork(s string) (Work, error) {
 	}
 	if kind == "fanout" {
 		if n, err := fmt.Sscanf(amount, "%dx%d\n", &w.Subscribers, &w.Rate); n != 2 || err != nil {
-			return Work{}, fmt.Errorf("work %q: want subscribers and messages a second, as fanout:1000x50", s)
+			return Work{}, fmt.Errorf("work %q: want subscribers and messages per second, such as fanout:1000x50", s)
 		}
 		return w, w.validate()
 	}
@@ -64,9 +64,9 @@ func ParseWork(s string) (Work, error) {
 	n, err := strconv.Atoi(number)
 	switch {
 	case err != nil:
-		return Work{}, fmt.Errorf("work %q: %q is no number", s, amount)
+		return Work{}, fmt.Errorf("work %q: %q is not a number", s, amount)
 	case percent && (kind != "latency" || n == 0):
-		return Work{}, fmt.Errorf("work %q: a share in percent is for latency, from 1 on", s)
+		return Work{}, fmt.Errorf("work %q: a percentage is valid only for latency, and must be at least 1", s)
 	case percent:
 		w.Share = n
 	case kind == "latency":

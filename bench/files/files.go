@@ -58,11 +58,11 @@ func (c Config) Validate() error {
 	errs.Within("slow_uploads", c.SlowUploads, 1, 512)
 	for _, name := range c.Only {
 		if !slices.Contains(Parts(), name) {
-			errs.Addf("only: %q is none of %s", name, strings.Join(Parts(), ", "))
+			errs.Addf("only: %q is not one of %s", name, strings.Join(Parts(), ", "))
 		}
 	}
 	if c.Window <= 0 || c.Window > time.Minute {
-		errs.Addf("window: give a time above 0, at most a minute")
+		errs.Addf("window must be positive and at most 1m")
 	}
 	return errs.Err()
 }

@@ -134,7 +134,7 @@ func (r *run) downloadRows(ctx context.Context, c *client.Client, label string, 
 			get := func(ctx context.Context, n int, buf []byte) error {
 				got, err := r.do(ctx, request{method: http.MethodGet, url: base + paths[n%count], token: token}, buf)
 				if err == nil && got != int64(size) {
-					err = fmt.Errorf("%s gave %d bytes of %d", base, got, size)
+					err = fmt.Errorf("%s returned %d of %d bytes", base, got, size)
 				}
 				return err
 			}

@@ -60,7 +60,7 @@ func (f Figures) validate() error {
 		{"node_base_bytes", f.NodeBaseBytes},
 	} {
 		if !(v.val > 0) {
-			errs = append(errs, fmt.Errorf("figures: %s: %v is not above 0", v.key, v.val))
+			errs = append(errs, fmt.Errorf("figures: %s: %v must be positive", v.key, v.val))
 		}
 	}
 	if !(f.PresenceStoreMicros >= 0 && f.PresenceFrontMicros >= 0) {

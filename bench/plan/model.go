@@ -40,7 +40,7 @@ func (l Load) Validate() error {
 	var errs []error
 	positive := func(key string, v float64) {
 		if !(v > 0) || math.IsInf(v, 0) {
-			errs = append(errs, fmt.Errorf("--%s: %v is not a number above 0", key, v))
+			errs = append(errs, fmt.Errorf("--%s: %v must be a positive number", key, v))
 		}
 	}
 	positive("users", l.DailyUsers)
@@ -55,14 +55,14 @@ func (l Load) Validate() error {
 	positive("node-memory", l.NodeMemoryBytes)
 	positive("node-disk", l.NodeDiskBytes)
 	if !(l.PeakFactor >= 1) || math.IsInf(l.PeakFactor, 0) {
-		errs = append(errs, fmt.Errorf("--peak: %v is not a number from 1 on", l.PeakFactor))
+		errs = append(errs, fmt.Errorf("--peak: %v must be at least 1", l.PeakFactor))
 	}
 	if l.Replicas != math.Trunc(l.Replicas) || l.Replicas < 1 || l.Replicas > 7 {
 		errs = append(errs, fmt.Errorf("--replicas: %v is not a whole number from 1 to 7", l.Replicas))
 	}
 	for key, v := range map[string]float64{"online": l.OnlineShare, "utilisation": l.UtilisationMax} {
 		if !(v > 0 && v <= 1) {
-			errs = append(errs, fmt.Errorf("--%s: %v is not above 0 and at most 1", key, v))
+			errs = append(errs, fmt.Errorf("--%s: %v must be positive and at most 1", key, v))
 		}
 	}
 	return errors.Join(errs...)
@@ -143,7 +143,7 @@ func Compute(l Load, f Figures) (Row, error) {
 	} {
 		if n := math.Ceil(by.nodes); n > r.Nodes || n < 0 {
 			if n < 0 {
-				return Row{}, fmt.Errorf("--node-memory: %v is below what an idle node takes", l.NodeMemoryBytes)
+				return Row{}, fmt.Errorf("--node-memory: %v is less than an idle node uses", l.NodeMemoryBytes)
 			}
 			r.Nodes, r.Bound = n, by.name
 		}

@@ -106,7 +106,7 @@ func short(v float64) string {
 func (f *figure) draw(c vg.CanvasWriterTo) (file []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("%s cannot be drawn: %v", f.title, p)
+			err = fmt.Errorf("cannot plot %s: %v", f.title, p)
 		}
 	}()
 	f.plot.Draw(draw.New(c))

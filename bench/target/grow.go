@@ -75,7 +75,7 @@ func (t *Target) AddNodes(ctx context.Context, count int) error {
 			even = time.Now()
 		}
 		if spread(s, len(t.Nodes)) > 1 && time.Since(even) < spreadMax {
-			return errors.New("leaders are being spread")
+			return errors.New("leadership is still being balanced")
 		}
 		return nil
 	})

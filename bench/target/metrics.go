@@ -36,7 +36,7 @@ func (t *Target) Live(ctx context.Context) (sum int64, err error) {
 		}
 		found, err := t.scrape(ctx, "http://"+n.Debug+"/debug/pprof/heap?gc=1&debug=1", liveFields)
 		if err != nil || len(found) != 2 {
-			return 0, fmt.Errorf("memory of %s: %w", n.ID, cmp.Or(err, errors.New("the profile does not tell it")))
+			return 0, fmt.Errorf("memory of %s: %w", n.ID, cmp.Or(err, errors.New("the value is missing from the profile")))
 		}
 		sum += int64(found[0] + found[1])
 	}

@@ -21,7 +21,7 @@ type network struct {
 
 func newNetwork(nodes int) (*network, error) {
 	if lacks := fault.Need(fault.Network); lacks != "" {
-		return nil, fmt.Errorf("a network that can be cut needs %s", lacks)
+		return nil, fmt.Errorf("network faults require %s", lacks)
 	}
 	lab, err := netlab.New(fmt.Sprintf("cb%d", os.Getpid()%100000), nodes+1)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"net"
 )
 
-var errNoNetwork = errors.New("a network that can be cut needs Linux")
+var errNoNetwork = errors.New("network faults require Linux")
 
 // network is not there on this system.
 type network struct{}

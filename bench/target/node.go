@@ -49,7 +49,7 @@ func (n *Node) PID() int {
 func (n *Node) alive() error {
 	switch {
 	case n.process != nil && !n.process.Running():
-		return fmt.Errorf("%s does not run; its last lines:\n%s", n.ID, n.process.Tail(5))
+		return fmt.Errorf("%s is not running; the last lines of its log are:\n%s", n.ID, n.process.Tail(5))
 	case n.pid != 0 && errors.Is(syscall.Kill(n.pid, 0), syscall.ESRCH):
 		return fmt.Errorf("%s: there is no process %d", n.ID, n.pid)
 	}

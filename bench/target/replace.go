@@ -12,7 +12,7 @@ import (
 // load reaches every node meanwhile.
 func (t *Target) Cut(n *Node, oneWay bool) error {
 	if t.network == nil {
-		return errors.New("the cluster has no network of its own")
+		return errors.New("the cluster was not started in network namespaces")
 	}
 	return t.network.cut(n.place, oneWay)
 }

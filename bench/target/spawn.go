@@ -35,7 +35,7 @@ func Spawn(ctx context.Context, cfg Config) (*Target, error) {
 		return nil, fmt.Errorf("spawn: %d nodes, want 1 to 16", cfg.Nodes)
 	}
 	if cfg.Frontends < 0 || cfg.Frontends > 64 || cfg.Frontends > 0 && cfg.Network {
-		return nil, fmt.Errorf("spawn: %d front-ends, want 0 to 64, and none where the network is cut", cfg.Frontends)
+		return nil, fmt.Errorf("spawn: %d front-ends, want 0 to 64, or 0 with network faults", cfg.Frontends)
 	}
 	binary, err := FindBinary(cfg.Binary)
 	if err != nil {
@@ -50,7 +50,7 @@ func Spawn(ctx context.Context, cfg Config) (*Target, error) {
 		return nil, fmt.Errorf("spawn: %w", err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "n1")); err == nil {
-		return nil, fmt.Errorf("spawn: %s holds the data of an earlier run, whose nodes had other addresses; give another directory", dir)
+		return nil, fmt.Errorf("spawn: %s contains the data of an earlier run, whose nodes had different addresses; use another directory", dir)
 	}
 	t := &Target{Dir: dir, keep: cfg.Keep || cfg.Dir != "", spawned: cfg, binary: binary}
 	if err := t.prepare(); err != nil {
@@ -80,7 +80,7 @@ func FindBinary(path string) (string, error) {
 	}
 	found, err := exec.LookPath("chatnode")
 	if err != nil {
-		return "", errors.New("spawn: no chatnode binary beside this one or in the path; name it with --binary")
+		return "", errors.New("spawn: no chatnode binary found next to chatbench or in PATH; specify it with --binary")
 	}
 	return found, nil
 }
@@ -166,7 +166,7 @@ func (t *Target) boot(ctx context.Context) error {
 	_ = launch.Until(ctx, "leaders are spread", func() error {
 		s, err := t.Status(ctx)
 		if err == nil && spread(s, len(t.Nodes)) > 1 {
-			err = errors.New("a node leads two groups more than another")
+			err = errors.New("leadership is unbalanced: one node leads at least two more Raft groups than another")
 		}
 		return err
 	})

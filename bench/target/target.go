@@ -41,10 +41,10 @@ func Attach(addresses []string, secret []byte, token string, pids []int) (*Targe
 		return nil, errors.New("target: no address")
 	}
 	if len(secret) == 0 && token == "" {
-		return nil, errors.New("target: give the secret of the tokens, or a token")
+		return nil, errors.New("target: specify the token secret (--secret-file) or a token (--token)")
 	}
 	if len(pids) != 0 && len(pids) != len(addresses) {
-		return nil, fmt.Errorf("target: %d processes for %d addresses; the processor time of the nodes needs all, in the same order", len(pids), len(addresses))
+		return nil, fmt.Errorf("target: %d processes for %d addresses; --pid must list one process ID per address, in the same order", len(pids), len(addresses))
 	}
 	t := &Target{secret: bytes.TrimSpace(secret), token: token}
 	t.operate()
@@ -202,7 +202,7 @@ func (t *Target) WaitHealthy(ctx context.Context) error {
 				return err
 			}
 			if s.Health != "healthy" || len(s.Nodes) < len(t.Nodes) {
-				return fmt.Errorf("%s says %s with %d nodes: %s", n.ID, s.Health, len(s.Nodes), strings.Join(s.Reasons, "; "))
+				return fmt.Errorf("%s reports %s with %d nodes: %s", n.ID, s.Health, len(s.Nodes), strings.Join(s.Reasons, "; "))
 			}
 		}
 		return nil

@@ -9,7 +9,7 @@ import (
 // measured in turns.
 func (t *Target) Twin(ctx context.Context, binary string) (*Target, error) {
 	if t.spawned.Nodes == 0 {
-		return nil, errors.New("spawn: only a cluster of --spawn can be measured against another binary")
+		return nil, errors.New("spawn: --against requires --spawn")
 	}
 	cfg := t.spawned
 	cfg.Binary, cfg.Dir, cfg.Keep = binary, "", false

@@ -34,16 +34,20 @@ func chaosCommand(stdout, stderr io.Writer) *cobra.Command {
 	cfg, f := chaos.DefaultConfig(), chaosFlags{}
 	cmd := &cobra.Command{
 		Use:   "chaos",
-		Short: "Break nodes, networks and disks under load and check every guarantee afterwards",
-		Long: `chaos starts a cluster of the given binary, lets clients write, read, subscribe, come and go, injects
-faults drawn from a seed, heals everything, and checks the recorded history against the final logs
-of all replicas. It ends with 1 when a guarantee was broken, and with 2 when none was but a run could not
-be judged, was interrupted, or was refused. The history, logs and data of a run that broke one or was not
-judged are kept, and the command that replays it is printed.
+		Short: "Inject process, network and disk faults under load, and check the guarantees",
+		Long: `chaos starts a cluster, and runs clients that write, read, subscribe, disconnect and reconnect. It
+injects faults on a schedule that is derived from --seed. It then removes all faults and checks the
+recorded operations against the final logs of all replicas.
 
-Faults of network and disk need root. Faults are given by name, as groups (process, network, delay,
-front, disk, file, data, slots, clock, all) or both, separated by commas.`,
-		Args: cobra.NoArgs,
+The exit status is 1 if a guarantee was violated. Otherwise, it is 2 if a run was inconclusive, was
+interrupted or could not start. For a failed or inconclusive run, chaos keeps the history, logs and
+data, and prints the command that replays the run.
+
+--faults accepts a comma-separated list of fault names (see --list) and fault groups. The groups are
+process, network, delay, front, disk, file, data, slots, clock and all. Network and disk faults
+require root.`,
+		Example: "  chatbench chaos --faults kill-leader,pause --runs 3",
+		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.list {
 				return listFaults(stdout)
@@ -69,27 +73,27 @@ front, disk, file, data, slots, clock, all) or both, separated by commas.`,
 		},
 	}
 	fl := cmd.Flags()
-	fl.StringVar(&cfg.Binary, "binary", "", "the chatnode binary (default: beside this one, else in the path)")
-	fl.StringVar(&f.dir, "dir", "", "directory of the runs; a temporary one if empty")
-	fl.Uint64Var(&cfg.Seed, "seed", 1, "seed of the first run; further runs count on")
-	fl.IntVar(&f.runs, "runs", 1, "how many runs")
-	flag(fl, &cfg.Nodes, "nodes", "nodes of the cluster")
-	flag(fl, &cfg.Groups, "groups", "conversation groups")
-	flag(fl, &cfg.Frontends, "frontends", "front-ends that clients connect to; 2 where a fault needs them, else none")
-	fl.StringVar(&f.faults, "faults", "process", "faults, or groups of them")
-	fl.BoolVar(&cfg.Pairs, "pairs", false, "two faults at a time")
-	flag(fl, &cfg.Load, "load", "how long load and faults go on")
-	flag(fl, &cfg.Calm, "calm", "longest pause between faults")
-	flag(fl, &cfg.Liveness, "liveness", "everything has to work so soon after the heal")
-	flag(fl, &cfg.Clients, "clients", "writing devices")
-	flag(fl, &cfg.Conversations, "conversations", "conversations")
-	flag(fl, &cfg.Guests, "guests", "users that are added and removed")
-	flag(fl, &cfg.Rate, "rate", "operations a second and client")
-	fl.StringSliceVar(&cfg.NodeEnv, "node-env", nil, "NAME=VALUE for the nodes' environment")
-	fl.BoolVar(&cfg.Keep, "keep", false, "keep history, logs and data of good runs too")
+	fl.StringVar(&cfg.Binary, "binary", "", "path of the chatnode binary (default: next to chatbench, or in PATH)")
+	fl.StringVar(&f.dir, "dir", "", "directory for the data of the runs (default: a temporary directory)")
+	fl.Uint64Var(&cfg.Seed, "seed", 1, "random seed of the first run; each later run adds 1")
+	fl.IntVar(&f.runs, "runs", 1, "number of runs")
+	flag(fl, &cfg.Nodes, "nodes", "number of nodes in the cluster")
+	flag(fl, &cfg.Groups, "groups", "number of Raft groups for conversations")
+	flag(fl, &cfg.Frontends, "frontends", "number of front-ends that clients connect to (default: 2 if a fault needs front-ends, otherwise 0)")
+	fl.StringVar(&f.faults, "faults", "process", "comma-separated faults or fault groups to inject")
+	fl.BoolVar(&cfg.Pairs, "pairs", false, "inject two faults at a time")
+	flag(fl, &cfg.Load, "load", "how long to run the load and inject faults")
+	flag(fl, &cfg.Calm, "calm", "maximum pause between faults")
+	flag(fl, &cfg.Liveness, "liveness", "time within which the cluster must recover after the faults are removed")
+	flag(fl, &cfg.Clients, "clients", "number of clients that write messages")
+	flag(fl, &cfg.Conversations, "conversations", "number of conversations")
+	flag(fl, &cfg.Guests, "guests", "number of users who are repeatedly added to and removed from conversations")
+	flag(fl, &cfg.Rate, "rate", "operations per second for each client")
+	fl.StringSliceVar(&cfg.NodeEnv, "node-env", nil, "environment variables for the nodes, as NAME=VALUE")
+	fl.BoolVar(&cfg.Keep, "keep", false, "also keep the history, logs and data of successful runs")
 	fl.StringVar(&f.results, "results", "", "append the result of each run to this file as a JSON line")
-	fl.BoolVar(&f.verbose, "verbose", false, "tell each fault on stderr")
-	fl.BoolVar(&f.list, "list", false, "list the faults and end")
+	fl.BoolVar(&f.verbose, "verbose", false, "log each fault to standard error")
+	fl.BoolVar(&f.list, "list", false, "list the available faults and exit")
 	return cmd
 }
 
@@ -140,7 +144,7 @@ var errBroken = errors.New("a guarantee was broken")
 
 func chaosRuns(cmd *cobra.Command, cfg chaos.Config, f chaosFlags, stdout, stderr io.Writer) (err error) {
 	if f.runs < 1 {
-		return fmt.Errorf("--runs: %d is below 1", f.runs)
+		return fmt.Errorf("--runs: %d must be at least 1", f.runs)
 	}
 	cfg.Dir = "." // each run gets its own
 	if err := cfg.Validate(); err != nil {

@@ -62,7 +62,7 @@ func TestReplayIsWhole(t *testing.T) {
 func TestChaosRefuses(t *testing.T) {
 	for _, tt := range []struct{ args, want string }{
 		{"--clients 100", "clients: 100"},
-		{"--faults earthquake", `"earthquake" is none of`},
+		{"--faults earthquake", `"earthquake" is not one of`},
 		{"--faults wipe --nodes 1", "wipe takes a node's data"},
 		{"--runs 0", "--runs: 0"},
 		{"--results no/such/file", "--results: open no/such/file"},
@@ -129,7 +129,7 @@ func TestExitCodeOfChaos(t *testing.T) {
 		want string
 	}{
 		{t.Context(), "--clients 100", "clients: 100"},
-		{t.Context(), "--faults earthquake", `"earthquake" is none of`},
+		{t.Context(), "--faults earthquake", `"earthquake" is not one of`},
 		{t.Context(), "--results no/such/file", "--results: open no/such/file"},
 		{t.Context(), "--faults disk,file", "do not go into one run"},
 		{ended, "--dir " + t.TempDir(), "interrupted"},

@@ -14,7 +14,7 @@ import (
 func chaosCommand(io.Writer, io.Writer) *cobra.Command {
 	return &cobra.Command{
 		Use:   "chaos",
-		Short: "Break a cluster under load and check every guarantee (Linux only)",
-		RunE:  func(*cobra.Command, []string) error { return errors.New("chaos needs Linux") },
+		Short: "Inject faults under load, and check the guarantees (Linux only)",
+		RunE:  func(*cobra.Command, []string) error { return errors.New("chaos tests require Linux") },
 	}
 }

@@ -39,30 +39,30 @@ type common struct {
 
 // frontendsFlag is for the workloads that front-ends may serve.
 func (c *common) frontendsFlag(fs *pflag.FlagSet) {
-	fs.IntVar(&c.spawn.Frontends, "frontends", c.spawn.Frontends, "with --spawn: start this many front-ends, and let all clients connect to them")
+	fs.IntVar(&c.spawn.Frontends, "frontends", c.spawn.Frontends, "with --spawn: start this many front-ends and connect all clients to them")
 }
 
 func commonFlags(cmd *cobra.Command) *common {
 	c := &common{}
 	fs := cmd.Flags()
-	fs.StringSliceVar(&c.addresses, "target", nil, "client addresses of a running cluster, HOST:PORT separated by commas")
-	fs.StringVar(&c.secretFile, "secret-file", "", "with --target: file with the secret that signs tokens (or CHATNODE_AUTH_SECRET)")
-	fs.StringVar(&c.token, "token", "", "with --target: one bearer token instead of the secret")
-	fs.IntSliceVar(&c.pids, "pid", nil, "with --target: processes of all the nodes, in the same order, for their processor time")
-	fs.IntVar(&c.spawn.Nodes, "spawn", 0, "start this many nodes for the run and end them after it")
-	fs.StringVar(&c.spawn.Binary, "binary", "", "with --spawn: the chatnode binary (default: beside this one, else in the path)")
-	fs.StringVar(&c.spawn.Dir, "dir", "", "with --spawn: directory for the data, a new one for each run, kept after it (default: a temporary one)")
-	fs.BoolVar(&c.spawn.Keep, "keep", false, "with --spawn: keep the temporary directory")
-	fs.IntVar(&c.spawn.Groups, "groups", 0, "with --spawn: conversation groups (default: the node's)")
-	fs.IntVar(&c.spawn.Replicas, "replicas", 0, "with --spawn: replicas of a group (default: the node's)")
-	fs.StringArrayVar(&c.spawn.Args, "node-arg", nil, "with --spawn: one more flag for every node, such as --node-arg=--storage-log=pebble")
-	fs.BoolVar(&c.spawn.Debug, "debug-ports", false, "with --spawn: open the nodes' ports for profiles and print them")
+	fs.StringSliceVar(&c.addresses, "target", nil, "comma-separated client addresses (HOST:PORT) of a running cluster")
+	fs.StringVar(&c.secretFile, "secret-file", "", "with --target: file that contains the token secret (or set CHATNODE_AUTH_SECRET)")
+	fs.StringVar(&c.token, "token", "", "with --target: bearer token to use instead of the token secret")
+	fs.IntSliceVar(&c.pids, "pid", nil, "with --target: process IDs of all nodes, in the order of --target, for measuring CPU time")
+	fs.IntVar(&c.spawn.Nodes, "spawn", 0, "start a temporary cluster with this many nodes")
+	fs.StringVar(&c.spawn.Binary, "binary", "", "with --spawn: path of the chatnode binary (default: next to chatbench, or in PATH)")
+	fs.StringVar(&c.spawn.Dir, "dir", "", "with --spawn: data directory, which must be unused and is kept after the run (default: a temporary directory)")
+	fs.BoolVar(&c.spawn.Keep, "keep", false, "with --spawn: keep the temporary data directory after the run")
+	fs.IntVar(&c.spawn.Groups, "groups", 0, "with --spawn: number of Raft groups for conversations (default: the server's default)")
+	fs.IntVar(&c.spawn.Replicas, "replicas", 0, "with --spawn: number of replicas per Raft group (default: the server's default)")
+	fs.StringArrayVar(&c.spawn.Args, "node-arg", nil, "with --spawn: extra flag for every node, such as --node-arg=--storage-log=pebble (repeatable)")
+	fs.BoolVar(&c.spawn.Debug, "debug-ports", false, "with --spawn: enable pprof on each node and print its URL")
 	fs.StringVar(&c.out, "out", "", "append the results to this file (default: standard output)")
-	fs.BoolVar(&c.text, "text", false, "write the results for people, not as JSON lines")
-	fs.Uint64Var(&c.seed, "seed", 0, "seed of what is drawn at random, but for names (default: drawn, and in the result)")
-	fs.BoolVar(&c.quiet, "quiet", false, "no progress")
-	fs.StringVar(&c.profile, "cpuprofile", "", "write a profile of the load itself to this file")
-	fs.DurationVar(&c.startup, "startup-timeout", time.Minute, "longest wait for a healthy cluster, or for the nodes of --target to answer")
+	fs.BoolVar(&c.text, "text", false, "print readable text instead of JSON lines")
+	fs.Uint64Var(&c.seed, "seed", 0, "random seed for everything except generated names (default: random, and recorded in the result)")
+	fs.BoolVar(&c.quiet, "quiet", false, "do not print progress messages")
+	fs.StringVar(&c.profile, "cpuprofile", "", "write a CPU profile of the load generator to this file")
+	fs.DurationVar(&c.startup, "startup-timeout", time.Minute, "maximum time to wait for a spawned cluster to become healthy, or for the --target nodes to respond")
 	return c
 }
 
@@ -70,7 +70,7 @@ func commonFlags(cmd *cobra.Command) *common {
 func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 	switch {
 	case c.spawn.Nodes > 0 && len(c.addresses) > 0:
-		return nil, errors.New("give either --spawn or --target")
+		return nil, errors.New("--spawn and --target cannot be used together")
 	case c.spawn.Nodes > 0:
 		starting, cancel := context.WithTimeout(ctx, c.startup)
 		defer cancel()
@@ -85,7 +85,7 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		}
 		if len(secret) > 0 && c.token == "" {
 			if secret = auth.Key(secret); secret == nil {
-				return nil, fmt.Errorf("the secret has less than %d bytes: is it the one of these nodes?", auth.SecretBytesMin)
+				return nil, fmt.Errorf("the token secret is shorter than %d bytes: check that it is the secret of this cluster", auth.SecretBytesMin)
 			}
 		}
 		t, err := target.Attach(c.addresses, secret, c.token, c.pids)
@@ -96,7 +96,7 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		defer cancel()
 		return t, t.WaitAnswers(ctx)
 	default:
-		return nil, errors.New("give --spawn N or --target HOST:PORT,…")
+		return nil, errors.New("no cluster specified: use --spawn N or --target HOST:PORT,…")
 	}
 }
 
@@ -197,7 +197,7 @@ func parseSize(s string) (int, error) {
 	}
 	n, err := strconv.Atoi(strings.TrimSpace(upper))
 	if err != nil || n < 0 || n > 1<<40/unit {
-		return 0, fmt.Errorf("%q is no size such as 256, 8KB or 1MB", s)
+		return 0, fmt.Errorf("invalid size %q: use a value such as 256, 8KB or 1MB", s)
 	}
 	return n * unit, nil
 }

@@ -15,12 +15,18 @@ func (a *app) filesCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "files",
-		Short: "Uploads and downloads side by side with nginx, beside their goals",
-		Long: `files starts one node, three nodes with a front-end, and nginx, which has to be installed. It measures
-downloads and uploads in turns with nginx, appends beside uploads, the latency of a photo, the memory
-of slow uploads, and what a line that breaks makes a client send twice. It takes about four minutes,
-and 5 GB on the disk of --dir.`,
-		Args: cobra.NoArgs,
+		Short: "Compare attachment upload and download performance with nginx",
+		Long: `files starts a single node, a three-node cluster with a front-end, and nginx, which must be installed.
+It measures the following, and prints each result next to its target:
+  - download and upload throughput, alternating between chatnode and nginx
+  - message appends during uploads
+  - the latency of sending a photo
+  - the memory used by slow uploads
+  - the bytes that a client must resend after a connection breaks
+
+The run takes about four minutes and needs 5 GB of disk space in --dir.`,
+		Example: "  chatbench files --dir /var/tmp",
+		Args:    cobra.NoArgs,
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := cfg.Validate(); err != nil {
@@ -37,15 +43,15 @@ and 5 GB on the disk of --dir.`,
 		return errors.Join(err, table.Print(a.stdout))
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&cfg.Binary, "binary", "", "the chatnode binary (default: beside this one, else in the path)")
-	fs.StringVar(&cfg.Dir, "dir", "", "directory on the disk to be measured; the data is removed afterwards (default: the temporary one)")
-	fs.BoolVar(&asJSON, "json", false, "print JSON")
-	fs.StringSliceVar(&cfg.Only, "only", nil, "measure only these: "+strings.Join(files.Parts(), ", "))
-	flag(fs, &cfg.Turns, "turns", "how often each side is measured")
-	flag(fs, &cfg.Window, "window", "time of one side in one turn")
-	fs.Var((*size)(&cfg.LargeBytes), "large", "bytes of a large download, such as 256MB; an upload has half")
-	fs.Var((*size)(&cfg.LineBytes), "line", "bytes of the upload over the line that breaks")
-	flag(fs, &cfg.Photos, "photos", "photos whose latency is measured")
-	flag(fs, &cfg.SlowUploads, "slow-uploads", "uploads that are held at once")
+	fs.StringVar(&cfg.Binary, "binary", "", "path of the chatnode binary (default: next to chatbench, or in PATH)")
+	fs.StringVar(&cfg.Dir, "dir", "", "directory on the disk to measure; the test data is removed afterwards (default: the temporary directory)")
+	fs.BoolVar(&asJSON, "json", false, "print JSON instead of a table")
+	fs.StringSliceVar(&cfg.Only, "only", nil, "run only these measurements: "+strings.Join(files.Parts(), ", "))
+	flag(fs, &cfg.Turns, "turns", "number of times to measure each system")
+	flag(fs, &cfg.Window, "window", "duration of each measurement")
+	fs.Var((*size)(&cfg.LargeBytes), "large", "size of a large download, such as 256MB; a large upload is half this size")
+	fs.Var((*size)(&cfg.LineBytes), "line", "size of the upload whose connection is interrupted")
+	flag(fs, &cfg.Photos, "photos", "number of photos in the latency measurement")
+	flag(fs, &cfg.SlowUploads, "slow-uploads", "number of concurrent slow uploads")
 	return cmd
 }

@@ -23,30 +23,31 @@ func (a *app) planCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "plan",
-		Short: "Capacity model: from daily users to groups, nodes, disks and memory",
-		Long: `plan computes what a number of daily users needs, a column each, from figures that were measured on
-one machine (--figures names another file of them) and from the habits that the flags state. It
-prints its formulas. It is a model on paper: measure your own machine before you buy.`,
-		Args: cobra.NoArgs,
+		Short: "Estimate the Raft groups, nodes, disk and memory needed for a number of users",
+		Long: `plan estimates the resources that a number of daily users needs, and prints the formulas that it uses.
+The flags describe how the users behave. The performance figures were measured on one machine; use
+--figures to supply your own. The result is only a model, so benchmark your hardware before you buy.`,
+		Example: "  chatbench plan --users 100000,1000000",
+		Args:    cobra.NoArgs,
 	}
 	f := cmd.Flags()
-	f.Float64SliceVar(&users, "users", []float64{50e6, 500e6, 1e9}, "daily users, a column each")
-	flag(f, &l.MessagesPerUser, "messages", "messages sent by a user a day")
-	flag(f, &l.MessageBytes, "bytes", "bytes of a message's text")
-	flag(f, &l.MembersOnline, "fanout", "sockets that get a message")
-	flag(f, &l.OnlineShare, "online", "share of the daily users connected at the peak")
-	flag(f, &l.DevicesPerUser, "devices", "sockets of a connected user")
-	flag(f, &l.PeakFactor, "peak", "busiest second over the average second")
-	flag(f, &l.CommandsPerSend, "commands-per-send", "log commands for a message")
-	flag(f, &l.Replicas, "replicas", "replicas of a group")
-	flag(f, &l.RetentionDays, "retention-days", "days of history on the nodes")
-	flag(f, &l.HeartbeatSecs, "heartbeat", "seconds between two pings of a socket")
-	flag(f, &l.NodeCores, "node-cores", "cores of a node")
-	flag(f, &l.NodeMemoryBytes, "node-memory", "bytes of memory of a node")
-	flag(f, &l.NodeDiskBytes, "node-disk", "bytes of disk of a node")
-	flag(f, &l.UtilisationMax, "utilisation", "share of a node to plan with")
-	f.StringVar(&figures, "figures", "", "file of measured figures (default: those of the project's machine)")
-	f.BoolVar(&asJSON, "json", false, "JSON lines instead of a table")
+	f.Float64SliceVar(&users, "users", []float64{50e6, 500e6, 1e9}, "numbers of daily active users; each number is a column of the table")
+	flag(f, &l.MessagesPerUser, "messages", "messages sent per user per day")
+	flag(f, &l.MessageBytes, "bytes", "size of a message body in bytes")
+	flag(f, &l.MembersOnline, "fanout", "number of connections that receive each message")
+	flag(f, &l.OnlineShare, "online", "fraction of daily users who are connected at peak time")
+	flag(f, &l.DevicesPerUser, "devices", "number of connections per connected user")
+	flag(f, &l.PeakFactor, "peak", "ratio of the peak message rate to the average rate")
+	flag(f, &l.CommandsPerSend, "commands-per-send", "number of Raft log commands per message")
+	flag(f, &l.Replicas, "replicas", "number of replicas per Raft group")
+	flag(f, &l.RetentionDays, "retention-days", "number of days of history stored on the nodes")
+	flag(f, &l.HeartbeatSecs, "heartbeat", "seconds between pings on each connection")
+	flag(f, &l.NodeCores, "node-cores", "CPU cores per node")
+	flag(f, &l.NodeMemoryBytes, "node-memory", "memory per node in bytes")
+	flag(f, &l.NodeDiskBytes, "node-disk", "disk space per node in bytes")
+	flag(f, &l.UtilisationMax, "utilisation", "target utilization of each node (0 to 1)")
+	f.StringVar(&figures, "figures", "", "JSON file of measured performance figures (default: built-in figures)")
+	f.BoolVar(&asJSON, "json", false, "print JSON lines instead of a table")
 	cmd.RunE = func(*cobra.Command, []string) error { return a.plan(users, l, figures, asJSON) }
 	return cmd
 }
@@ -93,33 +94,41 @@ func (a *app) compareCommand() *cobra.Command {
 	var quiet bool
 	cmd := &cobra.Command{
 		Use:   "compare",
-		Short: "The same work for chatnode and other systems, in turns",
-		Long: `compare starts three processes of each system for each piece of work, in turns, and prints ratios
-first. Name the servers' binaries by --jetstream, --etcd and --centrifugo; the driver for them is
-built by go build -C bench/peers -o ../../bin/peerbench . and named by --peerbench. Every measurement
-goes to --out as a JSON line. A work is append:N or pages:N (N outstanding), latency:R (R per second),
-latency:P% (percent of the most that the system itself did right before, at 1,024 outstanding),
-failover, or fanout:NxR (R messages a second to N subscribers), for which chatnode and Centrifugo get
-one process each.`,
-		Args: cobra.NoArgs,
+		Short: "Compare chatnode with NATS JetStream, etcd and Centrifugo",
+		Long: `compare runs the same workloads on chatnode and other systems alternately, and prints the ratios of
+the results. It starts three processes per system, or one for the fanout workload. Each measurement
+is also written to --out as a JSON line.
+
+Specify the server binaries with --jetstream, --etcd and --centrifugo. Build the driver for these
+systems with "go build -C bench/peers -o ../../bin/peerbench ." and specify it with --peerbench.
+
+--work accepts these workloads:
+  append:N    append messages, with N requests in flight
+  pages:N     read pages of history, with N requests in flight
+  latency:R   send R messages per second
+  latency:P%  send at P percent of the system's own throughput with 1,024 requests in flight
+  failover    kill the leader and measure the time to the next acknowledgement
+  fanout:NxR  send R messages per second to N subscribers (chatnode and Centrifugo only)`,
+		Example: "  chatbench compare --peerbench bin/peerbench --etcd /usr/bin/etcd --work append:64",
+		Args:    cobra.NoArgs,
 	}
 	f := cmd.Flags()
-	f.StringVar(&c.Binary, "binary", "", "the chatnode binary (default: beside this one, else in the path)")
-	f.StringVar(&c.PeerBench, "peerbench", c.PeerBench, "the driver of the peers")
-	f.StringVar(&c.JetStream, "jetstream", "", "the nats-server binary")
-	f.StringVar(&c.Etcd, "etcd", "", "the etcd binary")
-	f.StringVar(&c.Centrifugo, "centrifugo", "", "the centrifugo binary, for fanout")
-	f.StringSliceVar(&works, "work", nil, "what to do such as append:64,pages:16 (default: append at 1, 16, 64, 256 and 1024, and pages:16)")
-	flag(f, &c.Turns, "turns", "paired measurements of each work")
-	f.Var((*size)(&c.Bytes), "payload", "bytes of a message")
-	flag(f, &c.Conversations, "conversations", "conversations of chatnode")
-	flag(f, &c.Streams, "streams", "streams of JetStream that appends are spread over; each is a Raft group")
-	flag(f, &c.Duration, "duration", "window of each measurement")
-	flag(f, &c.Settle, "settle", "time after appends before the size of what is stored is looked at")
-	flag(f, &c.Rounds, "rounds", "kills of a failover")
-	f.Uint64Var(&c.Seed, "seed", 0, "seed of the order (default: drawn, and in the results)")
+	f.StringVar(&c.Binary, "binary", "", "path of the chatnode binary (default: next to chatbench, or in PATH)")
+	f.StringVar(&c.PeerBench, "peerbench", c.PeerBench, "path of the peerbench binary, which drives the other systems")
+	f.StringVar(&c.JetStream, "jetstream", "", "path of the nats-server binary")
+	f.StringVar(&c.Etcd, "etcd", "", "path of the etcd binary")
+	f.StringVar(&c.Centrifugo, "centrifugo", "", "path of the centrifugo binary, for the fanout workload")
+	f.StringSliceVar(&works, "work", nil, "workloads, such as append:64,pages:16 (default: append at 1, 16, 64, 256 and 1024, and pages:16)")
+	flag(f, &c.Turns, "turns", "number of paired measurements per workload")
+	f.Var((*size)(&c.Bytes), "payload", "message size, such as 256 or 8KB")
+	flag(f, &c.Conversations, "conversations", "number of chatnode conversations to write to")
+	flag(f, &c.Streams, "streams", "number of JetStream streams to write to; each stream is a Raft group")
+	flag(f, &c.Duration, "duration", "duration of each measurement")
+	flag(f, &c.Settle, "settle", "time to wait after the appends before checking disk usage")
+	flag(f, &c.Rounds, "rounds", "number of times to kill the leader in the failover workload")
+	f.Uint64Var(&c.Seed, "seed", 0, "random seed for the order of the systems (default: random, and recorded in the results)")
 	f.StringVar(&out, "out", "", "append the measurements to this file (default: standard output, after the table)")
-	f.BoolVar(&quiet, "quiet", false, "no progress")
+	f.BoolVar(&quiet, "quiet", false, "do not print progress messages")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if c.Seed == 0 {
 			c.Seed = rand.Uint64() >> 11 // so that any JSON reader keeps all its digits

@@ -17,9 +17,10 @@ import (
 func (a *app) reportCommand() *cobra.Command {
 	var out, title, plots string
 	cmd := &cobra.Command{
-		Use:   "report FILE…",
-		Short: "Draw result files as one self-contained HTML page, and as PNG and SVG plots",
-		Args:  cobra.MinimumNArgs(1),
+		Use:     "report FILE…",
+		Short:   "Plot result files as a self-contained HTML page, and as PNG and SVG images",
+		Example: "  chatbench report results.jsonl --out report.html",
+		Args:    cobra.MinimumNArgs(1),
 	}
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		var all []bench.Result
@@ -32,9 +33,9 @@ func (a *app) reportCommand() *cobra.Command {
 		}
 		return writeReport(out, title, plots, all)
 	}
-	cmd.Flags().StringVarP(&out, "out", "o", "report.html", "the page")
-	cmd.Flags().StringVar(&title, "title", "chatnode, measured", "title of the page")
-	cmd.Flags().StringVar(&plots, "plots", "", "directory for the plots as files (default: none)")
+	cmd.Flags().StringVarP(&out, "out", "o", "report.html", "path of the HTML report")
+	cmd.Flags().StringVar(&title, "title", "chatnode, measured", "title of the report")
+	cmd.Flags().StringVar(&plots, "plots", "", "also write the plots as PNG and SVG files to this directory")
 	return cmd
 }
 

@@ -62,7 +62,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 	}
 	fmt.Fprintln(a.stderr, "chatbench: "+strings.ReplaceAll(err.Error(), "\n", "\nchatbench: "))
 	if !started { // the command line itself was refused
-		fmt.Fprintln(a.stderr, "Run chatbench --help, or chatbench COMMAND --help.")
+		fmt.Fprintln(a.stderr, "Run 'chatbench --help' or 'chatbench COMMAND --help' for usage.")
 		return exitUsage
 	}
 	return failure
@@ -71,10 +71,13 @@ func (a *app) run(ctx context.Context, args []string) int {
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "chatbench",
-		Short: "Measure a chatnode cluster, and try to break it",
-		Long: `chatbench runs one workload against a cluster: --spawn 3 starts three real processes of the
-chatnode binary for it, --target HOST:PORT,… takes a cluster that runs already. Results are JSON
-lines, one per measured point (--out FILE, else standard output); chatbench report draws them.`,
+		Short: "Benchmark and chaos-test a chatnode cluster",
+		Long: `chatbench runs a workload against a chatnode cluster. Use --spawn N to start a temporary cluster of
+N processes, or --target HOST:PORT,… to use a running cluster.
+
+A workload writes one JSON line per measurement to standard output, or to the file given by --out.
+Add --text for readable output, or use chatbench report to plot the results.`,
+		Example:       "  chatbench throughput --spawn 3 --text",
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}

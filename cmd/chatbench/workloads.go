@@ -27,26 +27,29 @@ func (a *app) throughputCommand() *cobra.Command {
 	w := bench.DefaultThroughput()
 	cmd := &cobra.Command{
 		Use:   "throughput",
-		Short: "Closed loop: acknowledged appends per second at given numbers outstanding",
-		Long: `throughput keeps a number of operations outstanding and starts the next with every answer. Each
-number gives one result: rate, latency, processor time of the nodes and of the load, bytes written
-to the disk. With --reads 0.5 half of the operations read the newest page.`,
+		Short: "Measure throughput with a fixed number of requests in flight",
+		Long: `throughput is a closed-loop benchmark: it keeps a fixed number of requests in flight, and each
+response starts the next request. For each value of --outstanding, it reports the request rate,
+latency, CPU time of the nodes and of the load generator, and bytes written to disk.
+
+With --reads 0.5, half of the requests read the latest page of history instead of appending a message.`,
+		Example: "  chatbench throughput --spawn 3 --outstanding 1,64,1024 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
-	fs.IntSliceVar(&w.Outstanding, "outstanding", w.Outstanding, "operations kept outstanding, one point each")
-	flag(fs, &w.Connections, "connections", "connections (default: two per node, more where one conversation needs them)")
-	flag(fs, &w.Conversations, "conversations", "conversations written to")
-	flag(fs, &w.Zipf, "zipf", "choose conversations by Zipf's law with this exponent, above 1 (0: evenly)")
-	fs.Var((*size)(&w.Bytes), "payload", "bytes of a message, such as 256 or 8KB")
-	flag(fs, &w.Reads, "reads", "share of operations that read a page of history, the newest one")
-	fs.BoolVar(&w.Anywhere, "anywhere", w.Anywhere, "pages begin at places drawn evenly from what was preloaded")
-	flag(fs, &w.PageLimit, "page", "entries of a page")
-	flag(fs, &w.Preload, "preload", "messages in each conversation before pages are read")
-	flag(fs, &w.Warmup, "warmup", "time before the window")
-	flag(fs, &w.Duration, "duration", "window of each point")
-	flag(fs, &w.Settle, "settle", "time after each point before the size of what is stored is looked at")
+	fs.IntSliceVar(&w.Outstanding, "outstanding", w.Outstanding, "numbers of requests to keep in flight; each number is a separate measurement")
+	flag(fs, &w.Connections, "connections", "number of connections (default: two per node, or more if there are few conversations)")
+	flag(fs, &w.Conversations, "conversations", "number of conversations to write to")
+	flag(fs, &w.Zipf, "zipf", "exponent of the Zipf distribution that picks conversations; must be above 1 (0 = uniform)")
+	fs.Var((*size)(&w.Bytes), "payload", "message size, such as 256 or 8KB")
+	flag(fs, &w.Reads, "reads", "fraction of requests that read the latest page of history (0 to 1)")
+	fs.BoolVar(&w.Anywhere, "anywhere", w.Anywhere, "read pages from random positions in the preloaded history")
+	flag(fs, &w.PageLimit, "page", "number of entries per history page")
+	flag(fs, &w.Preload, "preload", "number of messages to write to each conversation before reading pages")
+	flag(fs, &w.Warmup, "warmup", "warm-up time before each measurement")
+	flag(fs, &w.Duration, "duration", "duration of each measurement")
+	flag(fs, &w.Settle, "settle", "time to wait after each measurement before checking disk usage")
 	return cmd
 }
 
@@ -54,23 +57,26 @@ func (a *app) latencyCommand() *cobra.Command {
 	w := bench.DefaultLatency()
 	cmd := &cobra.Command{
 		Use:   "latency",
-		Short: "Open loop: latency to the ack and to a subscriber on another node at given rates",
-		Long: `latency sends at scheduled times, whatever the answers do, and counts each latency from the scheduled
-time, so that a stall is seen by everything that waited behind it. Every message is also delivered
-to a subscriber that is connected to another node. Rates are absolute (--rate) or shares of the
-maximum (--share), which is measured first unless --max gives it.`,
+		Short: "Measure acknowledgement and delivery latency at a fixed message rate",
+		Long: `latency is an open-loop benchmark: it sends messages on a schedule, without waiting for responses.
+Latency is measured from the scheduled send time, so a stall counts against every message that it
+delays. Each message is also delivered to a subscriber that is connected to another node.
+
+Set the rate with --rate, or as a fraction of the maximum throughput with --share. The maximum is
+measured first, unless you set --max.`,
+		Example: "  chatbench latency --spawn 3 --rate 1000,10000 --text",
 	}
 	a.workload(cmd, &w)
 	fs := cmd.Flags()
-	fs.Float64SliceVar(&w.Rates, "rate", nil, "messages per second, one point each")
-	fs.Float64SliceVar(&w.Shares, "share", w.Shares, "shares of the maximum, one point each")
-	fs.Float64Var(&w.Max, "max", 0, "the maximum in messages per second (default: measured)")
+	fs.Float64SliceVar(&w.Rates, "rate", nil, "rates in messages per second; each rate is a separate measurement")
+	fs.Float64SliceVar(&w.Shares, "share", w.Shares, "rates as fractions of the maximum throughput; each rate is a separate measurement")
+	fs.Float64Var(&w.Max, "max", 0, "maximum throughput in messages per second (default: measure it first)")
 	fs.IntVar(&w.Connections, "connections", 0,
-		"connections that send, and as many that receive (default: two per node, more where few conversations need them)")
-	flag(fs, &w.Conversations, "conversations", "conversations written to")
-	fs.Var((*size)(&w.Bytes), "payload", "bytes of a message")
-	flag(fs, &w.Warmup, "warmup", "time before the window")
-	flag(fs, &w.Duration, "duration", "window of each point")
+		"number of sending connections, and also of receiving ones (default: two per node, or more if there are few conversations)")
+	flag(fs, &w.Conversations, "conversations", "number of conversations to write to")
+	fs.Var((*size)(&w.Bytes), "payload", "message size, such as 256 or 8KB")
+	flag(fs, &w.Warmup, "warmup", "warm-up time before each measurement")
+	flag(fs, &w.Duration, "duration", "duration of each measurement")
 	cmd.PreRun = func(*cobra.Command, []string) {
 		if fs.Changed("rate") && !fs.Changed("share") {
 			w.Shares = nil
@@ -83,48 +89,54 @@ func (a *app) fanoutCommand() *cobra.Command {
 	w := bench.DefaultFanout()
 	cmd := &cobra.Command{
 		Use:   "fanout",
-		Short: "One conversation, many subscribers: latency and cost of a delivery",
-		Long: `fanout sends to one conversation at a fixed rate, and measures the time from the scheduled send to
-the delivery at each subscriber.
+		Short: "Measure delivery latency and CPU cost for a conversation with many subscribers",
+		Long: `fanout sends messages to one conversation at a fixed rate. It measures the time from the scheduled
+send to the delivery at each subscriber.
 
-With --live the subscribers are viewers of an open channel, each a user of their own, in processes of
-their own. They take the newest entries only, and the run fails unless entries and skips cover every
-seq once. Other conversations are measured before the viewers come (others_calm) and while the channel
-is written to (others); first is the latency of the messages that end the quiet time.`,
+With --live, the subscribers are viewers of a public channel. Each viewer is a different user, and
+the viewers run in separate processes. The server may skip entries to keep a viewer up to date. The
+run fails unless each entry is either delivered or reported as skipped exactly once.
+
+With --live, the result also contains these latencies:
+  others_calm  other conversations, before the viewers connect
+  others       other conversations, while messages are sent to the channel
+  first        the first messages after the idle period`,
+		Example: "  chatbench fanout --spawn 3 --subscribers 1000 --rate 50 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
-	fs.IntSliceVar(&w.Subscribers, "subscribers", w.Subscribers, "connections that subscribe, one point each")
-	fs.BoolVar(&w.Live, "live", false, "the subscribers are viewers who take the newest entries only")
-	flag(fs, &w.Processes, "processes", "with --live: processes of the viewers (default: one for 10,000)")
-	fs.BoolVar(&w.Yield, "yield", false, "with --live: the viewers get only processor time that is left over, as if they had machines of their own (Linux)")
-	flag(fs, &w.Idle, "idle", "with --live: quiet time between the arrival of the last viewer and the first message")
-	flag(fs, &w.Burst, "burst", "with --live: messages that are sent at once after the quiet time")
+	fs.IntSliceVar(&w.Subscribers, "subscribers", w.Subscribers, "numbers of subscribers; each number is a separate measurement")
+	fs.BoolVar(&w.Live, "live", false, "use live subscriptions, which may skip entries to stay up to date")
+	flag(fs, &w.Processes, "processes", "with --live: number of processes that run the viewers (default: one per 10,000 viewers)")
+	fs.BoolVar(&w.Yield, "yield", false, "with --live: run the viewers at idle CPU priority, to simulate separate machines (Linux only)")
+	flag(fs, &w.Idle, "idle", "with --live: time to wait after the last viewer connects, before the first message")
+	flag(fs, &w.Burst, "burst", "with --live: number of messages to send in a burst after the idle period")
 	flag(fs, &w.Others, "others", "with --live: messages per second in other conversations")
 	flag(fs, &w.Rate, "rate", "messages per second")
-	fs.Var((*size)(&w.Bytes), "payload", "bytes of a message")
-	flag(fs, &w.Warmup, "warmup", "time before the window")
-	flag(fs, &w.Duration, "duration", "window of each point")
+	fs.Var((*size)(&w.Bytes), "payload", "message size, such as 256 or 8KB")
+	flag(fs, &w.Warmup, "warmup", "warm-up time before each measurement")
+	flag(fs, &w.Duration, "duration", "duration of each measurement")
 	return cmd
 }
 
 func (a *app) connectionsCommand() *cobra.Command {
 	w := bench.DefaultConnections()
 	cmd := &cobra.Command{
-		Use:   "connections",
-		Short: "Many open connections: time to open them, memory of each, latency of the few that speak",
+		Use:     "connections",
+		Short:   "Measure connect time, memory use and latency with many open connections",
+		Example: "  chatbench connections --spawn 3 --connections 1000,10000 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
-	fs.IntSliceVar(&w.Connections, "connections", w.Connections, "connections, one point each")
-	flag(fs, &w.AtOnce, "at-once", "connects under way at a time")
-	flag(fs, &w.Active, "active", "share of the connections that send once a second")
-	flag(fs, &w.Idle, "idle", "time without a message, in which the idle cost is measured")
-	flag(fs, &w.Duration, "duration", "time in which the active ones send")
+	fs.IntSliceVar(&w.Connections, "connections", w.Connections, "numbers of connections, in ascending order; each number is a separate measurement")
+	flag(fs, &w.AtOnce, "at-once", "number of concurrent connection attempts")
+	flag(fs, &w.Active, "active", "fraction of connections that send one message per second (0 to 1)")
+	flag(fs, &w.Idle, "idle", "how long to measure the cost of idle connections")
+	flag(fs, &w.Duration, "duration", "how long the active connections send messages")
 	flag(fs, &w.Hold, "hold",
-		"then keep those of one front-end open for so long, while a leader is killed and another front-end restarts, and count the lost ones")
+		"afterwards, hold one front-end's connections this long while a leader is killed and another front-end restarts, and count disconnects")
 	return cmd
 }
 
@@ -136,20 +148,23 @@ func (a *app) failoverCommand() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use:   "failover",
-		Short: "Break a leader again and again: how long are appends not acknowledged?",
-		Long: `failover appends to probe conversations at a fixed interval and injects one fault per repetition:
-` + list.String() + `The gap of a conversation is the longest time from the fault, or a later send, to the acknowledgement.
-Conversations whose groups did not notice are left out of the gaps. Give several faults separated by commas.`,
+		Short: "Measure how long writes stall when a leader fails",
+		Long: `failover appends messages to probe conversations at a fixed interval, and injects one fault per
+repetition. These faults are available:
+` + list.String() + `
+For each conversation, the reported gap is the longest wait for an acknowledgement, measured from
+the fault or from a later send. Conversations whose Raft group was not affected are excluded.`,
+		Example: "  chatbench failover --spawn 3 --fault kill,pause --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
-	faults := fs.String("fault", w.Fault, "the faults, one result each")
-	flag(fs, &w.Repetitions, "repetitions", "how often each")
-	flag(fs, &w.Conversations, "conversations", "probe conversations, spread over the groups")
-	flag(fs, &w.Interval, "interval", "time between two messages of a conversation")
-	flag(fs, &w.Calm, "calm", "least time between recovery and the next fault")
-	flag(fs, &w.Pause, "pause", "length of a pause, a partition and a storm")
-	flag(fs, &w.Recovery, "recovery", "longest wait for recovery")
+	faults := fs.String("fault", w.Fault, "comma-separated faults to inject; each fault is a separate measurement")
+	flag(fs, &w.Repetitions, "repetitions", "number of times to inject each fault")
+	flag(fs, &w.Conversations, "conversations", "number of probe conversations, spread over the Raft groups")
+	flag(fs, &w.Interval, "interval", "time between messages in each conversation")
+	flag(fs, &w.Calm, "calm", "minimum time between recovery and the next fault")
+	flag(fs, &w.Pause, "pause", "duration of the pause, partition, one-way and transfer faults")
+	flag(fs, &w.Recovery, "recovery", "maximum time to wait for recovery from a fault")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var all []bench.Workload
 		for fault := range strings.SplitSeq(*faults, ",") {
@@ -173,24 +188,29 @@ func (a *app) growCommand() *cobra.Command {
 	w := bench.DefaultGrow()
 	cmd := &cobra.Command{
 		Use:   "grow",
-		Short: "Add groups and nodes under a steady load: what do the senders notice?",
-		Long: `grow sends at a fixed rate through three phases: before, moves (groups are added and get their slots)
-and joins (nodes join and get their replicas and leaders). It gives the latencies of each, counted from
-the scheduled time, and its rate of acknowledgements over that of before: on average, and in its worst
-second. It fails unless every message was acknowledged and delivered once, every history hashes to its
-root, and the replicas of each group are equal.`,
+		Short: "Measure latency and throughput while Raft groups and nodes are added",
+		Long: `grow sends messages at a fixed rate during three phases:
+  before  the cluster is unchanged
+  moves   Raft groups are added, and slots move to them
+  joins   nodes join, and replicas and leadership move to them
+
+For each phase, it reports the latency from the scheduled send time. It also reports the average
+acknowledgement rate and the rate in the worst second, both relative to the first phase.
+
+The run fails unless every message is acknowledged and delivered once, every history matches its
+Merkle root, and the replicas of each Raft group are identical.`,
 		Example: "  chatbench grow --spawn 3 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
 	flag(fs, &w.Rate, "rate", "messages per second")
-	flag(fs, &w.Conversations, "conversations", "conversations written to")
-	fs.Var((*size)(&w.Bytes), "payload", "bytes of a message")
-	flag(fs, &w.Add, "add", "groups to add")
-	flag(fs, &w.Join, "join", "nodes that join afterwards")
-	flag(fs, &w.Before, "before", "time under load before anything changes")
-	flag(fs, &w.Patience, "patience", "longest wait for the moves, and for the joins")
+	flag(fs, &w.Conversations, "conversations", "number of conversations to write to")
+	fs.Var((*size)(&w.Bytes), "payload", "message size, such as 256 or 8KB")
+	flag(fs, &w.Add, "add", "number of Raft groups to add")
+	flag(fs, &w.Join, "join", "number of nodes to add after the Raft groups")
+	flag(fs, &w.Before, "before", "time under load before the cluster is changed")
+	flag(fs, &w.Patience, "patience", "timeout for the moves phase, and for the joins phase")
 	return cmd
 }
 
@@ -198,26 +218,30 @@ func (a *app) syncCommand() *cobra.Command {
 	w := bench.DefaultSync()
 	cmd := &cobra.Command{
 		Use:   "sync",
-		Short: "Many users: time until a device shows its conversations, and what has changed in them",
-		Long: `sync creates conversations for many users and lets messages go on at a share of the maximum, which is
-measured first unless --max gives it. Meanwhile users ask for the first screen of a new device, and
-again when they have got a number of messages. Latencies count from the scheduled time; live_row is
-the time from the acknowledgement of a message to its row in a feed that somebody watches.`,
+		Short: "Measure how long it takes to load and sync a user's conversation list",
+		Long: `sync creates conversations for many users, and sends background messages at a fraction of the
+maximum throughput. The maximum is measured first, unless you set --max.
+
+Each sampled user loads the first screen of the conversation list, as a new device would. After the
+user has received --changes messages, the user syncs the list. Latency is measured from the scheduled
+request time. The result live_row is the time from the acknowledgement of a message until a watched
+conversation list shows it.`,
+		Example: "  chatbench sync --spawn 3 --users 2000 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
-	flag(fs, &w.Users, "users", "users")
-	flag(fs, &w.Conversations, "conversations", "conversations of each user")
-	flag(fs, &w.Members, "members", "members of each conversation")
-	flag(fs, &w.Changes, "changes", "messages to a user between his first screen and his sync")
-	flag(fs, &w.Samples, "samples", "users who ask")
-	flag(fs, &w.Rate, "rate", "requests for a feed per second")
-	flag(fs, &w.Share, "share", "share of the maximum at which messages go on")
-	fs.Float64Var(&w.Max, "max", 0, "the maximum in messages per second (default: measured)")
-	fs.StringVar(&w.Name, "name", "", "with --target: what the conversations' ids begin with; a later run with the same name and numbers uses them again")
-	flag(fs, &w.Warmup, "warmup", "time in which messages go on before the first request")
-	fs.Var((*size)(&w.Bytes), "payload", "bytes of a message")
+	flag(fs, &w.Users, "users", "number of users")
+	flag(fs, &w.Conversations, "conversations", "number of conversations per user")
+	flag(fs, &w.Members, "members", "number of members per conversation")
+	flag(fs, &w.Changes, "changes", "number of messages that a user receives between the first screen and the sync")
+	flag(fs, &w.Samples, "samples", "number of users whose requests are measured")
+	flag(fs, &w.Rate, "rate", "conversation list requests per second")
+	flag(fs, &w.Share, "share", "background message rate, as a fraction of the maximum throughput")
+	fs.Float64Var(&w.Max, "max", 0, "maximum throughput in messages per second (default: measure it first)")
+	fs.StringVar(&w.Name, "name", "", "with --target: prefix of the conversation IDs; a run with the same prefix and counts reuses the conversations")
+	flag(fs, &w.Warmup, "warmup", "how long to send background messages before the first request")
+	fs.Var((*size)(&w.Bytes), "payload", "message size, such as 256 or 8KB")
 	return cmd
 }
 
@@ -225,23 +249,24 @@ func (a *app) searchCommand() *cobra.Command {
 	w := bench.DefaultSearch()
 	cmd := &cobra.Command{
 		Use:   "search",
-		Short: "Time until a user sees the newest messages with certain words",
-		Long: `search writes messages into many conversations of one user, a quarter of their words Chinese. Then it asks for
-the newest 20 with frequent and with rare words, with phrases, with two Chinese characters and with prefixes,
-one after the other: first while the index is behind, and again when it has caught up.
+		Short: "Measure full-text search latency",
+		Long: `search writes messages to many conversations of one user. A quarter of the words are Chinese. It then
+requests the latest 20 matches for frequent words, rare words, phrases, two Chinese characters and
+prefixes, one search at a time. It measures while the index is still behind, and again afterwards.
 
-With --against it fills a second cluster of another binary, waits for both indexes, and asks the two in turns.
-The other binary gets whole words in place of prefixes. p99_ratio is this binary's time over the other's.`,
+With --against, it fills a second cluster that runs another binary, waits for both indexes, and
+queries the two clusters alternately. The other binary is queried with whole words instead of
+prefixes. The result p99_ratio is the latency of --binary divided by the latency of --against.`,
 		Example: "  chatbench search --spawn 3 --against ./chatnode-0.2.0 --text",
 	}
 	a.workload(cmd, &w)
 	fs := cmd.Flags()
-	flag(fs, &w.Messages, "messages", "messages in all conversations together")
-	flag(fs, &w.Conversations, "conversations", "conversations of the user")
-	flag(fs, &w.Samples, "samples", "searches of each kind")
-	fs.StringVar(&w.Against, "against", "", "with --spawn: another chatnode binary to measure in turns with this one")
-	flag(fs, &w.IndexWait, "index-wait", "longest wait for the index")
-	fs.StringVar(&w.Name, "name", "", "with --target: what the conversations' ids begin with; a later run with the same name searches in their messages again")
+	flag(fs, &w.Messages, "messages", "total number of messages in all conversations")
+	flag(fs, &w.Conversations, "conversations", "number of conversations to search")
+	flag(fs, &w.Samples, "samples", "number of searches per kind of query")
+	fs.StringVar(&w.Against, "against", "", "with --spawn: a second chatnode binary to compare with")
+	flag(fs, &w.IndexWait, "index-wait", "maximum time to wait for the search index to catch up")
+	fs.StringVar(&w.Name, "name", "", "with --target: prefix of the conversation IDs; a run with the same prefix reuses the messages")
 	return cmd
 }
 
@@ -249,24 +274,27 @@ func (a *app) stormCommand() *cobra.Command {
 	w := bench.DefaultStorm()
 	cmd := &cobra.Command{
 		Use:   "storm",
-		Short: "A front-end with many clients is killed: time until all have resumed, and what others notice",
-		Long: `storm spreads clients over the front-ends, kills the first one with SIGKILL, and waits until each of
-its clients has got a message that was written since. It reports how long after the kill that was
-(resume, up to one interval more than they were away), the latency of deliveries before (calm), of
-what was written since to them (victims) and to everybody else (others), and gaps, which there must
-not be.`,
+		Short: "Measure how clients reconnect after their front-end is killed",
+		Long: `storm spreads clients over the front-ends and kills the first front-end with SIGKILL. It then waits
+until each disconnected client has received a message that was sent after the kill. It reports:
+  resume   time from the kill to that message (up to one --interval longer than the outage)
+  calm     delivery latency before the kill
+  victims  delivery latency after the kill, for the disconnected clients
+  others   delivery latency after the kill, for all other clients
+  gaps     number of gaps in the received messages, which must be 0`,
+		Example: "  chatbench storm --spawn 3 --frontends 3 --text",
 	}
 	c := a.workload(cmd, &w)
 	c.spawn.Frontends = 3
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
-	flag(fs, &w.Clients, "clients", "clients of each front-end")
-	flag(fs, &w.Conversations, "conversations", "conversations that the clients have open, one each")
-	flag(fs, &w.Interval, "interval", "time between two messages of a conversation")
-	flag(fs, &w.Calm, "calm", "time before the front-end is killed")
+	flag(fs, &w.Clients, "clients", "number of clients per front-end")
+	flag(fs, &w.Conversations, "conversations", "number of conversations; each client subscribes to one")
+	flag(fs, &w.Interval, "interval", "time between messages in each conversation")
+	flag(fs, &w.Calm, "calm", "time under load before the front-end is killed")
 	flag(fs, &w.Return, "return",
-		"time over which the clients of a front-end that has gone spread their return; 0 leaves it to what it told them")
-	flag(fs, &w.Recovery, "recovery", "longest time until all have resumed")
+		"period over which disconnected clients spread their reconnections (0 = use the period set by the front-end)")
+	flag(fs, &w.Recovery, "recovery", "maximum time to wait for all clients to resume")
 	return cmd
 }
 
@@ -274,7 +302,7 @@ not be.`,
 func (a *app) clientsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    bench.ClientsCommand,
-		Short:  "Serve storm or fanout with clients, over standard input and output",
+		Short:  "Run clients for storm or fanout, controlled through standard input and output",
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -287,23 +315,25 @@ func (a *app) presenceCommand() *cobra.Command {
 	w := bench.DefaultPresence()
 	cmd := &cobra.Command{
 		Use:   "presence",
-		Short: "Users come and go while others look at them: how soon it shows, and what it costs",
-		Long: `presence connects users, some of whom have others on their screens, and lets users close their
-connection and come back. It reports how much later than it is to be (10 s after somebody has gone,
-3 s after he has come) others see it, how long the first states take (answer), and the processor
-time of stores and front-ends for each user and second, less what they took before anybody looked or
-went. wrong counts states on screens that were not true in the end.`,
+		Short: "Measure the delay and CPU cost of presence updates",
+		Long: `presence connects many users, who repeatedly disconnect and reconnect. Some users watch the presence
+of others. A watcher should see a user go offline after 10 seconds, and come online after 3 seconds.
+
+The command reports the delay beyond those times, and the time to receive the initial presence
+states (answer). It also reports the CPU time of nodes and front-ends per user per second, minus the
+idle baseline. The result wrong is the number of watched states that were incorrect at the end.`,
+		Example: "  chatbench presence --spawn 3 --users 1000 --text",
 	}
 	c := a.workload(cmd, &w)
 	fs := cmd.Flags()
 	c.frontendsFlag(fs)
-	flag(fs, &w.Users, "users", "users, a connection each")
-	flag(fs, &w.Watchers, "watchers", "share of the users who look at others")
-	flag(fs, &w.Watched, "watched", "users on a screen")
-	fs.BoolVar(&w.Direct, "direct", w.Direct, "users on a screen are those of direct conversations, not of one group")
-	flag(fs, &w.Session, "session", "time for which a user is connected on average")
-	flag(fs, &w.Look, "look", "time after which others are on a screen")
-	flag(fs, &w.Calm, "calm", "time before anybody looks or goes")
-	flag(fs, &w.Duration, "duration", "window")
+	flag(fs, &w.Users, "users", "number of users, each with one connection")
+	flag(fs, &w.Watchers, "watchers", "fraction of users who watch the presence of others")
+	flag(fs, &w.Watched, "watched", "number of users that each watcher watches")
+	fs.BoolVar(&w.Direct, "direct", w.Direct, "watch users through direct conversations instead of one group conversation")
+	flag(fs, &w.Session, "session", "average time that a user stays connected")
+	flag(fs, &w.Look, "look", "time after which a watcher switches to other users")
+	flag(fs, &w.Calm, "calm", "how long to measure the idle baseline, before users watch or disconnect")
+	flag(fs, &w.Duration, "duration", "duration of the measurement")
 	return cmd
 }

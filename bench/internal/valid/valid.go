@@ -15,7 +15,7 @@ func (e *Errors) Addf(format string, args ...any) { *e = append(*e, fmt.Errorf(f
 // Within adds a fault unless lo ≤ v ≤ hi.
 func (e *Errors) Within(key string, v, lo, hi int) {
 	if v < lo || v > hi {
-		e.Addf("%s: %d is not within %d and %d", key, v, lo, hi)
+		e.Addf("%s: %d must be between %d and %d", key, v, lo, hi)
 	}
 }
 
