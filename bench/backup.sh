@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures how long a full backup of three nodes takes, and what backups do to the p99 of appends at half load.
-# Needs jq, make build, and five times the size below TMPDIR.
+# Measures the duration of a full backup of three nodes, and the effect of backups on p99 append latency at half load.
+# Run make build first. Requires jq, and free space of five times MEGABYTES in TMPDIR.
 #
 #   bench/backup.sh MEGABYTES [FLAGS OF chatnode backup…]
 #
-# Environment: BIN (bin, with chatnode and chatbench), TURNS (9), WINDOW (10s of each measurement, below a minute).
+# Environment: BIN (directory with chatnode and chatbench; bin), TURNS (9), WINDOW (duration of each measurement, under a minute; 10s).
 set -euo pipefail
 command -v jq >/dev/null || { echo "backup: install jq, which reads the results" >&2; exit 2; }
 [[ ${1:-} =~ ^[0-9]+$ ]] || { sed -n '2,7s/^# \{0,1\}//p' "$0"; exit 2; }
@@ -26,8 +26,8 @@ load() { "$bin/chatbench" "$@" --target "$targets" --secret-file "$secret" --qui
 half() { load throughput --outstanding 1024 --duration "$window" | jq -e '.rate / 2 | floor'; }
 p99() { load latency --rate "$rate" --warmup 1s --duration "$window" | jq -e .latency.ack.p99_ms; }
 
-# The machine changes from minute to minute, so each measurement is compared with the one before it.
-compare() { # NAME, and the turns as pairs of times on standard input
+# The machine's speed varies from minute to minute, so each measurement is compared with the previous one.
+compare() { # NAME; reads one pair of latencies per turn from standard input
 	jq -rs --arg name "$1" --argjson rate "$rate" '
 		def median: sort | (.[length / 2 | floor] + .[(length - 1) / 2 | floor]) / 2;
 		def rounded: . * 100 | round / 100;
@@ -35,7 +35,7 @@ compare() { # NAME, and the turns as pairs of times on standard input
 		"  without: \(map(.[0] | round) | join(" ")) ms", "  beside:  \(map(.[1] | round) | join(" ")) ms"'
 }
 
-# What increments cost does not depend on the history, so they come first.
+# The cost of incremental backups does not depend on the size of the history, so measure them first.
 rate=$(half)
 for ((turn = 0; turn < turns; turn++)); do
 	alone=$(p99)
@@ -54,7 +54,7 @@ for ((filled = 0; filled < megabytes * 1000000; filled += count * 8000)); do
 	count=$(load throughput --payload 8000 --outstanding 64 --conversations 100 --warmup 0s --duration "$((megabytes / 500 + 1))s" | jq -e .count)
 done
 
-# One backup runs through all turns, and is stopped for those without it: its start would else be in every turn.
+# A single backup runs through all turns and is suspended for the baseline measurements. Otherwise every turn would include its startup.
 rate=$(half)
 began=$SECONDS paused=0
 "${backup[@]}" "$dir/full" --json >"$dir/result" &
@@ -66,7 +66,7 @@ for ((turn = 0; turn < turns; turn++)); do
 	kill -CONT "$beside"
 	paused=$((paused + SECONDS - pause))
 	with=$(p99)
-	[[ -s $dir/result ]] || echo "[$alone, $with]" # else it has ended within the turn
+	[[ -s $dir/result ]] || echo "[$alone, $with]" # skip the turn if the backup finished during it
 done >"$dir/turns"
 wait "$beside"
 beside=

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Runs the workloads over a range of loads: an hour and a half on a quiet
-# machine. Results go to the directory given (default: results) as JSON lines,
-# with one page that draws them. Comparison with peers needs their binaries:
+# Runs the workloads over a range of loads, which takes about 90 minutes on an idle machine.
+# Writes the results as JSON lines, and an HTML report, to the given directory (default: results).
+# To compare with other systems, specify their binaries:
 # JETSTREAM=… ETCD=… CENTRIFUGO=… bench/measure.sh
 set -eu
 cd "$(dirname "$0")/.."
@@ -68,8 +68,8 @@ if [ -n "${CENTRIFUGO:-}" ]; then
 	bin/chatbench compare --centrifugo "$CENTRIFUGO" --peerbench bin/peerbench --work fanout:1000x50 \
 		--out "$out/compare.jsonl" >"$out/compare-fanout.txt"
 fi
-# Ten minutes of both processors full; a history that grows under full load, with
-# a light one before and after; and pages of it from random places.
+# Run ten minutes at full CPU load. Then grow a history at full load, with a light load before
+# and after, and read pages from random positions in it.
 run saturation throughput --outstanding 1024,1024,1024,1024,1024,1024,1024,1024,1024,1024 --duration 58s
 run growth throughput --outstanding 16,1024,1024,1024,1024,1024,1024,1024,1024,1024,1024,1024,16 --payload 2KB --reads 0.02 --duration 44s
 run old-pages throughput --conversations 50 --outstanding 16,16,16,16 --payload 2KB --reads 1 --anywhere --preload 30000 --duration 12s

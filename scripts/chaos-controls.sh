@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Negative controls: a binary that breaks one guarantee on purpose has to be caught by a short
-# chaos run. A suite that never fails proves nothing.
+# Negative controls for the chaos tests: checks that a short chaos run detects a binary that
+# deliberately violates one guarantee.
 #
-# The binaries are built with the tag chaoscontrol and told by CHATNODE_SABOTAGE what
-# to break; a product build does not know the variable. Needs root (power cuts).
-# With names as arguments it runs only those.
+# The binaries are built with the tag chaoscontrol, and CHATNODE_SABOTAGE selects the bug to enable.
+# Production builds ignore that variable. The script requires root to simulate power failures.
+# To run only some controls, pass their names as arguments.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -12,9 +12,9 @@ seeds=${CONTROL_SEEDS:-4}
 only=" $* "
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
-go build -tags chaoscontrol -o "$dir/" ./cmd/... # the clients of chatbench are the SDK
+go build -tags chaoscontrol -o "$dir/" ./cmd/... # includes chatbench, because some bugs are in the SDK that it uses
 
-# control NAME FAULTS PATTERN [FLAGS]: some seed must end in a violation that fits, most often the first.
+# control NAME FAULTS PATTERN [FLAGS]: tries seeds until a run reports a violation that matches PATTERN. The first seed usually does.
 control() {
   local name=$1 faults=$2 pattern=$3 seed
   shift 3
@@ -22,7 +22,7 @@ control() {
   for seed in $(seq 1 "$seeds"); do
     if CHATNODE_SABOTAGE=$name "$dir/chatbench" chaos --binary "$dir/chatnode" --node-env "CHATNODE_SABOTAGE=$name" --dir "$dir/$name" \
       --seed "$seed" --load 8s --rate 40 --liveness 20s --faults "$faults" "$@" >"$dir/out" 2>&1; then
-      echo "$name: seed $seed saw nothing"
+      echo "$name: seed $seed found no violation"
       continue
     fi
     if grep -Eq "$pattern" "$dir/out"; then
@@ -52,12 +52,12 @@ control fileleak kill 'VIOLATED:.*file_leak'
 control filestays kill 'VIOLATED:.*file_stays'
 control noorder late 'VIOLATED:.*order'
 control nodedup kill-leader 'VIOLATED:.*doubled'
-# Most often the final reads miss an acknowledged message, and the history is judged no further.
+# Usually the final reads miss an acknowledged message, and the run stops before the history is checked.
 control earlyactivate move 'VIOLATED:.*(lost|ack|phantom|doubled)|is not among the [0-9]+ answers|does not show seq [0-9]+' \
   --load 15s --calm 300ms --clients 8 --conversations 2 --groups 2
 control silentskip kill 'VIOLATED:.*gap'
 control staleread pause-leader 'VIOLATED:.*stale' --load 20s --calm 300ms
-# A node with a damaged log waits for the others to let it go, which cannot happen when all have one.
+# A node with a corrupt log waits for the other nodes to remove it, which cannot happen if every log is corrupt.
 control nofsync power-all 'VIOLATED:.*(lost|ack|phantom|replicas)|missing data that the node had acknowledged|stored data is corrupt' \
   --node-env CHATNODE_CLUSTER_JOIN_TIMEOUT=10s
 echo "every control was caught"

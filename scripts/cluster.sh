@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Starts and stops a cluster on this machine, for trying things and for tests.
+# Starts and stops a local cluster, for experiments and tests.
 #
-#   scripts/cluster.sh up DIR      start NODES nodes (3) with data below DIR
-#   scripts/cluster.sh stop DIR    stop them, gracefully
-#   scripts/cluster.sh status DIR  say how it is
+#   scripts/cluster.sh up DIR      start the nodes that are not running, with their data in DIR
+#   scripts/cluster.sh stop DIR    stop the nodes gracefully
+#   scripts/cluster.sh status DIR  print the cluster status
 #
-# Environment: BIN (bin/chatnode), NODES (3), GROUPS_N (8), PORT (7400: the
-# first of two per node; 0 takes free ones), STORAGE (segment, pebble, bolt),
-# DEBUG=1 (a port for profiles each), LOG (info), WAIT (60 s).
-# Starting it again on the same DIR brings back the nodes that do not run.
+# Environment variables, with their defaults: BIN (bin/chatnode), NODES (3), GROUPS_N (8 Raft groups),
+# STORAGE (segment; or pebble, bolt), LOG (log level info), WAIT (timeout of 60 seconds), PORT (7400).
+# Each node uses two consecutive ports, starting at PORT. PORT=0 picks free ports.
+# DEBUG=1 opens a pprof port on each node.
 set -euo pipefail
 
 usage() {
@@ -20,16 +20,16 @@ command=$1
 root=$(cd "$(dirname "$0")/.." && pwd)
 bin=${BIN:-$root/bin/chatnode}
 nodes=${NODES:-3}
-[[ -x $bin ]] || { echo "no binary at $bin: run make build, or set BIN" >&2; exit 1; }
+[[ -x $bin ]] || { echo "no chatnode binary at $bin: run make build, or set BIN" >&2; exit 1; }
 [[ $command != up ]] || mkdir -p "$2"
 [[ -d $2 ]] || { echo "no cluster at $2" >&2; exit 1; }
 dir=$(cd "$2" && pwd)
 
-field() { # FILE NAME: a string of run.json
+field() { # FILE NAME: prints a field of run.json
 	sed -n 's/.*"'"$2"'":"\{0,1\}\([^",}]*\).*/\1/p' "$1"
 }
 
-alive() { # PID: runs, and is no zombie that nobody has waited for
+alive() { # PID: succeeds if the process exists and is not a zombie
 	kill -0 "$1" 2>/dev/null && ! grep -qs '^State:[[:space:]]*Z' "/proc/$1/status"
 }
 
@@ -37,14 +37,14 @@ commandline() { # PID
 	tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline" || true
 }
 
-running() { # NODE: its pid may belong to somebody else by now
+running() { # NODE: also checks the command line, because the PID may have been reused
 	local file=$dir/$1/run.json pid
 	[[ -e $file ]] || return
 	pid=$(field "$file" pid)
 	alive "$pid" && [[ "$(commandline "$pid")" == *"--data-dir $dir/$1 "* ]]
 }
 
-# A process that was killed may still wait for the disk, with its lock and ports.
+# Waits for a killed node to exit. While it is blocked on disk I/O, it still holds its lock and ports.
 let_go() { # NODE
 	local file=$dir/$1/run.json pid limit=$((SECONDS + ${WAIT:-60}))
 	[[ -e $file ]] || return 0
@@ -54,7 +54,7 @@ let_go() { # NODE
 	done
 }
 
-# The ports of a node are chosen once and kept, since the others know them.
+# A node's ports are chosen once and saved, because the other nodes store its address.
 ports() { # INDEX
 	local file=$dir/n$1.ports
 	if [[ ! -e $file ]]; then
@@ -68,7 +68,7 @@ ports() { # INDEX
 	cat "$file"
 }
 
-free_ports() { # three ports that nothing listens on, below the outgoing range
+free_ports() { # prints three unused ports below the ephemeral port range
 	local found=() port
 	while ((${#found[@]} < 3)); do
 		port=$((12000 + (RANDOM * 32768 + RANDOM) % 20000))
@@ -83,7 +83,7 @@ wait_ready() { # NODE
 	local limit=$((SECONDS + ${WAIT:-60}))
 	until grep -q '^ready ' "$dir/$1.out" 2>/dev/null; do
 		if ! alive "$2"; then
-			echo "$1 ended: $(tail -n 3 "$dir/$1.log")" >&2
+			echo "$1 exited: $(tail -n 3 "$dir/$1.log")" >&2
 			exit 1
 		fi
 		if ((SECONDS > limit)); then
@@ -94,7 +94,7 @@ wait_ready() { # NODE
 	done
 }
 
-healthy() { # asked every node
+healthy() { # succeeds if every node reports a healthy cluster
 	local i
 	for ((i = 1; i <= nodes; i++)); do
 		"$bin" status --addr "$(field "$dir/n$i/run.json" url)" --auth-secret-file "$dir/auth.secret" >"$dir/status" 2>&1 || return
@@ -124,8 +124,8 @@ start_those_that_do_not_run() {
 			--storage-log "${STORAGE:-segment}" --log-level "${LOG:-info}" \
 			>>"$dir/n$i.out" 2>>"$dir/n$i.log" </dev/null &
 		started+=("n$i $!")
-		# A new cluster has to be there before others can join it. Nodes that
-		# have been members need each other to become ready: all at once.
+		# The cluster must exist before other nodes can join, so start new nodes one at a time.
+		# Restarted nodes need a quorum to become ready, so start them together.
 		if [[ ! -e $dir/n$i/identity ]]; then
 			wait_ready "n$i" $!
 		fi
@@ -147,7 +147,7 @@ up() {
 			exit 1
 		fi
 		sleep 0.2
-		start_those_that_do_not_run # one that was killed may have looked alive
+		start_those_that_do_not_run # a node that was just killed may have appeared to be running
 	done
 	for ((i = 1; i <= nodes; i++)); do
 		echo "n$i  $(field "$dir/n$i/run.json" url)  peer $(field "$dir/n$i/run.json" peer)  pid $(field "$dir/n$i/run.json" pid)"
@@ -160,7 +160,7 @@ stop() {
 	for file in "$dir"/*/run.json; do
 		[[ -e $file ]] || continue
 		node=$(basename "$(dirname "$file")")
-		pid=$(field "$file" pid) # a node takes the file away when it ends
+		pid=$(field "$file" pid) # read it now, because the node removes the file when it exits
 		if running "$node" && kill -TERM "$pid"; then
 			pids+=("$pid")
 		fi
@@ -169,7 +169,7 @@ stop() {
 	for pid in "${pids[@]}"; do
 		while alive "$pid"; do
 			if ((SECONDS > limit)); then
-				echo "process $pid does not stop" >&2
+				echo "timed out waiting for process $pid to stop" >&2
 				exit 1
 			fi
 			sleep 0.05
@@ -178,7 +178,7 @@ stop() {
 	echo "stopped ${#pids[@]} nodes"
 }
 
-status() { # of the first node that runs, whoever that is
+status() { # queries the first running node
 	local file node
 	for file in "$dir"/*/run.json; do
 		node=$(basename "$(dirname "$file")")
@@ -186,7 +186,7 @@ status() { # of the first node that runs, whoever that is
 			exec "$bin" status --addr "$(field "$file" url)" --auth-secret-file "$dir/auth.secret"
 		fi
 	done
-	echo "no node of $dir runs" >&2
+	echo "no node is running in $dir" >&2
 	exit 2
 }
 

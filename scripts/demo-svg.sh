@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Draws a recorded session as a picture of a terminal.
+# Renders a recorded terminal session as an SVG image.
 #
 #   scripts/demo-svg.sh FILE >PICTURE.svg
 set -euo pipefail

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Makes the files of a release from the commit that is checked out.
+# Builds the release files from the checked-out commit.
 #
-#   scripts/dist.sh VERSION ARCH...      VERSION as 1.2.3 or 1.2.3-rc.1; ARCH amd64 or arm64
+#   scripts/dist.sh VERSION ARCH...      VERSION is like 1.2.3 or 1.2.3-rc.1; ARCH is amd64 or arm64
 #
-# Environment: OUT (dist), MAINTAINER (of the Debian package; the author of the commit).
-# The same commit gives the same bytes, with the same versions of Go and of the programs in `needs`.
+# Environment: OUT (output directory, default dist), MAINTAINER (Debian package maintainer, default the commit's author).
+# The build is reproducible, given the same versions of Go and of the programs in `needs`.
 set -euo pipefail
 umask 022
 export LC_ALL=C TZ=UTC
@@ -17,19 +17,19 @@ fail() {
 cd "$(dirname "$0")/.."
 version=${1:-}
 version=${version#v}
-[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ && $# -ge 2 ]] || fail "say which version this is: make dist VERSION=1.2.3"
+[[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.]+)?$ && $# -ge 2 ]] || fail "specify a version and an architecture, for example: make dist VERSION=1.2.3"
 shift
 for arch; do
-	[[ $arch == amd64 || $arch == arm64 ]] || fail "$arch is neither amd64 nor arm64"
+	[[ $arch == amd64 || $arch == arm64 ]] || fail "unsupported architecture $arch: use amd64 or arm64"
 done
 needs=(go git tar gzip dpkg-deb umoci skopeo)
 for program in "${needs[@]}"; do
 	command -v "$program" >/dev/null || fail "$program is missing (Debian: apt-get install git dpkg umoci skopeo ca-certificates)"
 done
-# Not the system's bundle, which also has the authorities that this machine's owner has added.
+# The system's CA bundle is not used, because it also contains certificate authorities that were added on this machine.
 authorities=(/usr/share/ca-certificates/mozilla/*.crt)
-[[ -e ${authorities[0]} ]] || fail "the image needs the certificates of Debian's package ca-certificates"
-[[ -z $(git status --porcelain) ]] || fail "the tree has changes that are not committed, and a release names its commit"
+[[ -e ${authorities[0]} ]] || fail "the container image needs the CA certificates from the Debian package ca-certificates"
+[[ -z $(git status --porcelain) ]] || fail "the working tree has uncommitted changes: commit them first, because a release records its commit"
 
 commit=$(git rev-parse HEAD)
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
@@ -42,27 +42,27 @@ trap 'rm -rf "$work"' EXIT
 made=$work/made
 mkdir "$made"
 
-# From git, so that no ignored file, no mode of this checkout and no edit meanwhile gets into a release.
+# Build from a git export, so that ignored files, local file modes and concurrent edits cannot affect the release.
 source=$work/source
 mkdir "$source"
 git -c tar.umask=022 archive HEAD | tar -x -C "$source"
 cd "$source"
 
-# The environment's flags would change the bytes, and so would a level of the processor.
+# Override the Go flags and CPU level of the environment, which would change the binary.
 build() { # OS ARCH FILE
 	GOFLAGS=-mod=readonly GOWORK=off CGO_ENABLED=0 GOOS=$1 GOARCH=$2 GOAMD64=v1 GOARM64=v8.0 go build -trimpath -buildvcs=false -tags grpcnotrace \
 		-ldflags "-s -w -X main.releaseVersion=v$version -X main.releaseCommit=$commit" -o "$3" ./cmd/chatnode
 }
 
-pack() { # OWNER DIR NAME...: a tar stream without a trace of who made it, and when
+pack() { # OWNER DIR NAME...: writes a tar stream with a fixed owner and fixed timestamps
 	tar -c --format=gnu --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner="$1" --group="$1" --numeric-owner -C "$2" "${@:3}"
 }
 
-modules() { # BINARY: path, version and hash of each module in it
+modules() { # BINARY: prints the path, version and hash of each linked module
 	go version -m "$1" | awk '$1 == "dep" { print $2, $3, $4 }'
 }
 
-# notices prints the licences that the code in a binary comes under.
+# notices prints the licenses of the code in a binary.
 notices() { # BINARY
 	local path release dir file
 	echo "chatnode contains the following works of others."
@@ -79,7 +79,7 @@ notices() { # BINARY
 	done < <(modules "$1")
 }
 
-# sbom prints a bill of materials in CycloneDX, of what the linker has put into a binary.
+# sbom prints a CycloneDX software bill of materials for the modules linked into a binary.
 sbom() { # BINARY
 	local go path release hash
 	go=$(go env GOVERSION)
@@ -96,13 +96,13 @@ sbom() { # BINARY
 	printf '{"type": "library", "name": "stdlib", "version": "%s", "purl": "pkg:golang/stdlib@%s"}\n]}\n' "$go" "${go#go}"
 }
 
-# shared lays out what all architectures have in common, as below /usr.
+# shared installs the architecture-independent files, using the layout of /usr.
 shared() { # DIR
 	local tool=$work/tool share=$1/share
 	build "$(go env GOHOSTOS)" "$(go env GOHOSTARCH)" "$tool"
 	mkdir -p "$1/lib/systemd/system-preset" "$share"/{man/man1,doc/chatnode,chatnode,bash-completion/completions,zsh/vendor-completions,fish/vendor_completions.d}
 	cp -r "$source/deploy/systemd" "$1/lib/systemd/system"
-	echo "disable chatnode*" >"$1/lib/systemd/system-preset/90-chatnode.preset" # or the first boot of an image would enable all
+	echo "disable chatnode*" >"$1/lib/systemd/system-preset/90-chatnode.preset" # otherwise the first boot of an image would enable every unit
 	"$tool" manual "$share/man/man1"
 	gzip -9n "$share"/man/man1/*
 	"$tool" completion bash >"$share/bash-completion/completions/chatnode"
@@ -124,7 +124,7 @@ deb() { # ARCH USR
 	cp "$source"/deploy/debian/{conffiles,postinst,prerm,postrm} "$root/DEBIAN"
 	(cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum) >"$root/DEBIAN/md5sums"
 	control=$(<"$source/deploy/debian/control")
-	control=${control/@VERSION@/"${version/-/"~"}"} # a candidate comes before its release
+	control=${control/@VERSION@/"${version/-/"~"}"} # a tilde makes a release candidate sort before the release
 	control=${control/@ARCH@/$1}
 	control=${control/@MAINTAINER@/"$maintainer"}
 	echo "${control/@SIZE@/$(find "$root" -type f -printf '%s\n' | awk '{ k += int(($1 + 1023) / 1024) } END { print k }')}" >"$root/DEBIAN/control"
@@ -132,7 +132,7 @@ deb() { # ARCH USR
 	dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$made/chatnode_${version}_$1.deb" >/dev/null
 }
 
-# The archive is not compressed: skopeo 1.9 would not read it.
+# The archive is not compressed, because skopeo 1.9 cannot read a compressed one.
 image() { # ARCH USR
 	local root=$work/image-$1 layout=$work/oci-$1 archive=$made/chatnode_${version}_$1.image.tar
 	mkdir -p "$root"/{data,tmp,etc/ssl/certs,usr/bin,usr/share/doc/chatnode}
@@ -155,7 +155,7 @@ image() { # ARCH USR
 		--config.exposedports 7400/tcp --config.exposedports 7401/tcp \
 		--config.label org.opencontainers.image.title=chatnode --config.label "org.opencontainers.image.version=$version" \
 		--config.label "org.opencontainers.image.revision=$commit"
-	skopeo --insecure-policy copy --quiet "oci:$layout:image" "docker-archive:$archive:chatnode:$version" # the policy is about signatures
+	skopeo --insecure-policy copy --quiet "oci:$layout:image" "docker-archive:$archive:chatnode:$version" # only skips the signature policy
 }
 
 shared "$work/shared"
@@ -178,5 +178,5 @@ pack 0 "$source/deploy" kubernetes | gzip -n >"$made/chatnode_${version}_kuberne
 mkdir -p "$out"
 rm -f "$out"/chatnode_*
 mv "$made"/* "$work/SHA256SUMS" "$out"
-echo "dist: made $out" >&2
+echo "dist: wrote $out" >&2
 cat "$out/SHA256SUMS"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs every fuzz target of the tree for the given time each.
+# Runs each fuzz target in the repository for the given duration.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 each=${1:-30s}

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Installs what tests use besides Go, where it is missing: browsers, packet
-# filters for partitions, curl and nginx, and Node.js with the package ws. Quiet unless it fails.
+# Installs any missing test dependencies other than Go: browsers, packet filters for network
+# partitions, curl, nginx, and Node.js with the ws package. Prints details only on failure.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
-try() { # up to three times: mirrors hiccup
+try() { # tries a command up to three times, because mirrors sometimes fail
 	local n
 	for n in 1 2 3; do
 		if "$@" >"$log" 2>&1 </dev/null; then
@@ -43,7 +43,7 @@ failed=0
 if ((${#missing[@]})); then
 	if [[ $(id -u) == 0 ]] && command -v apt-get >/dev/null 2>&1; then
 		echo "install: ${missing[*]}"
-		try dpkg --configure -a # an installation that was cut off would stop all others
+		try dpkg --configure -a # an interrupted installation would block all later ones
 		try apt-get -o Acquire::Retries=3 update -q || failed=1
 		for package in "${missing[@]}"; do
 			extra=()
@@ -51,7 +51,7 @@ if ((${#missing[@]})); then
 			try apt-get -o Acquire::Retries=3 install -q -y --no-install-recommends "$package" "${extra[@]}" || failed=1
 		done
 	else
-		echo "install: missing and not installed (no root, or no apt): ${missing[*]}"
+		echo "install: cannot install these missing packages without root and apt: ${missing[*]}"
 		failed=1
 	fi
 fi

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Applies deploy/kubernetes to an API server of its own on loopback, in a namespace that admits restricted pods
-# only. Unknown fields and warnings fail it. No pod runs: there is no kubelet.
+# Validates deploy/kubernetes by applying it to a temporary API server on loopback, in a namespace that admits only
+# restricted pods. Unknown fields and warnings fail the check. No pods run, because there is no kubelet.
 #
-# It needs etcd, kube-apiserver, kubectl and openssl. Environment: PORT (17440: the first of three).
+# Requires etcd, kube-apiserver, kubectl and openssl. Uses three ports, starting at PORT (default 17440).
 set -euo pipefail
 
 for program in etcd kube-apiserver kubectl openssl; do
