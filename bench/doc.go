@@ -1,13 +1,12 @@
-// Package bench holds the workloads that measure a cluster. They use it as any
-// program does, by the client SDK, and say what they saw as JSON lines.
+// Package bench implements the benchmark workloads of chatbench. The workloads use the client SDK, as any application
+// would, and report their results as JSON lines.
 //
 // Invariants:
 //
-//	B1  What is measured is in the result, with the configuration, the versions,
-//	    the machine and the seed that give it again.
-//	B2  In an open loop the time of a send is the scheduled one, so that a stall
-//	    is counted for everything that waited behind it.
-//	B3  Only answers within the measured window count, and the counters of
-//	    processor and disk are read at its ends.
-//	B4  A workload ends early and cleanly with its context.
+//	B1  Each result includes the configuration, versions, machine and seed that are needed to reproduce it.
+//	B2  Open-loop workloads measure latency from the scheduled send time, so a stall counts against every request
+//	    that it delays.
+//	B3  Only responses within the measurement window are counted. CPU and disk counters are read at the start and end
+//	    of the window.
+//	B4  A workload stops cleanly when its context is canceled.
 package bench

@@ -1,20 +1,16 @@
-// Package chaos tries to break a cluster of real processes and decides from the
-// recorded history whether it kept its guarantees.
+// Package chaos injects faults into a cluster of real processes, and checks the recorded history for violated
+// guarantees.
 //
-// A run starts the built binary N times, plainly on loopback or each in a
-// network namespace, its data in a plain directory, on an ext4 disk of its own or
-// behind a failing file system. Clients on the SDK write, read, subscribe, come
-// and go, while a nemesis drawn from a seed injects faults one after the other
-// or in pairs. Then everything is healed, every client has to succeed within a
-// bound, every conversation is read from every replica, the nodes are stopped,
-// their state hashes compared, and the history is checked.
+// A run starts N nodes, either on loopback or in one network namespace each. Their data is stored in a plain directory,
+// on a dedicated ext4 file system, or on a file system that injects errors. SDK clients write, read, subscribe,
+// disconnect and reconnect, while a fault scheduler (the nemesis) injects faults one or two at a time. The run then
+// removes all faults and requires every client to succeed within a time limit. Finally, it reads every conversation
+// from every replica, stops the nodes, compares their state hashes and checks the history.
 //
-//	X1  The schedule (faults, targets by number, times) follows from the seed.
-//	X2  Every operation is recorded before it is sent; what has no answer is
-//	    unknown, never dropped.
-//	X3  A node that ends by itself is a failure, unless the fault of the moment
-//	    is one that must end it.
-//	X4  A failed run keeps history, logs and data, and prints the command that
-//	    replays it.
-//	X5  Safety is judged over the whole run, liveness only after the heal.
+//	X1  The seed determines the schedule: the faults, the indexes of their target nodes, and their times.
+//	X2  Every operation is recorded before it is sent. An operation without a response is kept, with an unknown
+//	    outcome.
+//	X3  A node that exits unexpectedly fails the run, unless the current fault is meant to make it exit.
+//	X4  A failed run keeps its history, logs and data, and prints the command that replays it.
+//	X5  Safety is checked for the whole run. Liveness is checked only after the faults are removed.
 package chaos

@@ -1,13 +1,12 @@
-// Package compare gives chatnode and its peers the same work in one run.
+// Package compare runs the same workloads on chatnode and on other systems, and reports the ratios of the results.
 //
-// Peers are measured by the program of bench/peers, which is a module of its
-// own, with servers whose binaries the engineer names. Systems take turns, in
-// another order each time, so that what else the machine does falls on all of
-// them; what is reported is the ratio of the paired measurements.
+// The other systems are measured by peerbench (bench/peers), with server binaries that the caller specifies. Each turn
+// measures every system once. The order changes between turns, so that background load on the machine affects all
+// systems equally.
 //
 // Invariants:
 //
-//	P1  A ratio is of two measurements of the same turn and the same work.
-//	P2  Ratios above 1 say that chatnode is ahead, in every row.
-//	P3  Every measurement is in the result file, not only the medians.
+//	P1  A ratio compares two measurements of the same workload from the same turn.
+//	P2  In every row, a ratio above 1 means that chatnode performed better.
+//	P3  The result file contains every measurement, not only the medians.
 package compare

@@ -1,10 +1,11 @@
-// Package files measures uploads and downloads side by side with nginx, and prints the figures beside their goals.
+// Package files compares attachment upload and download performance with nginx, and prints each result next to its
+// target.
 //
 // Invariants:
 //
-//	G1  The same client code talks to nginx and to the nodes, and their windows alternate. A ratio is the median of
-//	    the turns' ratios.
-//	G2  A request that fails ends the run: no figure comes from fewer bytes than were asked for.
+//	G1  The same client code is used for nginx and chatnode, and their measurements alternate. A reported ratio is
+//	    the median of the per-turn ratios.
+//	G2  A failed request aborts the run, so no result is based on an incomplete transfer.
 package files
 
 import (

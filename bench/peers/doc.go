@@ -1,9 +1,6 @@
-// Command peerbench measures systems that chatnode is compared with: three
-// processes of NATS JetStream (one stream, three replicas) or of etcd, on
-// loopback, under the same work as `chatbench compare` gives chatnode.
+// Command peerbench benchmarks the systems that `chatbench compare` compares chatnode with: NATS JetStream, etcd and
+// Centrifugo. It runs their servers on loopback, from binaries that the caller specifies.
 //
-// It is a module of its own, so that the clients of other systems never enter
-// the dependencies of chatnode. The servers' binaries are named by the caller.
-// Each run starts fresh processes in a temporary directory, prints one JSON
-// line and ends what it started.
+// It is a separate module so that the clients of those systems do not become dependencies of chatnode. Each run starts
+// new processes in a temporary directory, prints one JSON line and stops the processes.
 package main

@@ -1,13 +1,13 @@
-// Package report draws results: one self-contained HTML page with inline SVG,
-// and each plot as a PNG and an SVG file.
+// Package report plots benchmark results. It writes one self-contained HTML page with inline SVG, and can write each
+// plot as a PNG and an SVG file.
 //
-// It owns which plot a result belongs to:
+// It assigns results to these plots:
 //
-//	throughput   rate over operations outstanding, a line per system and load
-//	tradeoff     latency over rate, of the same points
-//	percentiles  latency over the share of answers that took longer
+//	throughput   rate by number of requests in flight, with one line per system and load
+//	tradeoff     latency by rate, for the same measurements
+//	percentiles  latency by the fraction of responses that took longer
 //	timeline     acknowledged appends over time, with the faults marked
 //	bars         rates of several systems side by side
 //
-// The same results give the same page. Nothing on it is fetched from elsewhere.
+// The output is deterministic, and the page loads no external resources.
 package report

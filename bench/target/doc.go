@@ -1,10 +1,9 @@
-// Package target is the cluster that a workload runs against: one that runs
-// already and is named by addresses, or one of real processes that is spawned
-// for the run, on free ports of loopback and in a directory of its own.
+// Package target provides the cluster that a workload runs against. It either connects to a running cluster by address,
+// or spawns node processes on free loopback ports with their own data directory.
 //
 // Invariants:
 //
-//	T1  A spawned process ends with the run, however the run ends.
-//	T2  A spawned node that is started again keeps its addresses and its data.
-//	T3  The directory is removed at Close unless it was to be kept.
+//	T1  Spawned processes exit when the run ends, even if the run fails.
+//	T2  A spawned node keeps its addresses and data when it is restarted.
+//	T3  Close removes the data directory, unless the configuration says to keep it.
 package target

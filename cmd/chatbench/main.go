@@ -1,4 +1,4 @@
-// Command chatbench measures a chatnode cluster and tries to break it.
+// Command chatbench runs benchmarks and chaos tests against a chatnode cluster.
 package main
 
 import (

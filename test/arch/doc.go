@@ -1,4 +1,4 @@
-// Package arch holds tests of the source tree itself: which package may
-// import which, what replayed code may touch, how large a file may grow, and
-// that documents name files that exist. It has no code of its own.
+// Package arch tests the structure of the source tree: the allowed imports between packages, the APIs that
+// deterministically replayed code may use, file size limits, and that files mentioned in documents exist. It contains
+// only tests.
 package arch

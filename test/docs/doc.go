@@ -1,4 +1,3 @@
-// Package docs holds tests of the documents: that links lead somewhere, and
-// that settings, commands, metrics, make targets and tests are called in them
-// what they are called in the code. It has no code of its own.
+// Package docs tests the documentation. It checks that links resolve, and that the names of settings, commands,
+// metrics, make targets and tests match the code. It contains only tests.
 package docs

@@ -1,4 +1,5 @@
-// Package private_test runs the Go SDK against a real node, with a proxy between them that plays those who lie.
+// Package private_test tests end-to-end encryption in the Go SDK against a real node, through a proxy that simulates a
+// malicious server.
 package private_test
 
 import (

@@ -1,4 +1,4 @@
-// Package valid collects what is wrong with a configuration, so that all of it is reported at once.
+// Package valid collects configuration errors so that they can be reported together.
 package valid
 
 import (

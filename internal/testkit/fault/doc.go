@@ -1,9 +1,7 @@
-// Package fault is the parent of what breaks a running cluster on purpose, with
-// means of the operating system and without any help of the service: proc kills
-// and pauses processes, netlab cuts and slows networks, disk cuts the power of a
-// file system, faultfs lets single file operations fail, clock moves a process's
-// wall clock, atrest damages bytes of a stopped node. Each needs Linux, most need
-// root; a test that lacks its means skips and says so.
+// Package fault is the parent of the fault injection packages, which use operating system features and need no support
+// from the server. Package netlab partitions and delays networks, disk simulates power failures, faultfs fails
+// individual file operations, clock shifts a process's wall clock, and atrest corrupts the files of a stopped node.
+// They require Linux, and most require root. A test whose prerequisites are missing is skipped with an explanation.
 //
-// The package itself owns only [Need], the list of means.
+// This package contains only [Need], which describes those prerequisites.
 package fault

@@ -1,5 +1,5 @@
-// Package filescan looks for texts in the files of a node, whatever rows point to them. Tests prove
-// with it that an erased text is gone.
+// Package filescan searches a node's files for text, including data that no row refers to. Tests use it to verify that
+// deleted text has been purged from disk.
 package filescan
 
 import (

@@ -1,10 +1,8 @@
-// Package launch runs real processes, above all nodes of chatnode, for measurements,
-// for chaos and for tests: it starts them, waits until they serve, signals them and
-// starts them again. It also has what they need from outside: free ports, secrets,
-// tokens, and calls of the routes for operators.
+// Package launch manages real processes, mainly chatnode nodes, for benchmarks, chaos runs and tests. It starts them,
+// waits until they are ready, signals them and restarts them. It also provides free ports, secrets, tokens and calls to
+// the admin API.
 //
-//	L1  Signals go to the process that Start made, never to a name or a pid from
-//	    elsewhere, and never after its end was collected.
-//	L2  A process does not outlive the program that started it (on Linux).
-//	L3  What it prints goes to a file, so that a failed run can be read.
+//	L1  Signals are sent only to the process that Start created, and never after that process has been reaped.
+//	L2  On Linux, a process does not outlive the program that started it.
+//	L3  A process's output is written to a file, so that a failed run can be investigated.
 package launch

@@ -1,2 +1,3 @@
-// Package alerts tests the files of deploy/prometheus and deploy/grafana with a real Prometheus: make alerts-test.
+// Package alerts tests the files in deploy/prometheus and deploy/grafana with a real Prometheus server. Run it with
+// make alerts-test.
 package alerts

@@ -1,8 +1,7 @@
 //go:build e2e
 
-// Package clients lets programs of three kinds talk over real nodes: a page in
-// Chromium with the browser's own WebSocket, a Node program with package ws, and
-// the Go SDK. What one of them sees, all see, in the same order.
+// Package clients tests that three kinds of client receive the same messages in the same order from real nodes: a web
+// page in Chromium with the browser's WebSocket, a Node.js program with the ws package, and the Go SDK.
 package clients
 
 import (

@@ -1,7 +1,6 @@
-// Package clustertest runs clusters of real processes of the built binary for
-// tests: on free ports of loopback, with data in temporary directories that
-// vanish with the test.
+// Package clustertest runs clusters of real chatnode processes for tests. The nodes use free loopback ports, and
+// temporary directories that are removed when the test ends.
 //
-// Nothing in it sleeps: [Until] looks at a condition again and again until it
-// holds or a deadline has passed, which is long enough for a machine under load.
+// The package uses no fixed sleeps. [Until] polls a condition until it is true or a deadline passes. The deadline is
+// long enough for a heavily loaded machine.
 package clustertest

@@ -1,4 +1,4 @@
-// Package crash kills real processes under load and checks from recorded
-// histories that nothing acknowledged is lost, doubled, reordered or renumbered.
-// It has tests only. Those that take minutes run when CHATNODE_SLOW is set.
+// Package crash kills real processes under load, and checks the recorded histories to verify that no acknowledged
+// message is lost, duplicated, reordered or renumbered. It contains only tests. Tests that take minutes run only if
+// CHATNODE_SLOW is set.
 package crash

@@ -1,2 +1,2 @@
-// Package files tests uploaded files on real processes, by plain HTTP.
+// Package files tests attachment uploads and downloads against real processes, using plain HTTP.
 package files

@@ -1,3 +1,3 @@
-// Package filetools tests what stands around the files of real nodes: the Go SDK behind proxies that fail, other
-// people's programs, the bucket, and backups.
+// Package filetools tests the tools that work with attachments against real nodes: the Go SDK behind failing proxies,
+// third-party clients, S3 storage and backups.
 package filetools

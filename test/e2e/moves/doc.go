@@ -1,2 +1,3 @@
-// Package moves uses the features of a cluster of real processes while their slots move between groups on different nodes.
+// Package moves tests that features keep working in a cluster of real processes while slots move between Raft groups on
+// different nodes.
 package moves

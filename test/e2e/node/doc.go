@@ -1,4 +1,3 @@
-// Package nodetest holds the tests of whole nodes: growing, stopping, crashing
-// and coming back, and what a node says when it is started wrongly. They run
-// real processes of the built binary.
+// Package nodetest tests real chatnode processes: scaling out, shutdown, crashes, restarts, and the errors that a
+// misconfigured node reports.
 package nodetest

@@ -1,3 +1,2 @@
-// Package push tests that people hear of messages while they do not look: real nodes, and a push
-// service on this machine. It has tests only.
+// Package push tests push notifications with real nodes and a local push service. It contains only tests.
 package push

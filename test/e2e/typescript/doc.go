@@ -1,3 +1,3 @@
-// Package typescript tests the TypeScript SDK: the compiled modules are those of its source,
-// and its own tests, client/ts/test, hold against real nodes.
+// Package typescript tests the TypeScript SDK. It checks that the compiled modules match the source, and runs the tests
+// in client/ts/test against real nodes.
 package typescript

@@ -1,2 +1,2 @@
-// Package web tests the chat client in a browser, against real nodes. It has tests only.
+// Package web tests the web client in a browser, against real nodes. It contains only tests.
 package web

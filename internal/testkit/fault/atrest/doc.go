@@ -1,6 +1,6 @@
-// Package atrest damages the files of a node that does not run: flipped bytes,
-// a directory that is gone, or one that is an old copy of itself.
+// Package atrest corrupts the files of a stopped node. It can flip bytes, delete a directory, or replace a directory
+// with an older copy.
 //
-//	A1  What is damaged follows from the seed and the directory's content alone.
-//	A2  Every damage says what it did, for the log of the run.
+//	A1  The seed and the directory's contents determine what is corrupted.
+//	A2  Every operation returns a description of what it changed, for the run's log.
 package atrest

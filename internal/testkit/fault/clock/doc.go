@@ -1,10 +1,9 @@
-// Package clock moves the wall clock of one running process.
+// Package clock shifts the wall clock of one running process.
 //
-// A Go program reads the time through the vDSO, so a preloaded library does not
-// reach it. This package writes another __vdso_clock_gettime into the process's
-// private copy of the vDSO: the real call, and for the wall clock an offset. The
-// monotonic clock stays right.
+// Go programs read the time through the vDSO, so a preloaded library has no effect on them. This package replaces
+// __vdso_clock_gettime in the process's private copy of the vDSO with code that makes the real call and adds an offset
+// to the wall clock. The monotonic clock is unchanged.
 //
-//	V1  Only the given process is changed; no thread runs while it is.
-//	V2  Jump(pid, 0) leaves a correct clock.
+//	V1  Only the given process is modified, and all its threads are stopped during the change.
+//	V2  Jump(pid, 0) restores the correct time.
 package clock

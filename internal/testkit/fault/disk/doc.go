@@ -1,11 +1,9 @@
-// Package disk gives a node a real ext4 file system in a file, and cuts its
-// power.
+// Package disk gives a node a real, file-backed ext4 file system and simulates power failures on it.
 //
-//	D1  After Cut nothing reaches the disk any more, and what was not synced
-//	    before is gone after Restore. The kernel's file system is unchanged, so
-//	    what survives is what would survive.
-//	D2  The journal never commits by itself (commit=600, no lazy initialisation),
-//	    so a missing fsync shows.
-//	D3  Restore unmounts for good first: a mount that is still busy would bring
-//	    the dead superblock back, and a control would pass for the wrong reason.
+//	D1  After Cut, no write reaches the disk. After Restore, data that was not synced before Cut is gone. The
+//	    kernel's file system code is unmodified, so the result matches a real power failure.
+//	D2  The journal does not commit automatically (commit=600, no lazy initialization), so a missing fsync is
+//	    detected.
+//	D3  Restore first unmounts the file system completely. A busy mount would bring back the old superblock, and a
+//	    negative control would pass for the wrong reason.
 package disk

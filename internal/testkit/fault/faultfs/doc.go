@@ -1,12 +1,11 @@
-// Package faultfs shows a directory through FUSE and lets single file operations
-// fail: the process that uses it is unchanged and has its data on the mount.
+// Package faultfs mounts a directory through FUSE and injects errors into individual file operations. The process under
+// test runs unmodified, with its data on the mount.
 //
-//	F1  Without rules it behaves as the directory below: reads, writes, mmap for
-//	    reading, locks, renames, sync of files and directories.
-//	F2  A rule acts on one kind of operation of files whose base name matches a
-//	    pattern, after a number of hits and for a number of hits.
-//	F3  A torn write leaves its first bytes in the file and reports the error.
+//	F1  Without rules, the mount behaves like the underlying directory. It supports reads, writes, read-only mmap,
+//	    locks, renames, and syncing files and directories.
+//	F2  A rule applies to one kind of operation on files whose base name matches a pattern. It skips a given number
+//	    of matches, and then applies to a given number of matches.
+//	F3  A torn write stores its first bytes in the file and returns an error.
 //
-// The program that mounted it serves it, and must not end before the process
-// that uses it.
+// The process that creates the mount also serves it, so it must outlive the process under test.
 package faultfs

@@ -1,14 +1,12 @@
-// Package netlab makes hosts out of network namespaces and cuts, slows and
-// garbles what goes between them.
+// Package netlab simulates hosts with network namespaces, and injects network faults between them.
 //
-//	N1  Nothing touches the network of the machine: the hosts hang on a bridge
-//	    that lives in a namespace of its own, and so do their addresses.
-//	N2  Faults are applied where a packet arrives, so a cut can be one-way.
-//	N3  Heal takes back every fault; Close takes back every host.
-//	N4  A process or a socket belongs to a host by being made on a thread that
-//	    entered its namespace; mounts are shared with the machine.
+//	N1  The machine's own network is not affected. The hosts and their addresses are on a bridge in a separate
+//	    namespace.
+//	N2  Faults are applied at the receiving host, so a partition can be one-way.
+//	N3  Heal removes all faults, and Close removes all hosts.
+//	N4  A process or socket belongs to a host if it was created on a thread that entered the host's namespace. Mounts
+//	    are shared with the machine.
 //
-// Delay, jitter and reordering go through an NFQUEUE that this package answers
-// itself, since sch_netem is missing in many kernels. The queue is set to bypass:
-// if the program ends, traffic flows.
+// Delay, jitter and reordering use an NFQUEUE that this package serves, because many kernels do not have sch_netem. The
+// queue is in bypass mode, so traffic continues to flow if the program exits.
 package netlab
