@@ -14,15 +14,15 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Bounds of the sockets and the time that measuring a bare write takes.
+// Limits on the number of sockets and the time used to measure a raw socket write.
 const (
 	bareSockets = 1000
 	bareRounds  = 20
 	barePause   = 20 * time.Millisecond // between two rounds: a message does not come while the last is written
 )
 
-// bareWrite measures the processor time of one write of so many bytes to a socket on this
-// machine that somebody reads: no delivery to a connection of its own can cost less.
+// bareWrite measures the CPU time of one write of the given size to a local socket. This is the lower bound for the cost of a
+// delivery.
 func bareWrite(ctx context.Context, sockets, bytes int) (time.Duration, error) {
 	sockets = min(sockets, bareSockets)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -79,7 +79,7 @@ func bareWrite(ctx context.Context, sockets, bytes int) (time.Duration, error) {
 	return used / time.Duration(bareRounds*sockets), nil
 }
 
-// frameBytes is the length of the frame that brings a message of so many bytes.
+// frameBytes returns the length of the frame that delivers a message of the given size.
 func frameBytes(text int) int {
 	e := chat.Entry{
 		Conv: "b01234567-0", Seq: 100, MsgNo: 99, TimeMS: time.Now().UnixMilli(), Type: chat.Message,

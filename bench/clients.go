@@ -15,8 +15,8 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// Clients are those of one front-end, in a process of their own, as they would be on machines of their own:
-// thousands that come back would else hold up the ones that show what others notice. [Storm] calls the methods.
+// Clients runs the clients of one front-end in a separate process. Otherwise, thousands of reconnecting clients would delay the
+// clients that measure the effect on other front-ends. [Storm] calls its methods.
 type Clients struct {
 	ctx     context.Context
 	begin   time.Time    // stamps count from here
@@ -41,7 +41,7 @@ type subscriber struct {
 	seen atomic.Uint64 // last, for others
 }
 
-// ServeClients answers the calls of a [Storm] or a [Fanout] in another process until in ends.
+// ServeClients serves calls from a [Storm] or [Fanout] in another process until in is closed.
 func ServeClients(ctx context.Context, in io.Reader, out io.WriteCloser) error {
 	c := &Clients{ctx: ctx, before: newSharedHist(), after: newSharedHist(), resumed: newSharedHist()}
 	s := rpc.NewServer()
@@ -69,7 +69,7 @@ type Opening struct {
 	Begin     time.Time // stamps count from here
 }
 
-// Open connects the clients. Each knows all front-ends, and begins with its own.
+// Open connects the clients. Each client knows all front-ends, and connects to its assigned one first.
 func (s *Clients) Open(o Opening, _ *struct{}) error {
 	s.begin = o.Begin
 	s.waiting.Store(int64(o.Clients))
@@ -143,7 +143,7 @@ func (s *Clients) Kill(k Killing, _ *struct{}) error {
 	return nil
 }
 
-// Waiting gives how many clients have got nothing that was written after the kill.
+// Waiting returns the number of clients that have not received any message sent after the kill.
 func (s *Clients) Waiting(_ struct{}, n *int) error {
 	*n = int(s.waiting.Load())
 	return nil
@@ -156,7 +156,7 @@ type Seen struct {
 	Behind                 int // clients without the newest entries
 }
 
-// End gives it when all have the newest entry of their conversation, or some time after.
+// End returns the results once every client has the latest entry of its conversation, or after a timeout.
 func (s *Clients) End(newest []chat.Seq, seen *Seen) error {
 	seen.Before, seen.After, seen.Resumed = s.before.latency(), s.after.latency(), s.resumed.latency()
 	s.mu.Lock()

@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 )
 
-// cutTexts cuts the beginning of a text in UTF-8 into n messages of so many characters. Runs of spaces and control characters
-// count as one space. No passage is used twice: a store would pack the second one into nothing.
+// cutTexts splits the beginning of a UTF-8 text into n messages of the given number of characters. A run of spaces and control
+// characters counts as one space. No passage is reused, because a duplicate would compress to almost nothing.
 func cutTexts(r io.Reader, n, chars int) ([]string, error) {
 	in := bufio.NewReader(r)
 	if start, _ := in.Peek(3); bytes.Equal(start, []byte("\ufeff")) { // an error comes again below

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// feeds asks for feeds as many users, by plain HTTP over connections that stay open.
+// feeds requests conversation lists for many users over persistent HTTP connections.
 type feeds struct {
 	r    *Run
 	http *http.Client
@@ -23,7 +23,7 @@ type feeds struct {
 // feedCount is what answers held.
 type feedCount struct{ answers, rows, partial, repeated int }
 
-// repeatMax is how long a device goes on asking when it is told to come again.
+// repeatMax is how long a device keeps retrying when the server asks it to retry.
 const repeatMax = 20 * time.Second
 
 func newFeeds(r *Run) *feeds {
@@ -32,7 +32,7 @@ func newFeeds(r *Run) *feeds {
 
 func (f *feeds) close() { f.http.CloseIdleConnections() }
 
-// ask reads a feed from a node, and gives the token for the next time.
+// ask reads a conversation list from a node, and returns the token for the next sync.
 func (f *feeds) ask(ctx context.Context, node int, user string, query url.Values, count *feedCount) (string, error) {
 	token, err := f.r.Target.Tokens(user)(ctx)
 	if err != nil {
@@ -66,13 +66,12 @@ func (f *feeds) ask(ctx context.Context, node int, user string, query url.Values
 	return answer.Token, nil
 }
 
-// screen is what a new device shows first: 50 conversations, and 15 entries of each of
-// the newest 5.
+// screen loads what a new device shows first: 50 conversations, and 15 entries from each of the 5 most recent.
 func (f *feeds) screen(ctx context.Context, node int, user string) (token string, err error) {
 	return f.ask(ctx, node, user, url.Values{"limit": {"50"}, "first": {"5"}, "entries": {"15"}}, &f.first)
 }
 
-// sync is what a device asks when it comes back.
+// sync makes the request that a device sends when it reconnects.
 func (f *feeds) sync(ctx context.Context, node int, user, token string) error {
 	_, err := f.ask(ctx, node, user, url.Values{"limit": {"200"}, "token": {token}}, &f.later)
 	return err

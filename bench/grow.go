@@ -16,8 +16,8 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// Grow adds groups to a cluster under a steady load, then nodes, and measures what the senders notice. Messages are sent
-// at scheduled times, and each has a subscriber on another node. In the end all histories and replicas are checked.
+// Grow adds Raft groups and then nodes to a cluster under steady load, and measures the effect on senders. Messages are sent on
+// a schedule, and each has a subscriber on another node. Finally, it verifies all histories and replicas.
 type Grow struct {
 	Rate          float64 // messages a second
 	Conversations int
@@ -28,7 +28,7 @@ type Grow struct {
 	Patience      time.Duration // longest wait for each change to end
 }
 
-// DefaultGrow makes 24 groups of eight, and five nodes of three.
+// DefaultGrow returns a workload that grows from 8 to 24 Raft groups, and from 3 to 5 nodes.
 func DefaultGrow() Grow {
 	return Grow{Rate: 5000, Conversations: 1000, Bytes: 100, Add: 16, Join: 2, Before: 15 * time.Second, Patience: 10 * time.Minute}
 }
@@ -49,7 +49,7 @@ func (w Grow) Validate() error {
 	return errs.Err()
 }
 
-// growStep is the time over which the lowest rate is taken, and that of a series.
+// growStep is the interval over which the lowest rate and each point of the time series are measured.
 const growStep = time.Second
 
 // growPhase is a part of a run. A message belongs to the phase in which it was due.
@@ -86,7 +86,7 @@ type growing struct {
 	disorder error           // the first delivery that was not the next message
 }
 
-// Run gives one result. It fails when a message did, or when anything is not as it was acknowledged.
+// Run produces one result. It fails if any message failed, or if the stored data differs from what was acknowledged.
 func (w Grow) Run(ctx context.Context, r *Run) error {
 	if !r.Target.Spawned() {
 		return errors.New("grow: Raft groups cannot be removed again, so this workload requires --spawn")
@@ -170,7 +170,7 @@ func (g *growing) change(ctx context.Context, r *Run) error {
 	return err
 }
 
-// enter ends the phase of the moment, and begins one unless the name is empty.
+// enter ends the current phase, and starts a new one unless the name is empty.
 func (g *growing) enter(name string) {
 	cpu := g.usage().CPU
 	g.mu.Lock()
@@ -195,7 +195,7 @@ func (g *growing) phaseOf(due time.Duration) *growPhase {
 	return g.phases[0]
 }
 
-// send follows the schedule while sending lasts. Each conversation has one sender, so its messages have one right order.
+// send sends messages on schedule until sending ends. Each conversation has one sender, so the order of its messages is known.
 func (g *growing) send(ctx, sending context.Context, seed uint64) {
 	rnd := rand.New(rand.NewPCG(seed, 6))
 	fillers := texts(rnd, g.w.Bytes)
@@ -254,7 +254,7 @@ func (g *growing) deliver(k int, entries []chat.Entry) {
 	}
 }
 
-// figures gives latencies by phase, and the rates of the phases as parts of the first one's: on average, and in the worst step.
+// figures computes the latencies of each phase, and its average and worst-interval rates relative to the first phase.
 func (g *growing) figures(res *Result) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

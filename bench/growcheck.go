@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// verify wants every message acknowledged, delivered once, and in its history.
+// verify checks that every message was acknowledged, delivered once and stored in its history.
 func (g *growing) verify(ctx context.Context) error {
 	g.mu.Lock()
 	err, unseen := g.disorder, g.unseen
@@ -33,7 +33,8 @@ func (g *growing) verify(ctx context.Context) error {
 	}))
 }
 
-// verifyHistory reads a whole conversation. It must have what was sent, at the acknowledged seqs, and hash to its root.
+// verifyHistory checks that a conversation contains the sent messages at their acknowledged sequence numbers, and matches its
+// Merkle root.
 func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent []growMessage) error {
 	info, err := c.Info(ctx, conv)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// History measures what a message takes on the disk of a node once its tables are merged and the search index has it.
+// History measures the disk space that a message uses on a node after compaction and search indexing.
 type History struct {
 	Corpus        string // a file with text that people wrote
 	Messages      int
@@ -26,7 +26,7 @@ type History struct {
 	Wait          time.Duration // longest wait for the nodes to come to rest
 }
 
-// DefaultHistory is the load of the figures that the project states.
+// DefaultHistory returns the workload used for the published performance figures.
 func DefaultHistory() History {
 	return History{Messages: 100_000, Characters: 100, Conversations: 100, Wait: 10 * time.Minute}
 }
@@ -60,7 +60,7 @@ type archive struct {
 	size       historySize
 }
 
-// historySize is the bytes of all nodes that grow with the history. Raft logs do not.
+// historySize is the disk usage, across all nodes, that grows with the history. It excludes Raft logs.
 type historySize struct{ state, index int64 }
 
 // Run measures one point.
@@ -105,7 +105,7 @@ func (w History) texts() ([]string, error) {
 	return cutTexts(f, w.Messages, w.Characters)
 }
 
-// fill gives the clusters the same messages in turns, so that whatever else the machine does slows all alike.
+// fill writes the same messages to the clusters alternately, so that background load affects them equally.
 func (w History) fill(ctx context.Context, all []*archive, texts []string) error {
 	for _, a := range all {
 		defer func() { closeAll(a.writers) }()
@@ -124,7 +124,8 @@ func (w History) fill(ctx context.Context, all []*archive, texts []string) error
 	return nil
 }
 
-// open connects the writers and creates their conversations. The ids are the same in each cluster, and so the groups.
+// open connects the writers and creates their conversations. Each cluster uses the same IDs, and therefore the same Raft
+// groups.
 func (a *archive) open(ctx context.Context, conversations int) (err error) {
 	var members []chat.Change
 	for i := range historyWriters {
@@ -143,7 +144,7 @@ func (a *archive) open(ctx context.Context, conversations int) (err error) {
 	return err
 }
 
-// write sends the messages of one turn. They go round the conversations, each of which gets one passage of the text.
+// write sends the messages of one turn to the conversations in rotation. Each conversation receives one passage of the text.
 func (a *archive) write(ctx context.Context, texts []string, from int) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -171,11 +172,11 @@ func (a *archive) write(ctx context.Context, texts []string, from int) error {
 	return context.Cause(ctx)
 }
 
-// restCalm is how long the files have to keep their size. It is longer than a node waits before it merges or indexes.
+// restCalm is how long file sizes must stay constant. It is longer than a node's delay before compaction or indexing.
 const restCalm = 6 * time.Second
 
-// rest brings the tables into the form in which an old history has them: merged into one layer while there is no load. A restart
-// writes out what is in memory, and a deletion in each conversation then has every release merge its tables, by its own rules.
+// rest compacts the tables into one level, as they would be for an old history. A restart flushes the data in memory, and a
+// deletion in each conversation then triggers compaction in every release.
 func (a *archive) rest(ctx context.Context) error {
 	wait := Search{IndexWait: time.Duration(1<<63 - 1)} // ctx ends it
 	if err := wait.awaitIndex(ctx, a.Run, time.Now()); err != nil {
@@ -214,7 +215,7 @@ func (a *archive) rest(ctx context.Context) error {
 	return nil
 }
 
-// result gives the bytes for one replica of a message.
+// result returns the bytes used per message and replica.
 func (w History) result(ctx context.Context, all []*archive) (Result, error) {
 	res := all[0].result(ctx, "history", fmt.Sprintf("%d characters", w.Characters), map[string]any{
 		"messages": w.Messages, "characters": w.Characters, "conversations": w.Conversations, "corpus": w.Corpus,

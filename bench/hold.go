@@ -12,12 +12,12 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// healMax is how long a cluster may take to be whole again after one of its processes has ended. The
-// connections are what is measured, on a machine that may do much else.
+// healMax is how long a cluster may take to become healthy after a process exits. It is generous because the workload measures
+// connections, possibly on a busy machine.
 const healMax = 10 * time.Minute
 
-// hold leaves the connections open for w.Hold and counts those that are lost. After a third of the time
-// the node that leads most groups is killed, after two thirds a front-end without any of them restarts.
+// hold keeps the connections open for w.Hold and counts disconnects. After a third of the time, it kills the node that leads
+// the most Raft groups. After two thirds, it restarts a front-end that has none of the connections.
 func (w Connections) hold(ctx context.Context, r *Run, clients []*client.Client) error {
 	serving := r.Target.Frontends[0]
 	r.say("holding %d connections until %s", len(clients), time.Now().Add(w.Hold).Format(time.TimeOnly))
@@ -47,7 +47,7 @@ func (w Connections) hold(ctx context.Context, r *Run, clients []*client.Client)
 	return r.Sink.Add(res)
 }
 
-// connects is how many connections all clients have made, those that are being looked for included.
+// connects returns the total number of connections that the clients have made, including attempts in progress.
 func connects(clients []*client.Client) (n int) {
 	for _, c := range clients {
 		n += c.Stats().Connects
@@ -58,7 +58,7 @@ func connects(clients []*client.Client) (n int) {
 	return n
 }
 
-// killLeader ends the node that leads most groups as a crash would, and starts it again.
+// killLeader kills the node that leads the most Raft groups, and restarts it.
 func killLeader(ctx context.Context, t *target.Target) error {
 	at, err := t.Leader(ctx)
 	if err != nil {
@@ -73,7 +73,7 @@ func restartFrontend(ctx context.Context, t *target.Target) error {
 	return errors.Join(n.Stop(), whole(ctx, t, n, healMax))
 }
 
-// whole starts what was ended and waits until the cluster is healthy.
+// whole restarts the stopped process and waits until the cluster is healthy.
 func whole(ctx context.Context, t *target.Target, n *target.Node, within time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()

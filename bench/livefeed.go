@@ -17,15 +17,15 @@ const (
 	livePause = 200 * time.Millisecond // between two messages to one of them, more than their node leaves between two looks
 )
 
-// liveFeed measures how long after its acknowledgement a message shows in the feed of
-// somebody who watches it, while others write.
+// liveFeed measures the time from a message's acknowledgement until a watched conversation list shows it, under background
+// load.
 type liveFeed struct {
 	clients []*client.Client
 	convs   []chat.ConvID
 	rows    *sharedHist
 }
 
-// openLive connects those who watch, each with a conversation of his own.
+// openLive connects the watchers, each of which has its own conversation.
 func (r *Run) openLive(ctx context.Context, c *client.Client) (*liveFeed, error) {
 	l := &liveFeed{rows: newSharedHist()}
 	name := fmt.Sprintf("l%08x", rand.Uint32())

@@ -63,7 +63,7 @@ func (p *people) close() {
 	closeAll(all)
 }
 
-// dial connects a user to the place that is his.
+// dial connects a user to their assigned node or front-end.
 func (p *people) dial(ctx context.Context, i int) (err error) {
 	p.all[i].conn, err = p.r.dialOne(ctx, i, string(p.all[i].id), lean)
 	return err
@@ -94,7 +94,7 @@ func (p *people) others(i int) []*person {
 	return others
 }
 
-// introduce makes the conversations without which nobody sees another.
+// introduce creates the conversations that allow the users to see each other's presence.
 func (p *people) introduce(ctx context.Context) error {
 	if p.w.Direct {
 		return each(len(p.watchers), atOnce, func(k int) error {
@@ -118,7 +118,7 @@ func (p *people) introduce(ctx context.Context) error {
 	})
 }
 
-// watchAll lets some look at others, until the function that it gives is called.
+// watchAll starts the watchers. They run until the returned function is called.
 func (p *people) watchAll(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -136,7 +136,7 @@ func (p *people) watchAll(ctx context.Context) (stop func()) {
 	}
 }
 
-// look has some others on the screen for a while.
+// look watches the presence of some users for a period.
 func (p *people) look(ctx context.Context, i int, rnd *rand.Rand, over time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, over)
 	defer cancel()
@@ -164,7 +164,7 @@ func (p *people) look(ctx context.Context, i int, rnd *rand.Rand, over time.Dura
 	}
 }
 
-// see takes what a user sees. The first states are those of now, all others are news.
+// see records the presence states that a watcher receives. The first states are a snapshot, and later ones are changes.
 func (p *people) see(u *person, news []wire.Presence, want int, asked time.Time) {
 	u.mu.Lock()
 	first := u.shows == nil
@@ -194,7 +194,7 @@ func (p *people) see(u *person, news []wire.Presence, want int, asked time.Time)
 	}
 }
 
-// comeAndGo lets users go, each once, and come back.
+// comeAndGo disconnects and reconnects users, each at most once.
 func (p *people) comeAndGo(ctx context.Context) *sync.WaitGroup {
 	var wg sync.WaitGroup
 	step := p.w.Session / time.Duration(p.w.Users)
@@ -229,7 +229,7 @@ func (p *people) away(ctx context.Context, i int) {
 	u.mu.Unlock()
 }
 
-// wrong counts what screens show of others who are all online, some time after the last has come.
+// wrong counts incorrect presence states some time after the last user has reconnected, when all users are online.
 func (p *people) wrong(ctx context.Context) (n int) {
 	settle(ctx, 100*time.Millisecond, func() bool {
 		n = 0

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// Presence connects many users, some of whom have others on their screens, and lets users go and come
-// back. It measures how soon that shows, and what it costs.
+// Presence connects many users, some of whom watch the presence of others, and makes users disconnect and reconnect. It
+// measures the delay and CPU cost of presence updates.
 type Presence struct {
 	Users    int
 	Watchers float64       // share of the users who look at others
@@ -30,7 +30,7 @@ func DefaultPresence() Presence {
 	return Presence{Users: 10_000, Watchers: 0.1, Watched: 20, Session: 10 * time.Minute, Look: time.Minute, Calm: 10 * time.Second, Duration: 30 * time.Second}
 }
 
-// Nodes leave a user time to come back, or to go again, before others see it.
+// Nodes delay a presence change, in case the user reconnects or disconnects again.
 const (
 	offlineAfter = 10 * time.Second
 	onlineAfter  = 3 * time.Second
@@ -115,7 +115,7 @@ func (w Presence) Run(ctx context.Context, r *Run) error {
 	return r.Sink.Add(res)
 }
 
-// busy is processor time of both kinds of processes, in seconds or as a share of the time.
+// busy is the CPU time of nodes and front-ends, in seconds or as a fraction of elapsed time.
 type busy struct{ stores, frontends float64 }
 
 func busyOf(t *target.Target) (b busy) {

@@ -9,7 +9,7 @@ import (
 	"os/exec"
 )
 
-// ClientsCommand is how this program is started to serve [Clients] and [Viewers].
+// ClientsCommand is the subcommand that starts this program as a server for [Clients] and [Viewers].
 const ClientsCommand = "clients"
 
 // clientProcesses serve [Clients] or [Viewers].
@@ -20,7 +20,7 @@ type clientProcess struct {
 	cmd *exec.Cmd
 }
 
-// startClients starts n of them, which end with ctx at the latest.
+// startClients starts n client processes, which exit no later than when ctx is canceled.
 func startClients(ctx context.Context, n int) (clientProcesses, error) {
 	path, err := os.Executable()
 	if err != nil {

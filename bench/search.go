@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Search measures how long a user waits for what he looks for in all his conversations.
+// Search measures the latency of searches across all conversations of a user.
 type Search struct {
 	Messages      int
 	Conversations int
@@ -24,7 +24,7 @@ type Search struct {
 	Against       string        // another chatnode binary, whose cluster is measured in turns with this one
 }
 
-// DefaultSearch is the load of the figures that the project states.
+// DefaultSearch returns the workload used for the published performance figures.
 func DefaultSearch() Search {
 	return Search{Messages: 1_000_000, Conversations: 200, Samples: 200, IndexWait: time.Hour}
 }
@@ -46,7 +46,7 @@ func (w Search) Validate() error {
 	return errs.Err()
 }
 
-// language has words as often as people use them. Every fourth is Chinese.
+// language is a vocabulary with realistic word frequencies. Every fourth word is Chinese.
 type language struct {
 	words []string
 	rnd   *rand.Rand
@@ -91,7 +91,7 @@ func (l *language) texts() []string {
 	return all
 }
 
-// word gives one within a range of how often they are used.
+// word returns a word from a range of frequency ranks.
 func (l *language) word(from, to int, chinese bool) string {
 	i := (from + l.rnd.IntN(to-from)) / 4 * 4
 	if chinese {
@@ -100,7 +100,7 @@ func (l *language) word(from, to int, chinese bool) string {
 	return l.words[i]
 }
 
-// Run measures one point for each kind of query, and before them those of an index that lags, if it does.
+// Run produces one result per kind of query. If the index is behind, it first measures queries against the lagging index.
 func (w Search) Run(ctx context.Context, r *Run) error {
 	if w.Against != "" {
 		return w.inTurns(ctx, r)
@@ -128,13 +128,13 @@ func (w Search) Run(ctx context.Context, r *Run) error {
 	return w.points(ctx, r, clients[0], l, "")
 }
 
-// writersMin is how many connections write where few conversations are to have many messages.
+// writersMin is the minimum number of writing connections, which matters when a few conversations need many messages.
 const writersMin = 16
 
-// restingAge is above the age of an index that has everything.
+// restingAge is an upper bound for the reported age of an index that is up to date.
 const restingAge = 5 * time.Second
 
-// write fills the conversations, unless an earlier run has, and tells up to when the index has to know them.
+// write fills the conversations, unless an earlier run did so. It returns the time up to which messages must be indexed.
 func (w Search) write(ctx context.Context, r *Run, c *client.Client, l *language) (at time.Time, err error) {
 	if w.Name == "" {
 		w.Name = fmt.Sprintf("b%08x", rand.Uint32())
@@ -153,13 +153,13 @@ func (w Search) write(ctx context.Context, r *Run, c *client.Client, l *language
 	return time.Now(), err
 }
 
-// indexBehind reports whether a node's index lacks messages of before a time.
+// indexBehind reports whether any node's index is missing messages sent before the given time.
 func indexBehind(ctx context.Context, r *Run, at time.Time) (bool, error) {
 	ages, err := r.Target.Metric(ctx, "chatnode_search_index_behind_seconds")
 	return len(ages) > 0 && slices.Max(ages) >= time.Since(at).Seconds(), err
 }
 
-// awaitIndex waits until the index of every node has the messages of before a time.
+// awaitIndex waits until every node has indexed the messages sent before the given time.
 func (w Search) awaitIndex(ctx context.Context, r *Run, at time.Time) error {
 	for told := (time.Time{}); ; {
 		behind, err := indexBehind(ctx, r, at)
@@ -206,7 +206,7 @@ func (l *language) queries() []queryKind {
 	}
 }
 
-// query asks for the words, or for their first letters.
+// query searches for the words or their prefixes.
 func (k queryKind) query(words string) client.SearchQuery {
 	if k.letters == 0 {
 		return client.SearchQuery{Text: words}
@@ -218,7 +218,7 @@ func (k queryKind) query(words string) client.SearchQuery {
 	return client.SearchQuery{Text: strings.Join(prefixes, " "), Prefix: true}
 }
 
-// points measures each kind of query that the cluster knows.
+// points measures each kind of query that the cluster supports.
 func (w Search) points(ctx context.Context, r *Run, c *client.Client, l *language, when string) error {
 	for _, kind := range l.queries() {
 		if kind.letters > 0 && !slices.Contains(c.Welcome().Features, "prefix") {

@@ -12,7 +12,7 @@ import (
 // twinStartup is the longest wait for the cluster of the other binary.
 const twinStartup = 2 * time.Minute
 
-// twin gives a run on a second cluster of the same shape, of another binary. The caller closes its target.
+// twin returns a run on a second cluster with the same configuration and another binary. The caller must close its target.
 func (r *Run) twin(ctx context.Context, binary string) (*Run, error) {
 	ctx, cancel := context.WithTimeout(ctx, twinStartup)
 	defer cancel()
@@ -30,8 +30,8 @@ type searched struct {
 	written time.Time
 }
 
-// inTurns measures each kind of query on the cluster and on a twin of the binary w.Against, one query here and one there,
-// so that whatever else the machine does slows both alike.
+// inTurns measures each kind of query on the cluster and on a second cluster that runs w.Against. Queries alternate between the
+// clusters, so that background load affects both equally.
 func (w Search) inTurns(ctx context.Context, r *Run) (err error) {
 	twin, err := r.twin(ctx, w.Against)
 	if err != nil {
@@ -64,7 +64,8 @@ func (w Search) inTurns(ctx context.Context, r *Run) (err error) {
 	return nil
 }
 
-// pointInTurns asks the twin for whole words, which every version knows: in place of prefixes for the words that they are cut from.
+// pointInTurns queries the second cluster with whole words instead of prefixes, because older versions do not support prefix
+// search.
 func (w Search) pointInTurns(ctx context.Context, both [2]searched, kind queryKind) error {
 	res := both[0].result(ctx, "search", kind.label, map[string]any{
 		"messages": w.Messages, "conversations": w.Conversations, "samples": w.Samples, "against": both[1].systemVersion(ctx),

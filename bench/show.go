@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// viewersEach is how many viewers a process has by default: well below the usual limits of open files,
-	// and of the ports of one source address.
+	// viewersEach is the default number of viewers per process. It is well below the usual limits on open files and on ports per
+	// source address.
 	viewersEach  = 10_000
 	processesMax = 200
 
 	otherConversations = 20
 )
 
-// show is one point of a [Fanout] with Live: an open channel, its viewers, and other conversations beside it.
+// show is one measurement of a [Fanout] with Live set: a public channel, its viewers, and other concurrent conversations.
 type show struct {
 	Fanout
 	r       *Run
@@ -39,7 +39,8 @@ type show struct {
 	res     Result
 }
 
-// live measures other conversations alone, lets the viewers come and wait, and then measures both while the channel is written to.
+// live first measures the other conversations alone. It then connects the viewers, and measures both while messages are sent to
+// the channel.
 func (w Fanout) live(ctx context.Context, r *Run, viewers int) (err error) {
 	s := &show{Fanout: w, r: r, viewers: viewers, begin: time.Now()}
 	if s.Processes == 0 {
@@ -82,19 +83,19 @@ type moment struct {
 	at time.Time
 }
 
-// usage counts the processes of the viewers as load.
+// usage counts the viewer processes as part of the load generator.
 func (s *show) usage() moment {
 	u := s.r.Target.Usage()
 	u.OwnCPU += launch.Used(s.load.pids(), "").CPU
 	return moment{u, time.Now()}
 }
 
-// cores is how many processors the nodes have kept busy since an earlier moment.
+// cores returns the average number of CPU cores that the nodes have used since an earlier sample.
 func (m moment) cores(since moment) float64 {
 	return (m.CPU - since.CPU).Seconds() / m.at.Sub(since.at).Seconds()
 }
 
-// create makes the conversations, and gives the newest entry of the channel.
+// create creates the conversations and returns the channel's latest entry.
 func (s *show) create(ctx context.Context) (head chat.Seq, err error) {
 	if s.others, err = s.r.conversations(ctx, s.host, otherConversations); err != nil {
 		return 0, err
@@ -107,7 +108,7 @@ func (s *show) create(ctx context.Context) (head chat.Seq, err error) {
 	return ack.Seq, err
 }
 
-// probe writes to the other conversations for a time, and gives the latency from a send to its delivery.
+// probe writes to the other conversations for a period, and returns the latency from send to delivery.
 func (s *show) probe(ctx context.Context, window time.Duration) (Latency, error) {
 	f, err := LatencyLoad{Conversations: len(s.others), Bytes: s.Bytes, Duration: window}.open(ctx, s.r, s.others)
 	if err != nil {
@@ -124,7 +125,7 @@ func (s *show) probe(ctx context.Context, window time.Duration) (Latency, error)
 	return merged(f.ends).Latency(), ctx.Err()
 }
 
-// gather connects the viewers, each as a user of their own, and lets them wait.
+// gather connects the viewers, each as a different user, and leaves them idle.
 func (s *show) gather(ctx context.Context, from chat.Seq, before moment) error {
 	s.r.say("connecting %d viewers from %d processes", s.viewers, len(s.load))
 	urls, shares := s.r.Target.URLs(), make([]Audience, len(s.load))
@@ -159,7 +160,7 @@ func (s *show) gather(ctx context.Context, from chat.Seq, before moment) error {
 	return nil
 }
 
-// measure runs the show and reports it. The nodes needed calmCores and calmRSS without viewers.
+// measure runs the measurement and reports it. calmCores and calmRSS are the nodes' resource use without viewers.
 func (s *show) measure(ctx context.Context, calmCores float64, calmRSS int64) error {
 	start := time.Since(s.begin)
 	if err := s.load.call("Viewers.Start", func(int) any { return start }, nothing); err != nil {
@@ -202,7 +203,8 @@ func (s *show) measure(ctx context.Context, calmCores float64, calmRSS int64) er
 	return nil
 }
 
-// broadcast sends the opening burst at start, and then follows the rate. It gives the number of messages and the seq of the last.
+// broadcast sends the initial burst at start, and then sends at the configured rate. It returns the number of messages and the
+// last sequence number.
 func (s *show) broadcast(ctx context.Context, start time.Duration) (sent int, newest chat.Seq, err error) {
 	filler := texts(rand.New(rand.NewPCG(s.r.Seed, 6)), s.Bytes)[0]
 	var mu sync.Mutex // guards last and failed

@@ -16,8 +16,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Storm kills a front-end with many clients, which all come back to the others at once. It
-// measures how long they miss what is written, and what those notice who were elsewhere.
+// Storm kills a front-end with many clients, which all reconnect to the other front-ends. It measures how long these clients
+// miss messages, and the effect on the clients of other front-ends.
 type Storm struct {
 	Clients       int           // of each front-end
 	Conversations int           // that the clients are spread over
@@ -48,7 +48,7 @@ func (w Storm) Run(ctx context.Context, r *Run) error {
 	if len(r.Target.Frontends) < 2 {
 		return errors.New("storm: at least two front-ends are required; use --spawn 3 --frontends 3")
 	}
-	// Who writes is on another front-end than the one that is killed.
+	// Senders connect to a front-end that is not killed.
 	urls, begin := r.Target.URLs(), time.Now()
 	sender, err := client.Dial(ctx, urls[1:], r.Target.Tokens(loadUser), client.DefaultConfig())
 	if err != nil {
@@ -118,8 +118,7 @@ func (w Storm) Run(ctx context.Context, r *Run) error {
 	return r.Sink.Add(res)
 }
 
-// send writes to each conversation once per interval, until ctx ends, and gives the newest
-// entry of each.
+// send writes to each conversation once per interval until ctx is canceled, and returns the latest entry of each.
 func (w Storm) send(ctx context.Context, c *client.Client, begin time.Time, convs []chat.ConvID, seed uint64) []chat.Seq {
 	text := texts(rand.New(rand.NewPCG(seed, 7)), 256)[0]
 	newest := make([]atomic.Uint64, len(convs))
@@ -152,7 +151,7 @@ func (w Storm) send(ctx context.Context, c *client.Client, begin time.Time, conv
 	return all
 }
 
-// nothing is the reply of a call that only may fail.
+// nothing is the reply type of a call that returns only an error.
 func nothing(int) any { return &struct{}{} }
 
 // sum adds what the clients of each front-end have seen, those of the killed one first.

@@ -17,9 +17,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Sync measures how long users wait for their list of conversations, while others
-// write: for the first screen of a new device, for what has changed since then, and for the
-// rows that change while somebody looks at them.
+// Sync measures conversation list latency under background load: the first screen on a new device, an incremental sync, and
+// live updates.
 type Sync struct {
 	Users         int
 	Conversations int     // of each user
@@ -34,7 +33,7 @@ type Sync struct {
 	Name          string        // the conversations' ids begin with it; those of an earlier run are used again. Drawn if empty
 }
 
-// DefaultSync is the load of the figures that the project states.
+// DefaultSync returns the workload used for the published performance figures.
 func DefaultSync() Sync {
 	return Sync{Users: 10_000, Conversations: 200, Members: 100, Changes: 1000, Samples: 1000, Rate: 50, Share: 0.5, Bytes: 256, Warmup: 5 * time.Second}
 }
@@ -77,7 +76,7 @@ func (w Sync) Validate() error {
 // syncUser is the name of user i.
 func syncUser(i int) string { return fmt.Sprintf("user%d", i) }
 
-// members puts every user into so many conversations, each time with others.
+// members assigns every user to the configured number of conversations, each with different members.
 func (w Sync) members(rnd *rand.Rand) [][]chat.Change {
 	var all [][]chat.Change
 	for range w.Conversations {
@@ -132,7 +131,7 @@ func (w Sync) Run(ctx context.Context, r *Run) error {
 	return w.measure(ctx, r, load, live, rnd.Perm(w.Users)[:w.Samples])
 }
 
-// conversations gives those of an earlier run, or creates them.
+// conversations returns the conversations of an earlier run, or creates them.
 func (w Sync) conversations(ctx context.Context, r *Run, c *client.Client, rnd *rand.Rand) ([]chat.ConvID, error) {
 	members := w.members(rnd)
 	if w.Name == "" {
@@ -146,7 +145,7 @@ func (w Sync) conversations(ctx context.Context, r *Run, c *client.Client, rnd *
 	return r.conversationsOf(ctx, c, w.Name, members)
 }
 
-// measure takes the first screens, waits for the changes, and takes the syncs.
+// measure loads the first screens, waits for the changes, and then runs the syncs.
 func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed, users []int) error {
 	feeds := newFeeds(r)
 	defer feeds.close()
@@ -164,7 +163,7 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	if err != nil {
 		return fmt.Errorf("first screen: %w", err)
 	}
-	// A message reaches every member of its conversation, and all are written to alike.
+	// A message reaches every member of its conversation, and messages are spread evenly over the conversations.
 	due := load.acked.Load() + int64(w.Changes)*int64(len(load.convs))/int64(w.Conversations)
 	for load.acked.Load() < due {
 		r.say("sending %d more messages so that every user has %d changes", due-load.acked.Load(), w.Changes)
@@ -190,7 +189,7 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	return r.Sink.Add(res)
 }
 
-// each asks for every user at a scheduled time, from which the latency counts.
+// each sends a request for every user on a schedule. Latency is measured from the scheduled time.
 func (w Sync) each(ctx context.Context, users []int, ask func(i int) error) (*Histogram, error) {
 	h := NewHistogram()
 	var mu sync.Mutex // guards h and errs
@@ -217,7 +216,7 @@ func (w Sync) each(ctx context.Context, users []int, ask func(i int) error) (*Hi
 	return h, errors.Join(append(errs, ctx.Err())...)
 }
 
-// steady is an open loop of messages that goes on beside what is measured.
+// steady sends background messages in an open loop during the measurement.
 type steady struct {
 	clients []*client.Client
 	convs   []chat.ConvID
@@ -230,7 +229,7 @@ type steady struct {
 	errors  tally
 }
 
-// run sends until ctx ends, and waits for the answers.
+// run sends messages until ctx is canceled, and waits for the responses.
 func (l *steady) run(ctx context.Context, seed uint64) {
 	defer l.out.Wait()
 	rnd := rand.New(rand.NewPCG(seed, 6))
@@ -259,7 +258,7 @@ func (l *steady) run(ctx context.Context, seed uint64) {
 	}
 }
 
-// due is when message i goes out: the rate rises evenly, and then stays.
+// due returns the send time of message i. The rate rises linearly and then stays constant.
 func (l *steady) due(i int) time.Duration {
 	rise, n := l.rise.Seconds(), float64(i)
 	if risen := l.rate * rise / 2; n >= risen {

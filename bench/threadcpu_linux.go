@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// threadCPU is the processor time of the thread that calls.
+// threadCPU returns the CPU time of the calling thread.
 func threadCPU() (time.Duration, error) {
 	var u syscall.Rusage
 	err := syscall.Getrusage(syscall.RUSAGE_THREAD, &u)

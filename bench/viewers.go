@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/client"
 )
 
-// Viewers are a share of the audience of a channel, in a process of their own: one process cannot
-// open enough files for all. [Fanout] calls the methods.
+// Viewers runs part of a channel's audience in a separate process, because one process cannot open enough sockets for all
+// viewers. [Fanout] calls its methods.
 type Viewers struct {
 	ctx   context.Context
 	begin time.Time // stamps count from here
@@ -99,7 +99,7 @@ func (v *Viewers) deliver(one *viewer, entries []chat.Entry) {
 	}
 }
 
-// cover notes that a viewer has got the entries from one seq to another, or their skip.
+// cover records that a viewer has received a range of entries, or a notice that they were skipped.
 func (v *Viewers) cover(one *viewer, from, to chat.Seq) {
 	if one.next.Swap(uint64(to)+1) != uint64(from) {
 		v.gaps.Add(1)
@@ -121,7 +121,7 @@ type Viewed struct {
 	Behind          int // viewers who have not reached the newest entry
 }
 
-// End gives it when all have reached the newest entry, or some time after.
+// End returns the results once every viewer has reached the latest entry, or after a timeout.
 func (v *Viewers) End(newest chat.Seq, seen *Viewed) error {
 	settle(v.ctx, 20*time.Millisecond, func() bool {
 		seen.Behind = 0

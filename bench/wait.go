@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// atOnce is how many conversations are created, or clients connected, at a time.
+// atOnce is the number of conversations created, or clients connected, concurrently.
 const atOnce = 32
 
 // each calls fn n times, at most limit at a time, and stops at the first error.
@@ -23,7 +23,7 @@ func each(n, limit int, fn func(i int) error) error {
 	return g.Wait()
 }
 
-// drainMax bounds the wait for the last answers of a point.
+// drainMax limits the wait for the last responses of a measurement.
 const drainMax = 30 * time.Second
 
 // settle polls a condition until it holds, for drainMax at most.
@@ -42,8 +42,8 @@ func drained(ctx context.Context, out *sync.WaitGroup) {
 	_ = answered(ctx, out) // what is missing shows in the result
 }
 
-// answered waits until nothing is out any more, or for the end of ctx. What is out then
-// is answered when the clients are closed, and counts for nothing.
+// answered waits until no request is outstanding or ctx is canceled. Requests that are still outstanding complete when the
+// clients are closed, and are not counted.
 func answered(ctx context.Context, out *sync.WaitGroup) error {
 	none := make(chan struct{})
 	go func() {

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// yield lets this process run only while a processor has nothing else to do. Linux keeps the policy for
-// each thread, and a new one inherits it, so the threads are gone through until none is new.
+// yield makes this process run only when a CPU is otherwise idle. Linux sets the scheduling policy per thread, and new threads
+// inherit it, so yield repeats until it finds no new thread.
 func yield() error {
 	done := make(map[int]bool)
 	for before := -1; len(done) > before; {

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// writtenKept is how many of the newest messages of a conversation are answered and amended.
+// writtenKept is the number of recent messages per conversation that clients reply to and modify.
 const writtenKept = 24
 
 // written is a message in the log.
@@ -25,13 +25,13 @@ type written struct {
 	gone    bool     // he has
 }
 
-// markPrefix begins every text, a word of which no two texts have the same.
+// markPrefix starts the unique marker word at the beginning of every message body.
 const (
 	markPrefix = "text-"
 	markDigits = 16
 )
 
-// markOf is the beginning of a text, by which it is found in files. No other text has it.
+// markOf returns the unique prefix of a message body, which is used to search for the body in files.
 func markOf(text string) string {
 	mark, _, _ := strings.Cut(text, " ")
 	return mark
@@ -44,8 +44,8 @@ func (l *load) wrote(conv string, m *written) {
 	l.written[conv] = all[max(0, len(all)-writtenKept):]
 }
 
-// message picks one of the newest messages of a conversation, of one user if a name is given, that
-// nobody erases; nil when there is none.
+// message picks a recent message of a conversation that is not being deleted. If a name is given, it picks one of that user's
+// messages. It returns nil if there is none.
 func (l *load) message(conv, user string, pick uint64, erase bool) *written {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -63,8 +63,8 @@ func (l *load) message(conv, user string, pick uint64, erase bool) *written {
 	return m
 }
 
-// amend does something to a message that is there: the user edits or erases his own, and reacts
-// to those of others, which the owner pins.
+// amend modifies an existing message. Users edit or delete their own messages and react to other users' messages, and the owner
+// pins messages.
 func (w *worker) amend(ctx context.Context, conv string, pick uint64) {
 	user, own, kind := w.user, "", pick>>4%4
 	if pick%2 == 0 {
@@ -104,7 +104,7 @@ func (w *worker) amend(ctx context.Context, conv string, pick uint64) {
 	}()
 }
 
-// amended keeps which texts a message has had, and which of them have to be gone.
+// amended records every body that a message has had, and which of them must be purged.
 func (l *load) amended(m *written, typ chat.EntryType, about uint64, text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
-// ask sends a request by plain HTTP to one of the nodes and front-ends that run.
+// ask sends an HTTP request to one of the running nodes or front-ends.
 func (l *load) ask(ctx context.Context, at int, method, path, token, request string, in, out any) (status int, err error) {
 	nodes := l.c.serving()
 	if len(nodes) == 0 {
@@ -54,8 +54,7 @@ type appended struct {
 	TimeMS int64  `json:"time"`
 }
 
-// insist sends a request that appends to one node after the other until there is an answer that
-// another attempt would not change, and records it.
+// insist retries an append on one node after another until it gets a definitive response, and records the result.
 func (l *load) insist(ctx context.Context, op *check.Op, at int, method, path, token string, in any) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patient)
 	defer cancel()

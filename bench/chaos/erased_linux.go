@@ -10,11 +10,11 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/filescan"
 )
 
-// Erased texts leave the files of a node within eraseWithin, a day in production. In this run that
-// happens while nodes fail, too.
+// Nodes purge deleted text from their files within eraseWithin, which is a day in production. In a chaos run, purging overlaps
+// with node failures.
 const eraseWithin = 6 * time.Second
 
-// awaitErased waits until no file of any node has a text that was erased.
+// awaitErased waits until no node has deleted text in any file.
 func (l *load) awaitErased(ctx context.Context) error {
 	end := time.Now().Add(eraseWithin + l.cfg.Liveness) // for a busy machine, and for tables that a reader holds
 	for _, n := range l.c.nodes {
@@ -35,7 +35,7 @@ func (l *load) awaitErased(ctx context.Context) error {
 	return nil
 }
 
-// hasErased reports whether there is the mark of an erased text.
+// hasErased reports whether the data contains the marker of a deleted message.
 func (l *load) hasErased(b []byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

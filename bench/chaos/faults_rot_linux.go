@@ -19,7 +19,8 @@ const (
 	tables     = "state/*.sst"
 )
 
-// storedKinds are the patterns of all files that a node reads again. Tables hold nearly all bytes, and so are there more often.
+// storedKinds lists the patterns of all files that a node reads back. Tables contain almost all the data, so they are listed
+// more than once.
 func storedKinds() []string {
 	return []string{
 		tables, tables, tables, "state/MANIFEST-*", "state/OPTIONS-*", "log-*/*.log", "log-*/*.bolt", "search/*.sst", "search/MANIFEST-*",
@@ -27,8 +28,8 @@ func storedKinds() []string {
 	}
 }
 
-// rot flips a bit under a running node. Unlike with corrupt, the node is not replaced: it gets no help
-// but that of a supervisor, and has to be whole for the last check of the run.
+// rot flips a bit in a file of a running node. Unlike in the corrupt fault, the node is not replaced. It is only restarted, as
+// a supervisor would, and must be intact by the final check.
 func rot(x *env, n *node) error {
 	kinds := storedKinds()
 	x.rnd.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
@@ -39,7 +40,7 @@ func rot(x *env, n *node) error {
 		}
 		file := files[x.rnd.IntN(len(files))]
 		n.mayEnd("rot")
-		// Not at the very end: damage to the last record of a log cannot be told from a write that a crash cut off.
+		// Avoid the end of the file: corruption of a log's last record is indistinguishable from a write torn by a crash.
 		said, err := atrest.Flip(x.rnd, file, 0, 0.9)
 		if err != nil {
 			continue // empty, or removed meanwhile
@@ -51,7 +52,7 @@ func rot(x *env, n *node) error {
 	return errIdle
 }
 
-// awaitRepair waits until a damaged table is gone. The other files are read at a start only, so the node gets one.
+// awaitRepair waits until a corrupt table is gone. Other files are read only at startup, so for those it restarts the node.
 func (x *env) awaitRepair(n *node, file string, table bool) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(x.ctx), repairMax)
 	defer cancel()

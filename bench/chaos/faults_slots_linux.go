@@ -24,7 +24,7 @@ type moved struct {
 	before launch.Status
 }
 
-// beginMove has a conversation's slot, at times with those behind it, move to a drawn group.
+// beginMove starts moving a conversation's slot, sometimes with the following slots, to a random Raft group.
 func (x *env) beginMove() (m moved, ok bool) {
 	if len(x.c.running()) == 0 {
 		return m, false
@@ -47,7 +47,7 @@ func (x *env) beginMove() (m moved, ok bool) {
 	return m, err == nil
 }
 
-// awaitRest waits for the moves to end, for a while: the next fault may as well find them under way.
+// awaitRest waits a limited time for slot moves to finish. The next fault is allowed to overlap with them.
 func (x *env) awaitRest(epoch uint64) {
 	ctx, cancel := context.WithTimeout(x.ctx, moveMax)
 	defer cancel()
@@ -77,8 +77,8 @@ func moveSlots(x *env) error {
 	return result
 }
 
-// someStep waits until a move has come to a drawn step, or beyond it, and gives the step that it saw last. Some take a
-// millisecond, so it asks without a pause.
+// someStep waits until a move reaches or passes a randomly chosen step, and returns the last step that it saw. It polls without
+// pausing, because some steps take only a millisecond.
 func (x *env) someStep(m moved) (step string) {
 	steps := []string{"beginning", "copying", "frozen", "switching", "cleaning"}
 	later := steps[x.rnd.IntN(len(steps)):]
@@ -118,7 +118,7 @@ func moveKill(x *env) error {
 	return err
 }
 
-// moveCancel gives a move up, at times after a pause.
+// moveCancel cancels a slot move, sometimes after pausing it.
 func moveCancel(x *env) error {
 	m, ok := x.beginMove()
 	if !ok {
@@ -136,13 +136,14 @@ func moveCancel(x *env) error {
 	return nil
 }
 
-// mayAdd reports whether the cluster answers and can bear another group.
+// mayAdd reports whether the cluster responds and has capacity for another Raft group.
 func (x *env) mayAdd() bool {
 	s, err := x.c.Status(x.ctx)
 	return err == nil && len(s.Groups)-1 < x.cfg.Groups+addedGroupsMax
 }
 
-// hotSlot gives a conversation a group, and takes that back. The balancing that follows goes on under the next faults.
+// hotSlot isolates a conversation in its own Raft group and then undoes the isolation. The resulting rebalancing continues
+// during the next faults.
 func hotSlot(x *env) error {
 	if !x.mayAdd() {
 		return errIdle
@@ -160,7 +161,7 @@ func hotSlot(x *env) error {
 	return nil
 }
 
-// addGroups leaves the balancing to go on under the next faults.
+// addGroups adds Raft groups. The resulting rebalancing continues during the next faults.
 func addGroups(x *env) error {
 	if !x.mayAdd() {
 		return errIdle
@@ -173,7 +174,7 @@ func addGroups(x *env) error {
 	return nil
 }
 
-// settleSlots is the liveness of moves: after the heal all that were begun have to end. It notes how many groups there are by then.
+// settleSlots checks that every slot move finishes after the faults are removed. It records the final number of Raft groups.
 func (c *cluster) settleSlots(ctx context.Context) error {
 	var resumed launch.GroupsAnswer
 	err := launch.Until(ctx, "resume moves", func() (err error) {

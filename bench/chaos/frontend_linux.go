@@ -12,8 +12,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// frontendsLeast is how many front-ends a run has that disturbs them: the clients of one go on at
-// another.
+// frontendsLeast is the minimum number of front-ends in a run with front-end faults, so that clients can fail over.
 const frontendsLeast = 2
 
 // frontends is how many front-ends the run has. Without any, clients connect to the nodes.
@@ -24,7 +23,7 @@ func (c Config) frontends() int {
 	return c.Frontends
 }
 
-// addFrontends prepares the places of the front-ends, which come behind all others.
+// addFrontends prepares the front-end processes, which are listed after all other processes.
 func (c *cluster) addFrontends(want needs) error {
 	for i := range c.cfg.frontends() {
 		n := &node{place: c.cfg.Nodes + 3 + i, c: c, id: fmt.Sprintf("f%d", i+1), frontend: true}
@@ -47,7 +46,7 @@ func (c *cluster) startFrontends(ctx context.Context) error {
 	return nil
 }
 
-// all are the processes of the run, the spare one and the front-ends included.
+// all returns all processes of the run, including the spare node and the front-ends.
 func (c *cluster) all() []*node {
 	all := slices.Clone(c.nodes)
 	if c.spare != nil {
@@ -56,7 +55,7 @@ func (c *cluster) all() []*node {
 	return append(all, c.fronts...)
 }
 
-// frontendArgs are the arguments of a start of a front-end.
+// frontendArgs returns the command-line arguments for starting a front-end.
 func (n *node) frontendArgs() []string {
 	var peers []string
 	for _, o := range n.c.nodes {
@@ -65,13 +64,13 @@ func (n *node) frontendArgs() []string {
 	return append([]string{"frontend"}, n.c.keys.FrontendFlags(n.ID(), n.client, peers...)...)
 }
 
-// serving are the nodes and front-ends that can be asked.
+// serving returns the nodes and front-ends that can accept requests.
 func (c *cluster) serving() []launch.Address { return append(c.running(), addresses(c.fronts)...) }
 
-// front reserves a front-end by a drawn number; nil when all are taken.
+// front reserves the front-end selected by a random number. It returns nil if all front-ends are reserved.
 func (x *env) front() *node { return x.anyOf(x.c.fronts) }
 
-// cutFront parts a front-end from one node, or from all, while its clients reach it.
+// cutFront partitions a front-end from one node or from all nodes. Its clients can still reach it.
 func cutFront(x *env, f *node) error {
 	var hosts []*netlab.Host
 	for _, n := range x.c.nodes {

@@ -23,7 +23,7 @@ const (
 	sessionAsked = 2 * time.Second // after which a node that gets no answer about a session lets it pass for a while
 )
 
-// newcomers register names that others want as well, and sign out.
+// newcomers compete to register the same user names, and then sign out.
 type newcomers struct {
 	l    *load
 	rnd  *rand.Rand
@@ -58,7 +58,7 @@ func (n *newcomers) run(ctx context.Context) {
 	}
 }
 
-// register tries until there is an answer that another attempt would not change.
+// register retries a registration until it gets a definitive response.
 func (n *newcomers) register(ctx context.Context, name string, at int) (g client.Grant, ok bool) {
 	op := n.l.invoke(&check.Op{Kind: check.Register, User: name, MsgID: client.NewID().String()})
 	body := map[string]string{"user": name, "password": op.MsgID}
@@ -94,8 +94,8 @@ func (n *newcomers) signOut(ctx context.Context, g client.Grant) {
 	n.l.returned(op)
 }
 
-// final tries every session that has ended on every node. While a group has no leader nobody can
-// tell that one has, so this waits until all is quiet.
+// final tries every revoked session on every node. It runs after the faults are removed, because a revocation cannot be
+// detected while a Raft group has no leader.
 func (n *newcomers) final(ctx context.Context) error {
 	mono.Sleep(ctx, time.Until(n.last.Add(sessionHeard+time.Second)))
 	for _, one := range n.gone {

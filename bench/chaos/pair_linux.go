@@ -19,8 +19,8 @@ import (
 // pairs is how many direct conversations a run has.
 const pairs = 2
 
-// pair is two users with a direct conversation: one writes all the time, the other
-// blocks him and lets him again.
+// pair is two users with a direct conversation. One sends messages continuously, while the other repeatedly blocks and unblocks
+// the sender.
 type pair struct {
 	guest   // who writes
 	blocker string
@@ -63,7 +63,7 @@ func (p *pair) run(ctx context.Context) {
 	}
 }
 
-// set repeats a block, or its end, until it is answered.
+// set retries a block or unblock request until it gets a response.
 func (p *pair) set(ctx context.Context, block bool) {
 	op := p.l.invoke(&check.Op{Kind: check.Set, Conv: p.conv, User: p.blocker, Device: device, Block: block, Outcome: check.Unknown})
 	for op.Outcome == check.Unknown && ctx.Err() == nil {

@@ -17,9 +17,8 @@ const (
 	leaderSure = time.Second // after which no other node takes itself for a leader
 )
 
-// oneByOne does one thing after the other when all is quiet. Under load much may have happened by
-// the time of an answer, so that the checker must take what it would not take here, and a slow
-// machine gets to little of what matters.
+// oneByOne runs operations sequentially on the idle cluster. Under load, operations overlap, so the checker must accept results
+// that it can reject here. A slow machine also reaches few of the important cases under load.
 func (l *load) oneByOne(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Liveness)
 	defer cancel()
@@ -45,8 +44,8 @@ func (l *load) oneByOne(ctx context.Context) error {
 	return l.caughtUp(ctx)
 }
 
-// syncEach writes messages to one conversation. After each, a device syncs with the token that it
-// has: a change that feeds leave out is covered by the next one. Now and then it marks an entry as read.
+// syncEach writes messages to one conversation and syncs a device after each message, because a later change would hide one
+// that the feed missed. It occasionally marks an entry as read.
 func (l *load) syncEach(ctx context.Context) error {
 	w, r, conv := l.workers[len(l.workers)-1], l.readers[0], l.convs[0]
 	nodes := l.c.serving()
@@ -66,8 +65,7 @@ func (l *load) syncEach(ctx context.Context) error {
 	return err
 }
 
-// reach syncs until the answer shows a conversation up to its head. When that takes long the checker
-// has to know.
+// reach syncs until the response shows a conversation up to its head. A long delay is recorded for the checker.
 func (r *reader) reach(ctx context.Context, at string, since synced, conv string, head uint64) error {
 	var begun time.Time // of the first answer: a leader that stood still has only then begun to learn that it was replaced
 	return launch.Until(ctx, "a feed with what was acknowledged", func() error {

@@ -16,15 +16,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// readersMax is how many of the writing users also have readers, two each.
+// readersMax is the number of writing users who also get two reader devices.
 const readersMax = 4
 
-// tokensKept is how many answers a reader remembers: a device that was away comes back
-// with an old token.
+// tokensKept is the number of sync tokens that a reader keeps, to simulate a device that returns with an old token.
 const tokensKept = 12
 
-// reader is one device of a user that syncs his conversations over plain HTTP, with
-// tokens of any age and on any node, and says what he has read.
+// reader is a device that syncs its user's conversation list over HTTP, with tokens of any age and on any node. It also updates
+// read positions.
 type reader struct {
 	l      *load
 	user   string
@@ -41,7 +40,7 @@ type synced struct {
 	token string
 }
 
-// newReaders gives two devices to some workers and to every guest.
+// newReaders creates two reader devices for some workers and for every guest.
 func (l *load) newReaders() {
 	add := func(user string, marks bool) {
 		for _, device := range []string{"tablet", "laptop"} {
@@ -78,12 +77,11 @@ func (r *reader) run(ctx context.Context) {
 	}
 }
 
-// errPartial says that an answer left conversations out.
+// errPartial reports that a response omitted some conversations.
 var errPartial = errors.New("some conversations are missing")
 
-// sync asks a node for what has changed since an earlier answer, if any. The service
-// answers by the leaders of the moment, which may have been replaced: only when all is
-// quiet the answer is not weak.
+// sync requests the changes since an earlier response, if there is one. The response may come from deposed leaders, so it is
+// recorded as weak unless the cluster is idle.
 func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (rows []check.Row, err error) {
 	op := &check.Op{Kind: check.Feed, User: r.user, Device: r.device, Node: at, After: since.op, Weak: weak, Call: r.l.now()}
 	query := url.Values{"limit": {"200"}}
@@ -119,7 +117,7 @@ func (r *reader) sync(ctx context.Context, at string, since synced, weak bool) (
 	return op.Rows, err
 }
 
-// mark says that the user has read a conversation up to some entry.
+// mark sets the user's read position in a conversation.
 func (r *reader) mark(ctx context.Context, at string) {
 	op := &check.Op{Kind: check.Mark, Conv: r.l.convs[r.rnd.IntN(len(r.l.convs))], User: r.user, Device: r.device, Call: r.l.now()}
 	head := r.l.head(op.Conv)
@@ -137,8 +135,7 @@ func (r *reader) mark(ctx context.Context, at string) {
 	r.l.rec.Return(op)
 }
 
-// finalFeeds lets every device sync when all is quiet: with each token that it has, and
-// with every node without one.
+// finalFeeds syncs every device on the idle cluster: once with each of its tokens, and once on every node without a token.
 func (l *load) finalFeeds(ctx context.Context) error {
 	for _, conv := range l.convs { // from here on the checker knows how far each has to reach
 		l.read(ctx, l.owner, &check.Op{Kind: check.Read, Conv: conv, User: owner, Device: "desk", Limit: 1}, wire.Linearizable)

@@ -19,7 +19,7 @@ type place struct {
 	seq  uint64
 }
 
-// mentions gives the places of the messages that mention the auditor.
+// mentions returns the positions of the messages that mention the auditor.
 func mentions(log []chat.Entry) (at []place) {
 	for i := range log {
 		if e := &log[i]; !e.Erased() && slices.Contains(e.Structure().Mentions, auditor) {
@@ -29,8 +29,8 @@ func mentions(log []chat.Entry) (at []place) {
 	return at
 }
 
-// finalSearches asks every node for what mentions the auditor, and for messages by a word that no
-// other one has: those that are there are found, and erased ones are not.
+// finalSearches searches every node for mentions of the auditor, and for messages by their unique word. Existing messages must
+// be found, and deleted messages must not.
 func (l *load) finalSearches(ctx context.Context, mentioned []place) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Liveness)
 	defer cancel()
@@ -70,10 +70,10 @@ func (l *load) finalSearches(ctx context.Context, mentioned []place) error {
 	return nil
 }
 
-// searched is how many messages of each conversation are looked for.
+// searched is the number of messages per conversation to search for.
 const searched = 4
 
-// found waits until all pages of an answer are these places: an index may be behind for a moment.
+// found waits until a search, across all its pages, returns exactly the given positions. The index may lag briefly.
 func found(ctx context.Context, what string, want []place, ask func(before string) (wire.Found, error)) error {
 	return launch.Until(ctx, what, func() error {
 		var got []place

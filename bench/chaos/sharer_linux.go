@@ -32,8 +32,8 @@ const (
 	sharePauseMS = 300        // at most
 )
 
-// sharer sends, reads and erases files in a conversation of its own, while a visitor comes and goes and tries to read
-// them. It does one thing after the other, so that it knows who may read what.
+// sharer uploads, downloads and deletes attachments in its own conversation, while a visitor joins, leaves and tries to
+// download them. It works sequentially, so it always knows who may read each file.
 type sharer struct {
 	conv        chat.ConvID
 	cl, visitor *client.Client
@@ -45,7 +45,7 @@ type sharer struct {
 	joined uint64        // the seq at which the visitor came last
 }
 
-// sharedFile begins with its id, by which it is recognized on disks.
+// sharedFile is a file whose content starts with its ID, so that it can be recognized on disk.
 type sharedFile struct {
 	check.File
 	attachment chat.Attachment
@@ -93,7 +93,7 @@ func (s *sharer) run(ctx context.Context) {
 	}
 }
 
-// turnVisitor adds or removes the visitor. It asks until it knows the outcome, and reports false if ctx ends first.
+// turnVisitor adds or removes the visitor. It retries until the outcome is known, and returns false if ctx is canceled first.
 func (s *sharer) turnVisitor(ctx context.Context) bool {
 	id, change := client.NewID(), chat.Change{User: s.visitor.Welcome().User, Role: chat.Writer}
 	if s.member {
@@ -133,7 +133,8 @@ func (s *sharer) send(ctx context.Context) {
 	}
 }
 
-// visit lets the visitor try a file. What is from an earlier stay is not tried during a later one: either answer is right.
+// visit makes the visitor try to download a file. Files from an earlier membership are skipped during a later one, because
+// either result would be valid.
 func (s *sharer) visit(ctx context.Context, f *sharedFile) {
 	switch {
 	case !f.forVisitor:
@@ -163,8 +164,8 @@ func (s *sharer) download(ctx context.Context, cl *client.Client, f *sharedFile,
 	f.Downloads = append(f.Downloads, d)
 }
 
-// finalFiles reads every kept file once more, and waits until the disks are as they should be. What they are not in
-// time is for the check to report.
+// finalFiles downloads every remaining file again, and waits until the disks contain the expected files. The checker reports
+// any difference that remains after the timeout.
 func (l *load) finalFiles(ctx context.Context) (all []*check.File, err error) {
 	byID := map[string]*sharedFile{}
 	for _, s := range l.sharers {
@@ -187,7 +188,7 @@ func (l *load) finalFiles(ctx context.Context) (all []*check.File, err error) {
 	return all, err
 }
 
-// findFiles notes for each file which disks have it, under whatever name.
+// findFiles records which disks contain each file, under any file name.
 func (l *load) findFiles(byID map[string]*sharedFile) error {
 	for _, f := range byID {
 		f.Whole, f.Trace = nil, nil
@@ -213,8 +214,8 @@ func (l *load) findFiles(byID map[string]*sharedFile) error {
 	return nil
 }
 
-// uploadedAgain reports whether path is an upload that was written after the erasure was asked for. A request that the sender
-// has long given up can arrive that late, and begins a new unsent upload.
+// uploadedAgain reports whether path is an upload that was written after the deletion was requested. A request that the client
+// abandoned can arrive that late, and starts a new upload that belongs to no message.
 func (f *sharedFile) uploadedAgain(path string) bool {
 	if !f.Erasing || filepath.Ext(path) != ".part" {
 		return false

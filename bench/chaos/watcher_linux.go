@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// watchFeed records what the nodes tell a user of his conversations until ctx ends. What
-// is told is weak: it may be late, but never ahead of the log.
+// watchFeed records the updates to a user's conversation list until ctx is canceled. The updates are weak: they may lag behind
+// the log, but are never ahead of it.
 func (l *load) watchFeed(ctx context.Context, cl *client.Client, user string) {
 	for ctx.Err() == nil {
 		for f, err := range cl.WatchFeed(ctx, client.FeedQuery{Limit: wire.FeedRowsMax}) {

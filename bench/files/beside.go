@@ -29,7 +29,7 @@ const (
 	slowFileBytes = 1 << 20
 	slowSentBytes = 500 << 10 // one piece and most of the next, which the node has to hold
 
-	// A line of 20 Mbit/s that breaks every 30 s carries 75 MB at a time. Here it runs 40 times as fast.
+	// A 20 Mbit/s connection that breaks every 30 s transfers 75 MB between breaks. The benchmark runs it 40 times faster.
 	lineBreaksAfter = 75_000_000
 	lineDown        = 250 * time.Millisecond // before a new connection stands
 	lineRate        = 100 * megabyte
@@ -37,7 +37,7 @@ const (
 
 func milliseconds(d time.Duration) float64 { return d.Seconds() * 1000 }
 
-// pacer holds a stream to a number of bytes a second.
+// pacer limits a stream to a number of bytes per second.
 type pacer struct {
 	rate  float64
 	begun time.Time
@@ -123,8 +123,8 @@ func (r *run) appends(ctx context.Context) error {
 	return nil
 }
 
-// appendP99 sends at fixed times for two windows. Latencies count from those times, so that a stall shows in all
-// that waited behind it.
+// appendP99 sends messages on a schedule for two windows. Latency is measured from the scheduled time, so a stall counts
+// against every message that it delays.
 func (r *run) appendP99(ctx context.Context, c *client.Client) (ms float64, err error) {
 	took := bench.NewHistogram() // callbacks of one client do not overlap
 	var refused error
@@ -150,7 +150,7 @@ func (r *run) appendP99(ctx context.Context, c *client.Client) (ms float64, err 
 
 func slowUser(upload int) string { return fmt.Sprintf("slow%d", upload/uploadsOfUser) }
 
-// memory holds uploads in the middle of a piece, and takes the largest growth of any node.
+// memory pauses uploads in the middle of a chunk, and measures the largest memory increase on any node.
 func (r *run) memory(ctx context.Context) error {
 	resident := func() (each []int64) {
 		for _, n := range r.three.Nodes {
@@ -197,7 +197,7 @@ func (r *run) memory(ctx context.Context) error {
 	return nil
 }
 
-// line is the connections of one client, which are reset whenever they have carried lineBreaksAfter.
+// line simulates an unreliable link. Its connections are reset after every lineBreaksAfter bytes.
 type line struct {
 	net.Conn
 	wait func(n int) (breaks bool)

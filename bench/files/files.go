@@ -44,12 +44,12 @@ type Config struct {
 	Progress func(format string, args ...any) // may be nil
 }
 
-// DefaultConfig has the sizes of the goals. It takes about four minutes, and 5 GB of disk.
+// DefaultConfig returns the sizes for which the targets are defined. A run takes about four minutes and 5 GB of disk space.
 func DefaultConfig() Config {
 	return Config{Turns: 3, Window: 2500 * time.Millisecond, LargeBytes: 256 << 20, LineBytes: 2000 << 20, Photos: 500, SlowUploads: 500}
 }
 
-// Validate reports every fault of the configuration at once.
+// Validate returns all errors in the configuration.
 func (c Config) Validate() error {
 	var errs valid.Errors
 	errs.Within("turns", c.Turns, 1, 100)
@@ -75,7 +75,7 @@ const (
 	startMax             = 2 * time.Minute
 )
 
-// run is the servers of a measurement, and what it has found.
+// run contains the servers and results of a benchmark run.
 type run struct {
 	Config
 	one, three *target.Target // three has a front-end, too
@@ -105,7 +105,7 @@ func Parts() (names []string) {
 	return names
 }
 
-// Run measures the rows. After an error the table has those that were measured before it.
+// Run runs the measurements. On error, the table contains the rows that were completed.
 func Run(ctx context.Context, cfg Config) (_ Table, err error) {
 	dir, err := os.MkdirTemp(cfg.Dir, "chatbench-files-")
 	if err != nil {
@@ -161,7 +161,7 @@ client_max_body_size 0; client_body_buffer_size 1m;
 server { listen `+address+`; root www; dav_methods PUT DELETE; create_full_put_path on; }`)
 }
 
-// spawn starts a cluster with the conversation that all files go to.
+// spawn starts a cluster and creates the conversation that receives all files.
 func (r *run) spawn(ctx context.Context, cfg target.Config) (*target.Target, error) {
 	cfg.Binary = r.Binary
 	t, err := target.Spawn(ctx, cfg)

@@ -53,7 +53,7 @@ type request struct {
 	size               int // of the body
 }
 
-// do makes a request, and returns the length of the answer.
+// do sends a request and returns the length of the response.
 func (r *run) do(ctx context.Context, q request, buf []byte) (int64, error) {
 	req, err := http.NewRequestWithContext(ctx, q.method, q.url, q.body)
 	if err != nil {
@@ -76,7 +76,7 @@ func (r *run) do(ctx context.Context, q request, buf []byte) (int64, error) {
 	return io.CopyBuffer(struct{ io.Writer }{io.Discard}, resp.Body, buf) // Discard alone would read 8 KiB at a time
 }
 
-// rate repeats a transfer of size bytes on some streams for one window, and returns MB/s and MB.
+// rate repeats a transfer of size bytes on parallel streams for one window, and returns the rate in MB/s and the total in MB.
 func (r *run) rate(ctx context.Context, streams, size int, transfer func(ctx context.Context, n int, buf []byte) error) (perSecond, total float64, err error) {
 	var count atomic.Int64
 	all, ctx := errgroup.WithContext(ctx)
@@ -113,7 +113,7 @@ func (r *run) downloads(ctx context.Context) error {
 	return r.downloadRows(ctx, c, "300 KB", photoBytes, smallFiles, smallStreams, [2]float64{0.8, 0.4})
 }
 
-// downloadRows measures files of one size from a node and through the front-end, which have the two goals.
+// downloadRows measures downloads of one file size from a node and through the front-end. Each has its own target.
 func (r *run) downloadRows(ctx context.Context, c *client.Client, label string, size, count, streams int, goals [2]float64) error {
 	var paths []string
 	for range count {
@@ -173,7 +173,8 @@ func (r *run) share(ctx context.Context, c *client.Client, size int, progress fu
 	return a, err
 }
 
-// uploadAndDelete sends a whole file in one request, to the first node of a cluster or for nil to nginx.
+// uploadAndDelete uploads a whole file in one request to the cluster's first node, or to nginx if the cluster is nil, and then
+// deletes it.
 func (r *run) uploadAndDelete(ctx context.Context, t *target.Target, body io.Reader, size int) error {
 	id := client.NewID().String()
 	q := request{method: http.MethodPut, url: r.nginx + "/uploads/" + id, body: body, size: size}

@@ -38,8 +38,8 @@ func (c *centrifugo) start(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	// Anybody on this machine may subscribe and publish. With a history clients find gaps, as those
-	// of chatnode do.
+	// Allow anonymous local clients to subscribe and publish. Enable history so that clients can detect gaps, as chatnode clients
+	// do.
 	conf, err := json.Marshal(map[string]any{
 		"http_server": map[string]any{"address": host, "port": port},
 		"client":      map[string]any{"insecure": true, "allowed_origins": []string{"*"}},
@@ -74,7 +74,7 @@ func (c *centrifugo) stop() {
 	c.kill()
 }
 
-// connect opens a connection that speaks JSON, as pages do.
+// connect opens a connection that uses the JSON protocol, as browsers do.
 func (c *centrifugo) connect() (*centrifuge.Client, error) {
 	one := centrifuge.NewJsonClient(c.url, centrifuge.Config{ReadTimeout: startWait})
 	c.mu.Lock()

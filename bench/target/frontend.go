@@ -44,7 +44,7 @@ func (t *Target) newFrontend(id string, peers []string) (*Node, error) {
 	return n, nil
 }
 
-// Serving gives what clients connect to: the front-ends, or the nodes where there are none.
+// Serving returns the servers that clients connect to: the front-ends, or the nodes if there are no front-ends.
 func (t *Target) Serving() []*Node {
 	if len(t.Frontends) > 0 {
 		return t.Frontends

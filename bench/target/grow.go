@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// growPoll is the time between two looks at a cluster that is being measured: each asks all nodes.
+// growPoll is the status polling interval during a measurement. Each poll queries all nodes.
 const growPoll = 250 * time.Millisecond
 
 // await asks for the status until ok gives nil.
@@ -42,8 +42,8 @@ func (t *Target) AddGroups(ctx context.Context, count int) error {
 	return t.await(ctx, "add groups", func(s launch.Status) error { return s.AtRest(begun.Epoch) })
 }
 
-// AddNodes lets more nodes join a spawned cluster. It returns when they have their shares of the replicas, and leaders are
-// spread or have had their time for it.
+// AddNodes adds nodes to a spawned cluster. It returns when they have their share of the replicas, and leadership is balanced
+// or the wait for balancing has timed out.
 func (t *Target) AddNodes(ctx context.Context, count int) error {
 	for range count {
 		n, err := t.newNode(len(t.Nodes), "join", "--peer", t.Nodes[0].peer)
@@ -81,11 +81,11 @@ func (t *Target) AddNodes(ctx context.Context, count int) error {
 	})
 }
 
-// copies is how many replicas a group has in the end.
+// copies returns the final number of replicas per Raft group.
 func (t *Target) copies() int { return min(cmp.Or(t.spawned.Replicas, 3), len(t.Nodes)) }
 
-// StopAndCompare stops a spawned cluster that nobody writes to, and has each directory checked. It gives the number of
-// conversation groups, of which each must have all its replicas, with one hash.
+// StopAndCompare stops an idle spawned cluster and checks each data directory. Every conversation Raft group must have all its
+// replicas, with identical hashes. It returns the number of those groups.
 func (t *Target) StopAndCompare(ctx context.Context) (groups int, err error) {
 	waiting, cancel := context.WithTimeout(ctx, stopMax)
 	defer cancel()

@@ -24,11 +24,11 @@ func (t *Target) Metric(ctx context.Context, name string) (values []float64, err
 	return values, nil
 }
 
-// liveFields are in what the runtime says of its memory behind a profile of the heap.
+// liveFields matches the runtime memory statistics at the end of a heap profile.
 var liveFields = regexp.MustCompile(`(?m)^# (?:HeapAlloc|Stack) = (\d+)`)
 
-// Live is the memory that the processes use after a collection: the objects of their heaps,
-// and stacks. It is 0 where ports for profiles are not open.
+// Live returns the heap and stack memory that the processes use after a garbage collection. It returns 0 if the pprof ports are
+// not open.
 func (t *Target) Live(ctx context.Context) (sum int64, err error) {
 	for _, n := range t.all() {
 		if n.Debug == "" {
@@ -43,7 +43,7 @@ func (t *Target) Live(ctx context.Context) (sum int64, err error) {
 	return sum, nil
 }
 
-// scrape gives the numbers that a pattern captures in a page.
+// scrape returns the numbers that a pattern captures in an HTTP response.
 func (t *Target) scrape(ctx context.Context, url string, pattern *regexp.Regexp) (values []float64, err error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

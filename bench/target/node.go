@@ -44,8 +44,8 @@ func (n *Node) PID() int {
 	return n.process.PID()
 }
 
-// alive tells of a spawned node that ended by itself, and of one of a cluster that
-// runs already whose process is known and not there.
+// alive returns an error if a spawned node has exited unexpectedly, or if the known process of an external node no longer
+// exists.
 func (n *Node) alive() error {
 	switch {
 	case n.process != nil && !n.process.Running():
@@ -59,15 +59,15 @@ func (n *Node) alive() error {
 // Signal sends a signal to the process of a spawned node.
 func (n *Node) Signal(s os.Signal) error { return n.process.Signal(s) }
 
-// stopMax is how long a graceful stop may take. A node that hangs in it would
-// otherwise hang the run, too, and an interrupt could not end it.
+// stopMax limits the duration of a graceful stop. Without it, a node that hangs during shutdown would hang the run, even after
+// an interrupt.
 const stopMax = time.Minute
 
-// Kill ends the process of a spawned node as a crash would, and waits for its end.
+// Kill kills the process of a spawned node and waits for it to exit.
 func (n *Node) Kill() error { n.process.Kill(); return nil }
 
-// Stop asks the process of a spawned node to stop, and waits for its end. How it
-// ended is of no interest: one that was removed meanwhile says so by its exit code.
+// Stop stops a spawned node gracefully and waits for it to exit. It ignores the exit status, which is non-zero for a node that
+// was removed from the cluster.
 func (n *Node) Stop() error {
 	err := n.process.Stop(stopMax)
 	if _, ended := errors.AsType[*exec.ExitError](err); ended {

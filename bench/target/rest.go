@@ -23,7 +23,7 @@ func (t *Target) Restart(ctx context.Context, args ...string) error {
 	return errors.Join(t.WaitAnswers(ctx), t.WaitHealthy(ctx))
 }
 
-// FileBytes is the size of the files in one directory below the data directory, of all spawned nodes together.
+// FileBytes returns the total size of one subdirectory of the data directory, summed over all spawned nodes.
 func (t *Target) FileBytes(dir string) (sum int64, err error) {
 	add := func(_ string, d fs.DirEntry, err error) error {
 		var info fs.FileInfo

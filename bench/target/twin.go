@@ -5,8 +5,8 @@ import (
 	"errors"
 )
 
-// Twin spawns a second cluster of the same shape from another binary, in a temporary directory, so that two versions can be
-// measured in turns.
+// Twin spawns a second cluster with the same configuration and another binary, in a temporary directory, for comparing two
+// versions.
 func (t *Target) Twin(ctx context.Context, binary string) (*Target, error) {
 	if t.spawned.Nodes == 0 {
 		return nil, errors.New("spawn: --against requires --spawn")

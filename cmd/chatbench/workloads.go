@@ -298,7 +298,7 @@ until each disconnected client has received a message that was sent after the ki
 	return cmd
 }
 
-// clientsCommand is how storm and fanout start their clients.
+// clientsCommand returns the hidden command that storm and fanout use to start client processes.
 func (a *app) clientsCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    bench.ClientsCommand,

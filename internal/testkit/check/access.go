@@ -2,14 +2,14 @@ package check
 
 import "math"
 
-// access is who may see and do what, derived from the log itself.
+// access describes each user's permissions, as derived from the log.
 type access struct {
 	all   bool                  // newcomers may read all history
 	spans map[string][]interval // user → memberships in order
 }
 
-// interval is one membership: from the entry that added to the one that
-// removed, both visible. to is 0 while it lasts.
+// interval is one period of membership, from the entry that added the user to the entry that removed them. Both entries are
+// visible to the user. The field to is 0 until the user is removed.
 type interval struct {
 	from, to uint64
 	asked    int64 // when the entry that added was first sent; the least number when nobody sent it
@@ -56,8 +56,8 @@ func (c *conv) takesBack(e *Entry) bool {
 	return e.Erases > 0 && e.Erases <= c.head() && c.log[e.Erases-1].Sender == e.Sender
 }
 
-// sent is when the entry was first sent; the least number when nobody sent it,
-// which is reported elsewhere.
+// sent returns the time when the entry was first sent. It returns the minimum value if the entry was never sent, which another
+// rule reports.
 func (c *conv) sent(e *Entry) int64 {
 	if t, ok := c.called[key(e.Sender, e.MsgID)]; ok {
 		return t
@@ -70,8 +70,8 @@ func (a *access) visible(user string, seq uint64) bool {
 	return a.visibleBy(user, seq, math.MaxInt64)
 }
 
-// visibleBy reports whether the user may have read the entry at seq by a moment:
-// a membership shows the history before it, but not before it was asked for.
+// visibleBy reports whether the user could have read the entry at seq by the given time. A membership gives access to earlier
+// history, but only after the membership was requested.
 func (a *access) visibleBy(user string, seq uint64, at int64) bool {
 	for _, s := range a.spans[user] {
 		if (a.all || seq >= s.from) && (s.to == 0 || seq <= s.to) && s.asked <= at {
@@ -91,8 +91,7 @@ func (a *access) next(user string, seq, head uint64) uint64 {
 	return 0
 }
 
-// constant reports whether the user was a member all along, so that what a read
-// leaves out cannot be due to access.
+// constant reports whether the user was a member throughout, so that access rules cannot explain entries missing from a read.
 func (a *access) constant(user string) bool {
 	s := a.spans[user]
 	return len(s) == 1 && s[0].to == 0 && (a.all || s[0].from == 1)
@@ -118,8 +117,8 @@ func (c *conv) leaks() {
 	}
 }
 
-// denials reports whom the service turned away although the membership was
-// certain before the call and nobody had asked for its end by the return.
+// denials reports requests that were denied although the user's membership was confirmed before the call, and no removal was
+// requested before the return.
 func (c *conv) denials() {
 	steps := c.certain(math.MaxInt64)
 	for _, op := range c.ops {
@@ -132,8 +131,7 @@ func (c *conv) denials() {
 	}
 }
 
-// member gives the membership that the user of op certainly had from the call to the
-// return.
+// member returns the membership that the user of op certainly had for the whole duration of op.
 func (c *conv) member(steps []fact, op *Op) (interval, bool) {
 	for _, s := range c.access.spans[op.User] {
 		if since, ok := firstSight(steps, s.from); ok && since < op.Call && op.Return < s.ended {

@@ -2,7 +2,7 @@ package check
 
 import "time"
 
-// endedAfter is how long a session may still be taken when it has ended.
+// endedAfter is how long a session may still be accepted after it is revoked.
 const endedAfter = int64(5 * time.Second)
 
 // accounts is K13.

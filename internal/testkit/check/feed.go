@@ -7,15 +7,15 @@ import (
 	"sort"
 )
 
-// feed is one answer, and what its client then knows of all conversations: the rows
-// of the answer over those that it had under the token.
+// feed is one feed response and the client's resulting view: the rows of the response, merged over the rows that the client had
+// for the token.
 type feed struct {
 	op     *Op
 	before map[string]Row // with the token
 	view   map[string]Row
 }
 
-// views puts the answers together that follow from each other by their tokens.
+// views merges the responses that are chained by their sync tokens.
 func views(ops []Op) []*feed {
 	var all []*feed
 	byID := map[int64]*feed{}
@@ -37,7 +37,7 @@ func views(ops []Op) []*feed {
 	return all
 }
 
-// feedRows is K10, and the half of K11 that counts.
+// feedRows checks K10, and the unread counts of K11.
 func (c *conv) feedRows() {
 	steps := c.certain(math.MaxInt64)
 	var shown []fact
@@ -65,7 +65,7 @@ func (c *conv) feedRows() {
 	c.readsBehind(steps, shown)
 }
 
-// known is the newest seq that was certain before a moment.
+// known returns the latest seq that was confirmed before the given time.
 func known(steps []fact, at int64) fact {
 	i := sort.Search(len(steps), func(i int) bool { return steps[i].at >= at })
 	if i == 0 {
@@ -92,7 +92,7 @@ func (c *conv) row(op *Op, row Row) {
 	if t, ok := c.called[key(e.Sender, e.MsgID)]; ok && t > op.Return {
 		c.bad(FeedAhead, "feed %d showed head %d before that was sent", op.ID, row.Head)
 	}
-	// The entry that removes a member is the last that he hears of.
+	// The entry that removes a member is the last entry that the member can see.
 	in := slices.ContainsFunc(c.access.spans[op.User], func(s interval) bool {
 		return s.from <= row.Head && (s.to == 0 || row.Head <= s.to) && s.asked <= op.Return
 	})
@@ -119,8 +119,8 @@ func (c *conv) readsBehind(steps, shown []fact) {
 	}
 }
 
-// marks is the half of K11 that marks are kept. Only users who stay are looked at: a
-// mark of somebody who is no member has no effect.
+// marks checks the read positions of K11. It considers only users who remain members, because a non-member's read position has
+// no effect.
 func (c *conv) marks() {
 	steps := c.certain(math.MaxInt64)
 	read := map[string][]fact{} // by user
@@ -154,7 +154,7 @@ func (c *conv) marks() {
 	}
 }
 
-// blocks is K12: between the answer to a block and the call that ends it.
+// blocks checks K12 for the period from the response to a block until the call that removes the block.
 func (c *conv) blocks() {
 	steps := c.certain(math.MaxInt64)
 	for _, b := range c.ops {

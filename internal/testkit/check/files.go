@@ -13,8 +13,8 @@ const (
 	FileStays Rule = "file_stays" // a deleted one is still on a disk
 )
 
-// replicaAnswersAfter is how long a node waits for a leader before it serves a file on its own replica's word, which
-// may be from before a removal or an erasure.
+// replicaAnswersAfter is how long a node waits for a leader before it serves a file based on its local replica, which may not
+// reflect a recent removal or deletion.
 const replicaAnswersAfter = 2 * time.Second
 
 // Right says whether a user may read a file.
@@ -57,7 +57,7 @@ func (f *File) lost(replicas int) bool { return f.Seq != 0 && !f.Erasing && len(
 
 func (f *File) stays() bool { return f.Erased && len(f.Trace) > 0 }
 
-// Files adds to a report what the files of a run show.
+// Files checks the files of a run and adds any violations to the report.
 func Files(r *Report, files []*File, replicas int) {
 	for _, f := range files {
 		r.Files++

@@ -25,7 +25,7 @@ const (
 	Act      Kind = "act"      // User does something by the session Device
 )
 
-// aboutAccounts reports whether the operation is about no conversation.
+// aboutAccounts reports whether the operation concerns accounts rather than a conversation.
 func (k Kind) aboutAccounts() bool { return k == Register || k == SignOut || k == Act }
 
 // writes reports whether the operation makes an entry.
@@ -41,8 +41,7 @@ const (
 	Unknown Outcome = "unknown" // may have happened, may happen still
 )
 
-// Sum is a digest of all that a reader sees of an entry besides its place and
-// time. Sender and reader compute it alike with [SumOf].
+// Sum is a digest of an entry's visible fields, except its position and time. Senders and readers both compute it with [SumOf].
 type Sum uint64
 
 // SumOf digests the fields of an entry, each with its length.
@@ -101,9 +100,8 @@ type Op struct {
 	Root   string `json:"root,omitempty"` // over the first Size entries; "" = not given
 	Size   uint64 `json:"size,omitempty"`
 
-	// Reads: entries From, From+1, … at most Limit of them; From 0 asks for the
-	// newest Limit. Head is the head that the answer named; More says that the
-	// answer called itself cut.
+	// A read requests at most Limit entries, starting at From. From 0 requests the latest entries. Head is the head in the
+	// response, and More is set if the response was truncated.
 	From    uint64 `json:"from,omitempty"`
 	Limit   uint64 `json:"limit,omitempty"`
 	MinSeq  uint64 `json:"min_seq,omitempty"`
@@ -112,8 +110,8 @@ type Op struct {
 	Node    string `json:"node,omitempty"`
 	Entries []Seen `json:"entries,omitempty"`
 
-	// Feeds: the rows that the answer showed. After is the feed whose token was
-	// given, 0 for none: rows that did not change since then are left out.
+	// For a feed operation, the rows in the response. After identifies the feed operation whose token was passed, or is 0. Rows
+	// that have not changed since then are omitted.
 	After   int64 `json:"after,omitempty"`
 	Partial bool  `json:"partial,omitempty"` // the answer said that some are missing
 	Weak    bool  `json:"weak,omitempty"`    // it may be from before the call: a live frame, or of a leader that has been replaced
@@ -145,7 +143,7 @@ type Skip struct {
 	After int    `json:"-"` // how many entries the stream had delivered before
 }
 
-// Stream is all that one subscription delivered, over however many connections.
+// Stream records everything that one subscription delivered, across reconnections.
 type Stream struct {
 	ID   int64      `json:"id"`
 	Conv string     `json:"conv"`
@@ -155,12 +153,12 @@ type Stream struct {
 	// MaySkip says that the subscription asked for the newest entries only.
 	MaySkip bool   `json:"may_skip,omitempty"`
 	Skips   []Skip `json:"skips,omitempty"`
-	// Live says that the subscription was still wanted when the run ended, so it
-	// must have reached the end of what its user may see.
+	// Live is set if the subscription was still active when the run ended. It must then have received every entry that its user may
+	// see.
 	Live bool `json:"live,omitempty"`
 }
 
-// Note is something that is no operation: a fault injected, a phase begun.
+// Note records an event other than an operation, such as an injected fault or the start of a phase.
 type Note struct {
 	At   int64  `json:"t"`
 	Text string `json:"text"`

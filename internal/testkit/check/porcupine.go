@@ -10,11 +10,11 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// SampleOpsMax bounds the operations of one conversation that porcupine gets: it
-// keeps a set of n bits per state, so memory grows with the square.
+// SampleOpsMax limits the operations per conversation that are passed to porcupine. It keeps n bits per state, so its memory
+// use is quadratic.
 const SampleOpsMax = 5000
 
-// in and out are what an operation asked and got, in the words of the model.
+// in and out are the input and output of an operation in the model.
 type in struct {
 	write    bool
 	conv     string
@@ -56,8 +56,8 @@ func push(n *node, id string, sum Sum) *node {
 	return &node{id, sum, seq, uint64(SumOf(fmt.Sprint(before, seq, id, uint64(sum)))), n}
 }
 
-// model is a sequential conversation log: append answers the next number, a
-// repeated id the first one; a read answers a range of the log as it is.
+// model is a sequential conversation log. An append returns the next sequence number, or the original number for a duplicate
+// ID. A read returns a range of the current log.
 func model() porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return (*node)(nil) },
@@ -125,9 +125,8 @@ func readFits(s *node, i in, o out) bool {
 	return want == 0
 }
 
-// sample picks the operations of one conversation that the model can judge: up
-// to most of them, cut in time, with outcomes that are not known taken from the
-// final log or, where it does not hold them either, left out.
+// sample selects the operations of one conversation for the model, up to a limit and a cutoff time. An unknown outcome is
+// resolved from the final log. If the log does not contain it, the operation is omitted.
 func sample(h *History, f Final, most int) []porcupine.Operation {
 	c := &conv{name: f.Conv, rep: &Report{}, byID: map[string]uint64{}, called: map[string]int64{}}
 	c.replicas(f)
@@ -178,8 +177,8 @@ func sample(h *History, f Final, most int) []porcupine.Operation {
 	return res
 }
 
-// sumOf is sum, but 0 for an entry that was erased: the model does not know of that, and each
-// reader saw the entry before or after.
+// sumOf is like sum, but returns 0 for a deleted entry. The model does not know about deletions, and a reader may have seen the
+// entry before or after its deletion.
 func (c *conv) sumOf(seq uint64, sum Sum) Sum {
 	if 0 < seq && seq <= c.head() && c.log[seq-1].Erased {
 		return 0
@@ -195,11 +194,10 @@ func (c *conv) unerased(entries []Seen) []Seen {
 	return entries
 }
 
-// certain gives, in the order of time, the moments at which answers before the
-// cut showed a higher seq than any answer until then.
+// certain returns, in time order, the moments before the cutoff at which a response showed a new highest seq.
 func (c *conv) certain(cut int64) []fact { return rising(c.facts(), cut) }
 
-// rising leaves the facts before the cut that name a higher seq than any until then.
+// rising keeps only the facts before the cutoff that have a new highest seq.
 func rising(facts []fact, cut int64) []fact {
 	sort.Slice(facts, func(i, j int) bool { return facts[i].at < facts[j].at })
 	var steps []fact
@@ -212,10 +210,9 @@ func rising(facts []fact, cut int64) []fact {
 	return steps
 }
 
-// narrow ends an operation when seq was certain, if it can have happened by then:
-// an append has happened when its seq is seen, and a read of a head before the
-// next seq is seen. No order is lost by this, but after an outage, when many
-// operations are open for long, the search would try their subsets.
+// narrow shortens an operation to the time when seq was confirmed, if it can have taken effect by then. An append has taken
+// effect once its seq is seen, and a read of a head before the next seq is seen. This excludes no valid order. Without it, the
+// search would try every subset of the operations that stay open during an outage.
 func narrow(steps []fact, op *Op, seq uint64) int64 {
 	if seen, ok := firstSight(steps, seq); ok && seen > op.Call {
 		return min(op.Return, seen)
@@ -223,8 +220,8 @@ func narrow(steps []fact, op *Op, seq uint64) int64 {
 	return op.Return
 }
 
-// firstSight is the moment from which seq was certain. Without it an operation
-// of unknown outcome would stay open to the end, and the search explode.
+// firstSight returns the time when seq was first confirmed. Without it, an operation with an unknown outcome would stay open
+// until the end, and the search space would explode.
 func firstSight(steps []fact, seq uint64) (at int64, ok bool) {
 	i := sort.Search(len(steps), func(i int) bool { return steps[i].seq >= seq })
 	if i == len(steps) {

@@ -5,7 +5,7 @@ import (
 	"sort"
 )
 
-// shows compares what was shown with the log: K3 for readers, and K7 "future".
+// shows compares the entries that readers saw with the log. It checks K3 for readers, and the "future" rule of K7.
 func (c *conv) shows(what string, id int64, e Seen, at int64) {
 	if e.Seq == 0 || e.Seq > c.head() {
 		c.bad(Lost, "%s %d showed seq %d, the final log ends at %d", what, id, e.Seq, c.head())
@@ -48,9 +48,8 @@ func (c *conv) reads() {
 	}
 }
 
-// whole reports a page that leaves out, at either end, what its own head says is
-// there. A page that was cut says so, and is then short on the side that it was
-// read towards.
+// whole reports a page that omits entries at either end although its head shows that they exist. A page that is marked as
+// truncated may be short in the direction of reading.
 func (c *conv) whole(op *Op) {
 	if op.Head == 0 || op.Head > c.head() || op.Limit == 0 || !c.access.constant(op.User) {
 		return
@@ -86,7 +85,7 @@ func newest(op *Op) uint64 {
 	return math.MaxUint64 // a full page: the head may be anywhere above
 }
 
-// fact is a moment from which seq was certainly in the log.
+// fact is a time from which seq was certainly in the log.
 type fact struct {
 	at   int64
 	seq  uint64
@@ -94,8 +93,7 @@ type fact struct {
 	id   int64
 }
 
-// realtime is K7: nothing may act on a version older than one that was certain
-// before it was called.
+// realtime checks K7: no operation may act on a version older than one that was confirmed before its call.
 func (c *conv) realtime() {
 	facts := c.facts()
 	sort.Slice(facts, func(i, j int) bool { return facts[i].at < facts[j].at })

@@ -33,9 +33,8 @@ type skip struct {
 	Skip
 }
 
-// Recorder writes a history as JSON lines while it happens, so that a run that
-// is killed leaves what it knew: an operation without a return is unknown.
-// It is safe for concurrent use.
+// Recorder writes a history as JSON lines during the run, so that the history survives if the run is killed. An operation
+// without a recorded return has an unknown outcome. A Recorder is safe for concurrent use.
 type Recorder struct {
 	mu     sync.Mutex
 	enc    *json.Encoder
@@ -75,7 +74,7 @@ func (r *Recorder) Return(op *Op) {
 	r.write(line{Return: op})
 }
 
-// Open gives a stream its id and records that it was asked for.
+// Open assigns an ID to a stream and records that it was requested.
 func (r *Recorder) Open(s *Stream) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -91,14 +90,14 @@ func (r *Recorder) Deliver(id int64, d Delivery) {
 	r.write(line{Deliver: &deliver{id, d}})
 }
 
-// Skip records that stream id announced to leave out the entries from one seq to another.
+// Skip records that stream id reported a range of entries as skipped.
 func (r *Recorder) Skip(id int64, from, to uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.write(line{Skip: &skip{id, Skip{From: from, To: to}}})
 }
 
-// Live records that stream id was still wanted when the run ended.
+// Live records that stream id was still active when the run ended.
 func (r *Recorder) Live(id int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

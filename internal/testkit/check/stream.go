@@ -1,6 +1,6 @@
 package check
 
-// delivered is K8 for subscriptions: entries and skips cover every visible seq once, in order.
+// delivered checks K8 for subscriptions: entries and skips must cover every visible seq once, in order.
 func (c *conv) delivered() {
 	for _, s := range c.streams {
 		r := replay{conv: c, s: s, want: c.access.next(s.User, max(1, s.From), c.head())}
@@ -39,7 +39,7 @@ func (r *replay) entry(d Delivery) {
 	r.cover(d.Seq)
 }
 
-// skip takes an announcement. It may include entries that the user cannot see.
+// skip processes a notice of skipped entries. The range may include entries that the user cannot see.
 func (r *replay) skip(k Skip) {
 	switch {
 	case !r.s.MaySkip:

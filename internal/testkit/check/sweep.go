@@ -121,7 +121,7 @@ func (c *conv) check() {
 	c.blocks()
 }
 
-// replicas takes the first replica's log as the log and compares the others.
+// replicas uses the first replica's log as the reference, and compares the other replicas with it.
 func (c *conv) replicas(f Final) {
 	names := make([]string, 0, len(f.Replicas))
 	for name := range f.Replicas {
@@ -169,7 +169,7 @@ func agree(rep *Report, what, noun string, values map[string]string) {
 	}
 }
 
-// dense is K1, K4 and the half of K5 that asks who sent an entry.
+// dense checks K1, K4 and the "phantom" rule of K5.
 func (c *conv) dense() {
 	var msgs uint64
 	var at int64
@@ -236,8 +236,8 @@ func (c *conv) ackFields(op *Op, e *Entry) {
 	c.ackRoot(op)
 }
 
-// ackRoot wants the root of an ack to be that of as many entries as it says, the
-// acknowledged one among them.
+// ackRoot checks that the root in an acknowledgement matches the log at the stated size, and that this size includes the
+// acknowledged entry.
 func (c *conv) ackRoot(op *Op) {
 	switch {
 	case op.Root == "":

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Means is something that a fault needs of the machine.
+// Means is a system capability that a fault requires.
 type Means struct {
 	Root     bool
 	Devices  []string // paths that must exist

@@ -16,9 +16,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Find lists the files below dir of which has finds something: in their bytes, or in the rows of a
-// table, packed or not, those that newer ones hide included. Files that vanish meanwhile count
-// for nothing.
+// Find lists the files under dir whose content matches the function has. It searches raw bytes and table rows, including
+// compressed and overwritten rows. Files that are removed during the search are ignored.
 func Find(dir string, has func([]byte) bool) (found []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || err == nil && entry.IsDir() {

@@ -22,7 +22,7 @@ type Keys struct {
 	TokenFile  string // with the join token
 }
 
-// NewKeys draws the keys of a cluster and writes them to files of dir.
+// NewKeys generates random keys for a cluster and writes them to files in dir.
 func NewKeys(dir string) (Keys, error) {
 	return WriteKeys(dir, random(32), random(20))
 }
@@ -39,7 +39,7 @@ func random(n int) string {
 	return hex.EncodeToString(b)
 }
 
-// Flags are those that every node of the cluster needs; client and peer are HOST:PORT.
+// Flags returns the flags that every node needs. The arguments client and peer are HOST:PORT addresses.
 func (k Keys) Flags(id, dataDir, client, peer string) []string {
 	return []string{
 		"--node-id", id, "--data-dir", dataDir, "--listen-client", client, "--listen-peer", peer,
@@ -47,14 +47,14 @@ func (k Keys) Flags(id, dataDir, client, peer string) []string {
 	}
 }
 
-// FrontendFlags are those of a front-end of the cluster whose nodes have the peer addresses.
+// FrontendFlags returns the flags for a front-end that connects to the given peer addresses.
 func (k Keys) FrontendFlags(id, client string, peers ...string) []string {
 	return []string{
 		"--node-id", id, "--listen-client", client, "--peer", strings.Join(peers, ","), "--auth-secret-file", k.SecretFile,
 	}
 }
 
-// tokenLife outlasts a run, and clocks that a run sets.
+// tokenLife is long enough for any run, including runs that shift clocks.
 const tokenLife = 72 * time.Hour
 
 // Token signs an HS256 token for a user; scope is "" or "admin".

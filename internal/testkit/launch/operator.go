@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Operator calls the routes that nodes have for operators.
+// Operator is a client for the admin API.
 type Operator struct {
 	HTTP  *http.Client
 	Token string
@@ -67,7 +67,7 @@ func (o *Operator) Call(ctx context.Context, method, url string, in, out any) er
 	return nil
 }
 
-// ask calls the nodes in turn, each for so long at most, until one does it.
+// ask tries the nodes in order, each with a timeout, until one succeeds.
 func (o *Operator) ask(ctx context.Context, limit time.Duration, method, path string, in, out any, but string) error {
 	errs := []error{errors.New("no node does it")}
 	for _, n := range o.Nodes() {
@@ -85,7 +85,7 @@ func (o *Operator) ask(ctx context.Context, limit time.Duration, method, path st
 	return errors.Join(errs...)
 }
 
-// Status is what a node says of the cluster, as far as runs need it.
+// Status contains the fields of a node's cluster status that the runs need.
 type Status struct {
 	Epoch   uint64
 	Health  string
@@ -110,7 +110,7 @@ type Move struct {
 	Step, Waits string
 }
 
-// AtRest gives nil when no slot moves or is left to move, by a map of at least that epoch.
+// AtRest returns nil if a placement map of at least the given epoch shows no active or pending slot moves.
 func (s *Status) AtRest(epoch uint64) error {
 	if s.Epoch < epoch || !s.Slots.Done {
 		return fmt.Errorf("at epoch %d of %d: %+v", s.Epoch, epoch, s.Slots)
@@ -148,21 +148,21 @@ func (o *Operator) Transfer(ctx context.Context, group int, to string) error {
 	return o.ask(ctx, callMax, http.MethodPost, "/v1/admin/transfer", map[string]any{"group": group, "to": to}, nil, "")
 }
 
-// GroupsAnswer is what the routes that add groups and move slots have begun.
+// GroupsAnswer is the response of the routes that add Raft groups and move slots.
 type GroupsAnswer struct {
 	Epoch                     uint64
 	Groups, Slot, From, Group int
 }
 
-// Groups calls one of those routes, such as "add".
+// Groups calls one of the admin routes for Raft groups, such as "add".
 func (o *Operator) Groups(ctx context.Context, verb string, req map[string]any) (GroupsAnswer, error) {
 	var begun GroupsAnswer
 	err := o.ask(ctx, callMax, http.MethodPost, "/v1/admin/groups/"+verb, req, &begun, "")
 	return begun, err
 }
 
-// Remove takes a node out of the cluster and waits until the map does not have it any
-// more. It is asked again until somebody agrees, since the moment may have no leader.
+// Remove removes a node from the cluster and waits until it is gone from the placement map. It retries the request, because
+// there may temporarily be no leader.
 func (o *Operator) Remove(ctx context.Context, id string) error {
 	asked := errors.New("nobody was asked")
 	return Until(ctx, "remove "+id, func() error {
@@ -187,7 +187,7 @@ func (o *Operator) Remove(ctx context.Context, id string) error {
 // pollInterval is the time between two looks at a condition.
 const pollInterval = 20 * time.Millisecond
 
-// Until looks at a condition until it gives nil. An error has the last reason.
+// Until polls a condition until it returns nil. On failure, the error includes the condition's last error.
 func Until(ctx context.Context, what string, ok func() error) error {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()

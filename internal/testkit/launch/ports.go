@@ -19,15 +19,14 @@ const (
 	portTries = 1_000
 )
 
-// taken keeps the lock files of the ports that this process has given out, so that
-// programs which run at once stay apart: nobody listens on a port until its node runs.
+// taken keeps the lock files of the ports that this process has allocated. The locks stop concurrent programs from choosing a
+// port before its node starts listening.
 var taken struct {
 	sync.Mutex
 	files map[int]*os.File
 }
 
-// FreeAddress gives an address of the host where nobody listens, another one with
-// each call.
+// FreeAddress returns an unused address on the host. Each call returns a different address.
 func FreeAddress(host string) (string, error) {
 	taken.Lock()
 	defer taken.Unlock()

@@ -15,16 +15,16 @@ import (
 	"time"
 )
 
-// Process is a program that runs once at a time and may be started again. Its fields
-// may be changed while it does not run.
+// Process is a program that can be restarted, with at most one instance running. Its fields may be changed while it is not
+// running.
 type Process struct {
 	Name string // for messages
 	Path string
 	Args []string
 	Env  []string // nil for the environment of this program
 	Log  string   // file that takes stdout and stderr of all runs, one after the other
-	// In, if set, runs start where the process has to live, such as a network
-	// namespace. It must call start on the thread it prepared.
+	// In, if set, runs start in the environment that the process needs, such as a network namespace. It must call start on the
+	// thread that it prepared.
 	In func(start func() error) error
 
 	mu  sync.Mutex
@@ -126,7 +126,7 @@ func (p *Process) PID() int {
 // Running reports whether the process was started and has not ended.
 func (p *Process) Running() bool { return !p.last().ended() }
 
-// never is of a process that was not started: it has ended.
+// never stands in for the exit of a process that was never started, which counts as already exited.
 var never = func() chan struct{} { c := make(chan struct{}); close(c); return c }()
 
 // Done is closed when the process has ended.
@@ -137,7 +137,7 @@ func (p *Process) Done() <-chan struct{} {
 	return never
 }
 
-// Err says how the last run ended; nil while it runs and after exit code 0.
+// Err returns the result of the last run. It is nil while the process is running, and after exit status 0.
 func (p *Process) Err() error {
 	if r := p.last(); r != nil && r.ended() {
 		return r.err
@@ -145,7 +145,7 @@ func (p *Process) Err() error {
 	return nil
 }
 
-// ExitCode is that of the last run, -1 while it runs and when a signal ended it.
+// ExitCode returns the exit status of the last run, or -1 if the process is running or was killed by a signal.
 func (p *Process) ExitCode() int {
 	if r := p.last(); r != nil && r.ended() {
 		return r.cmd.ProcessState.ExitCode()
@@ -175,8 +175,8 @@ func (p *Process) Pause() error { return p.Signal(syscall.SIGSTOP) }
 // Resume lets a paused process go on.
 func (p *Process) Resume() error { return p.Signal(syscall.SIGCONT) }
 
-// Stop asks the process to end (SIGTERM), kills it after the grace, and gives how it
-// ended; nil when nothing runs.
+// Stop sends SIGTERM, kills the process after the grace period, and returns its exit error. It returns nil if the process is
+// not running.
 func (p *Process) Stop(grace time.Duration) error {
 	if p.Signal(syscall.SIGTERM) != nil {
 		return p.Err()
@@ -202,7 +202,7 @@ func (p *Process) Output() []byte {
 	return b
 }
 
-// Tail gives the last lines of all that was printed.
+// Tail returns the last lines of the process's output.
 func (p *Process) Tail(lines int) string {
 	b, err := os.ReadFile(p.Log)
 	if err != nil {

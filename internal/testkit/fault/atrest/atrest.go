@@ -33,8 +33,8 @@ func Files(dir string, size int64, patterns ...string) ([]string, error) {
 	return res, err // WalkDir goes in lexical order
 }
 
-// Flip inverts one bit of a byte between the shares lo and hi (0 to 1) of the
-// file that holds data: bytes of a preallocated tail of zeros are not touched.
+// Flip inverts one bit between the relative positions lo and hi (0 to 1) of the file's data. It never changes a preallocated
+// tail of zeros.
 func Flip(rnd *rand.Rand, path string, lo, hi float64) (string, error) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
@@ -103,8 +103,7 @@ func Copy(from, to string) error {
 	return os.CopyFS(to, os.DirFS(from))
 }
 
-// RollBack replaces the content of dir by that of the copy, but for the entries
-// of dir that are named.
+// RollBack replaces the contents of dir with the contents of the copy, except for the named entries.
 func RollBack(dir, copied string, keep ...string) error {
 	if err := Wipe(dir, keep...); err != nil {
 		return err

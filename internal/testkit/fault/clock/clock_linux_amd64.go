@@ -18,9 +18,8 @@ const Supported = true
 // vdsoBytesMax bounds what is read as the vDSO of a process.
 const vdsoBytesMax = 1 << 20
 
-// Jump sets the wall clock of the process to the true time plus offset, in whole
-// seconds. The process must not be one that the caller needs running meanwhile:
-// it is stopped for some milliseconds.
+// Jump sets the wall clock of the process to the true time plus offset, in whole seconds. It suspends the process for a few
+// milliseconds, so the caller must not depend on that process during the call.
 func Jump(pid int, offset time.Duration) error {
 	mem, err := os.OpenFile(fmt.Sprintf("/proc/%d/mem", pid), os.O_RDWR, 0)
 	if err != nil {
@@ -38,7 +37,7 @@ func Jump(pid int, offset time.Duration) error {
 	return errors.Join(err, syscall.Kill(pid, syscall.SIGCONT))
 }
 
-// code is: ask the kernel; for clock 0, the wall clock, add the offset.
+// code is machine code that makes the system call and, for clock 0 (the wall clock), adds the offset.
 func code(seconds int64) []byte {
 	b := []byte{
 		0xb8, 228, 0, 0, 0, // mov eax, SYS_clock_gettime; the arguments are in place
@@ -95,7 +94,7 @@ func function(pid int, mem *os.File) (int64, error) {
 func stop(pid int) error {
 	deadline := time.Now().Add(10 * time.Second)
 	for {
-		// Each time, since a SIGCONT from elsewhere undoes it.
+		// Send the signal on every iteration, because a SIGCONT from another process would undo it.
 		if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
 			return err
 		}

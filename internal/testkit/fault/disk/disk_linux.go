@@ -59,8 +59,8 @@ const (
 	goingNoLogFlush = 2
 )
 
-// Cut is the power failure: from here on every call on the file system fails and
-// what was not synced is lost. Kill the process that uses it.
+// Cut simulates a power failure. All later calls on the file system fail, and unsynced data is lost. The caller must kill the
+// process that uses the disk.
 func (d *Disk) Cut() error {
 	f, err := os.Open(d.Dir)
 	if err != nil {
@@ -124,8 +124,7 @@ func (d *Disk) unmount() error {
 
 func (d *Disk) filler() string { return filepath.Join(d.Dir, ".filler") }
 
-// Fill takes the free space but for the given rest, so that writes fail with
-// ENOSPC soon.
+// Fill uses up all free space except the given amount, so that writes soon fail with ENOSPC.
 func (d *Disk) Fill(rest int64) error {
 	var st unix.Statfs_t
 	if err := unix.Statfs(d.Dir, &st); err != nil {
@@ -136,8 +135,7 @@ func (d *Disk) Fill(rest int64) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	// Some of what is free is needed to describe the file, so take it in ever
-	// smaller pieces.
+	// The file's metadata also needs space, so allocate in progressively smaller pieces.
 	at := int64(0)
 	for piece := int64(st.Bfree)*st.Frsize - rest; piece >= st.Frsize; {
 		switch err := unix.Fallocate(int(f.Fd()), 0, at, piece); {

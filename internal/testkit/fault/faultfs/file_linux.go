@@ -8,8 +8,8 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
-// file is an open file. It hides the descriptor that the inner handle would
-// offer the kernel for reading and writing past this process.
+// file is an open file. It hides the inner handle's descriptor, which would let the kernel bypass this process for reads and
+// writes.
 type file struct {
 	inner fs.FileHandle
 	f     *FS

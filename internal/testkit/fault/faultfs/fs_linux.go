@@ -43,8 +43,8 @@ func Mount(backing, dir string) (*FS, error) {
 	return f, nil
 }
 
-// SetTransferBytes sets what the file system claims to be the best size of a transfer. It
-// counts its space in other blocks.
+// SetTransferBytes sets the optimal transfer size that the file system reports. Space is still counted in blocks of a different
+// size.
 func (f *FS) SetTransferBytes(n uint32) { f.transfer.Store(n) }
 
 // Close unmounts; the process that used the mount must be gone.
@@ -53,7 +53,7 @@ func (f *FS) Close() error {
 	return f.server.Unmount()
 }
 
-// node is a file or directory: the one below with faults in front of it.
+// node wraps a file or directory of the underlying file system with fault injection.
 type node struct {
 	*fs.LoopbackNode
 	f *FS
@@ -63,7 +63,7 @@ func (f *FS) wrap(below fs.InodeEmbedder) *node {
 	return &node{LoopbackNode: below.(*fs.LoopbackNode), f: f} // loopback makes no other kind
 }
 
-// WrapChild puts the faults in front of each node that is looked up or made.
+// WrapChild adds fault injection to each node that is looked up or created.
 func (n *node) WrapChild(_ context.Context, below fs.InodeEmbedder) fs.InodeEmbedder {
 	return n.f.wrap(below)
 }
@@ -79,7 +79,7 @@ func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
 	return e
 }
 
-// Open gives a handle that reaches this process for each read and write.
+// Open returns a handle whose reads and writes all pass through this process.
 func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
 	h, fl, e := n.LoopbackNode.Open(ctx, flags)
 	if e != 0 {

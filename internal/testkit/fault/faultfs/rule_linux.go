@@ -38,7 +38,7 @@ type Rule struct {
 // Hits is how often an operation matched.
 func (r *Rule) Hits() int64 { return r.hits.Load() }
 
-// Acted reports whether it has failed or held up an operation.
+// Acted reports whether the rule has failed or delayed an operation.
 func (r *Rule) Acted() bool { return r.Hits() > r.Skip }
 
 // match counts a hit and reports whether the rule acts on it.
@@ -63,7 +63,7 @@ func (f *FS) Set(rules ...*Rule) {
 // Clear removes all rules.
 func (f *FS) Clear() { f.Set() }
 
-// act waits as the rules say and gives the rule that fails the operation.
+// act applies the delays of the matching rules, and returns the rule that fails the operation, if any.
 func (f *FS) act(op Op, path string) *Rule {
 	f.mu.RLock()
 	rules := f.rules

@@ -12,8 +12,7 @@ import (
 	"github.com/florianl/go-nfqueue/v2"
 )
 
-// queueLenMax bounds the packets that wait in the kernel; beyond, packets are
-// lost, which is what a full link does.
+// queueLenMax limits the packets queued in the kernel. Further packets are dropped, as on a saturated link.
 const queueLenMax = 4096
 
 // delays answers the packet queue of one host.

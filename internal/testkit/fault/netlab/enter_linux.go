@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Do runs fn on a thread inside the host's namespace. What fn starts or opens
-// stays there; goroutines that fn makes do not run there.
+// Do runs fn on a thread in the host's namespace. Processes and sockets that fn creates belong to that namespace, but
+// goroutines that it starts do not.
 func (h *Host) Do(fn func() error) error {
 	errc := make(chan error, 1)
 	go func() {
@@ -37,8 +37,7 @@ func (h *Host) Do(fn func() error) error {
 	return <-errc
 }
 
-// Dial connects from the host. addr must hold an address, not a name: a resolver
-// would ask from elsewhere.
+// Dial connects from the host. addr must contain an IP address, because name resolution would run outside the namespace.
 func (h *Host) Dial(ctx context.Context, network, addr string) (conn net.Conn, err error) {
 	err = h.Do(func() error {
 		var d net.Dialer

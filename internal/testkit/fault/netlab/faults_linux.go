@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// CutOneWay makes deaf drop everything that from sends; the other way stays.
+// CutOneWay makes the host deaf drop all packets from the host from. Traffic in the other direction is unaffected.
 func (l *Lab) CutOneWay(deaf, from *Host) error {
 	return deaf.nft(fmt.Sprintf("add element inet fault cut { %s }\n", from.Addr))
 }
@@ -15,7 +15,7 @@ func (l *Lab) Cut(a, b *Host) error {
 	return errors.Join(l.CutOneWay(a, b), l.CutOneWay(b, a))
 }
 
-// Isolate parts a host from every other one of the given.
+// Isolate partitions a host from all the other given hosts.
 func (l *Lab) Isolate(a *Host, others ...*Host) error {
 	var errs []error
 	for _, b := range others {

@@ -44,8 +44,7 @@ func New(prefix string, n int) (*Lab, error) {
 	return l, nil
 }
 
-// rules is the table of each host: what arrives on its one interface from a
-// sender in the set is dropped.
+// rules is each host's packet filter table. It drops incoming packets from the senders in the set.
 const rules = `table inet fault {
 	set cut { type ipv4_addr; }
 	chain in { type filter hook input priority -300; policy accept; }
