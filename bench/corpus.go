@@ -24,7 +24,8 @@ func cutTexts(r io.Reader, n, chars int) ([]string, error) {
 		c, size, err := in.ReadRune()
 		switch {
 		case errors.Is(err, io.EOF):
-			return nil, fmt.Errorf("the file has enough text for %d messages of %d characters, but not for %d: use a longer file or fewer messages", len(texts), chars, n)
+			return nil, fmt.Errorf(
+				"the file has enough text for %d messages of %d characters, but not for %d: use a longer file or fewer messages", len(texts), chars, n)
 		case err != nil:
 			return nil, err
 		case c == 0 || c == utf8.RuneError && size == 1:

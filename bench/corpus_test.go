@@ -11,9 +11,9 @@ func TestCutTexts(t *testing.T) {
 		"one two three four":                      `["one t" "wo th" "ree f"] <nil>`,
 		"\ufeff  one\r\n\r\ntwo\t\x02 three four": `["one t" "wo th" "ree f"] <nil>`,
 		"чайник 我们去喝茶 kettle":                     `["чайни" "к 我们去" "喝茶 ke"] <nil>`,
-		"one two three":                           `[] it has text for 2 messages of 5 characters, not for 3: give a longer one, or fewer messages`,
-		"caf\xe9 au lait, please":                 `[] byte 3 is no text in UTF-8`,
-		"o\x00n\x00e\x00":                         `[] byte 1 is no text in UTF-8`,
+		"one two three":                           `[] the file has enough text for 2 messages of 5 characters, but not for 3: use a longer file or fewer messages`,
+		"caf\xe9 au lait, please":                 `[] invalid UTF-8 at byte 3`,
+		"o\x00n\x00e\x00":                         `[] invalid UTF-8 at byte 1`,
 	} {
 		texts, err := cutTexts(strings.NewReader(text), 3, 5)
 		if got := fmt.Sprintf("%q %v", texts, err); got != want {

@@ -198,7 +198,8 @@ func (s *show) measure(ctx context.Context, calmCores float64, calmRSS int64) er
 		return err
 	}
 	if v := res.Values; v["gaps"] > 0 || v["behind"] > 0 {
-		return fmt.Errorf("some entries were neither delivered nor reported as skipped: %.0f gaps, and %.0f viewers did not reach the last entry", v["gaps"], v["behind"])
+		return fmt.Errorf(
+			"some entries were neither delivered nor reported as skipped: %.0f gaps, and %.0f viewers did not reach the last entry", v["gaps"], v["behind"])
 	}
 	return nil
 }

@@ -62,7 +62,8 @@ func (v *Viewers) Open(a Audience, _ *struct{}) error {
 	return each(len(v.all), atOnce, func(i int) error {
 		address := a.Addresses[i%len(a.Addresses)]
 		if err := v.join(&v.all[i], address, a.Tokens[i], &a, cfg); err != nil {
-			return fmt.Errorf("connect a viewer to %s: %w (a front-end accepts connections up to three quarters of `ulimit -n`; you may need more front-ends)", address, err)
+			return fmt.Errorf(
+				"connect a viewer to %s: %w (a front-end accepts connections up to three quarters of `ulimit -n`; you may need more front-ends)", address, err)
 		}
 		return nil
 	})

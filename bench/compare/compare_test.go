@@ -165,7 +165,7 @@ func TestValidateEveryWork(t *testing.T) {
 		{"append:16", func(c *Config) { c.Duration = time.Hour }, "--duration: 1h0m0s"},
 		{"append:16", func(c *Config) { c.Settle = -time.Second }, "--settle: -1s"},
 		{"failover", func(c *Config) { c.Rounds = 101 }, "--rounds: 101"},
-		{"fanout:1000x50", func(*Config) {}, "none does 50/s to 1000 subscribers"},
+		{"fanout:1000x50", func(*Config) {}, "none of the specified systems supports 50/s to 1000 subscribers"},
 		{"fanout:1000000x50", func(c *Config) { c.Centrifugo = os.Args[0] }, "subscribers: 1000000"},
 	} {
 		c := good

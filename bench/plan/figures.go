@@ -64,7 +64,7 @@ func (f Figures) validate() error {
 		}
 	}
 	if !(f.PresenceStoreMicros >= 0 && f.PresenceFrontMicros >= 0) {
-		errs = append(errs, fmt.Errorf("figures: presence_store_cpu_us: %v or presence_front_cpu_us: %v is below 0",
+		errs = append(errs, fmt.Errorf("figures: presence_store_cpu_us (%v) and presence_front_cpu_us (%v) must not be negative",
 			f.PresenceStoreMicros, f.PresenceFrontMicros))
 	}
 	return errors.Join(errs...)

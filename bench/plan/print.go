@@ -19,7 +19,7 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 		fmt.Fprintln(tw, strings.Join(cells, "\t")+"\t")
 	}
 	line("daily users", func(r Row) string { return Count(r.DailyUsers) })
-	line("sends a day", func(r Row) string { return Count(r.SendsPerDay) })
+	line("sends per day", func(r Row) string { return Count(r.SendsPerDay) })
 	line("sends/s at the peak", func(r Row) string { return Count(r.SendsPerSec) })
 	line("commands/s at the peak", func(r Row) string { return Count(r.CommandsPerSec) })
 	line("deliveries/s at the peak", func(r Row) string { return Count(r.Deliveries) })
@@ -29,7 +29,7 @@ func Print(w io.Writer, rows []Row, f Figures) error {
 	line("groups", func(r Row) string { return Count(r.Groups) })
 	line("cores, store", func(r Row) string { return Count(r.StoreCores) })
 	line("cores, front-end", func(r Row) string { return Count(r.FrontCores) })
-	line("disk a day", func(r Row) string { return Bytes(r.DiskPerDay) })
+	line("disk per day", func(r Row) string { return Bytes(r.DiskPerDay) })
 	line("disk", func(r Row) string { return Bytes(r.DiskBytes) })
 	line("memory of connections", func(r Row) string { return Bytes(r.MemoryBytes) })
 	line("nodes", func(r Row) string { return Count(r.Nodes) + " (" + r.Bound + ")" })
@@ -57,7 +57,7 @@ func several(rows []Row) string {
 	limits := map[string]int{"nodes": nodesPerCluster, "groups": groupsPerCluster}
 	for _, r := range rows {
 		if n := r.Clusters; n > 1 {
-			fmt.Fprintf(&b, "  %s users: %s clusters, since one has at most %d %s. Each has %s users, %s store nodes, %s front-ends and %s groups.\n",
+			fmt.Fprintf(&b, "  %s users: %s clusters, because a cluster has at most %d %s. Each has %s users, %s store nodes, %s front-ends and %s groups.\n",
 				Count(r.DailyUsers), Count(n), limits[r.ClustersBound], r.ClustersBound,
 				Count(r.DailyUsers/n), Count(r.StoreNodes/n), Count(r.Frontends/n), Count(r.Groups/n))
 		}
@@ -65,7 +65,7 @@ func several(rows []Row) string {
 	if b.Len() == 0 {
 		return ""
 	}
-	return "\nOne cluster is not enough for\n" + b.String() + "  Clusters know nothing of each other: users of two cannot share a conversation.\n"
+	return "\nOne cluster is not enough for\n" + b.String() + "  Clusters are independent: users in different clusters cannot share a conversation.\n"
 }
 
 // Count writes a number with a unit of thousands, to three digits.

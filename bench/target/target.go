@@ -44,7 +44,8 @@ func Attach(addresses []string, secret []byte, token string, pids []int) (*Targe
 		return nil, errors.New("target: specify the token secret (--secret-file) or a token (--token)")
 	}
 	if len(pids) != 0 && len(pids) != len(addresses) {
-		return nil, fmt.Errorf("target: %d processes for %d addresses; --pid must list one process ID per address, in the same order", len(pids), len(addresses))
+		return nil, fmt.Errorf(
+			"target: %d processes for %d addresses; --pid must list one process ID per address, in the same order", len(pids), len(addresses))
 	}
 	t := &Target{secret: bytes.TrimSpace(secret), token: token}
 	t.operate()

@@ -209,7 +209,7 @@ func tellKept(w io.Writer, res chaos.Result) error {
 	if res.Kept != "" {
 		kept = "kept in " + res.Kept + "; "
 	}
-	_, err := fmt.Fprintf(w, "%sagain: %s\n", kept, res.Replay)
+	_, err := fmt.Fprintf(w, "%sto replay: %s\n", kept, res.Replay)
 	return err
 }
 

@@ -63,7 +63,7 @@ func TestChaosRefuses(t *testing.T) {
 	for _, tt := range []struct{ args, want string }{
 		{"--clients 100", "clients: 100"},
 		{"--faults earthquake", `"earthquake" is not one of`},
-		{"--faults wipe --nodes 1", "wipe takes a node's data"},
+		{"--faults wipe --nodes 1", "wipe destroys a node's data"},
 		{"--runs 0", "--runs: 0"},
 		{"--results no/such/file", "--results: open no/such/file"},
 	} {

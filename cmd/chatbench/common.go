@@ -62,7 +62,8 @@ func commonFlags(cmd *cobra.Command) *common {
 	fs.Uint64Var(&c.seed, "seed", 0, "random seed for everything except generated names (default: random, and recorded in the result)")
 	fs.BoolVar(&c.quiet, "quiet", false, "do not print progress messages")
 	fs.StringVar(&c.profile, "cpuprofile", "", "write a CPU profile of the load generator to this file")
-	fs.DurationVar(&c.startup, "startup-timeout", time.Minute, "maximum time to wait for a spawned cluster to become healthy, or for the --target nodes to respond")
+	fs.DurationVar(&c.startup, "startup-timeout", time.Minute,
+		"maximum time to wait for a spawned cluster to become healthy, or for the --target nodes to respond")
 	return c
 }
 
