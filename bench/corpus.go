@@ -25,7 +25,7 @@ func cutTexts(r io.Reader, n, chars int) ([]string, error) {
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil, fmt.Errorf(
-				"the file has enough text for %d messages of %d characters, but not for %d: use a longer file or fewer messages", len(texts), chars, n)
+				"the text is enough for %d messages of %d characters, but not for %d: use more text or fewer messages", len(texts), chars, n)
 		case err != nil:
 			return nil, err
 		case c == 0 || c == utf8.RuneError && size == 1:

@@ -54,7 +54,8 @@ func (w Fanout) Validate() error {
 	}
 	if len(w.Subscribers) == 0 || !(w.Rate > 0 && w.Rate <= 1e5) || w.Bytes < stampBytes || w.Bytes > chat.TextRunesMax || w.Duration <= 0 || w.Warmup < 0 {
 		errs.Addf(
-			"subscribers is required, rate must be at most 100000, payload must be %d to %d bytes, and durations must be positive", stampBytes, chat.TextRunesMax)
+			"subscribers is required, rate must be at most 100000, payload must be %d to %d bytes, and durations must be positive",
+			stampBytes, chat.TextRunesMax)
 	}
 	if n := w.Rate * w.Duration.Seconds(); !(n >= 1) {
 		errs.Addf("rate: %g per second sends no message within %v", w.Rate, w.Duration)

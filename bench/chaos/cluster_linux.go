@@ -206,7 +206,7 @@ func missing(cfg Config) string {
 		}
 	}
 	if want.disks && want.files {
-		lacks = append(lacks, "a choice: faults of whole disks and of single files do not go into one run")
+		lacks = append(lacks, "separate runs: disk faults and file faults cannot be combined")
 	}
 	return strings.Join(lacks, "; ")
 }

@@ -131,7 +131,7 @@ func TestExitCodeOfChaos(t *testing.T) {
 		{t.Context(), "--clients 100", "clients: 100"},
 		{t.Context(), "--faults earthquake", `"earthquake" is not one of`},
 		{t.Context(), "--results no/such/file", "--results: open no/such/file"},
-		{t.Context(), "--faults disk,file", "do not go into one run"},
+		{t.Context(), "--faults disk,file", "cannot be combined"},
 		{ended, "--dir " + t.TempDir(), "interrupted"},
 	} {
 		var out bytes.Buffer
