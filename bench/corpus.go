@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 )
 
-// cutTexts cuts the beginning of a text in UTF-8 into n messages of so many characters. Runs of spaces and control characters
-// count as one space. No passage is used twice: a store would pack the second one into nothing.
+// cutTexts splits the beginning of a UTF-8 text into n messages of the given number of characters. A run of spaces and control
+// characters counts as one space. No passage is reused, because a duplicate would compress to almost nothing.
 func cutTexts(r io.Reader, n, chars int) ([]string, error) {
 	in := bufio.NewReader(r)
 	if start, _ := in.Peek(3); bytes.Equal(start, []byte("\ufeff")) { // an error comes again below
@@ -24,11 +24,12 @@ func cutTexts(r io.Reader, n, chars int) ([]string, error) {
 		c, size, err := in.ReadRune()
 		switch {
 		case errors.Is(err, io.EOF):
-			return nil, fmt.Errorf("it has text for %d messages of %d characters, not for %d: give a longer one, or fewer messages", len(texts), chars, n)
+			return nil, fmt.Errorf(
+				"the text is enough for %d messages of %d characters, but not for %d: use more text or fewer messages", len(texts), chars, n)
 		case err != nil:
 			return nil, err
 		case c == 0 || c == utf8.RuneError && size == 1:
-			return nil, fmt.Errorf("byte %d is no text in UTF-8", at)
+			return nil, fmt.Errorf("invalid UTF-8 at byte %d", at)
 		case unicode.IsSpace(c) || unicode.IsControl(c):
 			c = ' '
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// verify wants every message acknowledged, delivered once, and in its history.
+// verify checks that every message was acknowledged, delivered once and stored in its history.
 func (g *growing) verify(ctx context.Context) error {
 	g.mu.Lock()
 	err, unseen := g.disorder, g.unseen
@@ -33,7 +33,8 @@ func (g *growing) verify(ctx context.Context) error {
 	}))
 }
 
-// verifyHistory reads a whole conversation. It must have what was sent, at the acknowledged seqs, and hash to its root.
+// verifyHistory checks that a conversation contains the sent messages at their acknowledged sequence numbers, and matches its
+// Merkle root.
 func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent []growMessage) error {
 	info, err := c.Info(ctx, conv)
 	if err != nil {
@@ -47,7 +48,7 @@ func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent
 			return err
 		}
 		if len(page.Entries) == 0 {
-			return fmt.Errorf("it ends at %d, and its head is %d", after, info.Head)
+			return fmt.Errorf("the last entry is %d, but the head is %d", after, info.Head)
 		}
 		for i := range page.Entries {
 			e := &page.Entries[i]
@@ -61,10 +62,10 @@ func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent
 		}
 	}
 	if !slices.Equal(found, sent) {
-		return fmt.Errorf("its %d messages are not the %d that were sent, at the seqs that were acknowledged", len(found), len(sent))
+		return fmt.Errorf("the %d stored messages do not match the %d sent messages and their acknowledged sequence numbers", len(found), len(sent))
 	}
 	if tree.Root().Hash != info.Root {
-		return errors.New("its entries do not hash to its root")
+		return errors.New("the entries do not match the Merkle root")
 	}
 	return nil
 }

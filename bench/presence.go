@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
-// Presence connects many users, some of whom have others on their screens, and lets users go and come
-// back. It measures how soon that shows, and what it costs.
+// Presence connects many users, some of whom watch the presence of others, and makes users disconnect and reconnect. It
+// measures the delay and CPU cost of presence updates.
 type Presence struct {
 	Users    int
 	Watchers float64       // share of the users who look at others
@@ -30,7 +30,7 @@ func DefaultPresence() Presence {
 	return Presence{Users: 10_000, Watchers: 0.1, Watched: 20, Session: 10 * time.Minute, Look: time.Minute, Calm: 10 * time.Second, Duration: 30 * time.Second}
 }
 
-// Nodes leave a user time to come back, or to go again, before others see it.
+// Nodes delay a presence change, in case the user reconnects or disconnects again.
 const (
 	offlineAfter = 10 * time.Second
 	onlineAfter  = 3 * time.Second
@@ -44,17 +44,17 @@ const circle = 100
 func (w Presence) Validate() error {
 	var errs valid.Errors
 	if w.Users < 2 || w.Users > connectionsMax {
-		errs.Addf("users: %d is not within 2 and %d", w.Users, connectionsMax)
+		errs.Addf("users: %d must be between 2 and %d", w.Users, connectionsMax)
 	} else if most := min(circle, w.Users) - 1; w.Watched < 1 || w.Watched > most {
-		errs.Addf("watched: %d is not within 1 and %d", w.Watched, most)
+		errs.Addf("watched: %d must be between 1 and %d", w.Watched, most)
 	}
 	if !(w.Watchers < 1 && w.Watchers*float64(w.Users) >= 1) {
-		errs.Addf("watchers: %g of the users are none of them, or all", w.Watchers)
+		errs.Addf("watchers: %g must select at least one user, but not all users", w.Watchers)
 	}
 	if w.Session <= 0 || w.Look <= 0 || w.Calm <= 0 || w.Duration <= 0 {
 		errs.Addf("session, look, calm and duration must be positive")
 	} else if gone := (w.Duration + awayFor).Seconds() / w.Session.Seconds(); gone > 1-w.Watchers {
-		errs.Addf("session: with %v users would go more than once in a duration of %v", w.Session, w.Duration)
+		errs.Addf("session: %v is too short, because users would disconnect more than once in a duration of %v", w.Session, w.Duration)
 	}
 	return errs.Err()
 }
@@ -62,7 +62,7 @@ func (w Presence) Validate() error {
 // Run measures one point.
 func (w Presence) Run(ctx context.Context, r *Run) error {
 	if !r.Target.SignsTokens() {
-		return errors.New("presence: many users need the secret of the tokens; one token is not enough")
+		return errors.New("presence: this workload signs in many users, so it requires the token secret instead of --token")
 	}
 	p := newPeople(w, r)
 	defer p.close()
@@ -78,7 +78,7 @@ func (w Presence) Run(ctx context.Context, r *Run) error {
 		return ctx.Err()
 	}
 	calm := busyOf(r.Target).cores(before, w.Calm)
-	r.say("%d of them look at %d others each", len(p.watchers), w.Watched)
+	r.say("%d users are watching %d other users each", len(p.watchers), w.Watched)
 	stop := p.watchAll(ctx)
 	defer stop()
 	gone := p.comeAndGo(ctx)
@@ -115,7 +115,7 @@ func (w Presence) Run(ctx context.Context, r *Run) error {
 	return r.Sink.Add(res)
 }
 
-// busy is processor time of both kinds of processes, in seconds or as a share of the time.
+// busy is the CPU time of nodes and front-ends, in seconds or as a fraction of elapsed time.
 type busy struct{ stores, frontends float64 }
 
 func busyOf(t *target.Target) (b busy) {

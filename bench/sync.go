@@ -17,9 +17,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Sync measures how long users wait for their list of conversations, while others
-// write: for the first screen of a new device, for what has changed since then, and for the
-// rows that change while somebody looks at them.
+// Sync measures conversation list latency under background load: the first screen on a new device, an incremental sync, and
+// live updates.
 type Sync struct {
 	Users         int
 	Conversations int     // of each user
@@ -34,7 +33,7 @@ type Sync struct {
 	Name          string        // the conversations' ids begin with it; those of an earlier run are used again. Drawn if empty
 }
 
-// DefaultSync is the load of the figures that the project states.
+// DefaultSync returns the workload used for the published performance figures.
 func DefaultSync() Sync {
 	return Sync{Users: 10_000, Conversations: 200, Members: 100, Changes: 1000, Samples: 1000, Rate: 50, Share: 0.5, Bytes: 256, Warmup: 5 * time.Second}
 }
@@ -46,30 +45,30 @@ const membershipsMax = 20_000_000
 func (w Sync) Validate() error {
 	var errs valid.Errors
 	if w.Users < 1 || w.Conversations < 1 || w.Users > membershipsMax || w.Conversations > membershipsMax/w.Users {
-		errs.Addf("users and conversations: %d × %d is not within 1 and %d", w.Users, w.Conversations, membershipsMax)
+		errs.Addf("users and conversations: %d × %d must be between 1 and %d", w.Users, w.Conversations, membershipsMax)
 	}
 	errs.Within("members", w.Members, 1, min(w.Users, chat.GroupMembersMax-1))
 	if w.Samples < 1 || w.Samples > w.Users {
-		errs.Addf("samples: %d is not within 1 and the number of users, %d", w.Samples, w.Users)
+		errs.Addf("samples: %d must be between 1 and the number of users, %d", w.Samples, w.Users)
 	}
 	errs.Within("changes", w.Changes, 0, 1_000_000)
 	if !(w.Rate > 0 && w.Rate <= 1e5) {
-		errs.Addf("rate: %g is not within 0 and 100000", w.Rate)
+		errs.Addf("rate: %g must be between 0 and 100000", w.Rate)
 	}
 	if !(w.Share > 0 && w.Share <= 1) {
-		errs.Addf("share: %g is not within 0 and 1", w.Share)
+		errs.Addf("share: %g must be between 0 and 1", w.Share)
 	}
 	if !(w.Max >= 0 && w.Max <= 1e9) {
-		errs.Addf("max: %g is not within 0 and 1e9", w.Max)
+		errs.Addf("max: %g must be between 0 and 1e9", w.Max)
 	}
 	if w.Name != "" && !chat.ValidConvID([]byte(w.Name+"-0")) {
-		errs.Addf("name: %q cannot begin the id of a conversation", w.Name)
+		errs.Addf("name: %q is not a valid prefix for a conversation ID", w.Name)
 	}
 	if w.Warmup < 0 {
-		errs.Addf("warmup: %v is below 0", w.Warmup)
+		errs.Addf("warmup: %v must not be negative", w.Warmup)
 	}
 	if w.Bytes < 1 || w.Bytes > chat.TextRunesMax {
-		errs.Addf("payload: %d bytes is not within 1 and %d", w.Bytes, chat.TextRunesMax)
+		errs.Addf("payload: %d bytes is out of range; use 1 to %d", w.Bytes, chat.TextRunesMax)
 	}
 	return errs.Err()
 }
@@ -77,7 +76,7 @@ func (w Sync) Validate() error {
 // syncUser is the name of user i.
 func syncUser(i int) string { return fmt.Sprintf("user%d", i) }
 
-// members puts every user into so many conversations, each time with others.
+// members assigns every user to the configured number of conversations, each with different members.
 func (w Sync) members(rnd *rand.Rand) [][]chat.Change {
 	var all [][]chat.Change
 	for range w.Conversations {
@@ -95,7 +94,7 @@ func (w Sync) members(rnd *rand.Rand) [][]chat.Change {
 // Run measures one point.
 func (w Sync) Run(ctx context.Context, r *Run) error {
 	if !r.Target.SignsTokens() {
-		return errors.New("sync: many users need the secret of the tokens; one token is not enough")
+		return errors.New("sync: this workload signs in many users, so it requires the token secret instead of --token")
 	}
 	rnd := rand.New(rand.NewPCG(r.Seed, 5))
 	clients, err := r.dial(ctx, 4*len(r.Target.Nodes), inFlight(1<<14))
@@ -132,7 +131,7 @@ func (w Sync) Run(ctx context.Context, r *Run) error {
 	return w.measure(ctx, r, load, live, rnd.Perm(w.Users)[:w.Samples])
 }
 
-// conversations gives those of an earlier run, or creates them.
+// conversations returns the conversations of an earlier run, or creates them.
 func (w Sync) conversations(ctx context.Context, r *Run, c *client.Client, rnd *rand.Rand) ([]chat.ConvID, error) {
 	members := w.members(rnd)
 	if w.Name == "" {
@@ -146,7 +145,7 @@ func (w Sync) conversations(ctx context.Context, r *Run, c *client.Client, rnd *
 	return r.conversationsOf(ctx, c, w.Name, members)
 }
 
-// measure takes the first screens, waits for the changes, and takes the syncs.
+// measure loads the first screens, waits for the changes, and then runs the syncs.
 func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed, users []int) error {
 	feeds := newFeeds(r)
 	defer feeds.close()
@@ -156,7 +155,7 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	})
 	begin, before, written := time.Now(), r.Target.Usage(), load.acked.Load()
 	tokens := make([]string, len(users))
-	r.say("first screens of %d users", len(users))
+	r.say("loading the first screen for %d users", len(users))
 	first, err := w.each(ctx, users, func(i int) (err error) {
 		tokens[i], err = feeds.screen(ctx, i, syncUser(users[i]))
 		return err
@@ -164,15 +163,15 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	if err != nil {
 		return fmt.Errorf("first screen: %w", err)
 	}
-	// A message reaches every member of its conversation, and all are written to alike.
+	// A message reaches every member of its conversation, and messages are spread evenly over the conversations.
 	due := load.acked.Load() + int64(w.Changes)*int64(len(load.convs))/int64(w.Conversations)
 	for load.acked.Load() < due {
-		r.say("%d messages to go until every user has %d changes", due-load.acked.Load(), w.Changes)
+		r.say("sending %d more messages so that every user has %d changes", due-load.acked.Load(), w.Changes)
 		if !mono.Sleep(ctx, min(time.Second, time.Duration(float64(due-load.acked.Load())/load.rate*float64(time.Second))+time.Millisecond)) {
 			return ctx.Err()
 		}
 	}
-	r.say("syncs of the same users")
+	r.say("syncing the same users")
 	later, err := w.each(ctx, users, func(i int) error { return feeds.sync(ctx, i, syncUser(users[i]), tokens[i]) })
 	if err != nil {
 		return fmt.Errorf("sync: %w", err)
@@ -190,7 +189,7 @@ func (w Sync) measure(ctx context.Context, r *Run, load *steady, live *liveFeed,
 	return r.Sink.Add(res)
 }
 
-// each asks for every user at a scheduled time, from which the latency counts.
+// each sends a request for every user on a schedule. Latency is measured from the scheduled time.
 func (w Sync) each(ctx context.Context, users []int, ask func(i int) error) (*Histogram, error) {
 	h := NewHistogram()
 	var mu sync.Mutex // guards h and errs
@@ -217,7 +216,7 @@ func (w Sync) each(ctx context.Context, users []int, ask func(i int) error) (*Hi
 	return h, errors.Join(append(errs, ctx.Err())...)
 }
 
-// steady is an open loop of messages that goes on beside what is measured.
+// steady sends background messages in an open loop during the measurement.
 type steady struct {
 	clients []*client.Client
 	convs   []chat.ConvID
@@ -230,7 +229,7 @@ type steady struct {
 	errors  tally
 }
 
-// run sends until ctx ends, and waits for the answers.
+// run sends messages until ctx is canceled, and waits for the responses.
 func (l *steady) run(ctx context.Context, seed uint64) {
 	defer l.out.Wait()
 	rnd := rand.New(rand.NewPCG(seed, 6))
@@ -259,7 +258,7 @@ func (l *steady) run(ctx context.Context, seed uint64) {
 	}
 }
 
-// due is when message i goes out: the rate rises evenly, and then stays.
+// due returns the send time of message i. The rate rises linearly and then stays constant.
 func (l *steady) due(i int) time.Duration {
 	rise, n := l.rise.Seconds(), float64(i)
 	if risen := l.rate * rise / 2; n >= risen {

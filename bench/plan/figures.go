@@ -60,11 +60,11 @@ func (f Figures) validate() error {
 		{"node_base_bytes", f.NodeBaseBytes},
 	} {
 		if !(v.val > 0) {
-			errs = append(errs, fmt.Errorf("figures: %s: %v is not above 0", v.key, v.val))
+			errs = append(errs, fmt.Errorf("figures: %s: %v must be positive", v.key, v.val))
 		}
 	}
 	if !(f.PresenceStoreMicros >= 0 && f.PresenceFrontMicros >= 0) {
-		errs = append(errs, fmt.Errorf("figures: presence_store_cpu_us: %v or presence_front_cpu_us: %v is below 0",
+		errs = append(errs, fmt.Errorf("figures: presence_store_cpu_us (%v) and presence_front_cpu_us (%v) must not be negative",
 			f.PresenceStoreMicros, f.PresenceFrontMicros))
 	}
 	return errors.Join(errs...)

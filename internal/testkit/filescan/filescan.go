@@ -1,5 +1,5 @@
-// Package filescan looks for texts in the files of a node, whatever rows point to them. Tests prove
-// with it that an erased text is gone.
+// Package filescan searches a node's files for text, including data that no row refers to. Tests use it to verify that
+// deleted text has been purged from disk.
 package filescan
 
 import (
@@ -16,9 +16,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Find lists the files below dir of which has finds something: in their bytes, or in the rows of a
-// table, packed or not, those that newer ones hide included. Files that vanish meanwhile count
-// for nothing.
+// Find lists the files under dir whose content matches the function has. It searches raw bytes and table rows, including
+// compressed and overwritten rows. Files that are removed during the search are ignored.
 func Find(dir string, has func([]byte) bool) (found []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || err == nil && entry.IsDir() {
