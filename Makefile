@@ -57,6 +57,7 @@ deps: ## update docs/deps.txt, the list of modules that the server links
 generate: ## regenerate the frame codecs, API schemas, TypeScript types and reference pages
 	$(GO) run ./internal/wiregen
 	$(GO) test ./cmd/chatnode -run TestCLIReference -update
+	$(GO) test ./test/docs -run 'TestEvery(Setting|Metric)IsDocumented' -update
 
 sdk: ## compile the TypeScript SDK into client/ts/dist, and bundle the web client with it
 	cd client/ts && npm ci --prefer-offline --no-audit --no-fund && rm -rf dist && npm run build

@@ -101,7 +101,7 @@ func New(ctx context.Context, cfg Config, how Options, log *slog.Logger) (*Node,
 	}
 	n = newNode(cfg, how, log)
 	// The tests of released versions match "copied anew".
-	n.log.Warn("discarded the corrupt stores; their data is being copied anew from the other nodes", "file", store.DamagedPlace(failed))
+	n.log.Warn("discarded the corrupt stores; their data is being re-replicated from the other nodes", "file", store.DamagedPlace(failed))
 	if err := n.start(ctx); err != nil {
 		return nil, n.abort(ctx, err)
 	}

@@ -131,7 +131,7 @@ func (a *app) baseURL(addr, dataDir string) (string, error) {
 }
 
 // errNoToken means that neither a token nor a secret was supplied. A saved session may still exist.
-var errNoToken = errors.New("no credentials found (who are you?): use --token, --auth-secret-file, or the --data-dir of a dev node")
+var errNoToken = errors.New("no credentials found: use --token, --auth-secret-file, or the --data-dir of a dev node")
 
 // scheme returns a token signer that uses the secret from the flags or the environment.
 func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {

@@ -97,7 +97,7 @@ func certsText(c admin.Certificates) string {
 		admin.PeerTLSOperator: "the nodes use mutual TLS with operator-provided certificates (tls.peer_cert)",
 		admin.PeerTLSEnabling: "the nodes are switching to mutual TLS",
 		admin.PeerTLSRotating: "the nodes use mutual TLS and are replacing certificate authority " + authorities,
-		admin.PeerTLSOn:       "the nodes use mutual TLS with certificates of the cluster's authority " + authorities,
+		admin.PeerTLSOn:       "the nodes use mutual TLS with certificates issued by the cluster CA " + authorities,
 	}[c.State]
 	if len(c.WaitsFor) > 0 {
 		text += "; waiting for confirmation from " + strings.Trim(fmt.Sprint(c.WaitsFor), "[]")

@@ -14,7 +14,7 @@ import (
 // runsNode reports whether cmd runs a server. A server reloads its certificates and secrets on SIGHUP; other commands
 // exit.
 func runsNode(cmd *cobra.Command) bool {
-	return slices.Contains([]string{"dev", "start", "join", "frontend"}, cmd.Name())
+	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"dev", "start", "join", "frontend"}, cmd.Name())
 }
 
 // terminalPath refers to the controlling terminal of the process.

@@ -140,7 +140,7 @@ func TestNodesWaitForInitAndMakeOneCluster(t *testing.T) {
 	m.says(out[0], "waits for a cluster")
 	m.until("init names the peer that is missing", func() bool {
 		said, code := m.run(0, m.env, "init", "--wait", "1ms")
-		return code == exitFailure && strings.Contains(said, "nobody listens at "+m.peers[2])
+		return code == exitFailure && strings.Contains(said, "nothing is listening at "+m.peers[2])
 	})
 
 	out[2], stop[2] = m.start(2)

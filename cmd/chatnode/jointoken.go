@@ -83,7 +83,7 @@ shared join token.`,
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		switch ms := ttl.Milliseconds(); {
 		case ms < meta.TokenLifeMinMS || ms > meta.TokenLifeMaxMS:
-			return usageError(fmt.Sprintf("invalid --ttl: %v is not within 1m and 720h", *ttl))
+			return usageError(fmt.Sprintf("invalid --ttl %v: it must be between 1m and 720h", *ttl))
 		case *node != "" && !shard.ValidNodeID(shard.NodeID(*node)):
 			return usageError(fmt.Sprintf("invalid --node-id %q: use 1 to %d letters, digits, hyphens, underscores or dots", *node, shard.NodeIDBytesMax))
 		}
@@ -96,7 +96,7 @@ shared join token.`,
 		if err := order(ctx, c, joinTokensPath+"/create", req); err != nil {
 			return err
 		}
-		fmt.Fprintf(a.stderr, "join token %s lets %s in, within %v\n", hash.ID(), cmp.Or(*node, "one node"), *ttl)
+		fmt.Fprintf(a.stderr, "join token %s admits %s and expires in %v\n", hash.ID(), cmp.Or(*node, "one node"), *ttl)
 		return a.printf("%s\n", token)
 	})
 }
@@ -145,6 +145,6 @@ that has already joined with the token stays in the cluster.`,
 		if err := order(ctx, c, joinTokensPath+"/revoke", admin.RevokeTokenRequest{ID: args[0]}); err != nil {
 			return err
 		}
-		return a.printf("join token %s is revoked and lets nobody in\n", args[0])
+		return a.printf("join token %s was revoked\n", args[0])
 	})
 }

@@ -151,7 +151,7 @@ func TestStopWhileJoining(t *testing.T) {
 		environ: []string{"HOME=" + t.TempDir(), "CHATNODE_CLUSTER_JOIN_TOKEN=" + clustertest.JoinToken},
 	}
 	code := a.run(ctx, line)
-	if code != exitOK || strings.Contains(errs.String(), "given up") || !strings.Contains(errs.String(), "stopped") {
+	if code != exitOK || strings.Contains(errs.String(), "gave up") || !strings.Contains(errs.String(), "stopped") {
 		t.Errorf("code %d:\n%s", code, errs)
 	}
 }

@@ -35,7 +35,7 @@ func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, secret, remote string) (*shard.Map, error) {
 	if secret != "" && secret != a.Secret() {
 		return nil, chat.E("join", chat.Forbidden, "the joining node has a different auth.secret or auth.audience, "+
-			"so it would take other tokens than the cluster accepts: use the same values as the other nodes (--auth-secret-file, --auth-audience)", nil)
+			"so it would reject the cluster's tokens: use the same values as the other nodes (--auth-secret-file, --auth-audience)", nil)
 	}
 	join := func() error {
 		var cmd fsm.Command = meta.JoinNode{Token: token, Node: n}

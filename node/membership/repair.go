@@ -34,7 +34,7 @@ func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 		err := a.discard(ctx, g)
 		if err == nil {
 			// The tests of released versions match "copied anew".
-			a.Logger.Warn("discarded a corrupt replica; its data is being copied anew from the other nodes", "group", uint32(id), "file", d.File)
+			a.Logger.Warn("discarded a corrupt replica; its data is being re-replicated from the other nodes", "group", uint32(id), "file", d.File)
 			continue
 		}
 		a.Logger.Debug("cannot discard a corrupt replica yet", "group", uint32(id), "err", err)

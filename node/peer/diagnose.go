@@ -87,7 +87,7 @@ func unreached(addr string, err error) string {
 		return fmt.Sprintf("cannot resolve the host name %s", host)
 	}
 	if errors.Is(err, syscall.ECONNREFUSED) {
-		return fmt.Sprintf("nobody listens at %s (connection refused): check that the node is running and that this is its peer port", addr)
+		return fmt.Sprintf("nothing is listening at %s (connection refused): check that the node is running and that this is its peer port", addr)
 	}
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		return fmt.Sprintf("connecting to %s timed out: check that the machine is up and that no firewall blocks the port", addr)

@@ -37,6 +37,16 @@ var notForToday = []string{
 // tests before they are built, so that their other checks still run. Never list output that scripts parse.
 var reworded = []string{
 	`"Not for production"`, `"Do not use it in production"`,
+	`"copied anew"`, `"re-replicated"`,
+	`lets n9 in, within 1m0s`, `admits n9 and expires in 1m0s`,
+	`not within 1m and 720h`, `between 1m and 720h`,
+	`"lets nobody in|`, `"was revoked|`,
+	`certificates of the cluster's authority`, `certificates issued by the cluster CA`,
+	`"given up"`, `"gave up"`,
+	`nobody listens at`, `nothing is listening at`,
+	`would take other tokens`, `would reject the cluster's tokens`,
+	`"who are you"`, `"no credentials found"`,
+	`"does not hold here"`, `"cannot verify the certificate"`,
 }
 
 // testBinary builds the tests of a package of the release, with the replacements in [reworded].

@@ -66,7 +66,7 @@ func flip(t *testing.T, n *clustertest.Node, pattern string, share float64) (fil
 func awaitRepair(t *testing.T, r *room, n *clustertest.Node, want []string) {
 	t.Helper()
 	clustertest.Until(t, "the repair", func() error {
-		if !strings.Contains(n.Log(), "copied anew") {
+		if !strings.Contains(n.Log(), "re-replicated") {
 			return errors.New(n.Tail(10))
 		}
 		return nil

@@ -57,10 +57,10 @@ func oneUseTokenAndAudit(t *testing.T, c *clustertest.Cluster) {
 		})
 		return match
 	}
-	id := says(`^join token (\w+) lets n9 in, within 1m0s\n[0-9a-f]{32}\n$`, "join-token", "create", "--node-id", "n9", "--ttl", "1m")[1]
-	says("not within 1m and 720h", "join-token", "create", "--ttl", "5s")
+	id := says(`^join token (\w+) admits n9 and expires in 1m0s\n[0-9a-f]{32}\n$`, "join-token", "create", "--node-id", "n9", "--ttl", "1m")[1]
+	says("between 1m and 720h", "join-token", "create", "--ttl", "5s")
 	says(id+` +n9 `, "join-token", "list")
-	says("lets nobody in|no such join token", "join-token", "revoke", id)
+	says("was revoked|no such join token", "join-token", "revoke", id)
 	says(`(?s) join node=n3 .*operator +127.0.0.1 +join-tokens/revoke id=`+id, "audit", "--since", "1h")
-	says("use mutual TLS with certificates of the cluster's authority", "certs")
+	says("use mutual TLS with certificates issued by the cluster CA", "certs")
 }

@@ -88,15 +88,15 @@ func TestRefusals(t *testing.T) {
 			1, "bad_join_token",
 		},
 		{"no join token", line("join", "--peer", n.Peer, fresh("a8"), ports(), secret), 1, "--join-token-file"},
-		{"nobody at the peer", line("join", "--peer", busy.Addr().String(), "--join-timeout", "500ms", fresh("a9"), ports(), secret, token), 1, "given up"},
+		{"nobody at the peer", line("join", "--peer", busy.Addr().String(), "--join-timeout", "500ms", fresh("a9"), ports(), secret, token), 1, "gave up"},
 		{
 			"nobody there yet", line("join", "--peer", "127.0.0.1:1", "--join-timeout", "500ms", fresh("a17"), ports(), secret, token),
-			75, "nobody listens at 127.0.0.1:1",
+			75, "nothing is listening at 127.0.0.1:1",
 		},
 		{"the client port", line("join", "--peer", n.Client, fresh("a18"), ports(), secret, token), 1, "is a port for clients"},
 		{
 			"another secret", line("join", "--peer", n.Peer, fresh("a19"), ports(), "--auth-secret-file", file("other", strings.Repeat("o", 32)), token),
-			1, "would take other tokens",
+			1, "would reject the cluster's tokens",
 		},
 		{"beside a cluster", line("start", "--bootstrap", "--peer", n.Peer, fresh("a20"), ports(), secret), 1, "is its disk mounted?"},
 		{
@@ -121,7 +121,7 @@ func TestRefusals(t *testing.T) {
 		{"check of a running node", line("check", n.Dir), 1, "another process uses this data directory"},
 		{"check of nothing", line("check", filepath.Join(dir, "nothing")), 1, "no such file"},
 		{"status with a wrong secret", line("status", "--addr", n.URL(), "--auth-secret-file", file("wrong", strings.Repeat("z", 32))), 2, "unauthenticated"},
-		{"status without a secret", line("status", "--addr", n.URL()), 2, "who are you"},
+		{"status without a secret", line("status", "--addr", n.URL()), 2, "no credentials found"},
 		{"status with a user's token", line("status", "--addr", n.URL(), "--token", c.Token(t, "ann")), 2, "admin scope"},
 		{"token for a malformed user", line("token", "no spaces please", secret), 1, "user id"},
 	}

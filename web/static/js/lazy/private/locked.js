@@ -52,7 +52,7 @@ function ByDevice({ model, sealed, onBack }) {
       ? html`<p>Type this on your other device:</p><${Code} groups=${[code.slice(0, 3), code.slice(3)]} large />`
       : html`<p>On a device that already reads them, open Settings, Devices, <b>Let in a device</b>. A code then appears here.</p>`}</div>
     ${!code && html`<${Square} text="${location.origin}/#settings/letin" label="A square that opens that page on your phone" />
-      <p class="small">Or scan this with that phone. In a terminal: <code>chatnode device let-in</code></p>`}${back}`;
+      <p class="small">Or scan this with that phone. In a terminal: <code>chatnode device approve</code></p>`}${back}`;
 }
 
 /** @param {Way} props */
