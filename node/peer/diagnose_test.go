@@ -70,7 +70,7 @@ func TestDiagnose(t *testing.T) {
 		{"a name that the certificate lacks", strings.Replace(secure, "127.0.0.1", "localhost", 1), true, chat.Invalid, "is not valid for localhost"},
 		{"a host alone", "localhost", false, chat.Invalid, "use HOST:PORT"},
 		{"a URL", "http://" + plain, false, chat.Invalid, "use HOST:PORT"},
-		{"nobody", "127.0.0.1:1", false, chat.Unavailable, "nobody listens"},
+		{"nobody", "127.0.0.1:1", false, chat.Unavailable, "nothing is listening"},
 		{"no such host", "none.invalid:1", false, chat.Unavailable, "none.invalid"},
 		{"who says nothing", mute.Addr().String(), false, chat.Timeout, "does not respond as a chatnode peer"},
 	}

@@ -77,14 +77,10 @@ func TestOldClients(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
 		t.Helper()
-		packages := []string{"./test/e2e/clients", "./test/e2e/node"}
-		if !old.isLatest(t) && os.Getenv("CHATNODE_SLOW") == "" {
-			if old.level == fsm.Level1 {
-				t.Skip("SKIPPED: later releases have most of these tests too; set CHATNODE_SLOW=1")
-			}
-			packages = packages[:1] // the latest release has the same tests of nodes, but another SDK
+		if old.level == fsm.Level1 && os.Getenv("CHATNODE_SLOW") == "" {
+			t.Skip("SKIPPED: later releases have most of these tests too; set CHATNODE_SLOW=1")
 		}
-		for _, pkg := range packages {
+		for _, pkg := range []string{"./test/e2e/clients", "./test/e2e/node"} {
 			binary := testBinary(t, old, pkg)
 			tests := func(t *testing.T, flag string) string {
 				t.Helper()

@@ -35,13 +35,6 @@ func (r *release) prepare(t *testing.T) {
 	r.binary = r.build(t, "chatnode", "build", "./cmd/chatnode")
 }
 
-// isLatest reports whether r is the most recent release.
-func (r release) isLatest(t *testing.T) bool {
-	t.Helper()
-	all := releases(t)
-	return r.version == all[len(all)-1].version
-}
-
 var building sync.Mutex
 
 // build gives the path of a program that `go verb args` makes in the release's tree, unless it is there already.

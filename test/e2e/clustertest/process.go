@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/chatnode/chatnode/internal/testkit/launch"
+	"github.com/chatnode/chatnode/internal/testkit/require"
 )
 
 // Node is one node of a cluster: its place, and the process while it runs.
@@ -154,6 +155,7 @@ func RunBinary(tb testing.TB, bin string, args ...string) (stdout, stderr string
 // make a node call a host on the internet.
 func environ() []string {
 	return slices.DeleteFunc(append(os.Environ(), "CHATNODE_PREVIEWS_ENABLED=false"), func(line string) bool {
-		return strings.HasPrefix(line, BinEnv+"=") || strings.HasPrefix(line, KeepEnv+"=") || strings.HasPrefix(line, "CHATNODE_SLOW=")
+		name, _, _ := strings.Cut(line, "=")
+		return slices.Contains([]string{BinEnv, KeepEnv, require.Env, "CHATNODE_SLOW"}, name)
 	})
 }

@@ -86,7 +86,7 @@ func (s shell) joins(host device) {
 func (s shell) letsIn(guest device) {
 	s.t.Helper()
 	guest.do("askToBeLetIn")
-	s.talk(func(_ *bufio.Reader, keyboard io.Writer) { fmt.Fprintln(keyboard, guest.do("codeShown")) }, "device", "let-in")
+	s.talk(func(_ *bufio.Reader, keyboard io.Writer) { fmt.Fprintln(keyboard, guest.do("codeShown")) }, "device", "approve")
 	guest.do("says", ".readers .set", "Let in a device")
 }
 
