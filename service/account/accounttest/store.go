@@ -21,26 +21,26 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// group holds everything.
+// group is the only Raft group, which owns all slots.
 const group = 1
 
-// Store is a cluster of one group.
+// Store is an in-memory cluster with one Raft group.
 type Store struct {
 	m       *shard.Map
 	now     func() time.Time
 	guesses account.LoginThrottle
 	people  usersearch.Directory
 
-	mu   sync.Mutex // guards what follows
+	mu   sync.Mutex // guards the following fields
 	log  fsmtest.Log
 	rows *fsmtest.Store
 	down bool
-	lost fsm.Tag // of commands that never arrive
+	lost fsm.Tag // commands with this tag are dropped
 }
 
 var _ account.Store = (*Store)(nil)
 
-// New makes an empty store at the newest level.
+// New returns an empty store at the latest feature level.
 func New(tb testing.TB) *Store {
 	tb.Helper()
 	rows := fsmtest.NewStore()
@@ -59,14 +59,14 @@ func New(tb testing.TB) *Store {
 	return s
 }
 
-// Fail takes the quorum away, so that only stale reads are answered, or gives it back.
+// Fail simulates the loss of the quorum, or its return if down is false. Without a quorum, only stale reads succeed.
 func (s *Store) Fail(down bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.down = down
 }
 
-// Lose has the commands with a tag never arrive, or with 0 all of them again.
+// Lose drops all commands with the given tag. Lose(0) stops dropping commands.
 func (s *Store) Lose(tag fsm.Tag) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,7 +125,7 @@ func (s *Store) Read(_ context.Context, req []byte) ([]byte, error) {
 	return s.answer(req)
 }
 
-// view is the rows with their index, as feeds want it.
+// view combines the stored rows with their log index, as conversation list queries require.
 type view struct {
 	fsm.Reader
 	index uint64
@@ -134,14 +134,14 @@ type view struct {
 // Index implements [reads.FeedView].
 func (v view) Index() uint64 { return v.index }
 
-// Index counts the entries of the log.
+// Index returns the number of entries in the log.
 func (s *Store) Index() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.log.Index
 }
 
-// SetClock gives the time by which wrong passwords are counted. Without it time stands still for them.
+// SetClock sets the clock for throttling failed sign-ins. By default, that clock does not advance.
 func (s *Store) SetClock(now func() time.Time) { s.now = now }
 
 func (s *Store) answer(req []byte) ([]byte, error) {

@@ -25,8 +25,7 @@ import (
 
 const group = 1
 
-// Cluster is one group on one node. It implements [session.Backend],
-// [fanout.Leaders] and [fanout.Log].
+// Cluster simulates one Raft group on one node. It implements [session.Backend], [fanout.Leaders] and [fanout.Log].
 type Cluster struct {
 	Bus     *fanout.Bus
 	Hub     *fanout.Hub
@@ -35,7 +34,7 @@ type Cluster struct {
 
 	shards *shard.Map
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the following fields
 	store   *fsmtest.Store
 	machine fsm.Machine
 	index   uint64
@@ -61,7 +60,7 @@ type proposal struct {
 	done func(fsm.Result, error)
 }
 
-// New starts a cluster that ends with the test.
+// New starts a cluster that is stopped when the test finishes.
 func New(tb testing.TB) *Cluster {
 	tb.Helper()
 	c := &Cluster{
@@ -95,7 +94,7 @@ func New(tb testing.TB) *Cluster {
 	return c
 }
 
-// Tails is the hub as sessions want it.
+// Tails adapts the hub to [session.Tails].
 func (c *Cluster) Tails(id chat.ConvID, live bool, moved func()) session.Tail {
 	return c.Hub.Open(id, live, moved)
 }
@@ -120,7 +119,7 @@ func (c *Cluster) Propose(_ chat.ConvID, cmd []byte, _ time.Time, done func(fsm.
 	c.mu.Unlock()
 }
 
-// signal wakes run. The lock is held: an answer may end the test, and close wake.
+// signal wakes run. The caller holds c.mu, because a response may finish the test, which closes c.wake.
 func (c *Cluster) signal() {
 	select {
 	case c.wake <- struct{}{}:
@@ -128,7 +127,7 @@ func (c *Cluster) signal() {
 	}
 }
 
-// run applies what is proposed, as a group does: a batch at a time.
+// run applies the proposed commands in batches, as a Raft group does.
 func (c *Cluster) run() {
 	defer close(c.done)
 	var w fsm.BatchWriter
@@ -150,7 +149,7 @@ func (c *Cluster) run() {
 	}
 }
 
-// apply applies proposals in batches. The lock is held.
+// apply applies proposals in batches. The caller holds c.mu.
 func (c *Cluster) apply(w *fsm.BatchWriter, batch []proposal) []fsm.Result {
 	c.results = c.results[:0]
 	for len(batch) > 0 {
@@ -181,21 +180,21 @@ func (c *Cluster) Hold() {
 	c.hold = true
 }
 
-// Held counts the proposals that wait.
+// Held returns the number of proposals that are being held.
 func (c *Cluster) Held() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.held)
 }
 
-// Reverse turns the order of what is held.
+// Reverse reverses the order of the held proposals.
 func (c *Cluster) Reverse() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	slices.Reverse(c.held)
 }
 
-// Release applies what was held.
+// Release applies the held proposals, and stops holding new ones.
 func (c *Cluster) Release() {
 	c.mu.Lock()
 	c.hold = false
@@ -205,29 +204,29 @@ func (c *Cluster) Release() {
 	c.mu.Unlock()
 }
 
-// Refuse makes every proposal fail with what fn returns, unless that is nil.
+// Refuse calls fn for each proposal, and fails the proposal if fn returns an error.
 func (c *Cluster) Refuse(fn func(cmd []byte) error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.refuse = fn
 }
 
-// FailReads makes reads fail with err until it is nil again.
+// FailReads makes all reads fail with err. FailReads(nil) restores them.
 func (c *Cluster) FailReads(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.readErr = err
 }
 
-// Reads counts the pages read by sessions.
+// Reads returns the number of reads that sessions have made.
 func (c *Cluster) Reads() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.reads
 }
 
-// Lead moves the leadership; "" leaves the group without a leader. Events go to
-// nobody while it is elsewhere.
+// Lead transfers the leadership to node, or leaves the group without a leader if node is "". No events are published while
+// another node leads.
 func (c *Cluster) Lead(node shard.NodeID) {
 	c.mu.Lock()
 	c.node = node
@@ -301,7 +300,7 @@ func (c *Cluster) ReadEach(_ context.Context, parts []router.GroupRead, _ time.D
 	return AnswerEach(c.store, c.index, parts)
 }
 
-// sink takes the events of the group.
+// sink receives the events of the state machine.
 type sink struct {
 	*fanout.Bus
 	fanout.GroupMoves
@@ -324,7 +323,7 @@ func (c *Cluster) Conversations(_ shard.GroupID, users []chat.UserID, fn func(us
 	return nil
 }
 
-// WaitApplied implements [fanout.Source]: changes are told within the lock under which others read.
+// WaitApplied implements [fanout.Source]. Taking the lock is enough, because changes are published while it is held.
 func (c *Cluster) WaitApplied(context.Context, shard.GroupID, uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -368,10 +367,10 @@ func (c *Cluster) Must(tb testing.TB, cmd fsm.Command) chat.Ack {
 	return r.Ack
 }
 
-// ID is a client id of the cluster's time, one for each n.
+// ID returns a distinct client ID for each n, with a timestamp that matches the cluster's clock.
 func ID(n uint64) chat.ClientID { return fsmtest.ID(1_760_000_000_000, n) }
 
-// Room makes a group conversation of ann, who owns it, and writers.
+// Room creates a group conversation with ann as its owner and the given writers.
 func (c *Cluster) Room(tb testing.TB, id chat.ConvID, writers ...chat.UserID) {
 	tb.Helper()
 	c.Must(tb, conv.Create{
@@ -379,13 +378,13 @@ func (c *Cluster) Room(tb testing.TB, id chat.ConvID, writers ...chat.UserID) {
 	})
 }
 
-// Say appends a message of ann.
+// Say appends a message from ann.
 func (c *Cluster) Say(tb testing.TB, id chat.ConvID, n uint64, text string) chat.Ack {
 	tb.Helper()
 	return c.Must(tb, conv.Append{Conv: id, Sender: "ann", Device: "d", ClientID: ID(n), Text: text})
 }
 
-// Members changes members as ann.
+// Members gives users a role, acting as ann.
 func (c *Cluster) Members(tb testing.TB, id chat.ConvID, n uint64, role chat.Role, users ...chat.UserID) chat.Ack {
 	tb.Helper()
 	return c.Must(tb, conv.ChangeMembers{Conv: id, Actor: "ann", Device: "d", ClientID: ID(n), Changes: withRole(role, users)})

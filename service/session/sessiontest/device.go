@@ -13,10 +13,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Wait bounds every wait of a test; it is long because a machine may be busy.
+// Wait is the timeout of every wait in a test. It is long because the machine may be busy.
 const Wait = 60 * time.Second
 
-// Verify takes "user" or "user/device" for a token.
+// Verify is a fake token verifier that accepts any valid user ID as a token for that user.
 func Verify(token string) (auth.Principal, error) {
 	if !chat.ValidUserID(token) {
 		return auth.Principal{}, chat.E("authenticate", chat.Unauthenticated, "", nil)
@@ -24,7 +24,7 @@ func Verify(token string) (auth.Principal, error) {
 	return auth.Principal{User: chat.UserID(token), Expires: time.Now().Add(time.Hour)}, nil
 }
 
-// Deps are a session's dependencies on the cluster.
+// Deps returns the dependencies for a session on this cluster.
 func (c *Cluster) Deps() *session.Deps {
 	return &session.Deps{
 		Backend: c, Marks: session.NewMarks(c), Accesses: session.NewAccesses(c), Follow: c.Follows.Open, Tails: c.Tails,
@@ -32,24 +32,23 @@ func (c *Cluster) Deps() *session.Deps {
 	}
 }
 
-// Device is a session with a transport that a test turns by hand.
+// Device is a session with a fake transport that the test controls.
 type Device struct {
 	T testing.TB
 	S *session.Session
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the following fields
 	cond  *sync.Cond
 	awake bool
 	stuck bool
-	busy  bool // a frame is being taken
+	busy  bool // a frame is being read from the session
 	got   []wire.Reply
 	end   *session.Ending
 	gone  bool
 	done  chan struct{}
 }
 
-// Connect makes a session; its frames are taken by a goroutine unless Stall is
-// called.
+// Connect starts a session. A goroutine reads its output until [Device.Stall] is called.
 func Connect(tb testing.TB, cfg *session.Config, deps *session.Deps) *Device {
 	tb.Helper()
 	d := &Device{T: tb, done: make(chan struct{})}
@@ -60,7 +59,7 @@ func Connect(tb testing.TB, cfg *session.Config, deps *session.Deps) *Device {
 	return d
 }
 
-// Login is Connect and a hello.
+// Login calls [Connect] and authenticates the session.
 func Login(tb testing.TB, cfg *session.Config, deps *session.Deps, user, device string) *Device {
 	tb.Helper()
 	d := Connect(tb, cfg, deps)
@@ -69,7 +68,7 @@ func Login(tb testing.TB, cfg *session.Config, deps *session.Deps, user, device 
 	return d
 }
 
-// Close breaks the connection off.
+// Close closes the connection abruptly.
 func (d *Device) Close() {
 	d.mu.Lock()
 	was := d.gone
@@ -91,7 +90,7 @@ func (d *Device) Wake() {
 	d.mu.Unlock()
 }
 
-// Stall stops taking frames, or goes on. None is taken after a stop has returned.
+// Stall stops or resumes reading the session's output. No frame is read after Stall(true) has returned.
 func (d *Device) Stall(stuck bool) {
 	d.mu.Lock()
 	d.stuck = stuck
@@ -152,13 +151,13 @@ func (d *Device) take() bool {
 	return true
 }
 
-// Send gives a frame to the session.
+// Send passes a frame to the session.
 func (d *Device) Send(frame string) { d.S.Receive([]byte(frame), time.Now()) }
 
-// Await waits until ok holds for all that has come.
+// Await waits until ok returns true for the frames received so far.
 func (d *Device) Await(what string, ok func(got []wire.Reply) bool) {
 	d.T.Helper()
-	deadline := time.Now().Add(Wait) // before the timer, or that could wake nobody who gives up
+	deadline := time.Now().Add(Wait) // set before the timer, so that the deadline has passed when the timer fires
 	timer := time.AfterFunc(Wait, d.cond.Broadcast)
 	defer timer.Stop()
 	d.mu.Lock()
@@ -171,7 +170,7 @@ func (d *Device) Await(what string, ok func(got []wire.Reply) bool) {
 	}
 }
 
-// Find waits for the first reply that is wanted.
+// Find waits for the first frame for which want returns true.
 func (d *Device) Find(what string, want func(*wire.Reply) bool) wire.Reply {
 	d.T.Helper()
 	var found wire.Reply
@@ -187,20 +186,20 @@ func (d *Device) Find(what string, want func(*wire.Reply) bool) wire.Reply {
 	return found
 }
 
-// Answer waits for the answer to ref.
+// Answer waits for the response to the request ref.
 func (d *Device) Answer(ref uint64) wire.Reply {
 	d.T.Helper()
 	return d.Find(fmt.Sprintf("the answer to %d", ref), func(r *wire.Reply) bool { return r.Ref == ref })
 }
 
-// Ending waits for the end.
+// Ending waits until the session ends, and returns the reason.
 func (d *Device) Ending() session.Ending {
 	d.T.Helper()
 	d.Await("the end", func([]wire.Reply) bool { return d.end != nil })
 	return *d.end
 }
 
-// Seqs gives the seqs of the entries that were pushed for conv so far.
+// Seqs returns the sequence numbers of the entries in got that were pushed for conv.
 func Seqs(got []wire.Reply, conv chat.ConvID) []chat.Seq {
 	var seqs []chat.Seq
 	for i := range got {
@@ -213,7 +212,7 @@ func Seqs(got []wire.Reply, conv chat.ConvID) []chat.Seq {
 	return seqs
 }
 
-// Got is a copy of what has come.
+// Got returns a copy of the frames received so far.
 func (d *Device) Got() []wire.Reply {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Map is that of a cluster of one node and one group of conversations.
+// Map returns the placement map of a cluster with one node and one Raft group for conversations.
 func Map(tb testing.TB) *shard.Map {
 	tb.Helper()
 	on := []shard.NodeID{"n1"}
@@ -25,7 +25,7 @@ func Map(tb testing.TB) *shard.Map {
 	return m
 }
 
-// view is rows with the index of the entry that wrote last.
+// view combines the stored rows with the index of the last applied log entry.
 type view struct {
 	fsm.Reader
 	index uint64
@@ -33,7 +33,7 @@ type view struct {
 
 func (v view) Index() uint64 { return v.index }
 
-// AnswerEach answers reads of the group from its rows.
+// AnswerEach executes the queries in parts against rows.
 func AnswerEach(rows fsm.Reader, index uint64, parts []router.GroupRead) (err error) {
 	for i := range parts {
 		q := &parts[i]

@@ -8,13 +8,13 @@ import (
 	"testing"
 )
 
-// Browser keeps cookies, and follows one redirect at a time, so that a test can change each address on its way.
+// Browser is an HTTP client that keeps cookies and follows one redirect at a time, so that a test can modify each URL.
 type Browser struct {
 	tb     testing.TB
 	client *http.Client
 }
 
-// NewBrowser makes one without cookies. transport is nil for the network.
+// NewBrowser returns a Browser without cookies. If transport is nil, it uses the network.
 func NewBrowser(tb testing.TB, transport http.RoundTripper) *Browser {
 	tb.Helper()
 	if transport == nil {
@@ -25,15 +25,15 @@ func NewBrowser(tb testing.TB, transport http.RoundTripper) *Browser {
 	return &Browser{tb, &http.Client{Transport: transport, Jar: jar, CheckRedirect: stay}}
 }
 
-// Answer is what a browser got.
+// Answer is an HTTP response that a [Browser] received.
 type Answer struct {
 	Status int
 	Header http.Header
 	Body   string
-	To     *url.URL // where it is redirected, or nil
+	To     *url.URL // the redirect target, or nil
 }
 
-// Get opens an address.
+// Get requests a URL.
 func (b *Browser) Get(address string) Answer {
 	b.tb.Helper()
 	return b.read(b.client.Get(address))
@@ -59,7 +59,7 @@ func (b *Browser) read(resp *http.Response, err error) Answer {
 	return Answer{resp.StatusCode, resp.Header, string(body), to}
 }
 
-// Follow opens an address that has to redirect, and gives where to.
+// Follow requests a URL that must respond with a redirect, and returns the redirect's target.
 func (b *Browser) Follow(address string) *url.URL {
 	b.tb.Helper()
 	return b.redirected(b.Get(address))
@@ -73,12 +73,12 @@ func (b *Browser) redirected(a Answer) *url.URL {
 	return a.To
 }
 
-// LogIn takes an authorization request to the provider, and gives the address of the answer without opening it.
+// LogIn signs in at the provider with an authorization request. It returns the callback URL without requesting it.
 func (b *Browser) LogIn(authorization *url.URL, name string) *url.URL {
 	b.tb.Helper()
 	form := b.Follow(authorization.String())
 	next := b.redirected(b.Post(form.String(), url.Values{"id": {form.Query().Get("authRequestID")}, "username": {name}}))
-	if next.Host != form.Host { // a refusal
+	if next.Host != form.Host { // the provider rejected the sign-in
 		return next
 	}
 	return b.Follow(next.String())

@@ -26,38 +26,39 @@ import (
 	"github.com/zitadel/oidc/v3/pkg/op"
 )
 
-// The provider's one client.
+// The credentials of the provider's only client.
 const (
 	ClientID     = "chat"
 	ClientSecret = "s3cret+with/signs=and:more"
 )
 
-// Claims are what the provider says about a person at its userinfo endpoint.
+// Claims are the claims that the UserInfo endpoint returns for a user.
 type Claims = map[string]any
 
 // Provider is a running provider.
 type Provider struct {
-	URL string         // its issuer
-	Mux *http.ServeMux // for more that is on its site
+	URL string         // the issuer URL
+	Mux *http.ServeMux // lets tests serve additional paths on the provider's site
 
 	mu    sync.Mutex // guards all state: the library's example storage does not lock all of its own
 	store *store
 	down  bool
 }
 
-// store is the library's example storage, with people and keys that can change.
+// store extends the library's example storage with users and keys that tests can change.
 type store struct {
 	*storage.Storage
 	people    map[string]Claims
 	disabled  map[string]bool
 	redirects []string
 	key       key
-	signIns   map[string]string // the sid of each person's last sign-in
-	refreshes map[string]int    // that were granted, by person
-	reused    int               // refresh tokens that came a second time
+	signIns   map[string]string // the sid of each user's last sign-in
+	refreshes map[string]int    // the number of successful refreshes per user
+	reused    int               // the number of refresh tokens that were reused
 }
 
-// Start starts a provider on another site than 127.0.0.1 where it can, so that browsers apply their rules for cookies.
+// Start starts a provider. If possible, it listens on a loopback address other than 127.0.0.1, so that browsers apply their
+// cross-site cookie rules.
 func Start(tb testing.TB) *Provider {
 	tb.Helper()
 	s := &store{people: map[string]Claims{}, disabled: map[string]bool{}, signIns: map[string]string{}, refreshes: map[string]int{}}
@@ -122,28 +123,28 @@ func (p *Provider) Allow(redirect string) {
 	p.change(func(s *store) { s.redirects = append(s.redirects, redirect) })
 }
 
-// Set adds or changes a person, whose name is also their sub.
+// Set adds or replaces a user. The name is also the user's sub claim.
 func (p *Provider) Set(name string, c Claims) { p.change(func(s *store) { s.people[name] = c }) }
 
-// Disable refuses a person's sign-ins and refresh tokens.
+// Disable makes the provider reject a user's sign-ins and refresh tokens.
 func (p *Provider) Disable(name string) { p.change(func(s *store) { s.disabled[name] = true }) }
 
-// Down has every request answered with 503, or no longer.
+// Down sets whether the provider responds to every request with status 503.
 func (p *Provider) Down(down bool) { p.change(func(*store) { p.down = down }) }
 
-// Refreshes counts the refresh tokens that were exchanged for a person, and those of anybody that came twice.
+// Refreshes returns the number of successful refreshes for a user, and the number of reused refresh tokens across all users.
 func (p *Provider) Refreshes(name string) (granted, reused int) {
 	p.change(func(s *store) { granted, reused = s.refreshes[name], s.reused })
 	return granted, reused
 }
 
-// LastSignIn gives the sid of a person's last sign-in in a browser.
+// LastSignIn returns the sid of a user's last browser sign-in.
 func (p *Provider) LastSignIn(name string) (sid string) {
 	p.change(func(s *store) { sid = s.signIns[name] })
 	return sid
 }
 
-// RotateKey signs by a new key from now on, without announcing it, and withdraws the others.
+// RotateKey replaces the signing key without notice, and withdraws all earlier keys.
 func (p *Provider) RotateKey(tb testing.TB) {
 	tb.Helper()
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -153,7 +154,7 @@ func (p *Provider) RotateKey(tb testing.TB) {
 	p.change(func(s *store) { s.key = key{rand.Text(), private} })
 }
 
-// Confirm does what a person does who types a code of the device flow, and agrees or not.
+// Confirm simulates a user who enters a device flow code and then approves or denies the sign-in.
 func (p *Provider) Confirm(tb testing.TB, userCode, name string, agree bool) {
 	tb.Helper()
 	p.change(func(s *store) {
@@ -167,7 +168,7 @@ func (p *Provider) Confirm(tb testing.TB, userCode, name string, agree bool) {
 	})
 }
 
-// Sign gives a token with the provider's signature.
+// Sign returns a JWT with the given claims, signed by the provider.
 func (p *Provider) Sign(tb testing.TB, claims any) (token string) {
 	tb.Helper()
 	p.change(func(s *store) {
@@ -182,7 +183,7 @@ func (p *Provider) Sign(tb testing.TB, claims any) (token string) {
 	return token
 }
 
-// LogoutToken is what the provider sends when a person, or one sign-in, is logged out.
+// LogoutToken returns a back-channel logout token for a user, or for one of the user's sign-ins.
 func (p *Provider) LogoutToken(tb testing.TB, name, sid string) string {
 	tb.Helper()
 	return p.Sign(tb, oidc.NewLogoutTokenClaims(p.URL, name, []string{ClientID}, time.Now().Add(time.Hour), rand.Text(), sid, 0))
@@ -247,7 +248,7 @@ func (s *store) TokenRequestByRefreshToken(ctx context.Context, token string) (o
 	return r, nil
 }
 
-// SetUserinfoFromRequest fills the ID token, which has no more than the standard requires, and the sid.
+// SetUserinfoFromRequest fills in the ID token with only the required claims and sid.
 func (s *store) SetUserinfoFromRequest(_ context.Context, info *oidc.UserInfo, r op.IDTokenRequest, _ []string) error {
 	info.Subject = r.GetSubject()
 	if signIn, ok := r.(op.AuthRequest); ok {
@@ -262,7 +263,7 @@ func (s *store) SetUserinfoFromToken(ctx context.Context, info *oidc.UserInfo, t
 	return err
 }
 
-// CreateAccessAndRefreshTokens makes up for the example storage, which forgets the client of a device flow.
+// CreateAccessAndRefreshTokens works around the example storage, which loses the client ID in the device flow.
 func (s *store) CreateAccessAndRefreshTokens(ctx context.Context, r op.TokenRequest, spent string) (access, refresh string, ends time.Time, err error) {
 	if d, ok := r.(*op.DeviceAuthorizationState); ok {
 		r = &storage.AuthRequest{ApplicationID: d.ClientID, UserID: d.Subject, Scopes: d.Scopes}
