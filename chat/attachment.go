@@ -6,36 +6,39 @@ import (
 	"unicode/utf8"
 )
 
-// Attachment names a file that belongs to a message. Either the service keeps the file (File), or the
-// sender has put it where readers can get it (URL, Reference). No node ever opens such an address.
+// Attachment describes a file that is attached to a message. The file is either stored by the server (File) or
+// hosted elsewhere by the sender (URL or Reference). Exactly one of these three fields must be set. The server
+// never fetches a URL or reference. See docs/guides/attachments.md.
 type Attachment struct {
-	Name      string `json:"name"`                // of the file, without directories
-	Type      string `json:"type,omitempty"`      // such as image/png, "" where the sender does not know it
-	Size      uint64 `json:"size,omitempty"`      // in bytes, 0 likewise
-	URL       string `json:"url,omitempty"`       // where it is: https or http
-	Reference string `json:"reference,omitempty"` // in place of URL, what programs of this installation find it by
-	SHA256    string `json:"sha256,omitempty"`    // of the file, 64 lower-case hexadecimal digits
-	Width     uint64 `json:"width,omitempty"`     // of a picture or film, in pixels
-	Height    uint64 `json:"height,omitempty"`
-	Alt       string `json:"alt,omitempty"` // what it shows, for who does not see it
+	Name      string `json:"name"`                // file name, without directories
+	Type      string `json:"type,omitempty"`      // media type, such as image/png; empty if unknown
+	Size      uint64 `json:"size,omitempty"`      // file size in bytes; 0 if unknown
+	URL       string `json:"url,omitempty"`       // http or https URL of a file that is hosted elsewhere
+	Reference string `json:"reference,omitempty"` // application-defined locator of the file, used instead of URL
+	SHA256    string `json:"sha256,omitempty"`    // checksum of the file, as 64 lowercase hexadecimal digits
+	Width     uint64 `json:"width,omitempty"`     // width of an image or video, in pixels
+	Height    uint64 `json:"height,omitempty"`    // height of an image or video, in pixels
+	Alt       string `json:"alt,omitempty"`       // alternative text for screen readers
 
-	// From level 3 on. With File the service fills in Type, Size, SHA256 and Preview.
-	File       string `json:"file,omitempty"`        // in place of URL, the id of an upload to this conversation: a UUID in lower case
-	Blur       string `json:"blur,omitempty"`        // a ThumbHash in base64, to show until the picture is there
-	Preview    uint64 `json:"preview,omitempty"`     // the size of the file's preview in bytes, 0 if it has none
-	DurationMS uint64 `json:"duration_ms,omitempty"` // of a film or sound
-	Wave       string `json:"wave,omitempty"`        // the loudness of a voice note over time: base64 digits, each a level from 0 to 63
+	// The following fields require feature level 3. If File is set, the server fills in Type, Size, SHA256 and
+	// Preview.
+	File       string `json:"file,omitempty"`        // ID of a file that was uploaded to this conversation (a lowercase UUID)
+	Blur       string `json:"blur,omitempty"`        // placeholder to show while the image loads: a base64 ThumbHash
+	Preview    uint64 `json:"preview,omitempty"`     // size of the preview image in bytes; 0 if there is none
+	DurationMS uint64 `json:"duration_ms,omitempty"` // duration of a video or audio file, in milliseconds
+	Wave       string `json:"wave,omitempty"`        // waveform of a voice message: each base64 digit is a volume from 0 to 63
 
-	// Sealed is set by a client in a private conversation. It is sent only within the sealed text.
+	// Sealed holds the decryption keys of a file in a private (end-to-end encrypted) conversation. The client
+	// sets it and transmits it only inside the encrypted message.
 	Sealed *SealedFile `json:"-"`
 }
 
-// Limits of attachments.
+// Limits on attachments.
 const (
-	AttachmentsMax     = 10       // of one message
-	StructureBytesMax  = 16 << 10 // of all that a message has besides its text, as JSON
-	PreviewBytesMax    = 128 << 10
-	PreviewPixelsMax   = 1280 // of the longer side
+	AttachmentsMax     = 10        // maximum number of attachments per message
+	StructureBytesMax  = 16 << 10  // maximum size of a message's metadata ([Structure]) as JSON
+	PreviewBytesMax    = 128 << 10 // maximum size of a preview image
+	PreviewPixelsMax   = 1280      // maximum length of a preview image's longer side
 	attachmentSizeMax  = 1<<53 - 1
 	attachmentPixels   = 1_000_000
 	attachmentNameMax  = 255
@@ -46,8 +49,9 @@ const (
 	attachmentWaveMax  = 64
 )
 
-// Check says what is wrong with an attachment: a code and a sentence, or [OK]. The log depends on
-// the answer.
+// Check validates the attachment. It returns [OK], or an error code and a message that describes the problem.
+// Replicas call Check when they apply a command, so the set of valid attachments can change only with a new
+// feature level.
 func (a *Attachment) Check() (Code, string) {
 	place := a.URL + a.Reference
 	switch {
@@ -71,7 +75,7 @@ func (a *Attachment) Check() (Code, string) {
 	return a.checkMedia()
 }
 
-// NeedsLevel3 reports whether the attachment has a field that the log holds from level 3 on.
+// NeedsLevel3 reports whether the attachment uses a field that requires feature level 3.
 func (a *Attachment) NeedsLevel3() bool {
 	return a.File != "" || a.Blur != "" || a.Preview != 0 || a.DurationMS != 0 || a.Wave != ""
 }
@@ -95,12 +99,12 @@ func (a *Attachment) checkMedia() (Code, string) {
 	return OK, ""
 }
 
-// base64Digits takes both alphabets of RFC 4648.
+// base64Digits reports whether s consists of digits from the standard or URL-safe base64 alphabet (RFC 4648).
 func base64Digits(s string) bool {
 	return strings.Trim(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_") == ""
 }
 
-// hidden finds what makes a name look like another one.
+// hidden reports whether r is a control or text direction character, which could disguise a name.
 func hidden(r rune) bool {
 	return unicode.IsControl(r) || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069
 }
@@ -109,8 +113,8 @@ func printable(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune("\"`<>\\", r) })
 }
 
-// webAddress takes what every browser understands as the same host. It is no parser of the standard
-// library, which may change its mind.
+// webAddress reports whether s is an http or https URL whose host all browsers parse the same way. It avoids
+// net/url because that parser may change between Go releases, and all replicas must agree on the result.
 func webAddress(s string) bool {
 	rest, ok := strings.CutPrefix(s, "https://")
 	if !ok {

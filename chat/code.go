@@ -1,50 +1,50 @@
 package chat
 
-// Code says what went wrong, in one word that clients switch on. Codes are
-// append-only: the text and the meaning of a released code never change.
+// Code is a machine-readable error code. Clients should branch on the code, never on the error message. New
+// codes may be added, but the value and meaning of a released code never change.
 type Code string
 
-// The codes. The transport's answer to each (HTTP status, close code, retry)
-// is one row in package wire.
+// Error codes. Package wire maps each code to an HTTP status, a WebSocket close code and a retry policy. See
+// docs/reference/errors.md.
 const (
-	OK       Code = ""
-	Internal Code = "internal" // a fault of the service; the cause is in its log
+	OK       Code = ""         // no error
+	Internal Code = "internal" // an internal server error; the server's log has the cause
 
-	// What the caller sent.
+	// Errors caused by the request.
 	Invalid           Code = "invalid"             // a field is missing or malformed
-	TooLarge          Code = "too_large"           // over a stated limit of size
-	InvalidUTF8       Code = "invalid_utf8"        // text that is not UTF-8
-	UnknownType       Code = "unknown_type"        // a frame, command or entry type nobody knows
+	TooLarge          Code = "too_large"           // a size limit was exceeded
+	InvalidUTF8       Code = "invalid_utf8"        // a string is not valid UTF-8
+	UnknownType       Code = "unknown_type"        // the type of a frame, command or entry is unknown
 	UnsupportedVer    Code = "unsupported_version" // a protocol version this node does not speak
-	Unauthenticated   Code = "unauthenticated"     // no token, or one that does not hold
-	Forbidden         Code = "forbidden"           // a member whose role does not allow it
-	NotFound          Code = "not_found"           // no such conversation, or no member of it: the same answer
-	Exists            Code = "exists"              // the name or id is taken by something else
-	Conflict          Code = "conflict"            // the client id was used for another body
-	PredecessorAbsent Code = "predecessor_missing" // `after` names an id that is not in the log
-	Expired           Code = "expired"             // the client id is older than the memory of ids
-	MemberLimit       Code = "member_limit"        // the conversation is full
-	LastOwner         Code = "last_owner"          // nobody would be left to manage it
-	AlreadyMember     Code = "already_member"
-	NotMember         Code = "not_member" // the user to remove or change is no member
-	FixedMembers      Code = "fixed_members"
-	StaleKey          Code = "stale_key"   // a private conversation has a newer key, or needs one
-	StaleLogin        Code = "stale_login" // this takes a sign-in of the last minutes
+	Unauthenticated   Code = "unauthenticated"     // the token is missing, invalid or expired
+	Forbidden         Code = "forbidden"           // the caller's role does not allow the request
+	NotFound          Code = "not_found"           // the resource does not exist, or the caller is not a member
+	Exists            Code = "exists"              // the name or ID is already in use
+	Conflict          Code = "conflict"            // the request conflicts with stored state, such as a reused client ID
+	PredecessorAbsent Code = "predecessor_missing" // the message referenced by `after` has not been stored
+	Expired           Code = "expired"             // the client ID is older than the deduplication window
+	MemberLimit       Code = "member_limit"        // the conversation has reached its member limit
+	LastOwner         Code = "last_owner"          // the change would leave the conversation without an owner
+	AlreadyMember     Code = "already_member"      // the user is already a member
+	NotMember         Code = "not_member"          // the user to remove or change is not a member
+	FixedMembers      Code = "fixed_members"       // the members of a direct conversation cannot be changed
+	StaleKey          Code = "stale_key"           // the encrypted conversation has a newer key, or needs a new one
+	StaleLogin        Code = "stale_login"         // the request requires a recent sign-in
 
-	// Where and when.
-	Busy        Code = "busy"         // a bounded queue is full; see retry_after
-	RateLimited Code = "rate_limited" // this caller sends too fast; see retry_after
-	Unavailable Code = "unavailable"  // no quorum within the deadline; it may have been appended: retry with the same id
-	DiskFull    Code = "disk_full"    // below the free-space reserve; reads go on
-	Moved       Code = "moved"        // another node leads the group now
-	NotLeader   Code = "not_leader"   // as moved, but the leader is not known
-	Behind      Code = "behind"       // this replica has not reached min_seq
+	// Errors caused by the state of the cluster or the connection.
+	Busy        Code = "busy"         // a queue is full; retry after retry_after
+	RateLimited Code = "rate_limited" // the caller exceeded a rate limit; retry after retry_after
+	Unavailable Code = "unavailable"  // no quorum in time; the write may have succeeded, so retry with the same ID
+	DiskFull    Code = "disk_full"    // free disk space is below the reserve; reads still work
+	Moved       Code = "moved"        // another node now leads the Raft group
+	NotLeader   Code = "not_leader"   // this node does not lead the Raft group, and the leader is unknown
+	Behind      Code = "behind"       // this replica has not yet reached min_seq
 	ShuttingDn  Code = "shutting_down"
-	SlowReader  Code = "slow_reader" // the connection stood still; resume from the last seq
-	Replaced    Code = "replaced"    // a newer connection of the same session took over
+	SlowReader  Code = "slow_reader" // the client read too slowly; resume from the last sequence number
+	Replaced    Code = "replaced"    // a newer connection of the same session replaced this one
 	WrongClust  Code = "wrong_cluster"
-	BadToken    Code = "bad_join_token"
-	Timeout     Code = "timeout" // the caller's deadline passed while it only read
-	Canceled    Code = "canceled"
-	Corrupt     Code = "corrupt" // a checksum or a proof does not hold
+	BadToken    Code = "bad_join_token" // the cluster join token is invalid
+	Timeout     Code = "timeout"        // the caller's deadline expired
+	Canceled    Code = "canceled"       // the caller canceled the request
+	Corrupt     Code = "corrupt"        // a checksum or proof failed verification
 )

@@ -1,12 +1,15 @@
-// Package chat holds the nouns of the service: ids, sequence numbers, entries,
-// roles and error codes. Every other package speaks in them.
+// Package chat defines the data types that the chatnode server and its clients share: IDs, sequence numbers,
+// conversation entries, roles, settings and error codes. docs/concepts.md introduces the data model.
 //
-// It imports the standard library only, does no I/O and owns no policy: limits
-// are stated here as numbers and enforced where a command is applied.
+// A conversation is an ordered log of entries. An [Entry] is a message, an edit, a reaction or a membership
+// change, among other types. Errors from chatnode's Go packages carry a [Code]; use [CodeOf] to read it.
 //
-// Invariants of the nouns:
+// The package imports only the standard library and performs no I/O. It declares limits as constants, and the
+// server's state machines enforce them.
 //
-//	C1  Seq starts at 1 and is dense within a conversation.
-//	C2  MsgNo counts the entries of type Message up to and including an entry.
-//	C3  A Code, once released, keeps its text and its meaning.
+// Invariants:
+//
+//   - C1: [Seq] starts at 1 and has no gaps within a conversation.
+//   - C2: [MsgNo] is the number of entries of type [Message] up to and including an entry.
+//   - C3: The value and meaning of a released [Code] never change.
 package chat

@@ -2,147 +2,147 @@ package chat
 
 import "time"
 
-// EntryType says what an entry does. Numbers are stored and never reused.
+// EntryType identifies the kind of event that an [Entry] records. The numeric values are stored on disk and are
+// never reused.
 type EntryType uint8
 
-// The types of entries. Edit, Redact and React are about the message Target; an Edit of the
-// first entry changes what the conversation shows of itself.
+// Entry types. An Edit, Redact or React entry applies to the message whose sequence number is in Entry.Target.
+// An Edit whose Target is 1 changes the conversation's settings or pinned messages instead.
 const (
-	Created       EntryType = 1 // the conversation begins; always seq 1
-	Message       EntryType = 2 // a text
-	MemberAdded   EntryType = 3
-	MemberRemoved EntryType = 4 // removed by someone, or left
-	RoleChanged   EntryType = 5
-	Edit          EntryType = 6 // Text is the new text
-	Redact        EntryType = 7 // the text of the message, and of its edits, is gone
-	React         EntryType = 8 // Text is the sender's reaction now, Title the one that it replaces
-	Key           EntryType = 9 // Text is a signed statement, of a private conversation or of a user's keys
+	Created       EntryType = 1 // the conversation was created; always sequence number 1
+	Message       EntryType = 2 // a chat message
+	MemberAdded   EntryType = 3 // members were added
+	MemberRemoved EntryType = 4 // members left or were removed
+	RoleChanged   EntryType = 5 // the roles of members changed
+	Edit          EntryType = 6 // a message was edited; Body.Text is the new text
+	Redact        EntryType = 7 // a message was deleted, along with the text of its edits
+	React         EntryType = 8 // a reaction; Body.Text is the new emoji, and Body.Title is the one it replaces
+	Key           EntryType = 9 // a change of encryption keys; Body.Text is a signed statement (see package sealed)
 )
 
-// Kind is the kind of a conversation.
+// Kind is the kind of a conversation: direct, group or channel.
 type Kind uint8
 
-// The kinds of conversations.
+// Conversation kinds.
 const (
-	Direct  Kind = 1 // two people, fixed; the id is [DirectID]
-	Group   Kind = 2 // up to the member limit; members only
-	Channel Kind = 3 // owners and admins manage, members post, subscribed when opened
+	Direct  Kind = 1 // a conversation between two fixed users; its ID is their [DirectID]
+	Group   Kind = 2 // a group conversation, which only its members can read
+	Channel Kind = 3 // a channel, which can have many more members than a group and can be public
 )
 
-// Role is what a member may do.
+// Role determines what a member may do in a conversation.
 type Role uint8
 
-// The roles, each may do what those below it may. NoRole is no member.
+// Roles, in ascending order. Each role includes the permissions of the roles before it.
 const (
-	NoRole Role = 0
-	Reader Role = 1 // reads only
-	Writer Role = 2 // appends messages
-	Admin  Role = 3 // adds and removes members below admin
-	Owner  Role = 4 // everything, including roles
+	NoRole Role = 0 // not a member
+	Reader Role = 1 // can read
+	Writer Role = 2 // can also send messages
+	Admin  Role = 3 // can also add and remove readers and writers
+	Owner  Role = 4 // has all permissions, including changing roles
 )
 
-// HistoryPolicy says what a member who joins later may read.
+// HistoryPolicy determines whether new members can read the entries from before they joined.
 type HistoryPolicy uint8
 
-// The policies for newcomers.
+// History policies.
 const (
-	FromJoin   HistoryPolicy = 1 // from the entry that added them (the default)
-	AllHistory HistoryPolicy = 2
+	FromJoin   HistoryPolicy = 1 // members can read from the entry that added them (the default)
+	AllHistory HistoryPolicy = 2 // members can read the whole history
 )
 
-// Change is what a membership entry says: of whom, and which role they have
-// from that entry on (NoRole after a removal).
+// Change is a membership change: it adds a user, removes a user or changes the user's role.
 type Change struct {
-	User UserID
-	Role Role
+	User UserID // the affected user
+	Role Role   // the user's new role; NoRole removes the user
 }
 
-// Body is all that a reader sees of an entry. Which fields may be set follows
-// from the entry's type: Text and ContentType for a message; Changes for
-// membership entries; Kind, Title, Policy, MembersMax and Changes (the first
-// members) for the creation.
+// Body is the content of an entry. The entry's type determines which fields are set. A message has Text and
+// ContentType, a membership entry has Changes, and the [Created] entry has Kind, Title, Policy, MembersMax and
+// Changes.
 type Body struct {
-	ContentType string // "" means text/plain
-	Text        string
-	Title       string
-	Kind        Kind
-	Policy      HistoryPolicy
-	MembersMax  uint32 // how many members the conversation may have
-	Changes     []Change
+	ContentType string        // media type of Text; empty means text/plain
+	Text        string        // message text; see [EntryType] for the other types
+	Title       string        // in a Created entry, the conversation's title; in a message, its [Structure] as JSON
+	Kind        Kind          // kind of the new conversation
+	Policy      HistoryPolicy // history policy of the new conversation
+	MembersMax  uint32        // member limit of the new conversation
+	Changes     []Change      // membership changes, or the initial members
 }
 
-// Erased reports whether the body of the entry was erased.
+// Erased reports whether the entry's body was deleted, so that only its hash remains.
 func (e *Entry) Erased() bool { return e.BodyHash != Hash{} }
 
-// Hash is a SHA-256 value.
+// Hash is a SHA-256 hash.
 type Hash = [32]byte
 
-// Salt is 16 random bytes which the leader stamps into an entry, so that its
-// leaf stays provable after the body is erased.
+// Salt is a random value that the Raft leader adds to each entry. It is hashed together with the body, so that
+// the hash that remains after a deletion does not reveal the text.
 type Salt [16]byte
 
-// Entry is one item of a conversation's log as readers get it.
+// Entry is one record in a conversation's log, as it is returned to clients.
 type Entry struct {
-	Conv     ConvID
-	Seq      Seq
-	MsgNo    MsgNo
-	TimeMS   int64 // Unix milliseconds, never decreasing within a conversation
-	Sender   UserID
-	Device   DeviceID
-	ClientID ClientID
-	Capitals Capitals `json:"-"` // of ClientID
-	Type     EntryType
-	Target   Seq // the entry that this one is about, 0 for none
-	Salt     Salt
-	Body     Body
-	BodyHash Hash // of a body that was erased, with its salt; zero while it is there
+	Conv     ConvID    // the conversation that contains the entry
+	Seq      Seq       // position in the conversation, starting at 1
+	MsgNo    MsgNo     // number of messages up to and including this entry
+	TimeMS   int64     // server time in Unix milliseconds; never decreases within a conversation
+	Sender   UserID    // the user who created the entry
+	Device   DeviceID  // the sender's device
+	ClientID ClientID  // the sender's idempotency key
+	Capitals Capitals  `json:"-"` // the digits of ClientID that the sender wrote in uppercase
+	Type     EntryType // the kind of event
+	Target   Seq       // the entry that this one replies to or changes; 0 if none
+	Salt     Salt      // random value that is hashed with Body
+	Body     Body      // the entry's content
+	BodyHash Hash      // salted hash of a deleted body; zero if the body is present
 
-	// ThreadOnly marks an answer that shows in its thread only. The title says so too, but is gone once the text is erased.
+	// ThreadOnly is true for a reply that appears only in its thread, not in the main timeline. The metadata in
+	// Body.Title has the same flag, but is lost when the message is deleted.
 	ThreadOnly bool `json:",omitempty"`
 
-	// Opened is set by a client for an entry with a sealed text. Body is the clear text then.
+	// Opened is set by the client when it decrypts an entry of a private conversation. Body then holds the
+	// plaintext.
 	Opened *Opened `json:"-"`
 }
 
-// Ack answers an append: where the entry is, and the root of the conversation
-// with it as the last leaf.
+// Ack is the server's acknowledgment that an entry was stored.
 type Ack struct {
-	Seq    Seq
-	MsgNo  MsgNo
-	TimeMS int64
-	// Root is the Merkle root over the first RootSize entries, among which is this
-	// one: entries that are appended together share a root, and a repeat may get the newest.
+	Seq    Seq   // sequence number of the entry
+	MsgNo  MsgNo // number of messages up to and including the entry
+	TimeMS int64 // server time of the entry, in Unix milliseconds
+	// Root is the Merkle root of the first RootSize entries, which include this one. Entries that are stored in
+	// one batch share a root. The acknowledgment of a duplicate may carry the conversation's latest root.
 	Root     Hash
-	RootSize Seq
-	Dup      bool // the same message was appended before; this is its first place
+	RootSize Seq  // number of entries that Root covers
+	Dup      bool // the request was a duplicate; the other fields describe the original entry
 }
 
-// Member is one current member.
+// Member is a current member of a conversation.
 type Member struct {
-	User UserID
-	Role Role
-	Seq  Seq // of the entry that added the user, or changed the role last
+	User UserID // the member's user ID
+	Role Role   // the member's current role
+	Seq  Seq    // the entry that added the user or last changed the user's role
 }
 
-// Limits. Each is a default that is part of the log's rules: a replica that
-// applied another limit would diverge, so they change only with a level.
+// Limits on messages and conversations. All replicas must enforce the same limits or their states would diverge,
+// so a limit can change only with a new feature level. See docs/reference/limits.md.
 const (
-	TextRunesMax      = 99_999
-	TextBytesMax      = 400 << 10
-	ContentTypeMax    = 64
-	DirectMembers     = 2
-	GroupMembersMax   = 500
-	GroupMembersSoft  = 100 // the default limit of a new group
-	ChannelMembersMax = 10_000
-	MembersPerCommand = 100
-	MentionsMax       = 50 // in one message
-	InfoMembersMax    = 500
-	RejoinsMax        = 64   // times that a user may be added to one conversation, below level 3
-	MembershipsKept   = 4096 // of one user in one conversation; with one more, the shortest can no longer be read
-	EditsKept         = 256  // of one message; with one more, the text of an old one is erased
-	PageEntriesMax    = 200
-	PageBytesMax      = 1 << 20
-	ClientIDMemory    = 7 * 24 * time.Hour // of log time
-	ClientIDFutureMax = 24 * time.Hour     // an id from further ahead is refused
-	UnackedPerConvMax = 32                 // sends in flight per device and conversation
+	TextRunesMax      = 99_999             // Unicode code points per message
+	TextBytesMax      = 400 << 10          // bytes per message
+	ContentTypeMax    = 64                 // bytes in a content type
+	DirectMembers     = 2                  // members of a direct conversation
+	GroupMembersMax   = 500                // highest member limit of a group conversation
+	GroupMembersSoft  = 100                // default member limit of a new group conversation
+	ChannelMembersMax = 10_000             // highest member limit of a channel
+	MembersPerCommand = 100                // membership changes per request
+	MentionsMax       = 50                 // mentioned users per message
+	InfoMembersMax    = 500                // members listed in [Info]
+	RejoinsMax        = 64                 // times that a user can be added to one conversation, below feature level 3
+	MembershipsKept   = 4096               // membership periods kept per user and conversation; beyond this, the shortest becomes unreadable
+	EditsKept         = 256                // edits kept per message; beyond this, the text of an old edit is deleted
+	PageEntriesMax    = 200                // entries per history page
+	PageBytesMax      = 1 << 20            // bytes per history page
+	ClientIDMemory    = 7 * 24 * time.Hour // deduplication window for client IDs, measured by entry timestamps
+	ClientIDFutureMax = 24 * time.Hour     // how far the timestamp in a client ID may be in the future
+	UnackedPerConvMax = 32                 // unacknowledged messages per device and conversation
 )

@@ -6,24 +6,24 @@ import (
 	"time"
 )
 
-// Error is an error that can cross a process boundary: the operation that
-// failed, a code, a text for a person, and the cause.
+// Error is an error with a machine-readable [Code]. The code and message can be sent to another process; the
+// cause stays local.
 type Error struct {
-	Op         string // "append", "history", …
-	Code       Code
-	Msg        string        // says what to do; safe to show
-	RetryAfter time.Duration // 0 when there is nothing to wait for
-	Err        error         // the cause; for logs, never sent to clients
+	Op         string        // the operation that failed, such as "append" or "history"
+	Code       Code          // the machine-readable error code
+	Msg        string        // a human-readable explanation that is safe to show to users
+	RetryAfter time.Duration // how long to wait before retrying; 0 if unspecified
+	Err        error         // the underlying cause; logged, but never sent to clients
 
-	// NoEffect says that nothing was done and nothing will be, where the code leaves
-	// that open.
+	// NoEffect is true if the operation definitely had no effect and never will, even though Code alone would
+	// leave that uncertain. See [MayBeDone].
 	NoEffect bool
 
-	plain bool // for a person and not for a log
+	plain bool // format the error for users instead of for logs
 }
 
-// Error gives "op: code: msg: cause" without the empty parts; for an error of [Plain],
-// "msg (code)".
+// Error formats the error as "op: code: msg: cause", omitting empty parts. An error created by [Plain] is
+// formatted as "msg (code)".
 func (e *Error) Error() string {
 	if e.plain {
 		return e.Msg + " (" + string(e.Code) + ")"
@@ -40,22 +40,22 @@ func (e *Error) Error() string {
 	return strings.Join(parts, ": ")
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the underlying cause, or nil.
 func (e *Error) Unwrap() error { return e.Err }
 
-// E makes an [Error]. The cause may be nil.
+// E returns a new [Error]. The cause may be nil.
 func E(op string, code Code, msg string, cause error) *Error {
 	return &Error{Op: op, Code: code, Msg: msg, Err: cause}
 }
 
-// Plain makes an [Error] that a person reads: its text is msg, which is a sentence, and the
-// code.
+// Plain returns a new [Error] for display to users. Its text is "msg (code)", without the operation and the
+// cause.
 func Plain(op string, code Code, msg string, cause error) *Error {
 	return &Error{Op: op, Code: code, Msg: msg, Err: cause, plain: true}
 }
 
-// CodeOf is the code of err: OK for nil, the code of the outermost [Error] in
-// its chain, and Internal for an error without one.
+// CodeOf returns the code of the outermost [Error] in err's chain. It returns [OK] if err is nil, and [Internal]
+// if the chain has no Error.
 func CodeOf(err error) Code {
 	if err == nil {
 		return OK
@@ -66,8 +66,8 @@ func CodeOf(err error) Code {
 	return Internal
 }
 
-// MayBeDone reports whether what failed with err may have been done all the same, or
-// be done yet, by an attempt that is still on its way.
+// MayBeDone reports whether the operation that failed with err may nevertheless have taken effect, or may still
+// take effect because a request is in flight. Retry such an operation with the same [ClientID].
 func MayBeDone(err error) bool {
 	if e, ok := errors.AsType[*Error](err); ok && e.NoEffect {
 		return false

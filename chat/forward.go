@@ -1,24 +1,26 @@
 package chat
 
-// Origin says where the text of a forwarded message comes from. The service writes it, never a client.
+// Origin identifies the source of a forwarded message. Only the server sets it, so clients cannot forge it.
 type Origin struct {
-	Sender UserID `json:"sender"` // who wrote the text first, however often it was forwarded since
-	TimeMS int64  `json:"time"`
+	Sender UserID `json:"sender"` // the original author, even if the message was forwarded several times
+	TimeMS int64  `json:"time"`   // time of the original message, in Unix milliseconds
 
-	// The message that was copied. These are set only if everybody who can read the copy can read that message too.
+	// Conv, Seq and Title identify the forwarded message. They are set only if everyone who can read the copy
+	// can also read that message.
 	Conv  ConvID `json:"conv,omitempty"`
-	Seq   Seq    `json:"seq,omitempty"`
-	Title string `json:"title,omitempty"` // of Conv, at that time
+	Seq   Seq    `json:"seq,omitempty"`   // sequence number of the message in Conv
+	Title string `json:"title,omitempty"` // title of Conv when the message was forwarded
 }
 
-// SavedID is the id of the conversation in which a user keeps messages for themselves.
+// SavedID returns the ID of a user's saved messages conversation, which is the user's direct conversation with
+// themselves.
 func SavedID(user UserID) ConvID { return DirectID(user, user) }
 
-// Reactor is a user with their reaction to a message.
+// Reactor is a user's reaction to a message.
 type Reactor struct {
-	User UserID
-	Text string
+	User UserID // the user who reacted
+	Text string // the emoji
 }
 
-// ReactorsMax bounds one page of those who have reacted to a message.
+// ReactorsMax is the maximum number of users in one page of a message's reactions.
 const ReactorsMax = 200

@@ -1,16 +1,16 @@
 package chat
 
-// Hit is a message that a search has found.
+// Hit is a search result: one message that matches the query.
 type Hit struct {
-	Conv   ConvID
-	Kind   Kind
-	Title  string // of the conversation
-	Seq    Seq
-	TimeMS int64
-	Sender UserID
-	Text   string // the part of the message around the first match, with "…" where more is left out
-	Marks  []Span // what matches in Text
+	Conv   ConvID // the conversation that contains the message
+	Kind   Kind   // kind of the conversation
+	Title  string // title of the conversation
+	Seq    Seq    // sequence number of the message
+	TimeMS int64  // time of the message, in Unix milliseconds
+	Sender UserID // author of the message
+	Text   string // excerpt around the first match, with "…" where text is omitted
+	Marks  []Span // positions of the matches in Text, for highlighting
 }
 
-// Span is a part of a text in bytes, from the first to behind the last.
+// Span is a range of byte offsets in a string. From is inclusive and To is exclusive.
 type Span struct{ From, To int }

@@ -7,32 +7,32 @@ import (
 	"strings"
 )
 
-// ConvID names a conversation: chosen by its creator ([ValidID]), or derived from its two
-// users ([DirectID]).
+// ConvID identifies a conversation. The creator chooses the ID of a group conversation or channel (see
+// [ValidID]). The ID of a direct conversation is derived from its two users (see [DirectID]).
 type ConvID string
 
-// UserID names a person or a bot, as an identity provider does: see [ValidUserID].
+// UserID identifies a person or a bot. See [ValidUserID] for the syntax.
 type UserID string
 
-// DeviceID names one device of a user: see [ValidID].
+// DeviceID identifies one of a user's devices. See [ValidID] for the syntax.
 type DeviceID string
 
-// Seq is the number of an entry in its conversation: 1, 2, 3, … without gaps.
+// Seq is the sequence number of an entry in its conversation. Sequence numbers start at 1 and have no gaps.
 type Seq uint64
 
-// MsgNo is the number of messages in a conversation up to some entry. The
-// difference of two is a count of unread messages.
+// MsgNo is the number of messages in a conversation up to and including an entry. Unlike [Seq], it does not
+// count edits, reactions or membership changes, so the difference between two values gives an unread count.
 type MsgNo uint64
 
-// Limits of ids. The log holds each behind a byte of length.
+// Maximum lengths of IDs, in bytes. The storage format encodes the length of an ID in one byte.
 const (
-	IDBytesMax     = 64 // devices, and conversations that are not direct
-	UserIDBytesMax = 120
-	ConvIDBytesMax = 255 // holds every [DirectID]
+	IDBytesMax     = 64  // device IDs, and IDs of group conversations and channels
+	UserIDBytesMax = 120 // user IDs
+	ConvIDBytesMax = 255 // any conversation ID, including the longest [DirectID]
 )
 
-// ValidID reports whether s may be the id of a device or of a conversation that is not
-// direct: 1 to [IDBytesMax] bytes of ASCII letters, digits and "-_.:@~+".
+// ValidID reports whether s is a valid ID for a device, group conversation or channel: 1 to [IDBytesMax] bytes
+// of ASCII letters, digits and "-_.:@~+".
 func ValidID[T ~string | ~[]byte](s T) bool {
 	if len(s) < 1 || len(s) > IDBytesMax {
 		return false
@@ -57,20 +57,20 @@ func idByte(b byte) bool {
 	return false
 }
 
-// ClientID is the id that a client gives a message so that any number of
-// retries append it once. It is a UUID; version 7 lets the service refuse an id
-// that is older than its memory instead of appending twice.
+// ClientID is an idempotency key: a UUID that the client assigns to a message so that the server stores the
+// message only once, however often it is retried. Prefer version 7 UUIDs. Their timestamp lets the server reject
+// an ID that is older than the deduplication window ([ClientIDMemory]) instead of storing a duplicate.
 type ClientID [16]byte
 
-// IsZero reports whether no id is given.
+// IsZero reports whether id is the zero value, which means that no ID is set.
 func (id ClientID) IsZero() bool { return id == ClientID{} }
 
-// String gives the canonical form, 8-4-4-4-12 lower-case hexadecimal digits.
+// String returns the canonical form of the UUID: lowercase hexadecimal digits in groups of 8-4-4-4-12.
 func (id ClientID) String() string {
 	return string(id.Append(make([]byte, 0, 36)))
 }
 
-// Append appends the canonical form to b.
+// Append appends the canonical form of the UUID to b and returns the extended slice.
 func (id ClientID) Append(b []byte) []byte {
 	var t [36]byte
 	hex.Encode(t[0:8], id[0:4])
@@ -85,11 +85,12 @@ func (id ClientID) Append(b []byte) []byte {
 	return append(b, t[:]...)
 }
 
-// Capitals says which of the 32 digits of a [ClientID] its sender wrote as capital letters, the first digit in the lowest
-// bit. Apple's systems write all of them so, and look for the same text in the entry. It is not part of the id or of a hash.
+// Capitals records which of the 32 hexadecimal digits of a [ClientID] the sender wrote in uppercase. The lowest
+// bit represents the first digit. Apple platforms write UUIDs in uppercase and expect the same spelling in the
+// stored entry. Capitals does not affect an ID's identity or any hash.
 type Capitals uint32
 
-// CapitalsOf finds the capitals in the text of a valid id.
+// CapitalsOf returns the positions of the uppercase digits in text, which must be a valid UUID.
 func CapitalsOf(text string) (c Capitals) {
 	bit := Capitals(1)
 	for _, b := range []byte(text) {
@@ -103,7 +104,7 @@ func CapitalsOf(text string) (c Capitals) {
 	return c
 }
 
-// Restore changes the canonical text of an id back to how it was written.
+// Restore converts the canonical form of a UUID in text back to the sender's spelling, in place.
 func (c Capitals) Restore(text []byte) {
 	for i := 0; c != 0 && i < len(text); i++ {
 		if text[i] == '-' {
@@ -116,8 +117,7 @@ func (c Capitals) Restore(text []byte) {
 	}
 }
 
-// TimeMS is the Unix time in milliseconds within a UUIDv7. ok is false for an
-// id of another version.
+// TimeMS returns the timestamp of a version 7 UUID, in Unix milliseconds. For any other version, ok is false.
 func (id ClientID) TimeMS() (ms int64, ok bool) {
 	if id[6]>>4 != 7 {
 		return 0, false
@@ -130,8 +130,7 @@ func (id ClientID) TimeMS() (ms int64, ok bool) {
 
 var errClientID = errors.New("expected a UUID such as 018f3c5e-7b1a-7000-8000-000000000001")
 
-// ParseClientID reads the canonical form of a UUID; hexadecimal digits of
-// either case are taken.
+// ParseClientID parses a UUID in the 8-4-4-4-12 format. It accepts uppercase and lowercase digits.
 func ParseClientID(s string) (ClientID, error) {
 	var id ClientID
 	if len(s) != 36 || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' {
@@ -154,7 +153,8 @@ func ParseClientID(s string) (ClientID, error) {
 
 const directPrefix, directSeparator = "d~", "~"
 
-// DirectID is the id of the conversation between two users, the same from either side.
+// DirectID returns the ID of the direct conversation between two users. The order of the arguments does not
+// matter.
 func DirectID(a, b UserID) ConvID {
 	if b < a {
 		a, b = b, a
@@ -162,8 +162,8 @@ func DirectID(a, b UserID) ConvID {
 	return ConvID(directPrefix + string(a) + directSeparator + string(b))
 }
 
-// DirectPeer is the other user of a direct conversation of self, private or not; "" for any other
-// conversation.
+// DirectPeer returns the other participant if conv is one of self's direct conversations, encrypted or not.
+// Otherwise it returns "".
 func DirectPeer(conv ConvID, self UserID) UserID {
 	if IsPrivate(conv) {
 		conv = directPrefix + conv[len(privatePrefix):]
@@ -181,7 +181,7 @@ func DirectPeer(conv ConvID, self UserID) UserID {
 	return ""
 }
 
-// ValidConvID reports whether s may be the id of a conversation: as [ValidID], or a
+// ValidConvID reports whether s is a valid conversation ID: one that satisfies [ValidID], or the result of
 // [DirectID], [PrivateDirectID] or [KeyLogID].
 func ValidConvID[T ~string | ~[]byte](s T) bool {
 	if ValidID(s) {
@@ -195,9 +195,11 @@ func ValidConvID[T ~string | ~[]byte](s T) bool {
 	return ok && (both && ValidUserID(a) && ValidUserID(b) || ValidUserID(users))
 }
 
-// ValidUserID reports whether s may be a user id: 1 to [UserIDBytesMax] bytes of printable
-// ASCII without space and without what URLs, lists and [DirectID] need for themselves:
-// , ~ / \ " % ? #.
+// ValidUserID reports whether s is a valid user ID: 1 to [UserIDBytesMax] bytes of printable ASCII without
+// spaces. The following characters are not allowed, because they have a special meaning in URLs, lists or direct
+// conversation IDs:
+//
+//	, ~ / \ " % ? #
 func ValidUserID(s string) bool {
 	if len(s) < 1 || len(s) > UserIDBytesMax {
 		return false
@@ -213,5 +215,5 @@ func ValidUserID(s string) bool {
 	return true
 }
 
-// UserIDRule says in errors what [ValidUserID] takes.
+// UserIDRule describes the syntax that [ValidUserID] accepts, for use in error messages.
 const UserIDRule = `1 to 120 characters of printable ASCII without space , ~ / \ " % ? #`

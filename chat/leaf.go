@@ -5,13 +5,13 @@ import (
 	"encoding/binary"
 )
 
-// The encodings below are frozen: roots that clients hold depend on each byte.
-// docs/format.md gives them with test vectors. Integers are big-endian.
+// The encodings in this file must never change, because clients store Merkle roots that depend on every byte.
+// docs/internals/formats.md specifies them and has test vectors. Integers are big-endian.
 
 const bodyFormat = 1
 
-// AppendBody appends the fixed encoding of all that a reader sees of an entry.
-// Strings are a u32 length and their bytes:
+// AppendBody appends the canonical encoding of b to dst and returns the extended slice. This encoding is the
+// input of [BodyHash]. Integers are big-endian, and each string is a u32 length followed by its bytes:
 //
 //	0x01 ‖ content_type ‖ text ‖ title ‖ kind u8 ‖ policy u8 ‖ members_max u32 ‖
 //	count u32 ‖ count × { user ‖ role u8 }
@@ -30,7 +30,8 @@ func AppendBody(dst []byte, b *Body) []byte {
 	return dst
 }
 
-// AppendMessageBody is AppendBody for a body that has a text only, from bytes.
+// AppendMessageBody is like [AppendBody] for a body that has only a content type and a text, given as byte
+// slices.
 func AppendMessageBody(dst, contentType, text []byte) []byte {
 	dst = append(dst, bodyFormat)
 	dst = binary.BigEndian.AppendUint32(dst, uint32(len(contentType)))
@@ -45,25 +46,26 @@ func appendString32(dst []byte, s string) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, uint32(len(s))), s...)
 }
 
-// BodyHash is SHA-256(salt ‖ body), the part of a leaf that stays when a body is
-// erased. scratch is used for the encoding and may be nil.
+// BodyHash returns SHA-256(salt ‖ body), where body is encoded by [AppendBody]. The server keeps this hash when
+// a message is deleted, so that the history remains verifiable. scratch is an optional buffer for the encoding
+// and may be nil.
 func BodyHash(salt Salt, b *Body, scratch []byte) Hash {
 	return sha256.Sum256(AppendBody(append(scratch[:0], salt[:]...), b))
 }
 
-// Leaf holds the fields of an entry that its leaf covers.
+// Leaf holds the fields of an [Entry] that are hashed into the conversation's Merkle tree.
 type Leaf struct {
-	Conv           string // ids have at most 255 bytes, see [ConvIDBytesMax]
-	Sender, Device []byte
-	Seq, Target    Seq
-	TimeMS         int64
-	ClientID       ClientID
-	Type           EntryType
-	Body           Hash // see [BodyHash]
+	Conv           string    // conversation ID; each ID in a Leaf must be at most 255 bytes
+	Sender, Device []byte    // IDs of the sender and the sender's device
+	Seq, Target    Seq       // the entry's sequence number and its target
+	TimeMS         int64     // server time in Unix milliseconds
+	ClientID       ClientID  // the sender's idempotency key
+	Type           EntryType // the entry's type
+	Body           Hash      // the result of [BodyHash]
 }
 
-// Append appends the bytes that the leaf hashes. Ids are a u8 length and their
-// bytes:
+// Append appends the canonical encoding of the leaf to dst and returns the extended slice. Each ID is a u8
+// length followed by its bytes:
 //
 //	0x00 ‖ conv ‖ seq u64 ‖ time_ms u64 ‖ sender ‖ device ‖ client_id 16 ‖
 //	type u8 ‖ target u64 ‖ body 32
@@ -82,10 +84,9 @@ func (l *Leaf) Append(dst []byte) []byte {
 	return append(dst, l.Body[:]...)
 }
 
-// LeafHash is the hash of an entry in its conversation's Merkle tree, where it
-// has the index Seq-1. A reader who computes it for an entry it was given and
-// verifies a proof knows that the entry is the one everybody sees; but for its MsgNo,
-// which the tree does not cover.
+// LeafHash returns the hash of e as a leaf of its conversation's Merkle tree, in which e has the index Seq-1. A
+// client can check this hash against an inclusion proof to verify that it received the same entry as everyone
+// who has the same root. The hash does not cover MsgNo.
 func LeafHash(e *Entry) Hash {
 	var room [512]byte
 	body := e.BodyHash

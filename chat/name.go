@@ -2,14 +2,15 @@ package chat
 
 import "strings"
 
-// NameRunesMax limits the name of a person, a device or a contact, in Unicode code points.
+// NameRunesMax is the maximum length of the display name of a user, device or contact, in Unicode code points.
 const NameRunesMax = 100
 
-// accentsMax is how many accents one letter of a name keeps. Taller stacks are drawn over neighbouring lines.
+// accentsMax is the maximum number of combining accents kept per letter. Taller stacks would overlap adjacent
+// lines.
 const accentsMax = 4
 
-// runeRanges is a set of code points, as pairs of first and last. The sets below are spelled out because package
-// unicode changes with the Go release, and all replicas must clean a name alike.
+// runeRanges is a set of code points, given as inclusive ranges. The sets below are listed explicitly because
+// package unicode changes between Go releases, and all replicas must clean a name in the same way.
 type runeRanges [][2]rune
 
 func (set runeRanges) has(r rune) bool {
@@ -42,9 +43,11 @@ var (
 	}
 )
 
-// CleanName returns a name or a title as people see it: trimmed, with one space for each run of blanks, and without
-// invisible characters other than those that spelling and emoji need. It returns "" if nothing would show.
-// For valid UTF-8 the result is no longer than the name, and cleaning it again changes nothing.
+// CleanName normalizes a display name or title. It trims the name, collapses each run of white space into one
+// space, and removes invisible characters except those that scripts and emoji require. It returns "" if no
+// visible character remains.
+//
+// For valid UTF-8, the result is never longer than the input, and cleaning it again does not change it.
 func CleanName(name string) string {
 	var out []rune
 	last, accents := ' ', 0
@@ -73,7 +76,8 @@ func CleanName(name string) string {
 	return strings.TrimSuffix(string(out), " ")
 }
 
-// OpaqueID reports whether a user's id was made by a machine and tells people nothing, as staff:8f2c1b9e-….
+// OpaqueID reports whether a user ID looks machine-generated, such as "staff:8f2c1b9e-…", and is therefore not
+// useful to show to people.
 func OpaqueID(u UserID) bool {
 	const opaqueLeast, chosenMax, digitsLeast = 20, 30, 2
 	prefix := strings.IndexByte(string(u), ':') + 1
@@ -104,7 +108,8 @@ func shapesText(before, r, after rune) bool {
 	return false
 }
 
-// flagTags returns the invisible letters at the start of rest that turn a black flag into that of a region, such as Wales.
+// flagTags returns the tag characters at the start of rest that turn the black flag r into a regional flag, such
+// as the flag of Wales.
 func flagTags(r rune, rest []rune) []rune {
 	const blackFlag, tagZero, tagZ, tagEnd, tagsMax = 0x1f3f4, 0xe0030, 0xe007a, 0xe007f, 7
 	for n, tag := range rest {

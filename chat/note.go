@@ -6,41 +6,43 @@ import (
 	"strings"
 )
 
-// Note is what later entries have made of a message.
+// Note summarizes the edits, deletion, replies and reactions of one message, so that a client can display the
+// message without reading the later entries.
 type Note struct {
-	Seq       Seq    // of the message
-	Text      string // the newest; "" when it was never changed
-	Edit      Seq    // the entry that has it, 0 for none
-	EditedMS  int64  // of that entry
-	Erased    bool
-	Replies   uint64   // in the thread that it began
-	RepliedMS int64    // time of the newest of them
-	Repliers  []UserID // of the newest, each once, at most [RepliersMax]
-	Reactions []Reaction
-	Own       string // the reaction of who reads
+	Seq       Seq        // sequence number of the message
+	Text      string     // text of the latest edit; empty if the message was never edited
+	Edit      Seq        // sequence number of the latest edit; 0 if none
+	EditedMS  int64      // time of the latest edit, in Unix milliseconds
+	Erased    bool       // the message was deleted
+	Replies   uint64     // number of replies in the thread that the message started
+	RepliedMS int64      // time of the latest reply, in Unix milliseconds
+	Repliers  []UserID   // the most recent distinct users who replied; at most [RepliersMax]
+	Reactions []Reaction // reaction counts, by emoji
+	Own       string     // the caller's own reaction; empty if none
 
-	Preview *LinkPreview // replaces that of the message unless it is nil: see [Entry.Preview]
+	Preview *LinkPreview // if not nil, replaces the message's link preview; see [Entry.Preview]
 }
 
-// ReactionBytesMax bounds a reaction. The longest emoji has 35 bytes.
+// ReactionBytesMax is the maximum length of a reaction in bytes. The longest emoji takes 35 bytes.
 const ReactionBytesMax = 64
 
-// RepliersMax bounds the users who are named beside the number of replies.
+// RepliersMax is the maximum number of users in [Note.Repliers].
 const RepliersMax = 3
 
-// Empty reports whether nothing was done to the message.
+// Empty reports whether the message has no edits, replies, reactions or preview changes, and is not deleted.
 func (n *Note) Empty() bool {
 	return n.Edit == 0 && !n.Erased && n.Replies == 0 && len(n.Reactions) == 0 && n.Preview == nil
 }
 
-// Reaction is how many have reacted to a message in one way. Each user has one reaction to a
+// Reaction is the number of users who reacted to a message with one emoji. A user can have only one reaction per
 // message.
 type Reaction struct {
-	Text  string // an emoji
-	Count uint64
+	Text  string // the emoji
+	Count uint64 // number of users who chose the emoji
 }
 
-// Apply follows a later entry about the message, or one in its thread; self is who reads.
+// Apply updates the note with a later entry, which must be an edit, deletion or reaction that targets the
+// message, or a reply in its thread. self is the user whose reaction is tracked in Own.
 func (n *Note) Apply(e *Entry, self UserID) {
 	if e.Opened != nil && e.Opened.Err != nil && (e.Type == Edit || e.Type == React) {
 		return
@@ -52,7 +54,7 @@ func (n *Note) Apply(e *Entry, self UserID) {
 	case Edit:
 		s := e.Structure()
 		n.Preview = cmp.Or(s.Preview, n.Preview)
-		if !e.Erased() && !s.AsSent { // after an erased one, a later edit or the deletion follows
+		if !e.Erased() && !s.AsSent { // an erased edit is always followed by a later edit or the deletion
 			n.Text, n.Edit, n.EditedMS = e.Body.Text, e.Seq, e.TimeMS
 		}
 	case Redact:
@@ -66,13 +68,14 @@ func (n *Note) Apply(e *Entry, self UserID) {
 	}
 }
 
-// AddReplier gives who has answered last, after another reply.
+// AddReplier returns a copy of list with user moved or added to the front, truncated to [RepliersMax] users.
 func AddReplier(list []UserID, user UserID) []UserID {
 	others := slices.DeleteFunc(slices.Clone(list), func(u UserID) bool { return u == user })
 	return append([]UserID{user}, others[:min(len(others), RepliersMax-1)]...)
 }
 
-// SameReaction reports whether two reactions differ at most in variation selectors, which only some keyboards add to an emoji.
+// SameReaction reports whether two emoji are equal when variation selectors are ignored. Only some keyboards add
+// these selectors.
 func SameReaction(a, b string) bool {
 	bare := func(r rune) rune {
 		if r == '\ufe0e' || r == '\ufe0f' {
@@ -83,7 +86,8 @@ func SameReaction(a, b string) bool {
 	return strings.Map(bare, a) == strings.Map(bare, b)
 }
 
-// ReplaceReaction gives the reactions after one has taken the place of another; "" is none.
+// ReplaceReaction returns a copy of the reaction counts in list after one user changed their reaction from was
+// to text. An empty string means no reaction.
 func ReplaceReaction(list []Reaction, was, text string) []Reaction {
 	list = slices.Clone(list)
 	at := func(text string) int {

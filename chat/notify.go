@@ -1,25 +1,26 @@
 package chat
 
-// Notify says which messages of a conversation may interrupt a user. Numbers are stored.
+// Notify is a user's notification preference for a conversation. The numeric values are stored on disk.
 type Notify uint8
 
-// The choices. A mute, while it lasts, overrides each of them.
+// Notification preferences. Muting a conversation overrides all of them until the mute expires.
 const (
-	NotifyDefault  Notify = 0 // see [Notify.In]
-	NotifyAll      Notify = 1
-	NotifyMentions Notify = 2 // mentions, and answers in threads that the user follows
-	NotifyNone     Notify = 3
+	NotifyDefault  Notify = 0 // use the default for the kind of conversation; see [Notify.In]
+	NotifyAll      Notify = 1 // notify for every message
+	NotifyMentions Notify = 2 // notify for mentions and for replies in followed threads
+	NotifyNone     Notify = 3 // never notify
 )
 
-// NotifySetting is the name of the user's setting that holds for groups without a choice of their own.
+// NotifySetting is the name of the user setting that holds the default notification preference for group
+// conversations and channels.
 const NotifySetting = "notify"
 
 var notifyWords = [...]string{NotifyDefault: "default", NotifyAll: "all", NotifyMentions: "mentions", NotifyNone: "none"}
 
-// String is the word of the protocol.
+// String returns the preference's name in the client protocol, such as "mentions".
 func (n Notify) String() string { return word(notifyWords[:], uint8(n)) }
 
-// ParseNotify reads a word of the protocol.
+// ParseNotify is the inverse of [Notify.String]. It returns false for an unknown name.
 func ParseNotify(s string) (Notify, bool) {
 	for n, w := range notifyWords {
 		if w == s {
@@ -29,8 +30,11 @@ func ParseNotify(s string) (Notify, bool) {
 	return NotifyDefault, false
 }
 
-// In returns what holds in a conversation for which the user has chosen n, where groups is the user's [NotifySetting].
-// Without a choice, a direct conversation notifies of all messages, and a channel at most of mentions.
+// In returns the effective preference in a conversation of the given kind. n is the user's preference for that
+// conversation, and groups is the value of the user's [NotifySetting].
+//
+// If n is [NotifyDefault], a direct conversation notifies for every message, a group conversation follows
+// groups, and a channel notifies at most for mentions.
 func (n Notify) In(kind Kind, groups Notify) Notify {
 	switch {
 	case n != NotifyDefault:
@@ -43,22 +47,25 @@ func (n Notify) In(kind Kind, groups Notify) Notify {
 	return max(groups, NotifyAll)
 }
 
-// Everyone says that a message addresses the whole conversation. It is "" for one that does not.
+// Everyone indicates that a message mentions the whole conversation (@all or @here). It is empty for other
+// messages.
 type Everyone string
 
-// The two ways to address everyone.
+// Values of [Everyone].
 const (
-	EveryoneAll  Everyone = "all"  // counts as a mention of each member
-	EveryoneHere Everyone = "here" // notifies the members who are connected, and leaves nothing for the others
+	EveryoneAll  Everyone = "all"  // @all: counts as a mention of every member
+	EveryoneHere Everyone = "here" // @here: notifies only the connected members, and leaves no unread mention
 )
 
-// Valid reports whether e is one of the two ways, or none.
+// Valid reports whether e is empty, [EveryoneAll] or [EveryoneHere].
 func (e Everyone) Valid() bool { return e == "" || e == EveryoneAll || e == EveryoneHere }
 
-// EveryoneMembersMax is the size of the largest group in which a writer may address everyone. It is a rule of the log.
+// EveryoneMembersMax is the size of the largest group conversation in which a [Writer] may use @all or @here.
+// All replicas must enforce the same value.
 const EveryoneMembersMax = 50
 
-// MayAddressEveryone reports whether a member may send a message with [Everyone].
+// MayAddressEveryone reports whether a member with the given role may use @all or @here in a conversation of the
+// given kind and number of members.
 func MayAddressEveryone(kind Kind, role Role, members int) bool {
 	return kind != Direct && role >= Admin || kind == Group && role == Writer && members <= EveryoneMembersMax
 }

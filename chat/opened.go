@@ -1,23 +1,24 @@
 package chat
 
-// Opened is what a client knows about the text of an entry in a private conversation, beyond the clear text in its body.
+// Opened holds the result of decrypting an entry of a private (end-to-end encrypted) conversation. The plaintext
+// itself is in the entry's Body.
 type Opened struct {
-	Stored    Body      // as the service has it, and as the entry's leaf covers it
-	Structure Structure // with the mentions and attachments that the writer has signed
-	Seen      Seq       // the newest entry that the writer had read, 0 for none
-	Err       error     // why the text cannot be read or does not count; the body is empty then
+	Stored    Body      // the encrypted body, as the server stores it and the Merkle leaf covers it
+	Structure Structure // the metadata, with the mentions and attachments that the sender signed
+	Seen      Seq       // the latest entry that the sender had read; 0 if none
+	Err       error     // why decryption or verification failed; if set, the entry has no text
 }
 
-// SealedFile is what opens an attachment in a private conversation.
+// SealedFile holds the keys and checksums of an encrypted attachment.
 type SealedFile struct {
-	File    Blob
-	Preview Blob // zero for none
+	File    Blob // the attached file
+	Preview Blob // the preview image; zero if there is none
 }
 
-// Blob is one encrypted upload.
+// Blob describes one encrypted upload.
 type Blob struct {
-	ID     ClientID
-	Key    [32]byte
-	SHA256 Hash   // of the stored bytes
-	Size   uint64 // of the clear ones
+	ID     ClientID // the upload's ID
+	Key    [32]byte // the key that decrypts the upload
+	SHA256 Hash     // checksum of the ciphertext
+	Size   uint64   // size of the plaintext, in bytes
 }

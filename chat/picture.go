@@ -5,22 +5,24 @@ import (
 	"encoding/hex"
 )
 
-// Limits of the picture of a user or a conversation.
+// Limits on the avatar image of a user or conversation.
 const (
-	PictureBytesMax = 128 << 10
-	PictureSideMax  = 1024 // pixels
+	PictureBytesMax = 128 << 10 // maximum file size
+	PictureSideMax  = 1024      // maximum width and height, in pixels
 )
 
-// PictureVersionBytes is the length of what [PictureVersion] returns.
+// PictureVersionBytes is the length of the string that [PictureVersion] returns.
 const PictureVersionBytes = 16
 
-// PictureVersion names the bytes of a picture in its address, so that browsers can cache it for good.
+// PictureVersion returns a short content hash of an avatar image. The hash is part of the image's URL, so
+// browsers can cache the image indefinitely.
 func PictureVersion(picture []byte) string {
 	sum := sha256.Sum256(picture)
 	return hex.EncodeToString(sum[:PictureVersionBytes/2])
 }
 
-// PicturePath is the avatar of a conversation that has a picture: its address on any node. Entries contain it, so it never changes.
+// PicturePath returns the URL path of a conversation's uploaded avatar, which is valid on every node. It returns
+// "" if version is empty. The path is stored in entries, so its format must never change.
 func PicturePath(conv ConvID, version string) string {
 	if version == "" {
 		return ""

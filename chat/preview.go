@@ -5,16 +5,17 @@ import (
 	"unicode/utf8"
 )
 
-// LinkPreview is what a web page says about itself, as the sender's node has read it. All of it is plain text. The zero value
-// says that a preview was taken away.
+// LinkPreview is the metadata of a linked web page, as fetched by the node that received the message. All fields
+// are plain text. The zero value means that the preview was removed.
 type LinkPreview struct {
-	URL   string `json:"url,omitempty"` // as it stands in the text of the message
-	Title string `json:"title,omitempty"`
-	Text  string `json:"text,omitempty"`
-	Site  string `json:"site,omitempty"` // the name that the site gives itself: show the host of URL too
+	URL   string `json:"url,omitempty"`   // the link, exactly as it appears in the message
+	Title string `json:"title,omitempty"` // the page's title
+	Text  string `json:"text,omitempty"`  // the page's description
+	Site  string `json:"site,omitempty"`  // the site's self-declared name; also show the host of URL
 }
 
-// Limits of a preview.
+// Maximum lengths of the fields of a [LinkPreview]: the URL in bytes, and the other fields in Unicode code
+// points.
 const (
 	PreviewURLBytesMax   = 2048
 	PreviewTitleRunesMax = 160
@@ -22,13 +23,15 @@ const (
 	PreviewSiteRunesMax  = 60
 )
 
-// ValidPreviewURL reports whether a link may have a preview: it begins with https:// or http:// and a host, and has no
-// user, password, space or control character. The log depends on the answer.
+// ValidPreviewURL reports whether s is eligible for a link preview. It must start with https:// or http:// and a
+// host, and must not contain a user name, password, space or control character. All replicas must agree on the
+// result.
 func ValidPreviewURL(s string) bool {
 	return len(s) <= PreviewURLBytesMax && webAddress(s) && !strings.ContainsAny(s, " \\") && plainLine(s, PreviewURLBytesMax)
 }
 
-// Valid reports whether a message may have this preview. The log depends on the answer.
+// Valid reports whether p has a valid URL and a title, and is within the length limits. All replicas must agree
+// on the result.
 func (p *LinkPreview) Valid() bool {
 	return ValidPreviewURL(p.URL) && p.Title != "" &&
 		plainLine(p.Title, PreviewTitleRunesMax) && plainLine(p.Text, PreviewTextRunesMax) && plainLine(p.Site, PreviewSiteRunesMax)
@@ -38,14 +41,15 @@ func plainLine(s string, runesMax int) bool {
 	return utf8.ValidString(s) && utf8.RuneCountInString(s) <= runesMax && !strings.ContainsFunc(s, hidden)
 }
 
-// HasLink reports whether a link stands in a text whole, and not only as the beginning of a longer one. The log depends on the answer.
+// HasLink reports whether text contains link as a complete URL, not merely as the prefix of a longer one. All
+// replicas must agree on the result.
 func HasLink(text, link string) bool {
 	for link != "" {
 		_, rest, found := strings.Cut(text, link)
 		if !found {
 			break
 		}
-		next := strings.TrimLeft(rest, ".,:;!?'*_~") // which end a sentence, or Markdown
+		next := strings.TrimLeft(rest, ".,:;!?'*_~") // trailing punctuation or Markdown syntax
 		if next == "" || !idByte(next[0]) && !strings.Contains("/#&=%", next[:1]) {
 			return true
 		}
@@ -54,7 +58,8 @@ func HasLink(text, link string) bool {
 	return false
 }
 
-// Preview returns the preview that a message has now, or nil. note is what later entries have made of it, and may be nil.
+// Preview returns the message's current link preview, or nil if it has none. note is the message's [Note], and
+// may be nil.
 func (e *Entry) Preview(note *Note) *LinkPreview {
 	p := e.Structure().Preview
 	if note != nil && note.Preview != nil {

@@ -5,41 +5,45 @@ import (
 	"strings"
 )
 
-// The id says that a conversation is private, so that no client can be talked into sending clear text there. No released
-// node has created an id that begins like this: a user's id is never empty.
+// privatePrefix starts the ID of every private conversation. Because the ID itself marks the conversation as
+// encrypted, a malicious server cannot trick a client into sending plaintext to it. The prefix cannot collide
+// with a direct conversation ID, because a user ID is never empty.
 const privatePrefix = directPrefix + directSeparator
 
-// Limits of private conversations, which are rules of the log.
+// Limits for private (end-to-end encrypted) conversations. All replicas must enforce the same values.
 const (
-	StatementBytesMax     = 128 << 10 // the text of a [Key] entry
-	UserStatementBytesMax = 16 << 10  // in the log of a user's keys
-	BoxBytesMax           = 2048
-	UserBoxesMax          = 34      // 32 devices and 2 recovery codes
-	SealedActBytesMax     = 1 << 10 // a reaction or deletion
-	ReactionTagBytes      = 16
+	StatementBytesMax     = 128 << 10 // maximum size of the statement in a [Key] entry
+	UserStatementBytesMax = 16 << 10  // maximum size of a statement in a user's key log
+	BoxBytesMax           = 2048      // maximum size of a wrapped key ([Box])
+	UserBoxesMax          = 34        // wrapped keys per key log statement: 32 devices and 2 recovery codes
+	SealedActBytesMax     = 1 << 10   // maximum size of an encrypted reaction or deletion
+	ReactionTagBytes      = 16        // length of a reaction tag; see [CutReaction]
 )
 
-// IsPrivate reports whether only the members of a conversation can read it.
+// IsPrivate reports whether conv is the ID of a private conversation. A private conversation is end-to-end
+// encrypted, so only its members can read it. See docs/guides/end-to-end-encryption.md.
 func IsPrivate[T ~string | ~[]byte](conv T) bool {
 	return len(conv) >= len(privatePrefix) && string(conv[:len(privatePrefix)]) == privatePrefix
 }
 
-// PrivateID is the id of a private group. The name must have no "~".
+// PrivateID returns the ID of the private group conversation with the given name. The name must not contain "~".
 func PrivateID(name string) ConvID { return ConvID(privatePrefix + name) }
 
-// PrivateDirectID is the id of the private conversation between two users, the same from either side.
+// PrivateDirectID returns the ID of the private direct conversation between two users. The order of the
+// arguments does not matter.
 func PrivateDirectID(a, b UserID) ConvID { return privatePrefix + DirectID(a, b)[len(directPrefix):] }
 
-// IsPrivateGroup reports whether an id is one that a private group may have.
+// IsPrivateGroup reports whether conv is a valid ID for a private group conversation.
 func IsPrivateGroup(conv ConvID) bool {
 	name, private := strings.CutPrefix(string(conv), privatePrefix)
 	return private && name != "" && ValidID(conv) && !strings.Contains(name, directSeparator)
 }
 
-// KeyLogID is the id of the log of a user's keys.
+// KeyLogID returns the ID of a user's key log. A key log is a special conversation that records the user's
+// devices and encryption keys.
 func KeyLogID(user UserID) ConvID { return directPrefix + ConvID(user) }
 
-// KeyLogUser is the user whose keys a log holds, "" for any other conversation.
+// KeyLogUser returns the user who owns the key log conv. It returns "" if conv is not a key log.
 func KeyLogUser(conv ConvID) UserID {
 	if user, ok := strings.CutPrefix(string(conv), directPrefix); ok && ValidUserID(user) {
 		return UserID(user)
@@ -47,14 +51,14 @@ func KeyLogUser(conv ConvID) UserID {
 	return ""
 }
 
-// Box is a secret that is encrypted for one reader.
+// Box is a wrapped key: a secret that is encrypted for one recipient.
 type Box struct {
-	Seq Seq    // of its [Key] entry; 0 in a request
-	For string // a member, or in the log of a user's keys a device
-	Box string // base64url; empty for a member who gets nothing
+	Seq Seq    // sequence number of the [Key] entry that it belongs to; 0 in a request
+	For string // the recipient: a user ID in a conversation, or a device ID in a key log
+	Box string // the encrypted secret in base64url; empty if the member gets no key
 }
 
-// IsBase64URL reports whether a text has only the digits of base64url.
+// IsBase64URL reports whether text contains only characters of the base64url alphabet.
 func IsBase64URL[T ~string | ~[]byte](text T) bool {
 	for i := range len(text) {
 		if b := text[i]; (b|0x20 < 'a' || b|0x20 > 'z') && (b < '0' || b > '9') && b != '-' && b != '_' {
@@ -64,10 +68,12 @@ func IsBase64URL[T ~string | ~[]byte](text T) bool {
 	return true
 }
 
-// sealedDigitsMin keeps "1.ok" from passing for a sealed text, whose ids and signature alone are longer.
+// sealedDigitsMin is the minimum length of a ciphertext, so that plaintext such as "1.ok" is not mistaken for
+// one. The IDs and the signature in a real ciphertext are longer than this.
 const sealedDigitsMin = 128
 
-// SealedUnder gives the seq of the key that a sealed text names, and 0 for a text that does not have the form of one.
+// SealedUnder returns the sequence number of the [Key] entry whose key encrypted text. It returns 0 if text does
+// not have the format of an encrypted message.
 func SealedUnder[T ~string | ~[]byte](text T) Seq {
 	const seqDigitsMax = 16
 	number, _, found := strings.Cut(string(text[:min(len(text), seqDigitsMax+1)]), ".")
@@ -81,8 +87,9 @@ func SealedUnder[T ~string | ~[]byte](text T) Seq {
 	return Seq(seq)
 }
 
-// CutReaction splits a reaction in a private conversation into the tag by which the service counts it, and the sealed
-// text. The tag of one that takes a reaction back is empty. So are both parts of a text that is no such reaction.
+// CutReaction splits an encrypted reaction into its tag and its ciphertext. The tag is an opaque value that lets
+// the server count equal reactions without learning the emoji. It is empty if the entry removes a reaction. Both
+// results are empty if text is not an encrypted reaction.
 func CutReaction(text string) (tag, sealed string) {
 	tag, sealed, _ = strings.Cut(text, ".")
 	if tag != "" && len(tag) != ReactionTagBytes || !IsBase64URL(tag) || SealedUnder(sealed) == 0 {
@@ -91,10 +98,12 @@ func CutReaction(text string) (tag, sealed string) {
 	return tag, sealed
 }
 
-// HasKeys reports whether a log has [Key] entries: it is a private conversation, or that of a user's keys.
+// HasKeys reports whether conv can contain [Key] entries, that is, whether it is a private conversation or a key
+// log.
 func HasKeys(conv ConvID) bool { return IsPrivate(conv) || KeyLogUser(conv) != "" }
 
-// CountedReaction is what the text of a [React] entry counts as: in a private conversation its tag.
+// CountedReaction returns the value by which the server groups a [React] entry with the given text: the
+// reaction's tag in a private conversation, and the text itself otherwise.
 func CountedReaction(conv ConvID, text string) string {
 	if IsPrivate(conv) {
 		text, _ = CutReaction(text)
@@ -102,8 +111,8 @@ func CountedReaction(conv ConvID, text string) string {
 	return text
 }
 
-// IsSealed reports whether an attachment tells nothing but which upload it is. What it is called and shows belongs into
-// the sealed text.
+// IsSealed reports whether the attachment reveals nothing except its upload ID, as private conversations
+// require. The real name and the other metadata belong in the encrypted message.
 func (a *Attachment) IsSealed() bool {
 	told := a.URL + a.Reference + a.Alt + a.Blur + a.Wave
 	return a.File != "" && (a.Name == "file" || a.Name == "sealed") && told == "" && a.Width == 0 && a.Height == 0 && a.DurationMS == 0

@@ -7,21 +7,21 @@ import (
 	"unicode/utf8"
 )
 
-// Settings is what the admins of a conversation can change. Each field has a row in [SettingFields], from which
-// commands, entries, frames and schemas are built.
+// Settings holds the properties of a conversation that its admins can change. Each field is described by an
+// element of [SettingFields], from which commands, entries, frames and schemas are built.
 type Settings struct {
-	Title       string `json:"title"`
-	Topic       string `json:"topic"`
-	Avatar      string `json:"avatar"`
-	Open        bool   `json:"open"`
-	RetentionMS int64  `json:"retention_ms"`
-	SlowMS      uint64 `json:"slow_ms"`
+	Title       string `json:"title"`        // display name
+	Topic       string `json:"topic"`        // topic or description
+	Avatar      string `json:"avatar"`       // an image URL or an emoji
+	Open        bool   `json:"open"`         // the channel is public, so non-members can read it
+	RetentionMS int64  `json:"retention_ms"` // message retention period; 0 keeps messages permanently
+	SlowMS      uint64 `json:"slow_ms"`      // slow mode interval; 0 turns slow mode off
 }
 
-// AlterFields is a set of settings: those that a change is about.
+// AlterFields is a bit set that selects the [Settings] fields that an update changes.
 type AlterFields uint8
 
-// The flags of the settings. They are stored.
+// One flag for each field of [Settings]. The values are stored on disk.
 const (
 	AlterTitle AlterFields = 1 << iota
 	AlterTopic
@@ -30,20 +30,21 @@ const (
 	AlterRetention
 	AlterSlow
 
-	AlterAll AlterFields = 1<<iota - 1
+	AlterAll AlterFields = 1<<iota - 1 // all settings
 )
 
-// Limits of the settings. They are rules of the log and change only with a level.
+// Limits on [Settings]. All replicas must enforce the same limits, so they can change only with a new feature
+// level.
 const (
-	TitleRunesMax  = 256
-	TopicRunesMax  = 1024
-	AvatarRunesMax = 1024
-	RetentionMinMS = 1000 // unless texts are kept for good
-	RetentionMaxMS = 100 * 365 * 24 * 60 * 60 * 1000
-	SlowMSMax      = 24 * 60 * 60 * 1000
+	TitleRunesMax  = 256                             // maximum title length, in Unicode code points
+	TopicRunesMax  = 1024                            // maximum topic length, in Unicode code points
+	AvatarRunesMax = 1024                            // maximum avatar length, in Unicode code points
+	RetentionMinMS = 1000                            // shortest retention period other than 0
+	RetentionMaxMS = 100 * 365 * 24 * 60 * 60 * 1000 // longest retention period: 100 years
+	SlowMSMax      = 24 * 60 * 60 * 1000             // longest slow mode interval: one day
 )
 
-// Below level 3 the limits of texts are in bytes.
+// Below feature level 3, the limits on the title, topic and avatar are measured in bytes.
 const (
 	TitleBytesMax  = TitleRunesMax
 	TopicBytesMax  = TopicRunesMax
@@ -52,17 +53,18 @@ const (
 
 // Setting describes one field of [Settings].
 type Setting struct {
-	Name     string // in JSON
-	Flag     AlterFields
-	Min, Max uint64 // of a number, or of the code points of a text; zero is always allowed
-	Rule     string // states the limit in a refusal
-	Doc      string
-	In       func(*Settings) any // points to the field: a *string, *bool, *int64 or *uint64
+	Name     string              // the field's name in JSON
+	Flag     AlterFields         // the flag that selects the field in an update
+	Min, Max uint64              // range of a number, or of a string's length in code points; zero is always allowed
+	Rule     string              // the error message for a value that is out of range
+	Doc      string              // the description in generated API schemas
+	In       func(*Settings) any // returns a pointer to the field: *string, *bool, *int64 or *uint64
 }
 
 const textsRule = "the title must be at most 256 characters, and the topic and avatar at most 1024 each"
 
-// SettingFields lists the settings. Stored bytes depend on the order, so a new one goes last.
+// SettingFields describes every field of [Settings]. The storage format depends on the order, so add new
+// settings at the end.
 var SettingFields = [...]Setting{{
 	Name: "title", Flag: AlterTitle, Max: TitleRunesMax, Rule: textsRule, In: func(s *Settings) any { return &s.Title },
 	Doc: "The display name of the conversation.",
@@ -85,7 +87,8 @@ var SettingFields = [...]Setting{{
 	Doc:  "Slow mode: the minimum interval between a member's messages, in milliseconds. Admins and owners are exempt; 0 turns slow mode off.",
 }}
 
-// SettingNames lists the names for a message: "title, topic, … or …".
+// SettingNames returns the names of all settings as an English list ("title, topic, … or slow_ms"), for error
+// messages.
 func SettingNames() string {
 	var names []string
 	for _, f := range SettingFields {
@@ -95,10 +98,10 @@ func SettingNames() string {
 	return strings.Join(names[:last], ", ") + " or " + names[last]
 }
 
-// SlowMode is how long members below admin wait between two messages.
+// SlowMode returns the minimum interval between two messages of a member. Admins and owners are exempt.
 func (s Settings) SlowMode() time.Duration { return time.Duration(s.SlowMS) * time.Millisecond }
 
-// Update copies the given fields from other settings.
+// Update copies the selected fields of from into s.
 func (s *Settings) Update(fields AlterFields, from *Settings) {
 	for _, f := range SettingFields {
 		if fields&f.Flag == 0 {
@@ -123,7 +126,8 @@ func assign[T any](to *T, from any) {
 	}
 }
 
-// Check returns OK, or the code and the rule of the last setting that is beyond its limits.
+// Check validates the settings. It returns [OK] if they are valid. If several settings are out of range, it
+// returns the error code and message for the last one.
 func (s *Settings) Check() (code Code, rule string) {
 	for _, f := range slices.Backward(SettingFields[:]) {
 		n, beyond := uint64(0), Invalid
@@ -145,28 +149,28 @@ func (s *Settings) Check() (code Code, rule string) {
 	return code, ""
 }
 
-// Info is the head of a conversation as a member sees it. It spells out the fields of [Settings] instead of embedding
-// them, because released programs name them in literals.
+// Info describes the current state of a conversation, as seen by one member. It repeats the fields of [Settings]
+// instead of embedding the type, so that existing struct literals keep compiling.
 type Info struct {
-	Conv   ConvID
-	Kind   Kind
-	Title  string
-	Topic  string
-	Avatar string // a URL or an emoji
-	Open   bool   // of a channel: people who are not members may read
-	Pinned []Seq  // messages, the oldest pin first
+	Conv   ConvID // the conversation's ID
+	Kind   Kind   // direct, group or channel
+	Title  string // display name
+	Topic  string // topic or description
+	Avatar string // an image URL or an emoji
+	Open   bool   // the channel is public, so non-members can read it
+	Pinned []Seq  // pinned messages, in the order in which they were pinned
 
-	RetentionMS int64  // how long texts are kept; 0 for good
-	SlowMS      uint64 // how long members below admin wait between two messages
-	Policy      HistoryPolicy
-	Head        Seq
-	MsgNo       MsgNo
-	TimeMS      int64 // of the newest entry
-	Root        Hash  // over Head entries
-	Role        Role  // of the member who asks
+	RetentionMS int64         // message retention period; 0 keeps messages permanently
+	SlowMS      uint64        // slow mode interval; 0 if slow mode is off
+	Policy      HistoryPolicy // whether new members can read earlier entries
+	Head        Seq           // sequence number of the latest entry
+	MsgNo       MsgNo         // total number of messages
+	TimeMS      int64         // time of the latest entry, in Unix milliseconds
+	Root        Hash          // Merkle root of the first Head entries
+	Role        Role          // the caller's role
 
-	MemberCount int
-	Members     []Member // in the order of user ids, at most [InfoMembersMax]
+	MemberCount int      // total number of members
+	Members     []Member // at most [InfoMembersMax] members, sorted by user ID
 }
 
 // Settings returns the settings of the conversation.
@@ -174,7 +178,7 @@ func (i *Info) Settings() Settings {
 	return Settings{i.Title, i.Topic, i.Avatar, i.Open, i.RetentionMS, i.SlowMS}
 }
 
-// SetSettings is the inverse of [Info.Settings].
+// SetSettings copies s into the corresponding fields of i.
 func (i *Info) SetSettings(s Settings) {
 	i.Title, i.Topic, i.Avatar, i.Open, i.RetentionMS, i.SlowMS = s.Title, s.Topic, s.Avatar, s.Open, s.RetentionMS, s.SlowMS
 }

@@ -2,18 +2,21 @@ package chat
 
 import "encoding/base64"
 
-// Purpose is what the service needs to know of a statement in the log of a user's keys. Only clients check signatures.
+// Purpose classifies a statement in a user's key log, so that the server can apply the right rate limit and
+// sign-in requirement. The server does not verify the statement's signature; only clients do.
 type Purpose uint8
 
-// The purposes. All but the first are urgent: they are how a user gets rid of a thief.
+// Statement purposes. All except Routine are urgent and have a separate rate limit, because a user needs them to
+// lock out an attacker.
 const (
-	Routine   Purpose = 1
-	Denial    Purpose = 2 // of having started anew
-	TakingOut Purpose = 3 // of a device other than the signer
-	StartAnew Purpose = 4
+	Routine   Purpose = 1 // adds a device, or renews or rotates keys
+	Denial    Purpose = 2 // disputes a key reset
+	TakingOut Purpose = 3 // removes a device other than the signer
+	StartAnew Purpose = 4 // resets the user's keys
 )
 
-// PurposeOf reads the head of a user's statement. It gives 0 for a text that is none. The log depends on this.
+// PurposeOf returns the purpose of a key log statement by parsing its header. It returns 0 if text is not a
+// statement. All replicas must agree on the result.
 func PurposeOf(text string) Purpose {
 	const (
 		kindAt, cardBytes                = 1 + 32 + 16 + 64, 221

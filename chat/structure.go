@@ -2,31 +2,33 @@ package chat
 
 import "encoding/json"
 
-// Structure is what a message has besides its text. In the log it is a JSON object in the
-// title of the message, which the leaf covers.
+// Structure is the metadata of a message, such as its mentions and attachments. It is stored as a JSON object in
+// the entry's Body.Title, so the Merkle leaf covers it.
 type Structure struct {
-	Mentions    []UserID     `json:"mentions"`
-	Attachments []Attachment `json:"attachments"`
-	Thread      Seq          `json:"thread"` // the message that began the thread, where Target only continues it
-	Everyone    Everyone     `json:"everyone"`
+	Mentions    []UserID     `json:"mentions"`    // the mentioned users
+	Attachments []Attachment `json:"attachments"` // the attached files
+	Thread      Seq          `json:"thread"`      // the thread's first message, if the entry's Target is a later reply
+	Everyone    Everyone     `json:"everyone"`    // set if the message mentions @all or @here
 
-	Forward *Origin      `json:"forward"`
-	Preview *LinkPreview `json:"preview"` // later entries may replace it: see [Entry.Preview]
-	AsSent  bool         `json:"as_sent"` // of an edit that changes only the preview of a message which was never edited
+	Forward *Origin      `json:"forward"` // the source of a forwarded message; nil otherwise
+	Preview *LinkPreview `json:"preview"` // the link preview; later entries may replace it, see [Entry.Preview]
+	AsSent  bool         `json:"as_sent"` // this edit changes only the link preview of a message that was never edited
 }
 
-// Structure reads the structure of a message. That of an edit has Mentions and Preview, which replace the message's unless they are nil.
+// Structure returns the metadata of a message or an edit, and the zero value for other entries. In an edit,
+// Mentions and Preview replace the message's values unless they are nil.
 func (e *Entry) Structure() (s Structure) {
 	if e.Opened != nil {
 		return e.Opened.Structure
 	}
 	if (e.Type == Message || e.Type == Edit) && e.Body.Title != "" {
-		_ = json.Unmarshal([]byte(e.Body.Title), &s) // what a later version has written is left out
+		_ = json.Unmarshal([]byte(e.Body.Title), &s) // ignore metadata that this version cannot parse
 	}
 	return s
 }
 
-// Thread is the message that began the thread that e belongs to, 0 for an entry that answers none.
+// Thread returns the sequence number of the first message of the thread that e replies in. It returns 0 if e is
+// not a reply.
 func (e *Entry) Thread() Seq {
 	if e.Type != Message || e.Target == 0 {
 		return 0

@@ -2,8 +2,8 @@ package chat
 
 import "strconv"
 
-// The words for numbers that are stored. They are those of the client protocol, and
-// what fmt prints; no encoding of this package uses them.
+// The names of the enumerated values in the client protocol. String returns them; the binary encodings use the
+// numbers.
 var (
 	entryTypeWords = [...]string{
 		Created: "created", Message: "message", MemberAdded: "member_added",
@@ -15,16 +15,17 @@ var (
 	policyWords = [...]string{FromJoin: "from_join", AllHistory: "all"}
 )
 
-// String is the word of the protocol, or the number of a type that this version does not know.
+// String returns the type's name in the client protocol, such as "member_added", or its number if the type is
+// unknown.
 func (t EntryType) String() string { return word(entryTypeWords[:], uint8(t)) }
 
-// String is the word of the protocol.
+// String returns the kind's name in the client protocol, such as "group".
 func (k Kind) String() string { return word(kindWords[:], uint8(k)) }
 
-// String is the word of the protocol.
+// String returns the role's name in the client protocol, such as "writer".
 func (r Role) String() string { return word(roleWords[:], uint8(r)) }
 
-// String is the word of the protocol.
+// String returns the policy's name in the client protocol: "from_join" or "all".
 func (p HistoryPolicy) String() string { return word(policyWords[:], uint8(p)) }
 
 func word(words []string, n uint8) string {

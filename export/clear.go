@@ -13,17 +13,18 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// clearFile follows a file in which a member shows texts of a private conversation. Each method checks what a line says, and gives
-// its one encoding. So who writes and who verifies apply the same rules.
+// clearFile validates and encodes a member's plaintext export of a private conversation. Each method checks one
+// line and returns its canonical encoding. The writer and the verifier both use it, so they apply the same
+// rules.
 type clearFile struct {
 	*Summary
 	users map[chat.UserID]*sealed.UserLog
 	keys  *sealed.Conv
 
-	tree    Tree // the newest
+	tree    Tree // the tree of the current conversation or key log
 	root    chat.Hash
-	leaves  merkle.Range // up to the newest entry of that tree
-	running bool         // those of the present run are not proved yet
+	leaves  merkle.Range // the leaves of that tree up to the last entry processed
+	running bool         // a run of entries has started and has not been proved yet
 }
 
 func newClearFile(s *Summary) *clearFile {
@@ -37,7 +38,8 @@ func (f *clearFile) log(user chat.UserID) *sealed.UserLog {
 	return f.users[user]
 }
 
-// conversation begins the log of a user's keys, or at last the conversation itself.
+// conversation starts a new section of the file. The users' key logs come first, and the exported conversation
+// comes last.
 func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 	ofUser := chat.KeyLogUser(t.Conv) != "" && t.Conv > f.tree.Conv && f.keys.Seen() == 0
 	if f.running || f.tree.Conv == f.Conv || t.Conv != f.Conv && !ofUser {
@@ -51,7 +53,8 @@ func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 	return treeLine(t), nil
 }
 
-// key takes an entry of the conversation that has made a key or changed members. The signatures of texts vouch for these.
+// key processes an entry that created a key or changed the members. These entries need no Merkle proof, because
+// the message signatures cover them.
 func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 	if f.running || f.tree.Conv == f.Conv || e.Seq <= f.keys.Seen() {
 		return nil, fmt.Errorf("unexpected key entry %d at this position in the file", e.Seq)
@@ -62,7 +65,7 @@ func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 	return append(wire.AppendEntry([]byte(`{"type":"`+typeKey+`","entry":`), e), "}\n"...), nil
 }
 
-// run begins entries without a gap. The peaks are those of the tree before them.
+// run starts a run of consecutive entries. peaks are the Merkle peaks of the tree before the first entry.
 func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 	leaves, ok := merkle.Restore(uint64(from-1), peaks)
 	if !ok || f.running || uint64(from) <= f.leaves.Size() || from > f.tree.Size {
@@ -72,7 +75,7 @@ func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 	return line(hashLine{Type: typeRun, From: from, Proof: hexOf(peaks)}), nil
 }
 
-// proof ends a run, and shows that the tree has grown from it.
+// proof ends a run, and verifies that the conversation's tree extends the tree at the end of the run.
 func (f *clearFile) proof(path []chat.Hash) ([]byte, error) {
 	if !f.running || merkle.VerifyConsistency(f.leaves.Size(), uint64(f.tree.Size), f.leaves.Root(), f.root, path) != nil {
 		return nil, errors.New("the preceding entries do not match the conversation's Merkle root: an entry, the proof or the root was modified")
@@ -94,7 +97,7 @@ func hexOf(hashes []chat.Hash) (texts []string) {
 	return texts
 }
 
-// clearText is what a writer has signed.
+// clearText is the plaintext that the sender signed.
 type clearText struct {
 	Text        string            `json:"text"`
 	ContentType string            `json:"content_type,omitempty"`
@@ -103,13 +106,14 @@ type clearText struct {
 	Attachments []chat.Attachment `json:"attachments,omitempty"`
 }
 
-// isSealed reports whether an entry, as the service has it, has a text for members only.
+// isSealed reports whether an entry, as stored on the server, has encrypted text.
 func isSealed(e *chat.Entry) bool {
 	said := e.Type == chat.Message || e.Type == chat.React || e.Type == chat.Redact || e.Type == chat.Edit && e.Target != 1
 	return said && !e.Erased() && e.Body.Text != ""
 }
 
-// entry takes the next entry of a run as the service has it, with what is disclosed of it.
+// entry processes the next entry of a run. e is the entry as stored on the server, and disclosed is its
+// decrypted payload, if available.
 func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	if !f.running || uint64(e.Seq) != f.leaves.Size()+1 {
 		return nil, fmt.Errorf("entry %d of %s is out of sequence: the previous entry is %d", e.Seq, f.tree.Conv, f.leaves.Size())
@@ -117,7 +121,7 @@ func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	f.leaves.Append(chat.LeafHash(e))
 	plain := appendEntryLine(nil, e, nil)
 	if user := chat.KeyLogUser(e.Conv); user != "" {
-		_ = f.log(user).Add(e, nil) // what does not count is skipped, as by all clients
+		_ = f.log(user).Add(e, nil) // skip invalid statements, as all clients do
 		return plain, nil
 	}
 	f.count(e)
@@ -143,7 +147,7 @@ func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 
 var errChanged = errors.New("the line is malformed or was modified")
 
-// verify checks a line between the first and the last.
+// verify checks a line other than the header and the end line.
 func (f *clearFile) verify(b []byte, l *anyLine) error {
 	var more struct {
 		From      chat.Seq `json:"from"`
@@ -187,7 +191,7 @@ func (f *clearFile) verifyEntry(l *anyLine, disclosed string) ([]byte, error) {
 	return f.entry(&e, disclosed)
 }
 
-// whole says why the file cannot end here.
+// whole returns an error if the file would be incomplete if it ended here.
 func (f *clearFile) whole() error {
 	if f.running || f.tree.Conv != f.Conv {
 		return errors.New("the file is incomplete: the conversation, or the proof of its last entries, is missing")

@@ -1,16 +1,21 @@
-// Package export writes a conversation, or all that a user has written, as JSON Lines, and verifies such a file without a
-// cluster. A member's device writes a private conversation in clear. docs/export.md has the format.
+// Package export writes and verifies tamper-evident exports in JSON Lines format.
+//
+// A [Cluster] exports a whole conversation, or all data of one user, on the server. A [Member] exports the
+// plaintext of a private (end-to-end encrypted) conversation on a member's device. [Verify] checks any export
+// offline. The file format is described in docs/operations/data-retention-and-export.md.
 //
 // Invariants:
 //
-//	X1  Every entry in a file is proved against the root of its conversation: by being one of all, or by a proof.
-//	X2  The last line has the SHA-256 of all before it, and is itself compared byte by byte. A file that was cut or changed
-//	    anywhere is refused.
-//	X3  An erased text is in no file, and neither is its salt. A deleted conversation is in none at all.
-//	X4  Lines have one encoding, so nothing can stand in them that another reader would take differently.
-//	X5  Writing and verifying keep one page or line in memory, and the root of each conversation; of a private one also
-//	    the logs of keys.
-//	X6  Every private text that is in clear follows from bytes that its writer's device has signed for that conversation.
+//   - X1: Every entry is verified against its conversation's Merkle root, either because the file has all
+//     entries or through a proof.
+//   - X2: The last line holds the SHA-256 of all earlier lines, and is itself compared byte by byte. A truncated
+//     or modified file is rejected.
+//   - X3: An export never contains the text or salt of a deleted message, or any part of a deleted conversation.
+//   - X4: Each line has exactly one valid encoding, so different JSON parsers cannot read it differently.
+//   - X5: Writing and verifying keep only one page or line in memory, plus the root of each conversation. For a
+//     private conversation they also keep the key logs.
+//   - X6: All plaintext from a private conversation is derived from bytes that the sender's device signed for
+//     that conversation.
 package export
 
 import (
@@ -25,10 +30,10 @@ import (
 const (
 	op           = "export"
 	version      = 1
-	clearVersion = 2 // of the files that members make
+	clearVersion = 2 // format of a member's plaintext export
 )
 
-// The types of lines.
+// Values of a line's "type" field.
 const (
 	typeHeader       = "export"
 	typeRow          = "row"
@@ -40,35 +45,36 @@ const (
 	typeEnd          = "end"
 )
 
-// Header is the first line. It names either a conversation or a user.
+// Header is the first line of an export. Exactly one of Conv and User is set.
 type Header struct {
-	Type    string      `json:"type"`
-	Format  int         `json:"format"`
-	Cluster string      `json:"cluster"`
-	Time    time.Time   `json:"time"`
-	Conv    chat.ConvID `json:"conv,omitempty"`
-	User    chat.UserID `json:"user,omitempty"`
-	By      chat.UserID `json:"by,omitempty"` // the member who says that he has made it
+	Type    string      `json:"type"`           // always "export"
+	Format  int         `json:"format"`         // format version: 1 for a server export, 2 for a member's export
+	Cluster string      `json:"cluster"`        // ID of the cluster that the data came from
+	Time    time.Time   `json:"time"`           // when the export was created
+	Conv    chat.ConvID `json:"conv,omitempty"` // the exported conversation
+	User    chat.UserID `json:"user,omitempty"` // the exported user
+	By      chat.UserID `json:"by,omitempty"`   // the member who claims to have created the export; not verified
 }
 
-// Tree is the Merkle tree over the first Size entries of a conversation.
+// Tree identifies the Merkle tree of the first Size entries of a conversation.
 type Tree struct {
-	Conv chat.ConvID `json:"conv"`
-	Size chat.Seq    `json:"size"`
-	Root string      `json:"root"` // in hexadecimal
+	Conv chat.ConvID `json:"conv"` // the conversation's ID
+	Size chat.Seq    `json:"size"` // number of entries in the tree
+	Root string      `json:"root"` // the Merkle root, in hexadecimal
 }
 
-// Summary says what a file holds.
+// Summary describes the contents of an export.
 type Summary struct {
 	Header
-	Trees   []Tree `json:"conversations"`
-	Entries uint64 `json:"entries"`
-	Erased  uint64 `json:"erased"`
-	SHA256  string `json:"sha256"` // of all lines but the last
+	Trees   []Tree `json:"conversations"` // the Merkle tree of each conversation in the file
+	Entries uint64 `json:"entries"`       // number of exported entries
+	Erased  uint64 `json:"erased"`        // number of entries whose text was deleted
+	SHA256  string `json:"sha256"`        // checksum of all lines except the last, in hexadecimal
 
-	// Of the private texts in a member's file.
+	// Signed is the number of encrypted entries in a member's export whose plaintext and signature were
+	// verified.
 	Signed     uint64 `json:"signed,omitempty"`
-	Unreadable uint64 `json:"unreadable,omitempty"`
+	Unreadable uint64 `json:"unreadable,omitempty"` // number of encrypted entries that the member could not decrypt
 }
 
 func (s *Summary) count(e *chat.Entry) {
@@ -78,9 +84,9 @@ func (s *Summary) count(e *chat.Entry) {
 	}
 }
 
-// line encodes a value of this package.
+// line encodes v as one line of JSON.
 func line(v any) []byte {
-	b, _ := json.Marshal(v) // it has nothing that JSON lacks
+	b, _ := json.Marshal(v) // cannot fail for the types of this package
 	return append(b, '\n')
 }
 
@@ -99,7 +105,8 @@ func endLine(s *Summary) []byte {
 	}{typeEnd, s.Entries, s.SHA256})
 }
 
-// appendEntryLine appends an entry as the routes show it. proof is nil where the file has all entries.
+// appendEntryLine appends the line for an entry, encoded as in the HTTP API. proof is nil if the file has all of
+// the conversation's entries.
 func appendEntryLine(dst []byte, e *chat.Entry, proof []chat.Hash) []byte {
 	dst = wire.AppendString(append(dst, `{"type":"`+typeEntry+`","conv":`...), string(e.Conv))
 	dst = wire.AppendEntry(append(dst, `,"entry":`...), e)

@@ -15,34 +15,37 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Device reads private conversations, as a client of the Go SDK does.
+// Device provides access to private conversations through one of a member's devices. The Client type of package
+// client implements it.
 type Device interface {
-	Welcome() wire.WelcomeBody
-	KeyLog(ctx context.Context, conv chat.ConvID) ([]chat.Entry, error)
-	Proof(ctx context.Context, req wire.ProofRequest) (wire.ProofReply, error)
-	Disclose(ctx context.Context, e *chat.Entry) (string, error)
+	Welcome() wire.WelcomeBody                                                 // returns the user and cluster of the connection
+	KeyLog(ctx context.Context, conv chat.ConvID) ([]chat.Entry, error)        // returns the key and membership entries of conv
+	Proof(ctx context.Context, req wire.ProofRequest) (wire.ProofReply, error) // returns a Merkle proof
+	Disclose(ctx context.Context, e *chat.Entry) (string, error)               // returns the decrypted and signed payload of e
 }
 
-// Member exports what one of his devices reads.
+// Member exports private conversations from a member's device. Both fields are required.
 type Member struct {
-	Device Device
-	Now    func() time.Time
+	Device Device           // the member's connected client
+	Now    func() time.Time // returns the time for the header, such as time.Now
 }
 
-// clearWriter writes the file of a member.
+// clearWriter writes a member's plaintext export.
 type clearWriter struct {
 	*writer
 	device Device
 	file   *clearFile
 }
 
-// Private writes entries of a private conversation with their texts in clear, and with all that proves who has written them. The
-// device has opened them, and they ascend. Those that are appended meanwhile are left out.
+// Private exports entries of the private conversation conv in plaintext, together with the key logs and
+// signatures that prove who wrote them. entries must yield entries that the device has decrypted, in ascending
+// order. Entries that are added to the conversation after the export starts are omitted.
 func (m *Member) Private(ctx context.Context, to io.Writer, conv chat.ConvID, entries iter.Seq2[chat.Entry, error]) (Summary, error) {
 	if !chat.IsPrivate(conv) {
 		return Summary{}, chat.E(op, chat.Invalid, "this conversation is not private (end-to-end encrypted)", nil)
 	}
-	// In this order each has all that the one before depends on.
+	// Read the tree, then the conversation's keys, then the users' key logs. In this order, each read includes
+	// everything that the previous one refers to.
 	now, err := m.Device.Proof(ctx, wire.ProofRequest{Header: wire.Header{Conv: conv}, FromSize: 1})
 	if err != nil {
 		return Summary{}, err
@@ -79,7 +82,7 @@ func (m *Member) Private(ctx context.Context, to io.Writer, conv chat.ConvID, en
 	return w.end()
 }
 
-// put writes a line that has passed its check.
+// put writes a line, or records err if the line failed validation.
 func (w *clearWriter) put(line []byte, err error) {
 	if err != nil && w.err == nil {
 		w.err = chat.E(op, chat.Corrupt, "cannot export because the data from the server failed verification: "+err.Error(), nil)
@@ -87,7 +90,7 @@ func (w *clearWriter) put(line []byte, err error) {
 	w.write(line)
 }
 
-// users writes the logs of all whom some keys name.
+// users writes the key logs of all users that the given key entries refer to.
 func (w *clearWriter) users(ctx context.Context, keys []chat.Entry) error {
 	named := make(map[chat.UserID]bool)
 	for i := range keys {
@@ -134,7 +137,8 @@ func (w *clearWriter) entry(ctx context.Context, e *chat.Entry) (err error) {
 	return w.err
 }
 
-// beginRun takes the peaks before an entry from its proof as the last one of a tree, which consists of them.
+// beginRun starts a run at the entry from. The inclusion proof of a tree's last leaf consists of the peaks of
+// the tree before that leaf, so beginRun gets the peaks from that proof.
 func (w *clearWriter) beginRun(ctx context.Context, from chat.Seq) error {
 	if err := w.endRun(ctx); err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// row is a line with something that is kept of a user alone. No tree covers it.
+// row is a line of per-user data, such as a profile or a setting. No Merkle tree covers it.
 type row struct {
 	Type  string `json:"type"`
 	Kind  string `json:"kind"`
@@ -24,10 +24,10 @@ type rowList []row
 
 func (l *rowList) add(kind string, value any) { *l = append(*l, row{typeRow, kind, value}) }
 
-// rows reads what is kept of a user, without what would let anybody in: the hash of the password, and push targets.
+// rows reads a user's account data. It omits credentials: the password hash and the push subscriptions.
 func (c *Cluster) rows(ctx context.Context, u chat.UserID) (all rowList, err error) {
 	known, err := c.Accounts.Known(ctx, u)
-	if chat.CodeOf(err) == chat.NotFound { // who comes by tokens may have no account
+	if chat.CodeOf(err) == chat.NotFound { // a user who authenticates with external tokens may have no account
 		return nil, nil
 	}
 	if err != nil {
@@ -101,7 +101,8 @@ func (c *Cluster) drafts(ctx context.Context, u chat.UserID, to *rowList) error 
 	return err
 }
 
-// stored gives JSON as it is. The machines take any bytes, and those become a text.
+// stored returns b as raw JSON if it is valid JSON, and otherwise as a string. The state machines accept
+// arbitrary bytes.
 func stored(b []byte) any {
 	if json.Valid(b) {
 		return json.RawMessage(b)

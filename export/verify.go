@@ -16,10 +16,10 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// lineBytesMax has room for the longest text, with every character escaped.
+// lineBytesMax is large enough for the longest message with every character escaped.
 const lineBytesMax = 4 << 20
 
-// anyLine has what tells lines apart, and the fields of those that are proved.
+// anyLine holds the type of a line, and the fields of all line types that are verified against a Merkle tree.
 type anyLine struct {
 	Type string `json:"type"`
 	Tree
@@ -27,20 +27,27 @@ type anyLine struct {
 	Proof []string        `json:"proof"`
 }
 
-// verifier goes through one file.
+// verifier holds the state for verifying one file.
 type verifier struct {
 	Summary
 	sum    hash.Hash
-	root   chat.Hash    // of the newest tree
-	leaves merkle.Range // of a whole conversation, so far
-	last   chat.Seq     // in the newest tree
+	root   chat.Hash    // root of the current conversation's tree
+	leaves merkle.Range // the leaves read so far, when a whole conversation is exported
+	last   chat.Seq     // the last entry read in the current conversation
 	ended  bool
-	again  []byte // a line, encoded anew
+	again  []byte // buffer for re-encoding a line
 
-	clear *clearFile // nil unless a member has made the file
+	clear *clearFile // nil unless the file is a member's plaintext export
 }
 
-// Verify reads a whole file. Whatever is wrong with it has the code corrupt, and names the line.
+// Verify reads an export from r, checks its checksum, Merkle proofs and signatures, and returns a summary. It
+// needs no connection to a cluster.
+//
+// If the file is malformed, truncated or modified, the error has the code [chat.Corrupt] and reports the line
+// number. If the format is newer than this package supports, the code is [chat.UnsupportedVer].
+//
+// Verify proves that the file is internally consistent. To prove that it matches a real conversation, compare
+// the roots in [Summary.Trees] with roots from a source that you trust.
 func Verify(r io.Reader) (Summary, error) {
 	v := verifier{sum: sha256.New()}
 	lines := bufio.NewScanner(r)
@@ -73,7 +80,7 @@ func refusal(line int, err error) error {
 	return chat.Plain(op, chat.Corrupt, fmt.Sprintf("line %d: %v", line, err), nil)
 }
 
-// wholeLines splits behind each line feed, and drops no byte.
+// wholeLines is a bufio.SplitFunc that keeps the line feed, and rejects a last line without one.
 func wholeLines(data []byte, atEOF bool) (advance int, token []byte, err error) {
 	if i := bytes.IndexByte(data, '\n'); i >= 0 {
 		return i + 1, data[:i+1], nil

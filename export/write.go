@@ -14,18 +14,20 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Cluster is what exports are read from, while it works.
+// Cluster exports data from a running cluster. It is used by the server, and requires the server's internal
+// services.
 type Cluster struct {
-	ID       string
-	Reader   router.Reader
-	Accounts *account.Service
-	Now      func() time.Time
+	ID       string           // the cluster ID for the header
+	Reader   router.Reader    // reads conversations
+	Accounts *account.Service // reads account data
+	Now      func() time.Time // returns the time for the header
 }
 
-// writer writes one file. After an error it writes nothing more, so the file lacks its last line.
+// writer writes one export. It stops writing after the first error, so a failed export has no end line and does
+// not verify.
 type writer struct {
 	Summary
-	from *Cluster // nil for a member
+	from *Cluster // nil for a member's export
 	to   io.Writer
 	sum  hash.Hash
 	line []byte
@@ -59,7 +61,8 @@ func (w *writer) end() (Summary, error) {
 	return w.Summary, w.err
 }
 
-// Conversation writes all entries that a conversation has now.
+// Conversation exports all current entries of the conversation id. If the conversation does not exist or was
+// deleted, the error has the code [chat.NotFound].
 func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID) (Summary, error) {
 	if !chat.ValidConvID(id) {
 		return Summary{}, chat.E(op, chat.Invalid, "invalid conversation ID", nil)
@@ -75,7 +78,8 @@ func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID
 	return w.end()
 }
 
-// User writes what is kept of a user, and their entries in all conversations of which they are or were a member.
+// User exports a user's account data, and the entries that the user sent in every conversation of which the user
+// is or was a member. Each entry comes with a Merkle inclusion proof.
 func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summary, error) {
 	if !chat.ValidUserID(string(u)) {
 		return Summary{}, chat.E(op, chat.Invalid, "invalid user ID: expected "+chat.UserIDRule, nil)
@@ -110,7 +114,8 @@ func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summar
 	return w.end()
 }
 
-// tree reads the tree that a conversation has now. A deleted one is not found, though its texts may take a while to go.
+// tree returns a conversation's current Merkle tree. It reports a deleted conversation as not found, even if its
+// messages have not been purged yet.
 func (c *Cluster) tree(ctx context.Context, id chat.ConvID) (Tree, error) {
 	newest, err := router.Ask(ctx, c.Reader, reads.Query{Conv: id, All: true, Mode: reads.Latest, Limit: 1})
 	if err != nil && chat.CodeOf(err) != chat.NotFound {
@@ -127,7 +132,8 @@ func deletes(e *chat.Entry) bool {
 	return e.Type == chat.Edit && e.Target == 1 && e.Body.Text == `{"deleted":true}`
 }
 
-// entries writes a tree and its entries: all, or those of the user with their proofs.
+// entries writes a conversation's tree and its entries. In a user export, it writes only that user's entries,
+// each with a proof.
 func (w *writer) entries(ctx context.Context, t Tree) error {
 	w.Trees = append(w.Trees, t)
 	w.write(treeLine(t))

@@ -1,19 +1,19 @@
-// Package merkle is the append-only Merkle tree of RFC 6962 (section 2.1) over
-// hashes of leaves: roots, inclusion proofs and consistency proofs, and their
-// verification, which is all that a client needs.
+// Package merkle implements the append-only Merkle tree of RFC 6962, section 2.1. It computes roots, and
+// generates and verifies inclusion and consistency proofs. chatnode keeps one tree per conversation, so that
+// clients can detect changes to the history.
 //
-// A tree of n leaves is kept as its mountain range: the roots of the complete
-// subtrees that the binary form of n names, at most 64 hashes. Appending a leaf
-// merges equal neighbours; the root folds them from the right.
+// A [Range] represents a tree of n leaves as a Merkle mountain range: one root hash (a peak) for each perfect
+// subtree, which correspond to the set bits of n. That is at most 64 hashes, and is enough to append leaves and
+// compute the root. Generating proofs requires a [Source] of stored subtree hashes.
+//
+// The caller computes the leaf hashes. [NodeHash] prefixes its input with 0x01, so the input of a leaf hash must
+// start with 0x00. The package stores no trees and performs no I/O.
 //
 // Invariants:
 //
-//	M1  Range.Root of n leaves equals the Merkle Tree Hash of RFC 6962.
-//	M2  A node (level, index) covers the leaves [index·2^level, (index+1)·2^level)
-//	    and never changes once they are all there.
-//	M3  Verification accepts exactly the one proof of the RFC for its arguments:
-//	    too short, too long or other hashes are refused.
-//
-// The hash of a leaf is the caller's ([NodeHash] starts with 0x01, so a leaf's
-// must start with 0x00). The package allocates no tree and does no I/O.
+//   - M1: [Range.Root] equals the Merkle Tree Hash of RFC 6962.
+//   - M2: The node (level, index) covers the leaves from index·2^level up to but excluding (index+1)·2^level.
+//     Its hash never changes once all of those leaves exist.
+//   - M3: Verification accepts only the one proof that the RFC defines for its arguments. A proof with missing,
+//     extra or different hashes is rejected.
 package merkle

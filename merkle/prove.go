@@ -5,19 +5,18 @@ import (
 	"math/bits"
 )
 
-// Source gives the hashes of complete subtrees. Proofs of a tree of n leaves ask
-// for O(log n) of them, all complete within it.
+// Source provides the hashes of a tree's perfect subtrees. A proof for a tree of n leaves requests O(log n) of
+// them, all within the first n leaves.
 type Source interface {
-	// Node is the hash of the node that covers the leaves
-	// [index·2^level, (index+1)·2^level).
+	// Node returns the hash of the subtree that covers the leaves from index·2^level up to but excluding
+	// (index+1)·2^level. At level 0, that is the leaf hash.
 	Node(level int, index uint64) (Hash, error)
 }
 
-// ErrRange says that a proof was asked for, or given, of an impossible pair of
-// index and size.
+// ErrRange is returned when a leaf index or an old size is out of range for the size of the tree.
 var ErrRange = errors.New("merkle: index or size out of range")
 
-// RootAt is the root of the first size leaves.
+// RootAt returns the root of the tree of the first size leaves.
 func RootAt(s Source, size uint64) (Hash, error) {
 	if size == 0 {
 		return Empty(), nil
@@ -25,8 +24,9 @@ func RootAt(s Source, size uint64) (Hash, error) {
 	return subtree(s, 0, size)
 }
 
-// Inclusion is the audit path of RFC 6962 for the leaf index in the tree of the
-// first size leaves, from the leaf upwards.
+// Inclusion returns the inclusion proof (the audit path of RFC 6962) for the leaf at index in the tree of the
+// first size leaves. The hashes are ordered from the leaf to the root. It returns [ErrRange] unless index <
+// size.
 func Inclusion(s Source, index, size uint64) ([]Hash, error) {
 	if index >= size {
 		return nil, ErrRange
@@ -51,8 +51,8 @@ func Inclusion(s Source, index, size uint64) ([]Hash, error) {
 	return path, nil
 }
 
-// Consistency is the consistency proof of RFC 6962 between the trees of the
-// first old and the first size leaves, 1 ≤ old ≤ size.
+// Consistency returns the RFC 6962 consistency proof between the trees of the first old leaves and the first
+// size leaves. It returns [ErrRange] unless 1 ≤ old ≤ size.
 func Consistency(s Source, old, size uint64) ([]Hash, error) {
 	if old < 1 || old > size {
 		return nil, ErrRange
@@ -91,7 +91,7 @@ func split(n uint64) uint64 { return 1 << (bits.Len64(n-1) - 1) }
 // subtree is the Merkle Tree Hash of the leaves [start, start+n), n ≥ 1, where
 // start is a multiple of a power of two not below n.
 func subtree(s Source, start, n uint64) (Hash, error) {
-	var hashes [LevelsMax]Hash // of the complete parts, the largest first
+	var hashes [LevelsMax]Hash // hashes of the perfect subtrees, largest first
 	parts := 0
 	for n > 0 {
 		level := bits.Len64(n) - 1

@@ -5,13 +5,13 @@ import (
 	"math/bits"
 )
 
-// Hash is a SHA-256 value.
+// Hash is a SHA-256 hash.
 type Hash = [32]byte
 
-// LevelsMax bounds the levels of a tree whose size is a uint64.
+// LevelsMax is the maximum number of levels in a tree whose size fits in a uint64.
 const LevelsMax = 64
 
-// NodeHash is the hash of an interior node: SHA-256(0x01 ‖ left ‖ right).
+// NodeHash returns the hash of an interior node: SHA-256(0x01 ‖ left ‖ right).
 func NodeHash(left, right *Hash) Hash {
 	var b [65]byte
 	b[0] = 1
@@ -20,17 +20,19 @@ func NodeHash(left, right *Hash) Hash {
 	return sha256.Sum256(b[:])
 }
 
-// Empty is the root of no leaves, SHA-256 of nothing.
+// Empty returns the root of the empty tree, which is the SHA-256 of the empty string.
 func Empty() Hash { return sha256.Sum256(nil) }
 
-// Range is the mountain range of a tree. The zero value is the empty tree.
+// Range is a compact representation of a Merkle tree that keeps only the roots of its perfect subtrees (the
+// peaks). It supports appending leaves and computing the root. The zero value is an empty tree. A Range is not
+// safe for concurrent use.
 type Range struct {
 	size  uint64
-	peaks []Hash // of the set bits of size, the largest first
+	peaks []Hash // one for each set bit of size, largest subtree first
 }
 
-// Restore makes the range of a tree of the given size from its peaks, the
-// largest first. ok is false when their number does not fit the size.
+// Restore rebuilds a Range from the results of [Range.Size] and [Range.Peaks]. It copies peaks. ok is false if
+// the number of peaks is wrong for size.
 func Restore(size uint64, peaks []Hash) (r Range, ok bool) {
 	if len(peaks) != bits.OnesCount64(size) {
 		return Range{}, false
@@ -38,19 +40,18 @@ func Restore(size uint64, peaks []Hash) (r Range, ok bool) {
 	return Range{size: size, peaks: append(make([]Hash, 0, len(peaks)+4), peaks...)}, true
 }
 
-// Size is the number of leaves.
+// Size returns the number of leaves.
 func (r *Range) Size() uint64 { return r.size }
 
-// Peaks are the roots of the complete subtrees, the largest first. The slice is
-// valid until the next Append.
+// Peaks returns the roots of the perfect subtrees, largest first. The slice is valid only until the next append.
 func (r *Range) Peaks() []Hash { return r.peaks }
 
-// Append appends a leaf.
+// Append adds a leaf hash to the tree.
 func (r *Range) Append(leaf Hash) { r.AppendNodes(leaf, LevelsMax, nil) }
 
-// AppendNodes appends a leaf, and to nodes the hashes of the nodes that it
-// completed from level from upwards: those of the levels from..TrailingZeros of
-// the new size, the lowest first.
+// AppendNodes is like [Range.Append], but also reports the subtrees that the new leaf completes, so that the
+// caller can store them for a [Source]. It appends the hashes of those at level from or higher to nodes, lowest
+// level first, and returns the extended slice. Level 0 is the leaf itself.
 func (r *Range) AppendNodes(leaf Hash, from int, nodes []Hash) []Hash {
 	merges := bits.TrailingZeros64(^r.size)
 	if from == 0 {
@@ -69,7 +70,7 @@ func (r *Range) AppendNodes(leaf Hash, from int, nodes []Hash) []Hash {
 	return nodes
 }
 
-// Root is the Merkle Tree Hash of the leaves so far.
+// Root returns the Merkle Tree Hash of all leaves added so far.
 func (r *Range) Root() Hash {
 	if r.size == 0 {
 		return Empty()

@@ -2,11 +2,11 @@ package merkle
 
 import "errors"
 
-// ErrProof says that a proof does not show what it should.
+// ErrProof is returned when a proof fails verification.
 var ErrProof = errors.New("merkle: proof verification failed")
 
-// VerifyInclusion checks that leaf is the leaf number index of the tree of size
-// leaves with the given root (RFC 9162, section 2.1.3.2).
+// VerifyInclusion verifies that leaf is at the zero-based position index in the tree that has size leaves and
+// the given root (RFC 9162, section 2.1.3.2). It returns nil, [ErrProof] or [ErrRange].
 func VerifyInclusion(leaf Hash, index, size uint64, path []Hash, root Hash) error {
 	if index >= size {
 		return ErrRange
@@ -32,9 +32,8 @@ func VerifyInclusion(leaf Hash, index, size uint64, path []Hash, root Hash) erro
 	return nil
 }
 
-// VerifyConsistency checks that the tree of old leaves with root oldRoot is a
-// prefix of the tree of size leaves with the given root (RFC 9162, section
-// 2.1.4.2).
+// VerifyConsistency verifies that the tree with size leaves and the given root extends the tree with old leaves
+// and the root oldRoot (RFC 9162, section 2.1.4.2). It returns nil, [ErrProof] or [ErrRange].
 func VerifyConsistency(old, size uint64, oldRoot, root Hash, proof []Hash) error {
 	if old < 1 || old > size {
 		return ErrRange
@@ -45,7 +44,7 @@ func VerifyConsistency(old, size uint64, oldRoot, root Hash, proof []Hash) error
 		}
 		return nil
 	}
-	if old&(old-1) == 0 { // a complete subtree: its root is the proof's first node
+	if old&(old-1) == 0 { // the old tree is a perfect subtree, so the proof omits its root
 		proof = append([]Hash{oldRoot}, proof...)
 	}
 	if len(proof) == 0 {

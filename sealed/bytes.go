@@ -9,30 +9,34 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Reason says why a statement or text does not count, or cannot be made or opened.
+// Reason is an error that explains why a statement or message is invalid, or why it cannot be created or
+// decrypted. Compare it with [errors.Is].
 type Reason string
 
 // Error implements error.
 func (r Reason) Error() string { return string(r) }
 
-// The reasons.
+// Reasons for rejecting a statement or message.
 const (
-	ErrMalformed Reason = "its bytes are malformed"
+	ErrMalformed Reason = "its bytes are malformed" // the encoding is invalid
+	// The statement does not extend the latest valid statement.
 	ErrBefore    Reason = "it does not follow the newest statement"
-	ErrSignature Reason = "its signature does not hold"
-	ErrDevice    Reason = "its device is not one of its writer's"
-	ErrCard      Reason = "it brings a device that cannot be let in"
-	ErrFull      Reason = "there would be too many devices, recovery codes or members"
-	ErrRole      Reason = "its writer's role does not allow it"
-	ErrOlder     Reason = "it goes back to an earlier state"
-	ErrDiffers   Reason = "its writer was shown another history"
-	ErrOldKey    Reason = "it is not under the newest key"
-	ErrNoSecret  Reason = "this device does not have its key"
-	ErrRepeat    Reason = "it repeats an earlier text"
-	ErrCode      Reason = "the code is wrong"
+	ErrSignature Reason = "its signature does not hold"                                // the signature or authentication tag is invalid
+	ErrDevice    Reason = "its device is not one of its writer's"                      // the device is not an active device of the sender
+	ErrCard      Reason = "it brings a device that cannot be let in"                   // a device to be added has an invalid or reused card
+	ErrFull      Reason = "there would be too many devices, recovery codes or members" // a limit would be exceeded
+	ErrRole      Reason = "its writer's role does not allow it"                        // the sender's role does not allow the action
+	// The statement reuses a key or refers to an outdated state.
+	ErrOlder    Reason = "it goes back to an earlier state"
+	ErrDiffers  Reason = "its writer was shown another history" // the sender saw a different history
+	ErrOldKey   Reason = "it is not under the newest key"       // the message was encrypted with an outdated key
+	ErrNoSecret Reason = "this device does not have its key"    // this device cannot decrypt the key
+	ErrRepeat   Reason = "it repeats an earlier text"           // the message is a replay
+	ErrCode     Reason = "the code is wrong"                    // the pairing code is wrong
 )
 
-// MissingError says that a user's log is needed further than it was given. That is no verdict: read the log, and ask again.
+// MissingError reports that an operation needs more of User's key log than has been read. It does not mean that
+// the input is invalid: read the rest of the key log and try again.
 type MissingError struct{ User chat.UserID }
 
 // Error implements error.
@@ -42,13 +46,14 @@ func (e *MissingError) Error() string {
 
 func encode(b []byte) string { return base64.RawURLEncoding.EncodeToString(b) }
 
-// decode takes the one spelling that encode gives. Even the strict decoder passes over line breaks.
+// decode parses base64url and accepts only the canonical form that encode produces. It checks for line breaks
+// itself, because even the strict decoder ignores them.
 func decode(s string) ([]byte, bool) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(s)
 	return b, err == nil && !strings.ContainsAny(s, "\r\n")
 }
 
-// str8 appends s behind its length. Callers have checked that it has at most 255 bytes.
+// str8 appends s with a one-byte length prefix. The caller must ensure that s has at most 255 bytes.
 func str8[T ~string](b []byte, s T) []byte { return append(append(b, byte(len(s))), s...) }
 
 func str32(b []byte, s string) []byte { return append(u32(b, uint32(len(s))), s...) }
@@ -57,7 +62,8 @@ func u32(b []byte, n uint32) []byte { return binary.BigEndian.AppendUint32(b, n)
 
 func u64[T ~uint64](b []byte, n T) []byte { return binary.BigEndian.AppendUint64(b, uint64(n)) }
 
-// reader takes fields off some bytes. After the first that is not there it is bad, and gives zeros.
+// reader decodes fields from a byte slice. After the first missing or invalid field, it sets bad and returns
+// zero values.
 type reader struct {
 	rest []byte
 	bad  bool
@@ -104,7 +110,7 @@ func (r *reader) text(n uint32) string {
 
 func (r *reader) require(ok bool) { r.bad = r.bad || !ok }
 
-// done reports whether all fields were there, and nothing is left over.
+// done reports whether all fields were valid and no bytes remain.
 func (r *reader) done() bool { return !r.bad && len(r.rest) == 0 }
 
 func allZero(b []byte) bool {

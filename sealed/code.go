@@ -10,10 +10,10 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// crockford has no letters that are taken for digits, and no U.
+// crockford is Crockford's base32 alphabet. It omits U and the letters that look like digits.
 const crockford = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
-// digits writes the first 5n bits of b.
+// digits encodes the first 5n bits of b as n base32 digits.
 func digits(b []byte, n int) string {
 	out := make([]byte, n)
 	for i := range out {
@@ -34,7 +34,8 @@ func grouped(s string, size int, between string) string {
 	return strings.Join(groups, between)
 }
 
-// typed gives the digits that somebody meant.
+// typed normalizes a code that a user typed: it converts to uppercase, corrects look-alike letters and drops
+// separators.
 func typed(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch r = unicode.ToUpper(r); {
@@ -49,7 +50,7 @@ func typed(s string) string {
 	}, s)
 }
 
-const recoveryDigits = 28 // 128 random bits, and 12 that find slips of the pen
+const recoveryDigits = 28 // 128 random bits and a 12-bit checksum that detects typing errors
 
 func recoveryCode(seed [16]byte) string {
 	sum := sha256.Sum256(seed[:])
@@ -63,7 +64,8 @@ func recoveryDevice(user chat.UserID, seed [16]byte) *Device {
 	return deviceOf(user, kindCode, key("sign"), key("box"))
 }
 
-// NewRecoveryCode draws a recovery code, and gives the device that it stands for.
+// NewRecoveryCode generates a recovery code and returns it with the keys that are derived from it. A recovery
+// code acts as a device in the key log: add its card with [UserLog.Change].
 func NewRecoveryCode(user chat.UserID) (string, *Device) {
 	for {
 		var seed [16]byte
@@ -74,14 +76,15 @@ func NewRecoveryCode(user chat.UserID) (string, *Device) {
 	}
 }
 
-// ParseRecoveryCode gives the device that a code stands for, or [ErrMalformed] for one that was mistyped.
+// ParseRecoveryCode derives the keys of a recovery code. It ignores case, spaces and hyphens, and returns
+// [ErrMalformed] if the code was mistyped.
 func ParseRecoveryCode(user chat.UserID, code string) (*Device, error) {
 	if code = typed(code); len(code) != recoveryDigits {
 		return nil, ErrMalformed
 	}
 	var seed [16]byte
 	for bit := range 8 * len(seed) {
-		digit := strings.IndexByte(crockford, code[bit/5]) // the comparison below refuses what is none
+		digit := strings.IndexByte(crockford, code[bit/5]) // the comparison below rejects invalid digits
 		seed[bit/8] |= byte(digit>>(4-bit%5)&1) << (7 - bit%8)
 	}
 	if recoveryCode(seed) != code {
@@ -90,7 +93,8 @@ func ParseRecoveryCode(user chat.UserID, code string) (*Device, error) {
 	return recoveryDevice(user, seed), nil
 }
 
-// Code is what two people compare to know that they see the same log. It changes with each statement.
+// Code returns the user's key fingerprint. Two people compare fingerprints to confirm that they see the same key
+// log. The fingerprint changes with every statement.
 func (l *UserLog) Code() string {
 	state := l.State()
 	sum := sha256.Sum256(append([]byte("chatnode person 1"), state[:]...))

@@ -9,19 +9,21 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// TextBytesMax bounds a text with its mentions and attachments, so that it has at most [chat.TextBytesMax] when it is sealed.
+// TextBytesMax is the maximum encoded size of a [Content]. It ensures that the ciphertext fits in
+// [chat.TextBytesMax].
 const TextBytesMax = 290 << 10
 
-// Content is what only members read of a text.
+// Content is the encrypted part of a message, which only the conversation's members can read.
 type Content struct {
-	ContentType string
-	Text        string // of a reaction the emoji
-	Mentions    []chat.UserID
-	Everyone    chat.Everyone
-	Files       []chat.Attachment // each with its field Sealed
+	ContentType string            // media type of Text; empty means text/plain
+	Text        string            // the message text, or the emoji of a reaction
+	Mentions    []chat.UserID     // the mentioned users
+	Everyone    chat.Everyone     // set if the message mentions @all or @here
+	Files       []chat.Attachment // the attachments; each must have its Sealed field set
 }
 
-// Check says what is wrong with the content of an entry of some type: a code and a sentence, or [chat.OK].
+// Check validates c as the content of an entry of type typ. It returns [chat.OK], or an error code and a message
+// that describes the problem.
 func (c *Content) Check(typ chat.EntryType) (chat.Code, string) {
 	onlyText := c.ContentType == "" && len(c.Mentions) == 0 && c.Everyone == "" && len(c.Files) == 0
 	switch {
@@ -48,10 +50,10 @@ func (c *Content) Check(typ chat.EntryType) (chat.Code, string) {
 	return chat.OK, ""
 }
 
-// Bytes is the length of the content within a text.
+// Bytes returns the encoded size of c, which must have passed [Content.Check].
 func (c *Content) Bytes() int { return len(c.encode()) }
 
-// encode writes content that has passed Check.
+// encode serializes content that has passed Check.
 func (c *Content) encode() []byte {
 	b := append(str32(str8(nil, c.ContentType), c.Text), byte(len(c.Mentions)))
 	for _, user := range c.Mentions {
@@ -90,7 +92,8 @@ func (c *Content) read(r *reader) {
 	}
 }
 
-// Attach completes an attachment with what follows from its sealed file. Its SHA256 is that of the stored bytes.
+// Attach returns a copy of a that refers to the encrypted file f. It sets File, Size, SHA256, Preview and
+// Sealed. SHA256 is the checksum of the ciphertext.
 func Attach(a chat.Attachment, f chat.SealedFile) chat.Attachment {
 	a.File, a.Size, a.SHA256 = f.File.ID.String(), f.File.Size, hex.EncodeToString(f.File.SHA256[:])
 	a.Preview, a.Sealed = f.Preview.Size, &f

@@ -9,25 +9,25 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Conv follows the keys and members of a private conversation.
+// Conv tracks the keys and members of one private conversation, and encrypts and decrypts its messages.
 //
-// It has two lists of members. That of the service says who is sent entries; that of the statements says who gets secrets, and
-// whose words count.
+// Conv keeps two member lists. The server's list determines who receives entries. The signed list, which is
+// built from valid statements, determines who receives keys and whose messages are valid.
 type Conv struct {
 	id     chat.ConvID
-	direct []chat.UserID // its one or two users; nil for a group
+	direct []chat.UserID // the one or two participants of a direct conversation; nil for a group
 
-	// What the service says.
+	// State reported by the server.
 	seen     chat.Seq
 	listed   map[chat.UserID]chat.Role
 	creator  chat.UserID
-	lastKey  chat.Seq   // whether it counts or not
-	removals []chat.Seq // ascending
+	lastKey  chat.Seq   // sequence number of the latest key entry, valid or not
+	removals []chat.Seq // sequence numbers of the entries that removed members, ascending
 
-	// What the statements that count say.
+	// State derived from valid statements.
 	keys    []*convKey
 	checks  map[[32]byte]bool
-	members map[chat.UserID]*member // former ones, too
+	members map[chat.UserID]*member // includes former members
 	arrived int
 	policy  chat.HistoryPolicy
 	title   string
@@ -37,15 +37,15 @@ type Conv struct {
 
 type member struct {
 	history []standing // never empty
-	place   int        // in the order of coming
-	left    bool       // the service has removed him, and no statement has named him since
+	place   int        // position in the order of joining
+	left    bool       // the server removed the member, and no later statement has recorded that
 }
 
-// standing holds for a member from one key on.
+// standing is a member's role and pinned key log state, starting at one conversation key.
 type standing struct {
 	from   chat.Seq
 	role   chat.Role
-	number uint32 // of the state of his log
+	number uint32 // statement number of the pinned state in the member's key log
 }
 
 func (m *member) now() standing {
@@ -66,7 +66,7 @@ func (m *member) at(key chat.Seq) standing {
 	return m.history[i-1]
 }
 
-// role is NoRole for one who has left, too.
+// role returns the member's current role, or NoRole if the member is unknown or has left.
 func (m *member) role() chat.Role {
 	if m == nil || m.left {
 		return chat.NoRole
@@ -81,15 +81,15 @@ type convKey struct {
 	maker  chat.UserID
 	state  chat.Hash
 	check  [32]byte
-	links  []convLink // until they are followed
-	box    string     // the reader's, until it is tried
-	brings bool       // somebody in
+	links  []convLink // links to older keys that have not been decrypted yet
+	box    string     // this user's wrapped key; cleared after the attempt to unwrap it
+	brings bool       // the statement added a member
 
 	secret  *secret
 	reaches []*convKey
 }
 
-// NewConv begins before the first entry.
+// NewConv returns an empty Conv for the conversation id. Feed it entries with [Conv.Add].
 func NewConv(id chat.ConvID) *Conv {
 	c := &Conv{id: id, listed: make(map[chat.UserID]chat.Role), checks: make(map[[32]byte]bool), members: make(map[chat.UserID]*member)}
 	if a, b, direct := strings.Cut(strings.TrimPrefix(string(id), string(chat.PrivateID(""))), "~"); direct {
@@ -98,13 +98,14 @@ func NewConv(id chat.ConvID) *Conv {
 	return c
 }
 
-// Seen is the seq of the newest entry that was added.
+// Seen returns the sequence number of the last entry passed to [Conv.Add].
 func (c *Conv) Seen() chat.Seq { return c.seen }
 
-// Number counts the statements that count.
+// Number returns the number of valid statements.
 func (c *Conv) Number() uint32 { return uint32(len(c.keys)) }
 
-// State is the hash of the statement with a number, and so of all before it. It is zero where there is none.
+// State returns the hash of the valid statement with the given number, counting from 1. The hash covers all
+// earlier statements. It is zero if there is no such statement.
 func (c *Conv) State(number uint32) chat.Hash {
 	if number == 0 || number > c.Number() {
 		return chat.Hash{}
@@ -112,7 +113,7 @@ func (c *Conv) State(number uint32) chat.Hash {
 	return c.keys[number-1].state
 }
 
-// Founder is the user who has signed the first statement that counts, "" if none does.
+// Founder returns the user who signed the first valid statement, or "" if there is none.
 func (c *Conv) Founder() chat.UserID {
 	if len(c.keys) == 0 {
 		return ""
@@ -120,10 +121,10 @@ func (c *Conv) Founder() chat.UserID {
 	return c.keys[0].maker
 }
 
-// Title is the title that an admin has signed.
+// Title returns the conversation's signed title.
 func (c *Conv) Title() string { return c.title }
 
-// Members lists the members by statements who have not left, in the order of their coming.
+// Members returns the signed member list in the order of joining, without members who have left.
 func (c *Conv) Members() (list []chat.Change) {
 	for user, m := range c.members {
 		if m.role() != chat.NoRole {
@@ -134,19 +135,24 @@ func (c *Conv) Members() (list []chat.Change) {
 	return list
 }
 
-// Ghosts lists those whom the service calls members, and no member has added. They get no secret.
+// Ghosts returns the users whom the server lists as members, but whom no valid statement has added. They receive
+// no keys.
 func (c *Conv) Ghosts() []chat.UserID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.listed)), func(u chat.UserID) bool { return c.members[u].role() != chat.NoRole })
 }
 
-// StartedAnew reports whether a member has devices that count here only once another member lets him back in.
+// StartedAnew reports whether the owner of l is a member who has reset their keys and has not been readmitted.
+// Until another member readmits them, their new devices have no access to the conversation.
 func (c *Conv) StartedAnew(l *UserLog) bool {
 	m := c.members[l.user]
 	return m.role() != chat.NoRole && m.now().number <= l.Number() && l.endOfLife(m.now().number) < l.Number()
 }
 
-// Add takes the next entry that makes a key or changes members, with the reader's box. After a [MissingError] the entry has to be
-// added again. Any other error says why a statement does not count; the log goes on without it.
+// Add processes the conversation's next key or membership entry. box is the wrapped key that the entry holds for
+// the local user, or "".
+//
+// If Add returns a [MissingError], read more of that user's key log and add the entry again. Any other error
+// means that the statement is invalid and was skipped; continue with the next entry.
 func (c *Conv) Add(e *chat.Entry, box string, logs Logs) error {
 	if e.Seq <= c.seen {
 		return ErrOlder
@@ -173,7 +179,7 @@ func (c *Conv) Add(e *chat.Entry, box string, logs Logs) error {
 	return nil
 }
 
-// list follows the service's list of members.
+// list applies a membership entry to the server's member list.
 func (c *Conv) list(e *chat.Entry) {
 	c.seen = e.Seq
 	if e.Type == chat.MemberRemoved {
@@ -191,7 +197,7 @@ func (c *Conv) list(e *chat.Entry) {
 	}
 }
 
-// stand applies what a statement says of a member.
+// stand applies one member item of a valid statement.
 func (c *Conv) stand(k *convKey, it item, logs Logs) {
 	m := c.members[it.User]
 	next := standing{from: k.seq, role: it.role, number: max(it.Number, m.now().number)}
@@ -209,7 +215,7 @@ func (c *Conv) stand(k *convKey, it item, logs Logs) {
 	m.history, m.left = append(m.history, next), false
 }
 
-// keyBefore gives the newest key that counts below a seq, nil if there is none.
+// keyBefore returns the latest valid key before the entry seq, or nil if there is none.
 func (c *Conv) keyBefore(seq chat.Seq) *convKey {
 	if i, _ := c.findKey(seq); i > 0 {
 		return c.keys[i-1]
@@ -221,7 +227,7 @@ func (c *Conv) findKey(seq chat.Seq) (int, bool) {
 	return slices.BinarySearchFunc(c.keys, seq, func(k *convKey, seq chat.Seq) int { return cmp.Compare(k.seq, seq) })
 }
 
-// leftBetween reports whether the service has removed anybody between two entries.
+// leftBetween reports whether the server removed a member between the entries from and to.
 func (c *Conv) leftBetween(from, to chat.Seq) bool {
 	i, _ := slices.BinarySearch(c.removals, from)
 	return i < len(c.removals) && c.removals[i] < to

@@ -9,14 +9,16 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// When keys are replaced although nobody has gone.
+// Thresholds for routine key rotation.
 const (
-	DeviceRenewal = 30 * 24 * time.Hour
-	keyRenewal    = 7 * 24 * time.Hour // after a member has renewed
-	textsPerKey   = 1 << 24            // far below the 2³² that random ivs allow
+	DeviceRenewal = 30 * 24 * time.Hour // age at which a device should renew its key pairs
+	keyRenewal    = 7 * 24 * time.Hour  // age at which a conversation key is rotated if a member has a newer user key
+	textsPerKey   = 1 << 24             // far below the limit of 2³² messages for random IVs
 )
 
-// Unlock takes the conversation's secrets out of the boxes of a user whose log is unlocked, and follows their links.
+// Unlock decrypts the conversation keys that are wrapped for the local user, and the older keys that they link
+// to. own is the local user's key log, on which [UserLog.Unlock] must have been called. Call Unlock again after
+// adding entries.
 func (c *Conv) Unlock(own *UserLog) {
 	for _, k := range slices.Backward(c.keys) {
 		if number := c.members[own.user].at(k.seq).number; k.secret == nil && k.box != "" && number > 0 {
@@ -37,7 +39,7 @@ func (c *Conv) Unlock(own *UserLog) {
 	}
 }
 
-// learn keeps a secret if it is that of k.
+// learn stores s as the secret of k if it matches the signed check value, and reports whether it did.
 func (k *convKey) learn(s *secret) bool {
 	if s == nil || k.derive(s, "check") != k.check {
 		return false
@@ -48,7 +50,7 @@ func (k *convKey) learn(s *secret) bool {
 
 func (k *convKey) linked() (known bool, older []*convKey) { return k.secret != nil, k.reaches }
 
-// linkable gives the keys that all present members may have.
+// linkable returns the keys that every current member is entitled to, and that a new key may therefore link to.
 func (c *Conv) linkable() []*convKey {
 	for i, k := range slices.Backward(c.keys) {
 		if k.brings && c.policy == chat.FromJoin {
@@ -58,20 +60,21 @@ func (c *Conv) linkable() []*convKey {
 	return c.keys
 }
 
-// Need says why a writer has to make a key before he writes.
+// Need is the reason why a new conversation key must be created before the next message is sent.
 type Need uint8
 
-// The needs.
+// Results of [Conv.Due].
 const (
-	NoNeed     Need = iota
-	Closed          // somebody has left, or the newest statement does not count
-	Unopened        // this device cannot open the newest key
-	DeviceGone      // a member has taken a device out
-	Worn            // a member has renewed and the key is a week old, or it has served too many texts
-	Unreached       // this device has a key that others may lack, and that the newest does not lead to
+	NoNeed     Need = iota // the current key can be used
+	Closed                 // a member has left, or the latest statement is invalid
+	Unopened               // this device cannot decrypt the latest key
+	DeviceGone             // a member has removed a device
+	Worn                   // the key is a week old and a member has renewed keys, or the key has encrypted too many messages
+	Unreached              // this device has an older key that the latest key does not link to, so others may lack it
 )
 
-// Due says whether a key has to be made, when the conversation has head entries and the service's clock says nowMS.
+// Due reports whether a new key is required before sending, and why. head is the conversation's latest sequence
+// number, and nowMS is the server's time in Unix milliseconds.
 func (c *Conv) Due(logs Logs, head chat.Seq, nowMS int64) Need {
 	k := c.keyBefore(c.seen + 1)
 	switch {
@@ -101,7 +104,8 @@ func (c *Conv) Due(logs Logs, head chat.Seq, nowMS int64) Need {
 	return NoNeed
 }
 
-// MayWrite says why the texts and keys of a device would not count now, nil if they would.
+// MayWrite returns nil if messages and keys signed by d would currently be valid. Otherwise it returns [ErrRole]
+// or [ErrDevice]. own is the key log of d's user.
 func (c *Conv) MayWrite(d *Device, own *UserLog) error {
 	switch {
 	case c.members[d.user].role() < chat.Writer:
@@ -112,22 +116,26 @@ func (c *Conv) MayWrite(d *Device, own *UserLog) error {
 	return nil
 }
 
-// Reaches reports whether the next keys will be for a device.
+// Reaches reports whether d will be able to decrypt the conversation's future keys. own is the key log of d's
+// user.
 func (c *Conv) Reaches(d *Device, own *UserLog) bool {
 	m := c.members[d.user]
 	return m.role() != chat.NoRole && own.since(own.endOfLife(m.now().number), d.id) != nil
 }
 
-// Plan is what a key changes besides the secret.
+// Plan describes the changes that a new conversation key makes, in addition to replacing the secret.
 type Plan struct {
-	Changes []chat.Change      // of members; the first key needs all but its maker
-	LetIn   []chat.UserID      // ghosts, and members who have started anew
-	Title   string             // "" for the same
-	Policy  chat.HistoryPolicy // of the first key
+	Changes []chat.Change      // membership changes; for the first key, all members except the creator
+	LetIn   []chat.UserID      // users to readmit; see [Conv.Ghosts] and [Conv.StartedAnew]
+	Title   string             // the new title; empty keeps the current one
+	Policy  chat.HistoryPolicy // the history policy; used only for the first key
 }
 
-// CutsHistory reports whether a plain key should come before that of a plan. Where newcomers read nothing of before, a key that
-// brings one in links none. What another member has spoilt in the keys before it could never be mended afterwards.
+// CutsHistory reports whether self should create a key with an empty plan before the key for p.
+//
+// Under [chat.FromJoin], a key that adds a member does not link to older keys. If another member created one of
+// those keys with bad wrapped keys or links, that could never be repaired afterwards. The extra key repairs it
+// first.
 func (c *Conv) CutsHistory(self chat.UserID, p Plan) bool {
 	if c.policy != chat.FromJoin || len(c.keys) == 0 {
 		return false
@@ -139,8 +147,11 @@ func (c *Conv) CutsHistory(self chat.UserID, p Plan) bool {
 	return brings && (k.maker != self || len(unreached(c.linkable(), []*convKey{k})) > 0)
 }
 
-// NextKey makes the next key. The logs of all members, and of those in the plan, should have been read just now. A [MissingError]
-// names somebody who has no keys; any other error says why the statement would not count.
+// NextKey generates the conversation's next key and returns the signed statement and wrapped keys to send to the
+// server. Read the key logs of all members, and of all users in p, immediately before calling it.
+//
+// A [MissingError] identifies a user who has no keys. Any other error explains why the statement would be
+// invalid.
 func (c *Conv) NextKey(d *Device, logs Logs, p Plan) (Proposal, error) {
 	at, s := place{c.id, c.State(c.Number())}, newSecret()
 	body := convBody{check: at.derive(s, "check"), policy: cmp.Or(c.policy, p.Policy, chat.FromJoin), title: p.Title}
@@ -169,7 +180,8 @@ func (c *Conv) NextKey(d *Device, logs Logs, p Plan) (Proposal, error) {
 	out.Number, out.State = c.Number()+1, signed.state()
 	listed := maps.Clone(c.listed)
 	for _, ch := range p.Changes {
-		// What changes neither list goes to the service all the same, which refuses it with the usual words.
+		// Also send a change that affects neither member list, so that the server rejects it with its usual
+		// error.
 		if listed[ch.User] != ch.Role || c.members[ch.User].role() == ch.Role {
 			out.Changes = append(out.Changes, ch)
 		}
@@ -192,7 +204,7 @@ func (c *Conv) NextKey(d *Device, logs Logs, p Plan) (Proposal, error) {
 	return out, nil
 }
 
-// founders gives the first members.
+// founders returns the initial members of the conversation.
 func (c *Conv) founders(self chat.UserID, others []chat.Change) (all []chat.Change) {
 	for _, user := range c.direct {
 		all = append(all, chat.Change{User: user, Role: chat.Writer})
@@ -204,7 +216,7 @@ func (c *Conv) founders(self chat.UserID, others []chat.Change) (all []chat.Chan
 	return append(all, chat.Change{User: self, Role: chat.Owner})
 }
 
-// plan gives what the next statement says of whom.
+// plan returns the member items of the next statement, by user.
 func (c *Conv) plan(self chat.UserID, logs Logs, p Plan) (map[chat.UserID]item, error) {
 	items := make(map[chat.UserID]item)
 	for user, m := range c.members {
@@ -222,7 +234,7 @@ func (c *Conv) plan(self chat.UserID, logs Logs, p Plan) (map[chat.UserID]item, 
 		switch m := c.members[ch.User]; {
 		case ch.Role == chat.NoRole && m.role() != chat.NoRole:
 			items[ch.User] = item{Pin: Pin{User: ch.User}}
-		case ch.Role == chat.NoRole: // a ghost: only the service knows him
+		case ch.Role == chat.NoRole: // the user is only on the server's list, so the statement needs no item
 		case m.role() == chat.NoRole:
 			items[ch.User] = newest(ch.User, ch.Role)
 		default:
@@ -230,7 +242,7 @@ func (c *Conv) plan(self chat.UserID, logs Logs, p Plan) (map[chat.UserID]item, 
 		}
 	}
 	for _, user := range p.LetIn {
-		role := min(c.listed[user], chat.Writer) // a ghost's role is the service's word
+		role := min(c.listed[user], chat.Writer) // the role comes from the server and is not trusted, so cap it
 		if c.members[user].role() != chat.NoRole {
 			role = c.roleOnReturn(self, user)
 		}

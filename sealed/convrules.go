@@ -6,7 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// judge decides whether a statement counts as the next. What needs no user's log comes first, so that rubbish keeps nobody waiting.
+// judge validates a statement as the next one in the conversation. Checks that need no key log come first, so
+// that a malformed statement never makes clients wait for one.
 func (c *Conv) judge(sender chat.UserID, text string, logs Logs) (*statement, *convBody, error) {
 	s, signed := parseStatement(c.id, sender, text)
 	body, whole := parseConvBody(s.body)
@@ -37,7 +38,8 @@ func (c *Conv) judge(sender chat.UserID, text string, logs Logs) (*statement, *c
 			number = it.Number
 		}
 	}
-	// A device that "came later" will not do here: its user could add it afterwards, and the statement would begin to count then.
+	// The device must already be active at the pinned state. Otherwise its user could add it later, and an
+	// invalid statement would become valid retroactively.
 	signer := logs(sender).since(number, s.device)
 	switch {
 	case signer == nil || signer.came > number:
@@ -69,7 +71,7 @@ func (c *Conv) judgeFirst(sender chat.UserID, body *convBody) error {
 	return nil
 }
 
-// judgeChanges holds title, comings and goings to the signer's role.
+// judgeChanges checks that the signer's role permits the statement's title change, additions and removals.
 func (c *Conv) judgeChanges(sender chat.UserID, body *convBody) error {
 	by := c.acting(sender)
 	if c.members[sender].role() < chat.Writer || body.policy != c.policy || body.title != "" && body.title != c.title && by < chat.Admin {
@@ -104,12 +106,13 @@ func (c *Conv) judgeChanges(sender chat.UserID, body *convBody) error {
 	return nil
 }
 
-// mayMove reports whether one role may add and remove members of another.
+// mayMove reports whether a member with the role by may add or remove members with the given role.
 func mayMove(by, role chat.Role) bool {
 	return by == chat.Owner || by == chat.Admin && role < chat.Admin
 }
 
-// judgePins holds the states that a statement names against the logs. Skipping one whose log is too short would split the members.
+// judgePins checks the pinned states against the users' key logs. If a key log has not been read far enough, it
+// returns a MissingError: skipping the statement would make this client disagree with the other members.
 func judgePins(items []item, logs Logs) error {
 	for _, it := range items {
 		if it.role != chat.NoRole && it.Number > logs(it.User).Number() {
@@ -124,7 +127,7 @@ func judgePins(items []item, logs Logs) error {
 	return nil
 }
 
-// judgeStaying is about an item for somebody who is a member before and after.
+// judgeStaying validates an item for a user who is a member both before and after the statement.
 func (c *Conv) judgeStaying(sender chat.UserID, it item, logs Logs) error {
 	was := c.members[it.User].role()
 	if it.role == chat.NoRole || was == chat.NoRole {
@@ -142,7 +145,7 @@ func (c *Conv) judgeStaying(sender chat.UserID, it item, logs Logs) error {
 	return nil
 }
 
-// letsBack reports whether an item names a later life of a member.
+// letsBack reports whether an item readmits a member, by pinning a state after the member's key reset.
 func (c *Conv) letsBack(it item, logs Logs) bool {
 	m := c.members[it.User]
 	if it.role == chat.NoRole || m.role() == chat.NoRole {
@@ -152,7 +155,8 @@ func (c *Conv) letsBack(it item, logs Logs) bool {
 	return l.at(it.Number).life != l.at(m.now().number).life
 }
 
-// roleOnReturn is the role with which sender may let a member back in who has started anew, NoRole if he may not.
+// roleOnReturn returns the role with which sender may readmit user after a key reset, or NoRole if sender may
+// not.
 func (c *Conv) roleOnReturn(sender, user chat.UserID) chat.Role {
 	was := c.members[user].role()
 	switch {
@@ -172,7 +176,7 @@ func (c *Conv) roleOnReturn(sender, user chat.UserID) chat.Role {
 	return min(was, chat.Writer)
 }
 
-// acting is the role by which a member may change things.
+// acting returns a member's effective role. If the conversation has no owner, the heir acts as the owner.
 func (c *Conv) acting(user chat.UserID) chat.Role {
 	role := c.members[user].role()
 	if role != chat.NoRole && role != chat.Owner && c.heir() == user {
@@ -181,8 +185,8 @@ func (c *Conv) acting(user chat.UserID) chat.Role {
 	return role
 }
 
-// heir is the member of the highest role who is there longest: an owner, or else the one who acts as owner. A direct conversation
-// has none.
+// heir returns the longest-standing member among those with the highest role. It returns "" for a direct
+// conversation.
 func (c *Conv) heir() (heir chat.UserID) {
 	if c.direct != nil {
 		return ""

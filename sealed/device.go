@@ -11,13 +11,14 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// DeviceID names a key pair of a user. It is not the [chat.DeviceID] of a session.
+// DeviceID identifies the key pairs of a device or recovery code. It changes when the device renews its keys,
+// and is unrelated to the [chat.DeviceID] of a session.
 type DeviceID [16]byte
 
-// String gives the id in base64url.
+// String returns the ID in base64url.
 func (id DeviceID) String() string { return encode(id[:]) }
 
-// ParseDeviceID reads what [DeviceID.String] gives.
+// ParseDeviceID is the inverse of [DeviceID.String]. ok is false if s is malformed.
 func ParseDeviceID(s string) (id DeviceID, ok bool) {
 	b, ok := decode(s)
 	if !ok || len(b) != len(id) {
@@ -26,13 +27,14 @@ func ParseDeviceID(s string) (id DeviceID, ok bool) {
 	return DeviceID(b), true
 }
 
-// The kinds of cards.
+// Card kinds: a device or a recovery code.
 const (
 	kindDevice = 1
 	kindCode   = 2
 )
 
-// Device is the private keys of a device, or of a recovery code.
+// Device holds the private keys of a device or recovery code: an Ed25519 signing key and an X25519 decryption
+// key.
 type Device struct {
 	user chat.UserID
 	kind byte
@@ -41,7 +43,7 @@ type Device struct {
 	id   DeviceID
 }
 
-// NewDevice draws the keys of a device.
+// NewDevice generates the keys for a new device of user.
 func NewDevice(user chat.UserID) *Device {
 	return deviceOf(user, kindDevice, *newSecret(), *newSecret())
 }
@@ -53,17 +55,18 @@ func deviceOf(user chat.UserID, kind byte, sign, box [32]byte) *Device {
 	return d
 }
 
-// ID names the device.
+// ID returns the device's ID, which is derived from its user and public keys.
 func (d *Device) ID() DeviceID { return d.id }
 
 const devicePrefix = "chatnode-device-1:"
 
-// Export gives the private keys as one line of text.
+// Export returns the private keys as one line of text. The result is not encrypted, so store it securely.
 func (d *Device) Export() string {
 	return devicePrefix + encode(append(d.sign.Seed(), d.box.Bytes()...))
 }
 
-// ImportDevice reads what [Device.Export] gave, also after an editor has saved it.
+// ImportDevice parses the output of [Device.Export]. It ignores surrounding white space and a byte-order mark,
+// and returns [ErrMalformed] for any other change to the format.
 func ImportDevice(user chat.UserID, text string) (*Device, error) {
 	text, named := strings.CutPrefix(strings.Trim(text, "\ufeff \t\r\n"), devicePrefix)
 	b, ok := decode(text)
@@ -79,8 +82,11 @@ func (d *Device) public() Card {
 	return Card{kind: d.kind, sign: [32]byte(d.sign.Public().(ed25519.PublicKey)), box: publicOf(d.box)}
 }
 
-// Card gives what another device needs to let this one in. The card is good only in a log that has the present state of l,
-// so a service cannot copy it into one of its own making.
+// Card returns the public keys that another device needs to approve d. name is the device's display name, and is
+// truncated to 32 bytes.
+//
+// The card is valid only in a key log that contains the current state of l. A malicious server therefore cannot
+// copy it into a forged key log.
 func (d *Device) Card(l *UserLog, name string) Card {
 	c := d.public()
 	c.at = l.State()
@@ -96,13 +102,13 @@ func (d *Device) Card(l *UserLog, name string) Card {
 
 const nameBytes = 32
 
-// Card is the public keys of a device, with the proof that it has the private ones.
+// Card holds the public keys of a device or recovery code, with a proof of possession of the private keys.
 type Card struct {
 	kind      byte
 	sign, box [32]byte
 	at        chat.Hash
 	proof     [64]byte
-	name      [ivBytes + nameBytes + tagBytes]byte // encrypted in a log, in clear before
+	name      [ivBytes + nameBytes + tagBytes]byte // plaintext until the card is added to a key log, then encrypted
 }
 
 func (c *Card) identity(user chat.UserID) []byte {
@@ -110,7 +116,7 @@ func (c *Card) identity(user chat.UserID) []byte {
 	return append(append(b, c.sign[:]...), c.box[:]...)
 }
 
-// ID names the device whose card it is.
+// ID returns the ID of the card's device, which belongs to user.
 func (c *Card) ID(user chat.UserID) DeviceID {
 	sum := sha256.Sum256(c.identity(user))
 	return DeviceID(sum[:16])
@@ -131,7 +137,7 @@ func (c *Card) read(r *reader) {
 	}
 }
 
-// nameOf makes a name fit to be shown, whoever wrote it.
+// nameOf removes the padding from an untrusted device name and sanitizes it for display.
 func nameOf(padded []byte) string {
 	return chat.CleanName(strings.ToValidUTF8(string(bytes.TrimRight(padded, "\x00")), ""))
 }

@@ -1,18 +1,37 @@
-// Package sealed is the end-to-end encryption of private conversations: the bytes, and the rules by which statements and
-// texts count. It does no I/O and reads no clock; package client brings it the entries. docs/sealed.md is the specification.
+// Package sealed implements the end-to-end encryption (E2EE) of private conversations: the binary formats, the
+// cryptography and the validation rules. It performs no I/O and does not read the clock. Most applications
+// should use package client, which calls this package automatically.
 //
-// A user has one key, which his devices share, and a conversation has one key, which its members share. Each is kept in a log
-// of signed statements with a box for every reader: [UserLog] and [Conv]. A device keeps only its own key pair, [Device], and
-// finds all else in the logs. Every client judges every statement, so the service is trusted with nothing but delivery.
+// docs/internals/encryption-spec.md is the specification, and docs/guides/encryption-threat-model.md describes
+// what the design protects against.
 //
-// Invariants:
+// # Overview
 //
-//	S1  Whether a statement counts depends only on the entries before it and on states of users' logs that it names. All
-//	    clients skip the same ones, whenever they read.
-//	S2  No statement counts that removes its own signer: who makes a secret stays in sight.
-//	S3  A secret from a box or link is used only if it gives the check, or the public key, that was signed.
-//	S4  No text counts under a key that is not the newest, or after somebody has left.
-//	S5  A text counts only in its conversation, with its type, target and sender, and once.
+// Each user has a key that the user's devices share, and each conversation has a key that its members share.
+// Both are distributed through logs of signed statements, tracked by [UserLog] and [Conv]. A statement that
+// introduces a key comes with a wrapped key (a "box") for each recipient. A device stores only its own private
+// keys ([Device]) and derives all other keys from the logs. Every client validates every statement, so the
+// server is trusted only to deliver them.
 //
-// No type of this package is safe for concurrent use.
+// # Terms
+//
+//   - A statement is a signed log entry that changes devices, members or keys.
+//   - A state is the hash of a valid statement. It covers all earlier statements in the same log.
+//   - A link is an older key encrypted with a newer one, which lets the holder of the newer key read history.
+//   - A key reset ([Anew]) replaces all of a user's devices without approval from an existing device.
+//   - A generation ("life" in the code) is the part of a key log from its start or a key reset up to the next
+//     key reset.
+//
+// # Invariants
+//
+//   - S1: The validity of a statement depends only on earlier entries and on the key log states that it pins.
+//     All clients therefore skip the same statements, whenever they read them.
+//   - S2: A statement that removes its own signer is invalid, so the device that generated a key always remains
+//     visible.
+//   - S3: A secret from a wrapped key or link is used only if it matches the signed check value or public key.
+//   - S4: A message is invalid if it does not use the latest key, or if a member has left since that key was
+//     created.
+//   - S5: A message is valid only once, and only with its original conversation, type, target and sender.
+//
+// The types in this package are not safe for concurrent use.
 package sealed

@@ -17,10 +17,11 @@ const (
 	storedPiece = pieceBytes + tagBytes
 )
 
-// ErrChanged says that a file gave other bytes when it was read again.
+// ErrChanged is returned by the reader from [SealFile] if the source returns different bytes when a chunk is
+// read again.
 const ErrChanged Reason = "the file has changed while it was read"
 
-// padded rounds a size up by less than a sixteenth.
+// padded rounds size up by less than one sixteenth, to hide the exact length of a file.
 func padded(size int64) int64 {
 	step := int64(1) << max(0, bits.Len64(uint64(size))-5)
 	return (size + step - 1) / step * step
@@ -28,10 +29,12 @@ func padded(size int64) int64 {
 
 func pieces(size int64) int64 { return max(1, (padded(size)+pieceBytes-1)/pieceBytes) }
 
-// StoredSize is the size of a file when it is sealed.
+// StoredSize returns the size of the ciphertext for a file of size bytes, including padding and authentication
+// tags.
 func StoredSize(size int64) int64 { return padded(size) + pieces(size)*tagBytes }
 
-// pieceIV numbers the pieces and marks the last, so that none can be swapped or cut off.
+// pieceIV returns the IV for a chunk. It encodes the chunk's number and marks the last chunk, so that reordering
+// and truncation are detected.
 func pieceIV(piece, size int64) []byte {
 	iv := make([]byte, ivBytes)
 	binary.BigEndian.PutUint64(iv[3:], uint64(piece))
@@ -41,17 +44,20 @@ func pieceIV(piece, size int64) []byte {
 	return iv
 }
 
-// NewFileKey draws the key of one file.
+// NewFileKey generates a random key. Use each key for only one file.
 func NewFileKey() [32]byte { return *newSecret() }
 
-// FileKey gives a key that this device finds again for the same upload of the same bytes, whose hash is sum, and for no others.
+// FileKey derives a file key from the device's private key, the upload ID and sum, the hash of the plaintext.
+// The same inputs give the same key, so an interrupted upload can be resumed, and different contents never share
+// a key.
 func (d *Device) FileKey(upload chat.ClientID, sum []byte) [32]byte {
 	mac := hmac.New(sha256.New, d.sign.Seed())
 	mac.Write(append(append([]byte("chatnode file key 1"), upload[:]...), sum...))
 	return [32]byte(mac.Sum(nil))
 }
 
-// SealFile gives the [StoredSize] bytes of a sealed file. They may be read in any order, and by several goroutines.
+// SealFile returns a reader for the encrypted form of data, which has size bytes. The ciphertext has
+// [StoredSize] bytes. The reader supports random access and is safe for concurrent use.
 func SealFile(key [32]byte, data io.ReaderAt, size int64) io.ReaderAt {
 	return &fileSealer{aead: gcm(key), data: data, size: size, tags: make(map[int64][tagBytes]byte)}
 }
@@ -62,8 +68,8 @@ type fileSealer struct {
 	size int64
 
 	mu     sync.Mutex               // guards all below
-	tags   map[int64][tagBytes]byte // of the pieces so far: two contents under one iv would give both away
-	piece  []byte                   // the last one sealed, as readers take less than a piece at a time
+	tags   map[int64][tagBytes]byte // tags of the chunks encrypted so far; used to refuse IV reuse with different plaintext
+	piece  []byte                   // the last encrypted chunk, cached because callers read less than a chunk at a time
 	number int64
 }
 
@@ -103,8 +109,11 @@ func (f *fileSealer) seal(number int64) error {
 	return nil
 }
 
-// OpenFile takes the stored bytes of a file of some size, and writes the clear ones to w. Close says whether they were all there.
-// The caller compares their SHA-256: a member who has the key can make other bytes that open.
+// OpenFile returns a writer that decrypts the ciphertext written to it and writes the plaintext to w. size is
+// the size of the plaintext. Write and Close return [ErrMalformed] if the ciphertext is modified or incomplete.
+//
+// The caller must also check the SHA-256 of the ciphertext against the signed message, because any member who
+// has the key can produce a different valid ciphertext.
 func OpenFile(key [32]byte, size int64, w io.Writer) io.WriteCloser {
 	return &fileOpener{aead: gcm(key), size: size, to: w}
 }

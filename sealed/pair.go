@@ -6,13 +6,16 @@ import (
 	"slices"
 )
 
-// Pairing is what a new and an old device tell each other through the service, in base64url. The new one binds itself to its card
-// and a random number before it sees that of the old one. So a service that puts in a card of its own has one guess at the code.
+// Pairing is a message of the device approval protocol, which a new device ([Guest]) and an approved device
+// ([Host]) exchange through the server. All fields are base64url.
+//
+// The new device commits to its card and a random number before it sees the other device's number. A malicious
+// server that substitutes its own card therefore gets only one guess at the code.
 type Pairing struct {
-	Card   string `json:"card"`
-	Commit string `json:"commit"`
-	Old    string `json:"old,omitempty"`
-	New    string `json:"new,omitempty"`
+	Card   string `json:"card"`          // the new device's card
+	Commit string `json:"commit"`        // hash of the card and the new device's random number
+	Old    string `json:"old,omitempty"` // the approved device's random number; set from the second message
+	New    string `json:"new,omitempty"` // the new device's random number; set in the third message
 }
 
 func commitment(card, random []byte) string {
@@ -25,20 +28,20 @@ func pairingCode(card, newRandom, oldRandom []byte) string {
 	return digits(sum[:], 6)
 }
 
-// Guest is the side of the new device, for one attempt.
+// Guest is the new device's side of one approval attempt.
 type Guest struct {
 	card   []byte
-	random *secret // nil once it is revealed
+	random *secret // nil after it has been revealed
 }
 
-// NewGuest begins an attempt, and gives the first message.
+// NewGuest starts an approval attempt for card, and returns the first message.
 func NewGuest(card Card) (*Guest, Pairing) {
 	g := &Guest{card: card.append(nil), random: newSecret()}
 	return g, Pairing{Card: encode(g.card), Commit: commitment(g.card, g.random[:])}
 }
 
-// Reveal takes the second message, and gives the third with the code to show. It does so once: who knows the guest's number can
-// choose the code.
+// Reveal processes the host's message, and returns the third message and the code to show to the user. It
+// succeeds only once, because an attacker who knew the guest's random number could choose the code.
 func (g *Guest) Reveal(second Pairing) (third Pairing, code string, err error) {
 	old, ok := decode(second.Old)
 	if !ok || len(old) != len(secret{}) || g.random == nil {
@@ -49,14 +52,14 @@ func (g *Guest) Reveal(second Pairing) (third Pairing, code string, err error) {
 	return Pairing{Card: encode(g.card), Commit: commitment(g.card, own), Old: second.Old, New: encode(own)}, pairingCode(g.card, own, old), nil
 }
 
-// Host is the side of the old device, for one attempt.
+// Host is the approved device's side of one approval attempt.
 type Host struct {
 	card   Card
 	commit string
-	random *secret // nil once a code was tried
+	random *secret // nil after a code has been tried
 }
 
-// NewHost takes the first message, and gives the second.
+// NewHost processes the guest's first message and returns the second message.
 func NewHost(first Pairing) (*Host, Pairing, error) {
 	b, ok := decode(first.Card)
 	h, r := &Host{commit: first.Commit, random: newSecret()}, reader{rest: b, bad: !ok}
@@ -67,10 +70,11 @@ func NewHost(first Pairing) (*Host, Pairing, error) {
 	return h, Pairing{Card: first.Card, Commit: first.Commit, Old: encode(h.random[:])}, nil
 }
 
-// Name is what the new device calls itself. Until the code is right, that may be the service's word.
+// Name returns the name of the new device. The name is not authenticated until [Host.Accept] succeeds.
 func (h *Host) Name() string { return nameOf(h.card.name[:nameBytes]) }
 
-// Accept takes the third message and what was typed, and gives the card to let in. There is one try.
+// Accept checks the guest's third message and the code that the user typed, and returns the card to add with
+// [UserLog.Change]. It returns [ErrCode] if the code is wrong. Only the first call can succeed.
 func (h *Host) Accept(third Pairing, code string) (Card, error) {
 	own := h.random
 	h.random = nil

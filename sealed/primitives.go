@@ -20,13 +20,14 @@ const (
 	tagBytes = 16
 )
 
-// secret is what a box holds. All keys of a user or conversation are derived from one.
+// secret is the value that a wrapped key contains. All keys of a user or conversation are derived from a secret.
 type secret [32]byte
 
-// link is an older secret under a newer one.
+// link is an older secret, encrypted with a newer one.
 type link [ivBytes + len(secret{}) + tagBytes]byte
 
-// must is for calls that fail only for a key of the wrong length, which the types here rule out.
+// must panics if err is not nil. It wraps calls that fail only for a wrong key length, which the types in this
+// file rule out.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic("sealed: " + err.Error())
@@ -42,7 +43,8 @@ func newSecret() *secret {
 	return s
 }
 
-// place is where in which log a statement stands. What is derived or boxed there is useless anywhere else.
+// place identifies the position of a statement: its log and the preceding state. Derived and wrapped keys are
+// bound to a place, so they cannot be reused elsewhere.
 type place struct {
 	conv   chat.ConvID
 	before chat.Hash
@@ -52,14 +54,14 @@ func (p place) label(use string) []byte {
 	return append(str8([]byte("chatnode "+use+" 1"), p.conv), p.before[:]...)
 }
 
-// derive gives the key for one use of a secret that was made at p.
+// derive returns the key for the given use from a secret that was created at p.
 func (p place) derive(s *secret, use string) [32]byte {
 	return [32]byte(must(hkdf.Expand(sha256.New, s[:], string(p.label(use)), 32)))
 }
 
 func gcm(key [32]byte) cipher.AEAD { return must(cipher.NewGCM(must(aes.NewCipher(key[:])))) }
 
-// encrypt gives a random iv and the ciphertext behind it.
+// encrypt returns a random IV followed by the AES-GCM ciphertext.
 func encrypt(key [32]byte, plain, aad []byte) []byte {
 	iv := make([]byte, ivBytes, ivBytes+len(plain)+tagBytes)
 	random(iv)
@@ -78,7 +80,7 @@ func (p place) link(s, older *secret) link {
 	return link(encrypt(p.derive(s, "link"), older[:], p.before[:]))
 }
 
-// follow gives nil for a link that does not open.
+// follow decrypts the older secret in a link. It returns nil if decryption fails.
 func (p place) follow(s *secret, l *link) *secret {
 	older, ok := decrypt(p.derive(s, "link"), l[:], p.before[:])
 	if !ok {
@@ -91,13 +93,14 @@ func boxKey(private [32]byte) *ecdh.PrivateKey { return must(ecdh.X25519().NewPr
 
 func publicOf(k *ecdh.PrivateKey) [32]byte { return [32]byte(k.PublicKey().Bytes()) }
 
-// box encrypts a secret for a public key that has passed [usableBoxKey].
+// box wraps a secret for a public key, which must have passed [usableBoxKey].
 func (p place) box(s *secret, public [32]byte) string {
 	to := must(hpke.DHKEM(ecdh.X25519()).NewPublicKey(public[:]))
 	return encode(must(hpke.Seal(to, hpke.HKDFSHA256(), hpke.AES256GCM(), p.label("box"), s[:])))
 }
 
-// unbox gives nil for a box that does not open. Anybody can make one that does: see S3.
+// unbox unwraps a secret, and returns nil if decryption fails. Anyone can create a wrapped key that decrypts, so
+// the caller must check the result (invariant S3).
 func (p place) unbox(box string, k *ecdh.PrivateKey) *secret {
 	b, ok := decode(box)
 	if !ok {
@@ -134,10 +137,12 @@ func among(small []string, point [32]byte) bool {
 	return slices.Contains(small, hex.EncodeToString(point[:]))
 }
 
-// usableBoxKey refuses the X25519 keys that HPKE refuses. One of them in a log would keep everybody from making the next key.
+// usableBoxKey reports whether HPKE accepts an X25519 public key. An unusable key in a log would prevent all
+// members from creating the next key.
 func usableBoxKey(public [32]byte) bool { return !among(smallX25519, public) }
 
-// verify is Ed25519 without points of small order: with such a key one signature fits every text, and libraries differ on them.
+// verify checks an Ed25519 signature and rejects points of small order. With such a key, one signature is valid
+// for every message, and libraries disagree on whether to accept it.
 func verify(public [32]byte, message []byte, signature *[64]byte) bool {
 	return !among(smallEd25519, public) && !among(smallEd25519, [32]byte(signature[:32])) && ed25519.Verify(public[:], message, signature[:])
 }

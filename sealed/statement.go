@@ -6,9 +6,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-const form = 1 // the first byte of statements and texts
+const form = 1 // format version: the first byte of every statement and encrypted message
 
-// statement is a signed entry of a user's or a conversation's log.
+// statement is a signed entry in a key log or a private conversation.
 type statement struct {
 	place
 	user      chat.UserID
@@ -17,7 +17,7 @@ type statement struct {
 	body      []byte
 }
 
-// say is what is signed.
+// say returns the bytes that the signature covers.
 func (s *statement) say() []byte {
 	return append(append(str8(s.label("say"), s.user), s.device[:]...), s.body...)
 }
@@ -26,7 +26,7 @@ func (s *statement) state() chat.Hash { return sha256.Sum256(s.say()) }
 
 func (s *statement) signedBy(c *Card) bool { return verify(c.sign, s.say(), &s.signature) }
 
-// state signs a body, and gives the text of its entry.
+// state signs a statement body and returns the encoded text of its entry.
 func (d *Device) state(at place, body []byte) string {
 	s := statement{place: at, user: d.user, device: d.id, body: body}
 	s.signature = d.signature(s.say())
@@ -46,36 +46,38 @@ func parseStatement(conv chat.ConvID, sender chat.UserID, text string) (*stateme
 	return s, !r.bad
 }
 
-// Proposal is a statement with all else that the frame "key" needs. It takes effect only by coming back in the log.
+// Proposal is a signed statement together with the other fields of the "key" request that submits it. Creating a
+// proposal changes no local state. It takes effect only when its entry is read back from the server and added to
+// the log.
 type Proposal struct {
-	Seen    chat.Seq
-	Text    string
-	Changes []chat.Change
-	Boxes   []chat.Box
+	Seen    chat.Seq      // the last entry of the log that the statement is based on
+	Text    string        // the encoded statement
+	Changes []chat.Change // the changes to the server's member list
+	Boxes   []chat.Box    // the wrapped keys, one per recipient
 
-	// The log has State after Number statements once it has this one.
+	// Number is the number that the statement will have in the log if it is accepted.
 	Number uint32
-	State  chat.Hash
+	State  chat.Hash // the log's state after the statement
 }
 
-// Kind says what a statement in a user's log does.
+// Kind is the type of a statement in a user's key log.
 type Kind uint8
 
-// The kinds of statements in a user's log.
+// Statement kinds in a user's key log.
 const (
-	Begin  Kind = 1 // the first device
-	Change Kind = 2 // devices come or go
-	Renew  Kind = 3 // a device replaces its own keys
-	Anew   Kind = 4 // a new first device, without the word of an old one
-	Deny   Kind = 5 // an old device says that this was not the user
+	Begin  Kind = 1 // adds the user's first device
+	Change Kind = 2 // adds or removes devices, or rotates the user's key
+	Renew  Kind = 3 // replaces the signing device's own keys
+	Anew   Kind = 4 // key reset: replaces all devices without approval from an existing one
+	Deny   Kind = 5 // a device from before a key reset disputes the reset
 )
 
-// userBody is the body of a statement in a user's log.
+// userBody is the body of a statement in a user's key log.
 type userBody struct {
 	kind   Kind
 	cards  []Card
 	gone   []DeviceID
-	public *[32]byte // the next key of the user, if there is one
+	public *[32]byte // the user's new public key; nil if the statement keeps the current key
 	links  []link
 }
 
@@ -122,14 +124,14 @@ func parseUserBody(b []byte) (*userBody, bool) {
 	return u, r.done()
 }
 
-// Pin names a state of a user's log: that after so many statements that count.
+// Pin refers to one state of a user's key log.
 type Pin struct {
-	User   chat.UserID
-	Number uint32
-	State  chat.Hash
+	User   chat.UserID // the owner of the key log
+	Number uint32      // the number of valid statements in the log at that point
+	State  chat.Hash   // the hash of the last of those statements
 }
 
-// item is what a statement says of one member. With NoRole it has no state.
+// item sets one member's role and pinned key log state. An item with NoRole removes the member and has no state.
 type item struct {
 	Pin
 	role chat.Role
@@ -150,7 +152,7 @@ type convBody struct {
 }
 
 const (
-	itemsMax = 2 * chat.GroupMembersMax // all go, and as many come
+	itemsMax = 2 * chat.GroupMembersMax // enough to remove all members and add as many new ones
 	linksMax = 255
 )
 
@@ -195,7 +197,8 @@ func parseConvBody(b []byte) (*convBody, bool) {
 	return c, r.done()
 }
 
-// Named gives the states of users' logs that a statement in a conversation names, whether it counts or not.
+// Named returns the key log states that a conversation statement pins, without validating the statement. Use it
+// to find the key logs to read before [Conv.Add]. It returns nil if text is malformed.
 func Named(text string) (pins []Pin) {
 	s, ok := parseStatement("", "", text)
 	if !ok {

@@ -13,33 +13,33 @@ import (
 
 const padTo = 64
 
-// Text is a message, edit, deletion or reaction in clear.
+// Text is the plaintext of a message, edit, deletion or reaction.
 type Text struct {
-	Type   chat.EntryType
-	Target chat.Seq
-	ID     chat.ClientID // the same when it is sealed again
+	Type   chat.EntryType // the entry's type
+	Target chat.Seq       // the message that is replied to or changed; 0 if none
+	ID     chat.ClientID  // identifies the message for replay detection; keep it when re-encrypting
 
-	// Root is the Merkle root over the first Seen entries, as the writer was shown them; both are zero if he had read nothing.
-	// The reader has to hold it against his own.
+	// Seen is the number of entries in the history that the sender had read, or 0 if the sender had read none.
 	Seen chat.Seq
-	Root chat.Hash
+	Root chat.Hash // the Merkle root of those entries; the recipient must check it against its own history
 
 	Content
 }
 
-// head binds a text to its key and its place.
+// head returns the associated data that binds a message to its key, type, target, sender, device and ID.
 func (t *Text) head(k *convKey, sender chat.UserID, device DeviceID) []byte {
 	b := append(append([]byte("chatnode text 1"), k.state[:]...), byte(t.Type))
 	return append(append(str8(u64(b, t.Target), sender), device[:]...), t.ID[:]...)
 }
 
-// signed has the content only as a salted hash.
+// signed returns the bytes that the sender signs. They include the content only as a salted hash.
 func (t *Text) signed(head, salt, content []byte) []byte {
 	sum := sha256.Sum256(slices.Concat(salt, content))
 	return slices.Concat(head, u64(nil, t.Seen), t.Root[:], sum[:])
 }
 
-// Seal gives the text of the entry for t under the newest key. Ask [Conv.MayWrite] and [Conv.Due] first.
+// Seal signs t with d, encrypts it with the latest conversation key, and returns the text to send to the server.
+// Check [Conv.MayWrite] and [Conv.Due] first.
 func (c *Conv) Seal(d *Device, t *Text) (string, error) {
 	k := c.keyBefore(c.seen + 1)
 	if k == nil || k.secret == nil {
@@ -66,8 +66,11 @@ func (k *convKey) seal(d *Device, t *Text, content []byte) string {
 	return text
 }
 
-// Open reads the text of an entry, and decides whether it counts, but for its root. All keys and removals before the entry must
-// have been added. After a [MissingError] read the sender's log once more: if the error stays, the device is not his.
+// Open decrypts and validates an entry. All key and membership entries before e must have been passed to
+// [Conv.Add]. The caller must still check [Text.Root].
+//
+// If Open returns a [MissingError], read the sender's key log and try again. If the error persists, the signing
+// device does not belong to the sender.
 func (c *Conv) Open(e *chat.Entry, logs Logs) (*Text, error) {
 	return c.open(e, logs, (*convKey).decrypt)
 }
@@ -83,7 +86,7 @@ func (k *convKey) decrypt(sealed, head []byte) ([]byte, error) {
 	return inner, nil
 }
 
-// open judges a text, of which reveal gives what is encrypted.
+// open validates an entry. reveal supplies the decrypted payload.
 func (c *Conv) open(e *chat.Entry, logs Logs, reveal func(k *convKey, sealed, head []byte) ([]byte, error)) (*Text, error) {
 	t := &Text{Type: e.Type, Target: e.Target}
 	tag, key, r := split(e)
@@ -125,7 +128,7 @@ func (c *Conv) open(e *chat.Entry, logs Logs, reveal func(k *convKey, sealed, he
 	return t, nil
 }
 
-// split gives the parts of an entry's text.
+// split parses an entry's text into its reaction tag, key reference and binary payload.
 func split(e *chat.Entry) (tag, key string, r *reader) {
 	text := e.Body.Text
 	if e.Type == chat.React {
@@ -136,7 +139,7 @@ func split(e *chat.Entry) (tag, key string, r *reader) {
 	return tag, key, &reader{rest: b, bad: !ok}
 }
 
-// read takes the fields of t from what was encrypted, and gives what should have been signed.
+// read parses the decrypted payload into t, and returns the signed bytes and the signature.
 func (t *Text) read(head, inner []byte) (message []byte, signature [64]byte, ok bool) {
 	r := reader{rest: inner}
 	t.Seen = chat.Seq(r.u64())
@@ -154,7 +157,8 @@ func (t *Text) read(head, inner []byte) (message []byte, signature [64]byte, ok 
 
 var withoutSelectors = strings.NewReplacer("\ufe0e", "", "\ufe0f", "")
 
-// tagger gives the tags by which the service counts the reactions to a message. Taking one back has none.
+// tagger returns a function that computes the tag of an emoji for one message. The server counts reactions by
+// tag. An empty emoji, which removes a reaction, has no tag.
 func (k *convKey) tagger(message chat.Seq) func(emoji string) string {
 	key := k.derive(k.secret, "tag")
 	mac := hmac.New(sha256.New, key[:])
@@ -168,7 +172,9 @@ func (k *convKey) tagger(message chat.Seq) func(emoji string) string {
 	}
 }
 
-// Taggers yields, for each known key under which a message may have got reactions, the oldest first, what gives the tag of an emoji.
+// Taggers yields one function for each known key that reactions to message may have used, oldest key first. Each
+// function returns the reaction tag of an emoji under its key. To find the emoji of a tag, try the candidates
+// with each function.
 func (c *Conv) Taggers(message chat.Seq) iter.Seq[func(emoji string) string] {
 	return func(yield func(func(string) string) bool) {
 		after, _ := c.findKey(message)
@@ -180,7 +186,8 @@ func (c *Conv) Taggers(message chat.Seq) iter.Seq[func(emoji string) string] {
 	}
 }
 
-// repeats remembers where the texts stood that were opened last: between repeatsMax and twice as many.
+// repeats detects replays. It remembers the sequence numbers of the most recently decrypted messages: at least
+// repeatsMax and at most twice as many.
 type repeats struct{ newer, older map[textName]chat.Seq }
 
 const repeatsMax = 1 << 14
@@ -190,7 +197,7 @@ type textName struct {
 	id     chat.ClientID
 }
 
-// first reports whether a text is not known to stand at a lower seq.
+// first records a message, and reports whether no earlier entry with the same sender and ID is known.
 func (r *repeats) first(sender chat.UserID, id chat.ClientID, seq chat.Seq) bool {
 	name := textName{chat.UserID(strings.Clone(string(sender))), id}
 	for _, known := range []map[textName]chat.Seq{r.newer, r.older} {

@@ -6,7 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Unlock takes the user's secrets out of the boxes of a device, and follows their links.
+// Unlock decrypts the user keys that are wrapped for d, and the older keys that they link to. Call it again
+// after adding entries.
 func (l *UserLog) Unlock(d *Device) {
 	for i := range slices.Backward(l.steps) {
 		s := &l.steps[i]
@@ -19,7 +20,8 @@ func (l *UserLog) Unlock(d *Device) {
 	}
 }
 
-// learn gives a secret to the one of some keys whose public key follows from it. It returns that one, or nil.
+// learn assigns s to the key in keys whose public key it derives, and follows that key's links. It returns the
+// key, or nil if none matches.
 func (l *UserLog) learn(s *secret, keys []*userKey) *userKey {
 	for _, k := range slices.Backward(keys) {
 		if k.secret != nil {
@@ -45,10 +47,12 @@ func (l *UserLog) learn(s *secret, keys []*userKey) *userKey {
 	return nil
 }
 
-// Unlocked reports whether the user's newest secret is at hand. A device that is in and lacks it makes the next: see [UserLog.Rotate].
+// Unlocked reports whether the user's latest key has been decrypted. An active device that cannot decrypt it
+// should replace it with [UserLog.Rotate].
 func (l *UserLog) Unlocked() bool { return l.Number() > 0 && l.newest().key.secret != nil }
 
-// Start makes the statement by which d is the user's only device: [Begin] in an empty log, else [Anew].
+// Start returns a statement that makes d the user's only device, with the given display name. Its kind is
+// [Begin] if the log is empty, and otherwise [Anew] (a key reset).
 func (l *UserLog) Start(d *Device, name string) (Proposal, error) {
 	body := userBody{kind: Anew, cards: []Card{d.Card(l, name)}}
 	if l.Number() == 0 {
@@ -57,27 +61,29 @@ func (l *UserLog) Start(d *Device, name string) (Proposal, error) {
 	return l.propose(d, &body, true)
 }
 
-// Change makes the statement by which cards come, and other devices than d go.
+// Change returns a statement, signed by d, that adds the devices in cards and removes the devices in gone. A
+// device cannot remove itself. A removal also rotates the user's key.
 func (l *UserLog) Change(d *Device, cards []Card, gone []DeviceID) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Change, cards: slices.Clone(cards), gone: gone}, len(gone) > 0 || !l.Unlocked())
 }
 
-// Rotate makes a statement with nothing but the user's next key.
+// Rotate returns a statement, signed by d, that only rotates the user's key.
 func (l *UserLog) Rotate(d *Device) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Change}, true)
 }
 
-// Renew makes the statement by which next takes the place of d. Keep both until the log has decided.
+// Renew returns a statement that replaces the keys of d with those of next. Keep both devices in storage until
+// the log shows whether the statement was accepted.
 func (l *UserLog) Renew(d, next *Device, name string) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Renew, cards: []Card{next.Card(l, name)}, gone: []DeviceID{d.id}}, true)
 }
 
-// Deny makes the statement by which a device from before says that it was not the user who started anew.
+// Deny returns a statement that disputes a key reset. d must be a device that the reset replaced.
 func (l *UserLog) Deny(d *Device) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Deny}, false)
 }
 
-// propose completes a body, signs it, and makes sure that it will count.
+// propose completes and signs a statement, and checks that it will be valid.
 func (l *UserLog) propose(d *Device, body *userBody, rotate bool) (Proposal, error) {
 	at, fresh := l.next(), body.kind == Begin || body.kind == Anew
 	if !fresh && l.Number() == 0 {
@@ -119,14 +125,14 @@ func (l *UserLog) propose(d *Device, body *userBody, rotate bool) (Proposal, err
 
 func (k *userKey) linked() (known bool, older []*userKey) { return k.secret != nil, k.reaches }
 
-// linker is a key of a user or of a conversation.
+// linker is a user key or conversation key that can link to older keys.
 type linker[K any] interface {
 	comparable
 	linked() (known bool, older []K)
 }
 
-// unreached gives the fewest keys, the newest first, through which all with a known secret are reached. Those that from reaches
-// need none.
+// unreached returns the smallest set of keys, newest first, whose links lead to every key with a known secret.
+// It omits keys that are already reachable from the keys in from.
 func unreached[K linker[K]](keys, from []K) (roots []K) {
 	reached := make(map[K]bool)
 	for _, k := range from {

@@ -7,45 +7,47 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Limits of a user's log.
+// Limits on a user's key log.
 const (
-	DevicesMax = 32
-	CodesMax   = 2
+	DevicesMax = 32 // maximum number of active devices
+	CodesMax   = 2  // maximum number of active recovery codes
 )
 
-// UserLog follows the log of a user's devices and keys.
+// UserLog tracks and validates one user's key log, which records the user's devices and keys.
 //
-// A life is the part of it from [Begin] or [Anew] to the next Anew. Within a life each device is vouched for by an earlier one.
+// The log is divided into generations. A generation starts with a [Begin] or [Anew] statement and lasts until
+// the next key reset. Within a generation, every device except the first was approved by an earlier one.
 type UserLog struct {
 	user   chat.UserID
 	seen   chat.Seq
-	steps  []step // the statements that count; a number is an index from 1
+	steps  []step // the valid statements; statement number n is steps[n-1]
 	cards  map[DeviceID]*held
 	order  []*held
 	keys   []*userKey
-	denied bool // the present life
+	denied bool // the key reset that started the current generation is disputed
 }
 
-// Logs gives the log of a user as far as it has been read, an empty one if it has not.
+// Logs returns a user's key log as far as it has been read. It must return an empty log, not nil, for a user
+// whose log has not been read.
 type Logs func(chat.UserID) *UserLog
 
 type step struct {
 	place
 	state   chat.Hash
-	life    uint32   // the number that began it
-	key     *userKey // the newest
-	removal uint32   // the number of the newest statement that took a device out
+	life    uint32   // number of the statement that started this generation
+	key     *userKey // the user's current key
+	removal uint32   // number of the latest statement that removed a device
 	boxes   map[DeviceID]string
 }
 
-// held is a card in the log.
+// held is a card that was added to the key log.
 type held struct {
 	Card
 	id         DeviceID
 	by         DeviceID
 	timeMS     int64
-	came, went uint32 // numbers; 0 for one that has not gone
-	first      *held  // the card that the device had before any renewal
+	came, went uint32 // numbers of the statements that added and removed the card; went is 0 if not removed
+	first      *held  // the device's original card, before any renewal
 }
 
 type userKey struct {
@@ -53,26 +55,27 @@ type userKey struct {
 	public [32]byte
 	links  []link
 
-	secret  *secret // nil unless a device has unlocked it
+	secret  *secret // nil until the key has been decrypted
 	private *ecdh.PrivateKey
-	reaches []*userKey // by links that hold
+	reaches []*userKey // the older keys that its valid links lead to
 }
 
-// NewUserLog begins before the first entry.
+// NewUserLog returns an empty key log for user. Feed it entries with [UserLog.Add].
 func NewUserLog(user chat.UserID) *UserLog {
 	return &UserLog{user: user, cards: make(map[DeviceID]*held)}
 }
 
-// Seen is the seq of the newest entry that was added.
+// Seen returns the sequence number of the last entry passed to [UserLog.Add].
 func (l *UserLog) Seen() chat.Seq { return l.seen }
 
-// Number counts the statements that count. It is 0 for a user without keys.
+// Number returns the number of valid statements. It is 0 if the user has no keys.
 func (l *UserLog) Number() uint32 { return uint32(len(l.steps)) }
 
-// State is the hash of the newest statement that counts, and so of all before it.
+// State returns the hash of the latest valid statement, which covers all earlier statements.
 func (l *UserLog) State() chat.Hash { return l.pin(l.Number()).State }
 
-// StateAt is the state after a number of statements. It is zero where there is none.
+// StateAt returns the log's state after the given number of valid statements. It is zero if there is no such
+// statement.
 func (l *UserLog) StateAt(number uint32) chat.Hash {
 	if number > l.Number() {
 		return chat.Hash{}
@@ -80,10 +83,10 @@ func (l *UserLog) StateAt(number uint32) chat.Hash {
 	return l.pin(number).State
 }
 
-// Has reports whether the log has had a state.
+// Has reports whether p is the current state or an earlier state of this log.
 func (l *UserLog) Has(p Pin) bool { return p.Number <= l.Number() && l.pin(p.Number) == p }
 
-// Denied reports whether somebody has started anew, and an older device says that it was not the user.
+// Denied reports whether a device from before the latest key reset has disputed that reset.
 func (l *UserLog) Denied() bool { return l.denied }
 
 func (l *UserLog) pin(number uint32) Pin {
@@ -99,7 +102,8 @@ func (l *UserLog) newest() *step { return l.at(l.Number()) }
 
 func (l *UserLog) next() place { return place{chat.KeyLogID(l.user), l.State()} }
 
-// endOfLife is the newest number in the life of another.
+// endOfLife returns the number of the last statement before the key reset that follows the given statement, or
+// the latest number if no reset follows.
 func (l *UserLog) endOfLife(number uint32) uint32 {
 	for number < l.Number() && l.at(number+1).life == l.at(number).life {
 		number++
@@ -107,7 +111,8 @@ func (l *UserLog) endOfLife(number uint32) uint32 {
 	return number
 }
 
-// since gives the card of a device that is in at a number or came later in that life, else nil.
+// since returns a device's card if the device was active at the given statement or was added later in the same
+// generation. Otherwise it returns nil.
 func (l *UserLog) since(number uint32, id DeviceID) *held {
 	h := l.cards[id]
 	if h == nil || l.at(h.came).life != l.at(number).life || h.went != 0 && h.went <= number {
@@ -116,13 +121,13 @@ func (l *UserLog) since(number uint32, id DeviceID) *held {
 	return h
 }
 
-// In reports whether a device is one of the user's now.
+// In reports whether id is an active device or recovery code of the user.
 func (l *UserLog) In(id DeviceID) bool { return l.Number() > 0 && l.since(l.Number(), id) != nil }
 
-// Gone reports whether a device was taken out, or has renewed its keys.
+// Gone reports whether the device was removed, or has a new ID because it renewed its keys.
 func (l *UserLog) Gone(id DeviceID) bool { return l.Went(id) != 0 }
 
-// Went is the number of the statement by which a device has gone, 0 if it has not.
+// Went returns the number of the statement that removed or renewed the device, or 0 if there is none.
 func (l *UserLog) Went(id DeviceID) uint32 {
 	if h := l.cards[id]; h != nil {
 		return h.went
@@ -130,10 +135,11 @@ func (l *UserLog) Went(id DeviceID) uint32 {
 	return 0
 }
 
-// Replaced reports whether a device was in when somebody started anew.
+// Replaced reports whether the device was active until a key reset replaced it.
 func (l *UserLog) Replaced(id DeviceID) bool { return l.cards[id] != nil && !l.Gone(id) && !l.In(id) }
 
-// Successor gives the id that a device has after all its renewals.
+// Successor returns the latest ID of a device, following all of its key renewals. It returns id if the device is
+// unknown.
 func (l *UserLog) Successor(id DeviceID) DeviceID {
 	for _, h := range slices.Backward(l.order) {
 		if was := l.cards[id]; was != nil && h.first == was.first {
@@ -143,7 +149,8 @@ func (l *UserLog) Successor(id DeviceID) DeviceID {
 	return id
 }
 
-// Add takes the next entry of the log with its boxes. The error says why a statement does not count; the log goes on without it.
+// Add processes the next entry of the key log and its wrapped keys. An error means that the statement is invalid
+// and was skipped; continue with the next entry.
 func (l *UserLog) Add(e *chat.Entry, boxes []chat.Box) error {
 	l.seen = max(l.seen, e.Seq)
 	if e.Type != chat.Key {
@@ -187,7 +194,7 @@ func (l *UserLog) judge(sender chat.UserID, text string) (*statement, *userBody,
 	return s, body, l.judgeCards(body)
 }
 
-// wellFormed holds a body to what its kind may have.
+// wellFormed reports whether the body has the fields that its kind requires, and no others.
 func (u *userBody) wellFormed(signer DeviceID) bool {
 	keyed := u.public != nil
 	if keyed && !usableBoxKey(*u.public) {
@@ -207,7 +214,7 @@ func (u *userBody) wellFormed(signer DeviceID) bool {
 	return false
 }
 
-// signer gives the card of a device that may sign a body, else nil.
+// signer returns the card of the device id if that device may sign body, and nil otherwise.
 func (l *UserLog) signer(id DeviceID, body *userBody) *Card {
 	switch {
 	case body.kind == Begin || body.kind == Anew:
@@ -226,7 +233,7 @@ func (l *UserLog) signer(id DeviceID, body *userBody) *Card {
 
 func (l *UserLog) judgeCards(body *userBody) error {
 	fresh := body.kind == Begin || body.kind == Anew
-	kinds := make(map[DeviceID]byte) // of those who are in afterwards
+	kinds := make(map[DeviceID]byte) // the cards that are active after the statement
 	for _, h := range l.order {
 		if !fresh && l.In(h.id) {
 			kinds[h.id] = h.kind
@@ -292,17 +299,17 @@ func (l *UserLog) apply(s *statement, body *userBody, timeMS int64) {
 	l.steps = append(l.steps, now)
 }
 
-// Listed is a device or recovery code as its owner sees it.
+// Listed describes an active device or recovery code, for display to its owner.
 type Listed struct {
-	ID        DeviceID
-	Recovery  bool     // it is a recovery code
-	Name      string   // "" unless the log is unlocked
-	TimeMS    int64    // when it was let in
-	RenewedMS int64    // when it got its present keys
-	By        DeviceID // the device that let it in, under its newest id; its own for the first
+	ID        DeviceID // the current ID
+	Recovery  bool     // true for a recovery code, false for a device
+	Name      string   // the display name; empty unless the log is unlocked
+	TimeMS    int64    // when the device was approved, in Unix milliseconds
+	RenewedMS int64    // when the device got its current keys, in Unix milliseconds
+	By        DeviceID // current ID of the device that approved it; the first device lists itself
 }
 
-// Devices lists the devices and recovery codes that are in.
+// Devices returns the user's active devices and recovery codes.
 func (l *UserLog) Devices() (list []Listed) {
 	for _, h := range l.order {
 		if !l.In(h.id) {
