@@ -15,46 +15,48 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Limits of signing in.
+// Limits for sign-in requests.
 const (
-	renewBefore   = time.Minute // the end of a token
+	renewBefore   = time.Minute // how long before its expiry a token is renewed
 	grantTimeout  = 20 * time.Second
 	grantBytesMax = 64 << 10
 )
 
-// Grant is what a device gets that has signed in. Whoever keeps it can go on with the session
-// later.
+// Grant holds the credentials of a signed-in session. Store it securely to resume the session later.
 type Grant struct {
-	User    chat.UserID   `json:"user"`
-	Device  chat.DeviceID `json:"device"`
-	Token   string        `json:"token"`         // for requests, some minutes
-	EndsMS  int64         `json:"expires_ms"`    // when the token ends
-	Refresh string        `json:"refresh_token"` // for the next grant, once
+	User    chat.UserID   `json:"user"`          // the signed-in user
+	Device  chat.DeviceID `json:"device"`        // the session's device ID
+	Token   string        `json:"token"`         // short-lived access token
+	EndsMS  int64         `json:"expires_ms"`    // expiry of Token, in Unix milliseconds
+	Refresh string        `json:"refresh_token"` // single-use refresh token, which is exchanged for the next Grant
 }
 
-// Account keeps a device signed in at the service itself, by name and password, or by the grant
-// of an earlier session. Its method Token is a [TokenSource]:
+// Account signs in to a chatnode account and keeps its access token fresh. It authenticates with a user name and
+// password, or with the [Grant] of an earlier session. Its Token method is a [TokenSource]:
 //
 //	me := &client.Account{Addresses: addresses, User: "ann", Password: password}
 //	c, err := client.Dial(ctx, addresses, me.Token, client.DefaultConfig())
 //
-// Only one program at a time may go on with a session.
+// Only one process at a time may use a session, because each refresh token is valid only once. Do not access the
+// fields after the first method call. See docs/guides/authentication.md.
 type Account struct {
-	Addresses []string // as [Dial] takes them; the first that answers is asked
-	User      string
-	Password  string // signs in, also when the session has ended; "" for none
-	Grant     Grant  // to go on with; Refresh is enough
-	Name      string // of the device, for the user to know it by
-	// Keep is given each new grant before it is used, to be stored in place of the one before.
+	Addresses []string // server addresses in the format of [Dial], tried in order
+	User      string   // the user name
+	Password  string   // optional; used to sign in, and to sign in again if the session expires
+	Grant     Grant    // optional session to resume; only Refresh is required
+	Name      string   // device name to show in the user's list of sessions
+	// Keep, if not nil, is called with each new grant before it is used. It should store the grant, replacing
+	// the previous one.
 	Keep func(Grant) error
-	HTTP *http.Client // nil for a plain one
+	HTTP *http.Client // nil means http.DefaultClient
 
-	mu     sync.Mutex // guards Grant from the first call on, and unkept
-	unkept bool       // Keep has not taken Grant yet
+	mu     sync.Mutex // guards Grant and unkept
+	unkept bool       // Keep has not stored Grant yet
 }
 
-// Token gives the token of the session, a new one when it is about to end. The error of a session
-// that has ended is unauthenticated.
+// Token returns the session's access token. It signs in or refreshes the token first if necessary. If the
+// session has expired or was revoked and there is no valid password, the error has the code
+// [chat.Unauthenticated].
 func (a *Account) Token(ctx context.Context) (string, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -63,7 +65,7 @@ func (a *Account) Token(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		a.Grant, a.unkept = next, a.Keep != nil // the old refresh token is spent, even if Keep fails
+		a.Grant, a.unkept = next, a.Keep != nil // the old refresh token is used up, even if Keep fails
 	}
 	if a.unkept {
 		if err := a.Keep(a.Grant); err != nil {
@@ -91,7 +93,7 @@ func (a *Account) next(ctx context.Context) (Grant, error) {
 	return a.ask(ctx, "/v1/login", who)
 }
 
-// ask asks for a grant.
+// ask requests a grant from the given route.
 func (a *Account) ask(ctx context.Context, path string, body any) (g Grant, err error) {
 	if err = a.call(ctx, path, "", body, &g); err == nil && g.Token == "" {
 		err = fault("sign in", chat.Invalid, "the response from "+path+" contains no token; check that the address belongs to a chatnode server", nil)
@@ -99,7 +101,8 @@ func (a *Account) ask(ctx context.Context, path string, body any) (g Grant, err 
 	return g, err
 }
 
-// call asks one node after the other, until one can tell. key, unless it is "", makes that safe for a change.
+// call tries each address until a node responds. key is an optional idempotency key, which makes it safe to
+// retry a request that changes state.
 func (a *Account) call(ctx context.Context, path, key string, body, into any) error {
 	b, err := json.Marshal(body)
 	if err != nil {
@@ -118,7 +121,7 @@ func (a *Account) call(ctx context.Context, path, key string, body, into any) er
 	return fault("sign in", chat.Unavailable, "cannot sign in because no node is available", err)
 }
 
-// post asks one node. The error of one that does not answer is unavailable.
+// post sends the request to one node. If the node does not respond, the error has the code unavailable.
 func (a *Account) post(ctx context.Context, url, key string, body []byte, into any) error {
 	ctx, cancel := context.WithTimeout(ctx, grantTimeout)
 	defer cancel()

@@ -8,19 +8,20 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Edit gives a message of the caller a new text. Its mentions stay.
+// Edit replaces the text of one of the caller's messages. The message keeps its mentions.
 func (c *Client) Edit(ctx context.Context, conv chat.ConvID, message chat.Seq, text string) (chat.Ack, error) {
 	return c.edit(ctx, conv, message, text, nil)
 }
 
-// EditWithMentions is [Client.Edit] that also replaces the mentions of the message, from level 3 on. See [MentionedUsers].
+// EditWithMentions is like [Client.Edit], but also replaces the message's mentions. Use [MentionedUsers] to
+// extract them from the text. It requires feature level 3.
 func (c *Client) EditWithMentions(ctx context.Context, conv chat.ConvID, message chat.Seq, text string, mentions []chat.UserID) (chat.Ack, error) {
-	return c.edit(ctx, conv, message, text, append([]chat.UserID{}, mentions...)) // nil would keep the old ones
+	return c.edit(ctx, conv, message, text, append([]chat.UserID{}, mentions...)) // a nil slice would keep the old mentions
 }
 
 func (c *Client) edit(ctx context.Context, conv chat.ConvID, message chat.Seq, text string, mentions []chat.UserID) (chat.Ack, error) {
 	t := sealed.Text{Type: chat.Edit, Target: message, Content: sealed.Content{Text: text, Mentions: mentions}}
-	if text == "" && chat.IsPrivate(conv) { // the service cannot see that
+	if text == "" && chat.IsPrivate(conv) { // the server cannot check encrypted text
 		return chat.Ack{}, fault("edit", chat.Invalid, "the message text is empty", nil)
 	}
 	return c.actOn(ctx, conv, t, func(text string) wire.Request {
@@ -28,16 +29,16 @@ func (c *Client) edit(ctx context.Context, conv chat.ConvID, message chat.Seq, t
 	})
 }
 
-// Erase deletes a message: its text is in no answer any more. Admins delete those of others,
-// too.
+// Erase deletes a message for all members, so that the server no longer returns its text. Users can delete their
+// own messages, and admins can also delete the messages of others.
 func (c *Client) Erase(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.actOn(ctx, conv, sealed.Text{Type: chat.Redact, Target: message}, func(text string) wire.Request {
 		return &wire.EraseRequest{Header: in(conv), Target: message, Text: text}
 	})
 }
 
-// React sets the caller's reaction to a message, an emoji, in place of an earlier one; ""
-// takes that back.
+// React sets the caller's emoji reaction to a message, replacing any earlier one. An empty emoji removes the
+// reaction.
 func (c *Client) React(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) (chat.Ack, error) {
 	if chat.IsPrivate(conv) && emoji != "" && spelling(emoji) == "" {
 		return chat.Ack{}, fault("react", chat.Invalid, "a reaction in a private conversation must be a single emoji without a skin tone", nil)
@@ -47,17 +48,18 @@ func (c *Client) React(ctx context.Context, conv chat.ConvID, message chat.Seq, 
 	})
 }
 
-// Pin pins a message for all members, which takes an admin of a group or channel.
+// Pin pins a message for all members. In a group conversation or channel, the caller must be an admin.
 func (c *Client) Pin(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.act(ctx, &wire.PinRequest{Header: in(conv), Target: message})
 }
 
-// Unpin takes the pin of a message away.
+// Unpin removes a message from the conversation's pinned messages.
 func (c *Client) Unpin(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.act(ctx, &wire.UnpinRequest{Header: in(conv), Target: message})
 }
 
-// actOn sends the request that wrap makes of a text: of the sealed one in a private conversation.
+// actOn sends the request that wrap builds from the text of t. In a private conversation, it encrypts the text
+// first.
 func (c *Client) actOn(ctx context.Context, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request) (chat.Ack, error) {
 	if chat.IsPrivate(conv) {
 		return c.actPrivate(ctx, wrap("").Type().String(), conv, t, wrap)

@@ -11,13 +11,12 @@ import (
 	"golang.org/x/net/idna"
 )
 
-// socketPath is where a node serves WebSockets, below its base.
+// socketPath is the path of the WebSocket endpoint, relative to a node's base URL.
 const socketPath = "/v1/ws"
 
-// BaseURL reads the address of a node, or of a proxy before it, as people write it:
-// HOST:PORT or a URL, with the path below which the node is, if there is one. It
-// gives the http or https URL that the paths of routes are appended to. A socket's
-// URL and that of the API are taken for the base that they belong to.
+// BaseURL converts the address of a node or reverse proxy to the http or https URL to which API paths are
+// appended. The address is HOST:PORT or a URL, optionally with a path prefix. A trailing /v1 or /v1/ws is
+// removed. An address without a scheme uses http.
 func BaseURL(address string) (string, error) {
 	u, err := parseAddress(address)
 	if err != nil {
@@ -29,8 +28,7 @@ func BaseURL(address string) (string, error) {
 	return strings.Replace(u.Scheme, "ws", "http", 1) + "://" + u.Host + basePath(u), nil
 }
 
-// endpoint gives the URL of the WebSocket behind an address. A ws or wss URL with a
-// path is the socket's own.
+// endpoint returns the WebSocket URL for an address. A ws or wss URL that has a path is used as it is.
 func endpoint(address string) (string, error) {
 	u, err := parseAddress(address)
 	if err != nil {
@@ -41,13 +39,13 @@ func endpoint(address string) (string, error) {
 		path = own
 	}
 	socket := strings.Replace(u.Scheme, "http", "ws", 1) + "://" + u.Host + path
-	if u.RawQuery != "" { // a gateway may want one
+	if u.RawQuery != "" { // a gateway may require query parameters
 		socket += "?" + u.RawQuery
 	}
 	return socket, nil
 }
 
-// basePath is the path without the part that the node itself serves.
+// basePath returns the URL's path without a trailing /v1 or /v1/ws.
 func basePath(u *url.URL) string {
 	path := strings.TrimRight(u.EscapedPath(), "/")
 	for _, own := range []string{socketPath, "/v1"} {
@@ -58,7 +56,7 @@ func basePath(u *url.URL) string {
 	return path
 }
 
-// parseAddress gives a URL of HTTP or of a WebSocket, with a host that can be dialed.
+// parseAddress parses an address as an HTTP or WebSocket URL, and validates its host and port.
 func parseAddress(address string) (*url.URL, error) {
 	address = strings.TrimSpace(address)
 	if !strings.Contains(address, "://") {
@@ -77,7 +75,7 @@ func parseAddress(address string) (*url.URL, error) {
 	u, err := url.Parse(address)
 	if err != nil {
 		if wrong, ok := errors.AsType[*url.Error](err); ok {
-			err = wrong.Err // without the address, which the caller names
+			err = wrong.Err // drop the address, which the caller adds to the message
 		}
 		return nil, err
 	}
@@ -88,7 +86,7 @@ func parseAddress(address string) (*url.URL, error) {
 		return nil, errors.New("the host or port is missing: use HOST:PORT, or a URL such as https://example.org/chat")
 	}
 	if u.Hostname() == "" {
-		u.Host = "localhost" + u.Host // as the dialer takes it
+		u.Host = "localhost" + u.Host // net.Dial also treats an empty host as localhost
 	}
 	if port := u.Port(); port != "" {
 		if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {

@@ -12,21 +12,21 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Changes of a conversation. What is nil stays as it is.
+// Changes lists the conversation settings to update. A nil field is left unchanged.
 type Changes struct {
-	Title  *string
-	Topic  *string
-	Avatar *string // what the members agree on: a URL, or an emoji
-	Open   *bool   // of a channel: who is no member may read
+	Title  *string // display name
+	Topic  *string // topic or description
+	Avatar *string // an image URL or an emoji
+	Open   *bool   // makes a channel public, so that non-members can read it
 
-	RetentionMS *int64 `json:"retention_ms"` // for how long texts are kept, in milliseconds; 0 for good
+	RetentionMS *int64 `json:"retention_ms"` // message retention in milliseconds; 0 keeps messages permanently
 
-	// SlowMS is how many milliseconds who is no admin waits from one message to the next, 0 for not
-	// at all.
+	// SlowMS is the slow mode interval: the minimum time between a member's messages, in milliseconds. Admins
+	// and owners are exempt. 0 turns slow mode off.
 	SlowMS *uint64 `json:"slow_ms"`
 }
 
-// Alter changes what a conversation shows of itself, which takes an admin of it.
+// Alter updates the settings of a conversation. The caller must be an admin of the conversation.
 func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.Ack, error) {
 	req := &wire.AlterRequest{Header: in(conv)}
 	to := &req.Settings
@@ -50,7 +50,7 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 	return ack, err
 }
 
-// set copies a setting and returns its flag, if it is to change.
+// set copies *from to *to and returns flag. If from is nil, it does nothing and returns 0.
 func set[T any](to, from *T, flag chat.AlterFields) chat.AlterFields {
 	if from == nil {
 		return 0
@@ -59,15 +59,14 @@ func set[T any](to, from *T, flag chat.AlterFields) chat.AlterFields {
 	return flag
 }
 
-// ChangesOf gives what an entry of the log has changed of its conversation; ok is false for
-// any other entry.
+// ChangesOf returns the settings that an entry changed. ok is false if the entry is not a conversation update.
 func ChangesOf(e *chat.Entry) (ch Changes, ok bool) {
 	ok = e.Type == chat.Edit && e.Target == 1 && json.Unmarshal([]byte(e.Body.Text), &ch) == nil
 	return ch, ok
 }
 
-// PinOf gives the message that an entry of the log has pinned, or whose pin it has taken away;
-// 0 for any other entry.
+// PinOf returns the message that an entry pinned or unpinned, and which of the two it did. It returns 0 for any
+// other entry.
 func PinOf(e *chat.Entry) (message chat.Seq, pinned bool) {
 	var ch struct{ Pin, Unpin chat.Seq }
 	if e.Type != chat.Edit || e.Target != 1 || json.Unmarshal([]byte(e.Body.Text), &ch) != nil {
@@ -76,33 +75,32 @@ func PinOf(e *chat.Entry) (message chat.Seq, pinned bool) {
 	return max(ch.Pin, ch.Unpin), ch.Pin != 0
 }
 
-// Rename gives a conversation another title.
+// Rename changes the title of a conversation.
 func (c *Client) Rename(ctx context.Context, conv chat.ConvID, title string) (chat.Ack, error) {
 	return c.Alter(ctx, conv, Changes{Title: &title})
 }
 
-// Delete deletes a conversation for all its members, which takes an owner of it. Nobody reads it any
-// more, and there is no way back.
+// Delete permanently deletes a conversation for all members. The caller must be an owner. This cannot be undone.
 func (c *Client) Delete(ctx context.Context, conv chat.ConvID) (chat.Ack, error) {
 	return c.act(ctx, &wire.DeleteRequest{Header: in(conv)})
 }
 
-// TransferOwnership makes a member the owner in place of the caller, who stays as an admin.
+// TransferOwnership makes another member an owner of the conversation, and changes the caller's role to admin.
 func (c *Client) TransferOwnership(ctx context.Context, conv chat.ConvID, to chat.UserID) (chat.Ack, error) {
 	return c.ChangeMembers(ctx, conv, chat.Change{User: to, Role: chat.Owner}, chat.Change{User: c.Welcome().User, Role: chat.Admin})
 }
 
-// Invitation lets whoever has its code become a member.
+// Invitation lets anyone who knows its code join a conversation.
 type Invitation struct {
-	Conv    chat.ConvID
-	Code    string    // "" for one drawn by the client
-	Role    chat.Role // reader or writer; 0 means writer
-	Uses    int       // how many may come; 0 means 100
-	Expires time.Time // zero means in 7 days
+	Conv    chat.ConvID // the conversation to join
+	Code    string      // the secret code; empty generates a random one
+	Role    chat.Role   // role of new members: reader or writer; 0 means writer
+	Uses    int         // how many users can join with it; 0 means 100
+	Expires time.Time   // expiry time; zero means 7 days from now
 }
 
-// Invite makes an invitation, which takes an admin of the conversation. It gives what was
-// made.
+// Invite creates an invitation and returns it with its defaults filled in. The caller must be an admin of the
+// conversation.
 func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 	if i.Code == "" {
 		i.Code = rand.Text()
@@ -120,13 +118,13 @@ func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 	return Invitation{Conv: i.Conv, Code: clone(made.Code), Role: made.Role, Uses: int(made.Uses), Expires: time.UnixMilli(made.ExpiresMS)}, nil
 }
 
-// TakeBack ends an invitation. Who has accepted it stays a member.
+// TakeBack revokes an invitation. Users who have already accepted it remain members.
 func (c *Client) TakeBack(ctx context.Context, conv chat.ConvID, code string) error {
 	_, err := c.do(ctx, &wire.InviteRequest{Header: in(conv), Code: code, Uses: new(uint64)})
 	return err
 }
 
-// Accept makes the caller a member of the conversation that the code invites to.
+// Accept joins a conversation with an invitation code.
 func (c *Client) Accept(ctx context.Context, conv chat.ConvID, code string) (chat.Ack, error) {
 	return c.act(ctx, &wire.AcceptRequest{Header: in(conv), Code: code})
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// completeAcks answers the sends of the gathered acks and refills the wire before
-// the callbacks run, so that the node is not left without work.
+// completeAcks completes the sends whose acks arrived in the current frame. It writes further messages before it
+// runs the callbacks, so that the node is not left idle.
 func (c *Client) completeAcks(cn *conn) {
 	if len(cn.acks) == 0 {
 		return
@@ -18,7 +18,7 @@ func (c *Client) completeAcks(cn *conn) {
 		a := &cn.acks[i]
 		o := c.box.find(a.ref)
 		if o == nil {
-			continue // dropped meanwhile
+			continue // the send was dropped in the meantime
 		}
 		cn.filled = append(cn.filled, finished{done: o.done, ack: a.ack})
 		c.keepAcknowledged(o, &a.ack)
@@ -45,11 +45,11 @@ func (c *Client) completeAcks(cn *conn) {
 	c.mu.Unlock()
 }
 
-// corkObjects is how many sends wait for the callbacks of one frame to return,
-// so that what these send leaves together.
+// corkObjects is the number of sends that are buffered while the callbacks of one frame run, so that messages
+// sent by those callbacks share a frame.
 const corkObjects = 32
 
-// resume lets a conversation go on after one of its sends was answered.
+// resume continues sending to a conversation after one of its sends got a response.
 func (c *Client) resume(l *convOutbox) {
 	if l.stalled {
 		if wait := l.restart(time.Now()); wait > 0 && l.timer == nil {
@@ -59,7 +59,7 @@ func (c *Client) resume(l *convOutbox) {
 	c.box.markReady(l)
 }
 
-// resumeAfterPause runs when the pause of a stalled conversation is over.
+// resumeAfterPause runs when the backoff of a stalled conversation expires.
 func (c *Client) resumeAfterPause(l *convOutbox) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -71,7 +71,7 @@ func (c *Client) resumeAfterPause(l *convOutbox) {
 	c.fill()
 }
 
-// onError takes a refusal: of a request, of a send for good, or for now.
+// onError handles an error frame. It fails or retries the request or send that the frame refers to.
 func (c *Client) onError(r *wire.Reply) {
 	if r.Ref == 0 {
 		c.log.Warn("the server rejected a frame", "code", string(r.Code), "msg", r.Message)
@@ -93,9 +93,10 @@ func (c *Client) onError(r *wire.Reply) {
 	if err.Code == chat.StaleKey && o.sealed != nil {
 		c.unsealLocked(o)
 	}
-	never := !wire.FaultOf(err.Code).Retry && !c.ids.rename(o, err.Code) // will any attempt of it be appended
+	never := !wire.FaultOf(err.Code).Retry && !c.ids.rename(o, err.Code) // no attempt of this send can succeed
 	var told finished
-	// Its turn comes too late. A refusal that names no wait says nothing of that, and the deadline decides.
+	// Fail now if the rate limit outlasts the deadline. Without a retry delay that is unknown, so let the
+	// deadline expire.
 	late := err.Code == chat.RateLimited && err.RetryAfter > 0 && time.Now().Add(err.RetryAfter).After(o.deadline)
 	if never || late || reportAtOnce(o, err.Code) {
 		told = finished{done: o.done, err: o.refusal(err, never)}
@@ -111,7 +112,7 @@ func (c *Client) onError(r *wire.Reply) {
 	told.run()
 }
 
-// repeat sends o again, and what is behind it in its conversation, after a pause.
+// repeat schedules o, and all later sends to its conversation, to be sent again after a backoff.
 func (c *Client) repeat(o *pending, err *chat.Error) {
 	l := o.conv
 	c.stats.Refused++
@@ -126,18 +127,19 @@ func (c *Client) repeat(o *pending, err *chat.Error) {
 	c.resume(l)
 }
 
-// reportAtOnce reports whether the caller hears of a refusal at once, although another
-// attempt may succeed: only people can do something about it.
+// reportAtOnce reports whether an error is returned to the caller immediately, although a retry could succeed.
+// These errors need a person's intervention.
 func reportAtOnce(o *pending, code chat.Code) bool {
 	return code == chat.DiskFull || code == chat.PredecessorAbsent && o.first && !o.msg.After.IsZero()
 }
 
-// retryable reports whether the client repeats a request that was refused with this code.
+// retryable reports whether the client automatically retries a request that failed with code.
 func retryable(code chat.Code) bool {
 	return code != chat.DiskFull && code != chat.StaleKey && wire.FaultOf(code).Retry
 }
 
-// armExpiry sets the timer for the oldest send whose caller waits, when that is the newest.
+// armExpiry starts the send timeout timer if the send that was just added is the only one that a caller is
+// waiting for.
 func (c *Client) armExpiry(now time.Time) {
 	if c.expiry == nil {
 		c.expiry = time.AfterFunc(c.cfg.SendTimeout, c.expire)
@@ -148,7 +150,7 @@ func (c *Client) armExpiry(now time.Time) {
 	}
 }
 
-// expire tells the callers of sends that are past their deadline.
+// expire fails the sends that have passed their deadline.
 func (c *Client) expire() {
 	var due []finished
 	c.calling.Lock()

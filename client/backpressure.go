@@ -9,21 +9,20 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// waiter is a caller that waits for room in the outbox. Callers get it in the order
-// in which they came: otherwise small messages would go past a large one for ever.
+// waiter is a caller that is waiting for space in the outbox. Waiters are served in FIFO order, because
+// otherwise small messages could starve a large one.
 type waiter struct {
 	bytes int
-	turn  chan struct{} // capacity 1: there may be room now
+	turn  chan struct{} // capacity 1; signals that space may be available
 }
 
-// roomLocked reports whether the outbox takes another n bytes; one message always
-// has room.
+// roomLocked reports whether the outbox has space for a message of n bytes. An empty outbox accepts any message.
 func (c *Client) roomLocked(n int) bool {
 	return c.box.count < c.cfg.InFlightMax && (c.box.count == 0 || c.box.bytes+n <= c.cfg.InFlightBytesMax)
 }
 
-// awaitRoom takes and gives back the lock. It returns with it when the outbox takes
-// n bytes, and without it after an error.
+// awaitRoom waits until the outbox has space for n bytes. On success it returns with c.mu held; on error it
+// returns with c.mu released.
 func (c *Client) awaitRoom(ctx context.Context, n int, noWait bool) error {
 	c.mu.Lock()
 	if c.failed == nil && len(c.waiters) == 0 && c.roomLocked(n) {
@@ -44,7 +43,7 @@ func (c *Client) awaitRoom(ctx context.Context, n int, noWait bool) error {
 	}
 	w := &waiter{bytes: n, turn: make(chan struct{}, 1)}
 	c.waiters = append(c.waiters, w)
-	late := time.NewTimer(c.cfg.SendTimeout) // what nobody answers may hold the room for long
+	late := time.NewTimer(c.cfg.SendTimeout) // unacknowledged messages can fill the outbox indefinitely
 	defer late.Stop()
 	for {
 		c.mu.Unlock()
@@ -75,7 +74,7 @@ func (c *Client) awaitRoom(ctx context.Context, n int, noWait bool) error {
 	}
 }
 
-// stopWaiting takes w out of the line.
+// stopWaiting removes w from the queue of waiters.
 func (c *Client) stopWaiting(w *waiter) {
 	if i := slices.Index(c.waiters, w); i >= 0 {
 		c.waiters = slices.Delete(c.waiters, i, i+1)
@@ -83,8 +82,7 @@ func (c *Client) stopWaiting(w *waiter) {
 	}
 }
 
-// wakeWaiter lets the first in line go on when there is room for it, which wakes the
-// next one in turn.
+// wakeWaiter wakes the first waiter if its message fits. That waiter then wakes the next one.
 func (c *Client) wakeWaiter() {
 	if len(c.waiters) > 0 && c.roomLocked(c.waiters[0].bytes) {
 		wake(c.waiters[0].turn)

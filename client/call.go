@@ -12,24 +12,24 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// call is one request other than a send, from the caller to its answer.
+// call is a pending request of any type other than send.
 type call struct {
 	op       string
 	ref      uint64
 	req      wire.Request
-	done     func(*wire.Reply, error) // nil when nobody waits any more
-	once     bool                     // belongs to one connection: not repeated on another
+	done     func(*wire.Reply, error) // nil if the caller has stopped waiting
+	once     bool                     // do not retry after a reconnect
 	wired    bool
 	attempts int
 }
 
-// in is the header of a request about a conversation.
+// in returns a request header for the conversation conv.
 func in(conv chat.ConvID) wire.Header { return wire.Header{Conv: conv} }
 
-// callsMax bounds the requests of one client that have no answer.
+// callsMax is the maximum number of pending requests per client.
 const callsMax = 1 << 16
 
-// startCall queues k. It is called under the lock.
+// startCall queues k. The caller must hold c.mu.
 func (c *Client) startCall(k *call) {
 	c.callRef = c.callRef%generationMax + 1
 	k.ref = c.callRef<<1 | 1
@@ -39,12 +39,12 @@ func (c *Client) startCall(k *call) {
 	c.fill()
 }
 
-// do sends req and waits for its answer, over any number of connections.
+// do sends req and waits for the response, retrying across reconnects.
 func (c *Client) do(ctx context.Context, req wire.Request) (wire.Reply, error) {
 	return c.doAs(ctx, req.Type().String(), req)
 }
 
-// doAs is do with another name of the operation in errors.
+// doAs is like do, but uses op as the operation name in errors.
 func (c *Client) doAs(ctx context.Context, op string, req wire.Request) (wire.Reply, error) {
 	type answer struct {
 		r   wire.Reply
@@ -98,17 +98,16 @@ func (c *Client) begin(op string, req wire.Request, done func(*wire.Reply, error
 	return k, nil
 }
 
-// trimCalls takes what nobody waits for out of the line when it is most of it. The
-// line does not move while a node does not answer, or there is none.
+// trimCalls removes abandoned calls from the write queue once they make up most of it. Otherwise the queue would
+// grow while the node is unresponsive or disconnected.
 func (c *Client) trimCalls() {
 	if len(c.callWait) > 2*len(c.calls)+64 {
 		c.callWait = slices.DeleteFunc(c.callWait, func(k *call) bool { return c.calls[k.ref] != k })
 	}
 }
 
-// checkRequest refuses what no node would take. A request that is larger than a frame
-// may be would not even be answered: it would break every connection that it is
-// written to.
+// checkRequest rejects a request that any node would reject. This matters most for a request that exceeds the
+// frame size: it would get no response, and would break every connection that it is retried on.
 func checkRequest(op string, req wire.Request) error {
 	var title string
 	var changes []chat.Change
@@ -142,7 +141,7 @@ func checkRequest(op string, req wire.Request) error {
 	return nil
 }
 
-// takeCall removes the call of a ref; nil when nobody knows it.
+// takeCall removes and returns the pending call for ref, or nil if there is none.
 func (c *Client) takeCall(ref uint64) *call {
 	k := c.calls[ref]
 	if k == nil {
@@ -155,8 +154,7 @@ func (c *Client) takeCall(ref uint64) *call {
 	return k
 }
 
-// answerCall hands a node's answer to its caller, or repeats the request when
-// the answer says so.
+// answerCall delivers a response to its caller, or retries the request if the error is temporary.
 func (c *Client) answerCall(r *wire.Reply) {
 	c.mu.Lock()
 	k := c.takeCall(r.Ref)
@@ -167,7 +165,7 @@ func (c *Client) answerCall(r *wire.Reply) {
 	var err error
 	if r.Type == wire.Error {
 		e := replyError(k.op, r)
-		_, key := k.req.(*wire.KeyRequest) // keys have limits by the hour and the day
+		_, key := k.req.(*wire.KeyRequest) // key requests have hourly and daily rate limits
 		long := key && e.Code == chat.RateLimited && r.RetryAfterMS > uint64(max(c.cfg.SendTimeout, time.Minute).Milliseconds())
 		if retryable(e.Code) && !k.once && k.done != nil && !long {
 			c.repeatCall(k, e.RetryAfter)
@@ -191,7 +189,7 @@ func (c *Client) answerCall(r *wire.Reply) {
 	done(&own, nil)
 }
 
-// repeatCall puts k back after a pause.
+// repeatCall queues k again after a backoff.
 func (c *Client) repeatCall(k *call, pause time.Duration) {
 	k.wired = false
 	c.calls[k.ref] = k
@@ -210,8 +208,8 @@ func (c *Client) repeatCall(k *call, pause time.Duration) {
 	})
 }
 
-// requeueCalls makes ready for a new connection: what waits is written in the
-// order of the calls; what belonged to the old connection is dropped.
+// requeueCalls prepares the pending calls for a new connection. It queues them in their original order, and
+// drops those that were tied to the old connection or abandoned.
 func (c *Client) requeueCalls() {
 	c.onWire = 0
 	c.callWait = c.callWait[:0]

@@ -15,78 +15,80 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Client is one session of one device. Its methods may be called from any
-// number of goroutines.
+// Client is a connection to a chatnode cluster for one device of one user. It reconnects automatically. Create
+// one with [Dial]. A Client is safe for concurrent use.
 type Client struct {
 	cfg       Config
 	addresses []string
 	tokens    TokenSource
 	log       *slog.Logger
 	stop      context.CancelFunc
-	done      chan struct{}  // closed when the goroutine that connects has ended
-	over      chan struct{}  // closed before that, when the client fails
-	working   sync.WaitGroup // compares histories after a restore, seals and opens; that goroutine waits for it
+	done      chan struct{}  // closed when the connector goroutine has exited
+	over      chan struct{}  // closed earlier, when the client stops permanently
+	working   sync.WaitGroup // background work (restore checks, encryption); the connector waits for it
 	ring      atomic.Pointer[keyring]
 
-	// calling is held while a frame is handled, and while callbacks and handlers run. It
-	// is locked before mu.
+	// calling is held while a frame is handled, and while callbacks and handlers run. Lock it before mu.
 	calling    sync.Mutex
-	frameBytes int // of that frame
+	frameBytes int // size of the frame being handled
 
-	// mu guards all below. No callback, handler or I/O runs under it.
+	// mu guards the fields below. Callbacks, handlers and I/O never run while it is held.
 	mu       sync.Mutex
 	conn     *conn // nil while not connected
-	failed   error // why the client is over; nil while it lives
+	failed   error // why the client stopped; nil while it is running
 	hello    wire.WelcomeBody
-	returnMS uint64 // after which the client goes elsewhere if the node is gone, as that said last
-	leave    func() // lets it go now; nil while it does not wait for that
+	returnMS uint64 // the node's latest instruction on how long to wait before failing over
+	leave    func() // ends that wait early; nil if the client is not waiting
 	ids      ids
 	box      outbox
-	waiters  []*waiter   // callers of send that wait for room
-	expiry   *time.Timer // at the deadline of the oldest send
+	waiters  []*waiter   // senders that are waiting for space in the outbox
+	expiry   *time.Timer // fires at the deadline of the oldest send
 	calls    map[uint64]*call
-	callWait []*call // to be written
+	callWait []*call // calls that have not been written yet
 	callRef  uint64
-	onWire   int // calls written and not answered
+	onWire   int // number of written calls without a response
 	subs     map[chat.ConvID]*Subscription
 	feeds    map[*feedWatch]struct{}
 	screens  map[*screen]struct{}
-	state    wire.PresenceState // that the caller has set; 0 for none
-	typed    struct {           // told last
+	state    wire.PresenceState // presence set by SetPresence; 0 if unset
+	typed    struct {           // the last typing indicator sent
 		conv chat.ConvID
 		at   time.Time
 	}
 	files   *fileRoutes // nil until the first transfer
 	stats   Stats
-	request wire.SendRequest // scratch of fill
+	request wire.SendRequest // reused by fill
 
-	cluster    string         // the last that a node has named
-	acked      []acknowledged // the newest, for Config.OnRewound
+	cluster    string         // the last cluster ID that a node reported
+	acked      []acknowledged // recently acknowledged messages, for Config.OnRewound
 	ackedBytes int
 }
 
-// Stats counts what happened beneath the calls.
+// Stats counts the reconnects and retries that a client has handled internally.
 type Stats struct {
-	Connects   int // connections made
-	Resent     int // sends written again on another connection
-	Refused    int // sends refused for now and written again
-	Resubs     int // subscriptions opened again after a break, a gap or a full queue
-	Gaps       int // jumps seen within a subscription
-	Duplicates int // entries dropped because they were delivered before
+	Connects   int // connections established
+	Resent     int // messages resent after a reconnect
+	Refused    int // messages resent after a temporary error
+	Resubs     int // subscriptions reopened after a disconnect, a gap or a full queue
+	Gaps       int // gaps detected in the sequence numbers of subscriptions
+	Duplicates int // entries dropped because they had already been delivered
 }
 
-// Connected reports whether there is a connection now. Without one the client is
-// looking for it, and what is sent waits.
+// Connected reports whether the client currently has a connection. While it is reconnecting, messages and
+// requests are queued.
 func (c *Client) Connected() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.conn != nil
 }
 
-// Dial connects to the first of the addresses that answers and returns when
-// the node has welcomed the client. An address is host:port, an http or https URL
-// as [BaseURL] reads it, or the ws or wss URL of a socket; any node of a cluster
-// serves every conversation.
+// Dial connects to one of the given nodes and returns when the node has accepted the session. It retries until
+// ctx is done or an error is permanent. ctx limits only the initial connection; call [Client.Close] to
+// disconnect.
+//
+// An address is HOST:PORT, an http or https URL (see [BaseURL]), or the ws or wss URL of the WebSocket endpoint.
+// Every node serves every conversation, so additional addresses are used for failover. Start cfg from
+// [DefaultConfig].
 func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Config) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fault("dial", chat.Invalid, "invalid client configuration: "+strings.ReplaceAll(err.Error(), "\n", "; "), nil)
@@ -134,7 +136,7 @@ func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Confi
 		}
 		return c, nil
 	case <-ctx.Done():
-		_ = c.Close() // waits for the connector, so its fields may be read
+		_ = c.Close() // waits for the connector to exit, so that its fields are safe to read
 		ended := contextError(ctx, "dial")
 		if r.lastErr == nil {
 			return nil, ended
@@ -143,10 +145,10 @@ func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Confi
 	}
 }
 
-// answerTimeout is well above the time for which a node waits for a quorum.
+// answerTimeout is the default for Config.AnswerTimeout. It is much longer than a node waits for a quorum.
 const answerTimeout = 30 * time.Second
 
-// fail ends the client: everything that waits gets err.
+// fail stops the client permanently, and fails all pending operations with err.
 func (c *Client) fail(err error) {
 	var done []finished
 	var waits []func(*wire.Reply, error)
@@ -171,7 +173,7 @@ func (c *Client) fail(err error) {
 	}
 	c.waiters = nil
 	for ref, k := range c.calls {
-		if k.done != nil && !k.once { // an opening ends with its subscription
+		if k.done != nil && !k.once { // a subscribe request fails together with its subscription, below
 			waits = append(waits, k.done)
 		}
 		delete(c.calls, ref)
@@ -189,8 +191,8 @@ func (c *Client) fail(err error) {
 	}
 }
 
-// Close ends the connection, answers everything that waits with canceled, and
-// returns when no goroutine of the client is left.
+// Close closes the connection and waits for the client's goroutines to exit. Pending operations fail with the
+// code [chat.Canceled]. Close always returns nil.
 func (c *Client) Close() error {
 	c.stop()
 	<-c.done
@@ -198,21 +200,22 @@ func (c *Client) Close() error {
 	return nil
 }
 
-// Welcome is what the node of the present or last connection said.
+// Welcome returns the handshake response of the current or most recent connection. It includes the user ID and
+// the server's features and limits.
 func (c *Client) Welcome() wire.WelcomeBody {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.hello
 }
 
-// Stats counts since the start.
+// Stats returns the client's counters since [Dial].
 func (c *Client) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.stats
 }
 
-// InFlight is the number of sends without an answer.
+// InFlight returns the number of messages in the outbox, which have not been acknowledged yet.
 func (c *Client) InFlight() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -5,18 +5,18 @@ import (
 	"time"
 )
 
-// clock tells the service's time: what a node said last, and how long ago that was by
-// the monotonic clock. The device's own may be wrong by days, and be set at any moment;
-// the service refuses ids of such a time.
+// clock estimates the server's time from the last timestamp that a node reported and the monotonic time since
+// then. The device's wall clock can be wrong by days or change at any moment, and the server rejects IDs with
+// such timestamps.
 type clock struct {
 	ms int64 // Unix milliseconds
 	at time.Time
 }
 
-// clockMSMax is the latest time that an id can hold.
+// clockMSMax is the largest timestamp that fits in a UUIDv7.
 const clockMSMax = 1<<48 - 1
 
-// set takes what a node said; 0 when it said nothing.
+// set records a timestamp from a node. It ignores 0, which means that the node sent none.
 func (c *clock) set(ms int64, at time.Time) {
 	if ms > 0 && ms <= clockMSMax {
 		*c = clock{ms: ms, at: at}
@@ -26,11 +26,11 @@ func (c *clock) set(ms int64, at time.Time) {
 
 func (c *clock) now(at time.Time) int64 { return c.ms + at.Sub(c.at).Milliseconds() }
 
-// newestClock is the newest that any client of this process has. NewID has no client,
-// and its callers may be on a device with a wrong clock, too.
+// newestClock is the latest server time that any client in this process has received. NewID has no client and
+// uses it, because its callers may also have a wrong clock.
 var newestClock atomic.Pointer[clock]
 
-// deviceClock is for as long as no node has said anything.
+// deviceClock returns the local time, for use until a node has reported its time.
 func deviceClock() clock {
 	at := time.Now()
 	return clock{ms: at.UnixMilli(), at: at}

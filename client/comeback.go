@@ -9,20 +9,21 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// comeback is for a client whose connection ended without a word. It tries the same node again,
-// where nobody has to wait. If that is gone, thousands have lost it at the same moment, and would
-// delay everybody elsewhere: each goes there after the time that the node had told it.
+// comeback staggers failover after a connection drops unexpectedly. The client first retries the same node,
+// which is instant if only the connection failed. If the node is down, thousands of clients have lost it at once
+// and could overload the others, so each client fails over only after the delay that the node assigned to it.
 type comeback struct {
 	address string
-	away    context.Context // ends when the client goes elsewhere
+	away    context.Context // done when the client should fail over
 	leave   context.CancelFunc
 }
 
-// comeBackMaxMS bounds what a node may ask for. Nodes ask for half a minute at most.
+// comeBackMaxMS caps the failover delay. Nodes assign at most 30 seconds.
 const comeBackMaxMS = 300_000
 
-// comeBack is called after a connection to address has ended with err. It gives nil where the client
-// goes elsewhere at once: the node has said why it closed, or asks for no time, or a message waits.
+// comeBack starts the failover delay after the connection to address failed with err. It returns nil if the
+// client should fail over immediately: the node gave a reason for closing, it assigned no delay, or a message is
+// waiting to be sent.
 func (c *Client) comeBack(ctx context.Context, address string, err error) *comeback {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -35,7 +36,7 @@ func (c *Client) comeBack(ctx context.Context, address string, err error) *comeb
 	return b
 }
 
-// next gives the address to connect to, and the context for it.
+// next returns the context and address for the next connection attempt.
 func (b *comeback) next(ctx context.Context, p *places) (context.Context, string) {
 	if b == nil {
 		return ctx, p.take()
@@ -43,20 +44,20 @@ func (b *comeback) next(ctx context.Context, p *places) (context.Context, string
 	return b.away, b.address
 }
 
-// failed is called when the node could not be connected to. Where it is gone, that waits for the
-// time to go elsewhere.
+// failed handles a failed attempt to reconnect to the same node. If the node is down, it blocks until the
+// failover delay has passed. It returns nil when the client should try other nodes.
 func (b *comeback) failed(err error) *comeback {
 	switch code := chat.CodeOf(err); {
 	case gone(err):
 		<-b.away.Done()
-	case retryAfter(err) > 0, code != chat.Unavailable && code != chat.Timeout: // it does not take this client
+	case retryAfter(err) > 0, code != chat.Unavailable && code != chat.Timeout: // the node is up, but rejects this client
 	default:
-		return b // the device may have no network
+		return b // the device may be offline
 	}
 	return b.end()
 }
 
-// end gives nil, which stands for going elsewhere.
+// end cancels the failover delay. It returns nil, which means that the client tries other nodes.
 func (b *comeback) end() *comeback {
 	if b != nil {
 		b.leave()
@@ -64,7 +65,7 @@ func (b *comeback) end() *comeback {
 	return nil
 }
 
-// over gives a channel that is closed when the client goes elsewhere; nil for a client that does so already.
+// over returns a channel that is closed when the failover delay has passed, or nil if there is no delay.
 func (b *comeback) over() <-chan struct{} {
 	if b == nil {
 		return nil
@@ -72,14 +73,14 @@ func (b *comeback) over() <-chan struct{} {
 	return b.away.Done()
 }
 
-// errNoNode marks the answer of a proxy that has no node behind it.
+// errNoNode marks a 502, 503 or 504 response from a proxy whose backend is down.
 var errNoNode = errors.New("the proxy cannot reach a chatnode server")
 
-// refusedOnWindows is WSAECONNREFUSED, which that system gives in place of ECONNREFUSED.
+// refusedOnWindows is WSAECONNREFUSED, which Windows returns instead of ECONNREFUSED.
 const refusedOnWindows = syscall.Errno(10061)
 
-// gone reports whether no process serves the address that was dialed. Where a device has no network
-// that is not known.
+// gone reports whether err proves that no server is running at the address. Other errors may only mean that the
+// device is offline.
 func gone(err error) bool {
 	return errors.Is(err, errNoNode) || errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, refusedOnWindows)
 }

@@ -13,67 +13,67 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// TokenSource gives the bearer token for the next connection. It is asked at
-// every connect, and by transfers of files at the same time, so that a token may be renewed.
-// After an error it is asked again,
-// but for one with the code unauthenticated or forbidden, and where [Dial] never had
-// a token: there the second one in a row ends the client.
+// TokenSource returns a bearer token. The client calls it before every connection attempt and for HTTP requests,
+// possibly concurrently, so it can return a renewed token.
+//
+// If it fails, the client calls it again later. The client stops after two consecutive failures if their code is
+// [chat.Unauthenticated] or [chat.Forbidden], or if [Dial] has not connected yet.
 type TokenSource func(ctx context.Context) (string, error)
 
-// StaticToken is a source that always gives token.
+// StaticToken returns a [TokenSource] that always returns token, such as an API key.
 func StaticToken(token string) TokenSource {
 	return func(context.Context) (string, error) { return token, nil }
 }
 
-// Config bounds one client. Start from [DefaultConfig].
+// Config configures a [Client]. The zero value is not valid; start from [DefaultConfig].
 //
-// With another BackoffMin or BackoffMax than the default, only these decide when the client
-// connects again. It does not spread the return then as the nodes ask for.
+// By default, the client follows the failover delay that the server assigns. If you change BackoffMin or
+// BackoffMax, it ignores that delay and uses only your backoff.
 type Config struct {
-	Device chat.DeviceID // "" for one drawn at random
-	// DeviceFromToken leaves the device out of the hello: the token fixes it.
+	Device chat.DeviceID // the device ID; empty generates a random one
+	// DeviceFromToken omits the random device ID from the handshake. Set it if the token specifies the device.
 	DeviceFromToken bool
-	Agent           string      // names the program in the node's log
-	TLS             *tls.Config // for wss addresses
-	// InOrder tries the addresses as they are given, the first first. By
-	// default a client starts with one drawn at random, which spreads clients.
+	Agent           string      // User-Agent that identifies the application in the server's log
+	TLS             *tls.Config // TLS settings for https and wss addresses; nil uses the defaults
+	// InOrder makes the client try the addresses in the given order. By default it starts at a random address,
+	// which spreads clients across the nodes.
 	InOrder bool
-	// Discover asks the service, after a connection has failed or ended, which front-ends
-	// take clients, and tries these before the addresses that were given.
+	// Discover makes the client request the list of available front-ends after a connection fails. It tries them
+	// before the addresses that were passed to [Dial].
 	Discover bool
-	// NetDial opens the connections to nodes; nil for a plain dialer, which uses the
-	// proxy that the environment names, as net/http does.
+	// NetDial opens TCP connections to nodes. If it is nil, the client uses a default dialer and the proxy
+	// environment variables, as net/http does.
 	NetDial func(ctx context.Context, network, address string) (net.Conn, error)
-	Logger  *slog.Logger // nil for silence
-	// OnRewound is a callback for each conversation of which a restored service has lost entries that this client has
-	// received or sent. With it the client keeps as many acknowledged messages as may be in flight, to offer them again.
+	Logger  *slog.Logger // nil disables logging
+	// OnRewound, if not nil, is called after the server was restored from a backup, once for each conversation
+	// that lost entries that this client had sent or received. Setting it makes the client keep up to
+	// InFlightMax acknowledged messages, so that it can report them in [RewoundError.Lost].
 	OnRewound func(*RewoundError)
 
-	// Keys lets the client take part in private conversations: see the package comment. DeviceName is what the user's other
-	// devices call this one, in at most 32 bytes.
+	// Keys stores this device's encryption keys. Set it to use private (end-to-end encrypted) conversations.
 	Keys       KeyStore
-	DeviceName string
+	DeviceName string // name in the user's list of encryption devices; at most 32 bytes
 
-	InFlightMax       int           // sends without an answer, at most 65,536; beyond, SendAsync waits
-	InFlightBytesMax  int           // their texts together
-	PerConvMax        int           // sends of one conversation on the wire; at most chat.UnackedPerConvMax
-	FrameBytesMax     int           // a write gathers sends up to this many bytes
-	ReadBytesMax      int64         // largest frame taken from a node
-	SubscriptionMax   int           // open subscriptions
-	SubscriptionQueue int           // entries kept for a subscription that is read by Next
-	SubscriptionBytes int           // their texts together; one entry is always kept
-	RequestsMax       int           // requests on the wire; a node takes 64, others wait their turn
-	DialTimeout       time.Duration // from the dial to the welcome; up to a minute after attempts that took as long
-	SendTimeout       time.Duration // an async send without an answer fails after this
-	AnswerTimeout     time.Duration // a node that leaves a send unanswered for so long is given up; 0 for 30 s
-	PingInterval      time.Duration // silence after which the node is asked for a sign of life
-	PongTimeout       time.Duration // further silence after which the connection is given up
-	BackoffMin        time.Duration // the first pause is drawn from [0, BackoffMin)
-	BackoffMax        time.Duration // and doubles up to this, until a connection has held for as long
-	BufferBytes       int           // socket buffers of the connection, each way
+	InFlightMax       int           // maximum unacknowledged messages, up to 65,536; further sends block
+	InFlightBytesMax  int           // maximum total text size of unacknowledged messages
+	PerConvMax        int           // maximum messages in transit per conversation, up to chat.UnackedPerConvMax
+	FrameBytesMax     int           // size up to which messages are batched into one frame
+	ReadBytesMax      int64         // largest frame accepted from the server
+	SubscriptionMax   int           // maximum number of open subscriptions
+	SubscriptionQueue int           // entries buffered per subscription for Subscription.Next
+	SubscriptionBytes int           // maximum total text size of those entries; one entry always fits
+	RequestsMax       int           // maximum requests in transit; more are queued (the server accepts 64)
+	DialTimeout       time.Duration // timeout for connecting and the handshake; grows up to a minute after timeouts
+	SendTimeout       time.Duration // a message fails if it is not acknowledged within this time
+	AnswerTimeout     time.Duration // reconnect if the node leaves a message unacknowledged this long; 0 means 30 s
+	PingInterval      time.Duration // idle time after which the client sends a ping
+	PongTimeout       time.Duration // reconnect if a ping gets no response within this time
+	BackoffMin        time.Duration // the first retry delay is random, up to this value
+	BackoffMax        time.Duration // the delay doubles up to this value, and resets once a connection lasts this long
+	BufferBytes       int           // size of the WebSocket read and write buffers
 }
 
-// DefaultConfig suits an interactive client and a loader alike.
+// DefaultConfig returns settings that suit both interactive clients and bulk senders.
 func DefaultConfig() Config {
 	return Config{
 		Agent:             "chatnode-go",
@@ -96,13 +96,14 @@ func DefaultConfig() Config {
 	}
 }
 
-// ownPauses reports whether the program has chosen its pauses, which then hold in every case.
+// ownPauses reports whether the application changed the backoff, which then overrides the server's failover
+// delay.
 func (c Config) ownPauses() bool {
 	usual := DefaultConfig()
 	return c.BackoffMin != usual.BackoffMin || c.BackoffMax != usual.BackoffMax
 }
 
-// Validate reports every fault at once, each under its field.
+// Validate returns an error that lists every invalid field, or nil if the configuration is valid.
 func (c Config) Validate() error {
 	var errs []error
 	positive := func(name string, v int64) {

@@ -19,41 +19,41 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// conn is one connection, from its welcome to its break.
+// conn is one WebSocket connection, from the handshake until it closes.
 type conn struct {
 	ws   *websocket.Conn
-	wake chan struct{} // there is something to write; capacity 1
-	dead chan struct{} // closed at the break
+	wake chan struct{} // capacity 1; signals that there is data to write
+	dead chan struct{} // closed when the connection fails
 
 	once     sync.Once
-	err      error        // why it broke; read after dead
-	lastRead atomic.Int64 // as mono.Now
+	err      error        // why the connection failed; read only after dead is closed
+	lastRead atomic.Int64 // time of the last read, from mono.Now
 
-	// Under the client's lock.
-	pend    []byte // an array of objects that waits for the writer
-	objects int    // in pend
-	corked  bool   // callbacks run: the writer is not woken for little
+	// Guarded by Client.mu.
+	pend    []byte // the next frame: a JSON array that is not closed yet
+	objects int    // number of objects in pend
+	corked  bool   // callbacks are running, so batch up to corkObjects before waking the writer
 	spare   []byte
 	ping    *time.Timer
-	asked   int64  // when a sign of life was asked for last; for checkAlive only
-	writing bool   // a frame
-	oldest  uint64 // ref of the send that was the oldest on the wire at the last look, 0 for none
-	looked  int64  // when it was that first, as mono.Now
-	asks    bool   // for a sign of life, before anything else
+	asked   int64  // when the last ping was queued; used only by checkAlive
+	writing bool   // a frame is being written
+	oldest  uint64 // ref of the oldest send in transit at the last check; 0 if none
+	looked  int64  // when that send first was the oldest, from mono.Now
+	asks    bool   // a ping should be written before anything else
 
-	// Of the reading goroutine.
+	// Used only by the reading goroutine.
 	frame  []byte
 	acks   []answered
 	filled []finished
 }
 
-// answered is an ack with the ref that it answers.
+// answered pairs an ack with the ref of its send.
 type answered struct {
 	ref uint64
 	ack chat.Ack
 }
 
-// finished is a callback that is due.
+// finished is a send callback and its arguments, to be run after c.mu is released.
 type finished struct {
 	done func(chat.Ack, error)
 	ack  chat.Ack
@@ -66,7 +66,7 @@ func (f *finished) run() {
 	}
 }
 
-// kill breaks the connection with the first reason given.
+// kill closes the connection. Only the error of the first call is recorded.
 func (cn *conn) kill(err error) {
 	cn.once.Do(func() {
 		cn.err = err
@@ -75,7 +75,7 @@ func (cn *conn) kill(err error) {
 	})
 }
 
-// connect dials one address and exchanges hello and welcome.
+// connect dials one address and performs the hello/welcome handshake.
 func (c *Client) connect(ctx context.Context, address string, patience time.Duration) (*conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -83,8 +83,8 @@ func (c *Client) connect(ctx context.Context, address string, patience time.Dura
 	if err != nil {
 		return nil, tokenError(err)
 	}
-	// The dialer looks at the deadline of ctx, but not at its end: a node that takes
-	// the connection and says nothing would hold up Close.
+	// The WebSocket dialer honors the deadline of ctx but not its cancellation. Close the socket on
+	// cancellation, or a node that accepts the connection and never responds would block Close.
 	release := func() bool { return true }
 	defer func() { release() }()
 	way := c.route()
@@ -137,7 +137,7 @@ func (c *Client) connect(ctx context.Context, address string, patience time.Dura
 	return cn, nil
 }
 
-// dialError explains a failed WebSocket handshake. resp is nil if nothing answered.
+// dialError converts a failed WebSocket handshake to an error. resp is nil if there was no HTTP response.
 func dialError(address string, resp *http.Response, err error) error {
 	if resp == nil {
 		return fault("dial", chat.Unavailable, "cannot connect to "+address, err)
@@ -161,7 +161,7 @@ func dialError(address string, resp *http.Response, err error) error {
 	return e
 }
 
-// greet says hello and reads the welcome.
+// greet sends the hello frame and reads the welcome frame.
 func (c *Client) greet(cn *conn, token string) (wire.Reply, error) {
 	var none wire.Reply
 	hello := &wire.HelloRequest{Header: wire.Header{Ref: 1}, Token: token, Device: c.cfg.Device, Version: wire.Version, Sealed: c.cfg.Keys != nil}
@@ -184,13 +184,13 @@ func (c *Client) greet(cn *conn, token string) (wire.Reply, error) {
 				return r, nil
 			case wire.Error, wire.Bye:
 				return none, replyError("dial", &r)
-			default: // nothing else comes before the welcome
+			default: // no other frames are expected before the welcome
 			}
 		}
 	}
 }
 
-// closeError gives the typed error of a connection that ended.
+// closeError converts a WebSocket error to a chat.Error, using the close code if there is one.
 func closeError(op string, err error) error {
 	if ce, ok := errors.AsType[*websocket.CloseError](err); ok {
 		if code, ok := wire.CodeOfClose(ce.Code); ok {
@@ -200,23 +200,24 @@ func closeError(op string, err error) error {
 	return fault(op, chat.Unavailable, "the connection to the server was lost", err)
 }
 
-// retryAfterMaxMS bounds what a node may ask a client to wait.
+// retryAfterMaxMS caps the retry delay that a node can request.
 const retryAfterMaxMS = 30_000
 
-// replyError gives the typed error that a node's frame carries.
+// replyError converts an error frame to a chat.Error.
 func replyError(op string, r *wire.Reply) *chat.Error {
 	e := fault(op, chat.Code(clone(string(r.Code))), clone(r.Message), nil)
 	e.RetryAfter = time.Duration(min(r.RetryAfterMS, retryAfterMaxMS)) * time.Millisecond
 	return e
 }
 
-// goodbyeWait bounds what the end of a client waits for its last frame.
+// goodbyeWait limits how long closing the client waits to write the close frame.
 const goodbyeWait = 100 * time.Millisecond
 
-// serve makes cn the client's connection and returns why it broke.
+// serve makes cn the client's connection, runs it until it fails, and returns the reason.
 func (c *Client) serve(ctx context.Context, cn *conn) error {
 	stop := context.AfterFunc(ctx, func() {
-		// Others then see at once that the user has gone. A node that takes nothing is not waited for.
+		// A clean close lets other users see immediately that this user is offline. Do not wait long for an
+		// unresponsive node.
 		_ = cn.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, ""), time.Now().Add(goodbyeWait))
 		cn.kill(contextError(ctx, "client"))
 	})
@@ -238,7 +239,7 @@ func (c *Client) serve(ctx context.Context, cn *conn) error {
 	return cn.err
 }
 
-// attach puts everything that waits onto the new connection.
+// attach resends the pending messages and requests on a new connection, and reopens the subscriptions.
 func (c *Client) attach(ctx context.Context, cn *conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -274,8 +275,7 @@ func (c *Client) detach(cn *conn) {
 	c.screensLost()
 }
 
-// checkAlive asks a silent node for a sign of life and gives up one that does
-// not answer.
+// checkAlive pings an idle node, and closes the connection if the node does not respond.
 func (c *Client) checkAlive(cn *conn) {
 	last := cn.lastRead.Load()
 	idle := mono.Since(last)
@@ -297,7 +297,7 @@ func (c *Client) checkAlive(cn *conn) {
 	switch {
 	case asked:
 		next = c.cfg.PongTimeout - mono.Since(cn.asked)
-	case idle >= c.cfg.PingInterval: // or much longer, when this process has slept
+	case idle >= c.cfg.PingInterval: // idle can be much longer if the process was suspended
 		cn.asks, cn.asked = true, mono.Now()
 		c.fill()
 		next = c.cfg.PongTimeout
@@ -305,9 +305,8 @@ func (c *Client) checkAlive(cn *conn) {
 	cn.ping.Reset(max(next, time.Millisecond))
 }
 
-// unanswered reports whether one send has been the oldest on the wire for too long,
-// not counting the time that it takes to write. A node answers each in its time; one
-// that does not would hold up what is behind it for ever.
+// unanswered reports whether the oldest send in transit has gone unacknowledged for longer than AnswerTimeout,
+// excluding the time spent writing. A node that never responds to one send would block all later ones.
 func (c *Client) unanswered(cn *conn) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -325,7 +324,7 @@ func (c *Client) unanswered(cn *conn) bool {
 	return mono.Since(cn.looked) >= c.cfg.AnswerTimeout
 }
 
-// readFrame reads and handles one frame of the node.
+// readFrame reads and handles one frame from the node.
 func (c *Client) readFrame(cn *conn) error {
 	_, r, err := cn.ws.NextReader()
 	if err != nil {
@@ -338,7 +337,7 @@ func (c *Client) readFrame(cn *conn) error {
 		}
 		n, err := r.Read(buf[len(buf):cap(buf)])
 		buf = buf[:len(buf)+n]
-		if err == io.EOF { // the reader gives it bare
+		if err == io.EOF { // the reader does not wrap io.EOF
 			break
 		}
 		if err != nil {
@@ -350,15 +349,16 @@ func (c *Client) readFrame(cn *conn) error {
 		cn.frame = nil
 	}
 	cn.lastRead.Store(mono.Now())
-	return c.handle(cn, string(buf)) // a copy: entries point into it
+	return c.handle(cn, string(buf)) // copy the buffer, because decoded entries point into the string
 }
 
 const frameKeepMax = 256 << 10
 
-// entryLists are memory for the entries of a frame, for all clients of the process.
+// entryLists pools the slices for decoded entries across all clients in the process.
 var entryLists = sync.Pool{New: func() any { return new([]chat.Entry) }}
 
-// handle takes one frame apart. Acks are gathered and completed under one lock.
+// handle dispatches the objects in one frame. It collects the acks and completes them together, to take the lock
+// only once.
 func (c *Client) handle(cn *conn, frame string) error {
 	dec := wire.NewDecoder(frame)
 	var r wire.Reply
@@ -374,11 +374,11 @@ func (c *Client) handle(cn *conn, frame string) error {
 		*list = r.Entries[:0]
 		if err != nil {
 			if chat.CodeOf(err) == chat.UnknownType {
-				continue // a newer node may say more
+				continue // ignore frame types added by newer servers
 			}
 			return fault("client", chat.Unavailable, "cannot parse a frame from the server", err)
 		}
-		if r.Type != wire.Entries { // of which nobody keeps the list
+		if r.Type != wire.Entries { // copy the pooled slice, because other responses outlive this call
 			r.Entries = append([]chat.Entry(nil), r.Entries...)
 		}
 		switch r.Type {
@@ -421,7 +421,7 @@ func (c *Client) handle(cn *conn, frame string) error {
 			c.answerCall(&r)
 		}
 		if r.Entries != nil || r.Type != wire.Ack {
-			r = wire.Reply{} // what was handed on is not written over
+			r = wire.Reply{} // do not overwrite data that was passed to a handler
 		}
 	}
 	c.completeAcks(cn)

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// dialPatienceMax is the longest wait for a welcome, after attempts that timed out.
+// dialPatienceMax caps the dial timeout, which doubles after each attempt that times out.
 const dialPatienceMax = time.Minute
 
 // connector keeps a client connected. It is a state machine that runs on one goroutine:
@@ -22,11 +22,11 @@ const dialPatienceMax = time.Minute
 type connector struct {
 	c      *Client
 	places *places
-	first  chan error // tells Dial of the first welcome, or that there will be none
+	first  chan error // reports the first successful connection, or a permanent error, to Dial
 
-	welcomed bool          // at least once
-	attempt  int           // failures in a row; the exponent of the backoff
-	refusals int           // of the token, since the last welcome
+	welcomed bool          // the client has connected at least once
+	attempt  int           // consecutive failures; the exponent of the backoff
+	refusals int           // token rejections since the last successful handshake
 	patience time.Duration // the timeout of the next dial
 	back     *comeback     // set while the client tries its last node again
 	lastErr  error         // why there is no connection
@@ -55,7 +55,8 @@ func (r *connector) dialing(ctx context.Context) state {
 		return r.connected(cn, address)
 	}
 	if mono.Since(began) >= r.patience {
-		// A node queues clients when thousands arrive at once, and giving up loses the place in that queue.
+		// A node queues handshakes when thousands arrive at once, and timing out loses the position in that
+		// queue.
 		r.patience = min(2*r.patience, max(r.c.cfg.DialTimeout, dialPatienceMax))
 	}
 	if r.back != nil {
@@ -74,10 +75,10 @@ func (r *connector) connected(cn *conn, address string) state {
 		err := r.c.serve(ctx, cn)
 		lasted, cameBack := mono.Since(began) >= r.c.cfg.BackoffMax, r.back != nil
 		r.back = r.back.end()
-		if lasted { // a connection that broke at once counts as a failed attempt
+		if lasted { // a short-lived connection counts as a failed attempt
 			r.attempt = 0
 		}
-		if lasted || !cameBack { // otherwise the node is up but drops its connections: go elsewhere
+		if lasted || !cameBack { // otherwise the node is up but keeps dropping connections, so try another
 			r.back = r.c.comeBack(ctx, address, err)
 		}
 		return r.disconnected(err)
@@ -108,7 +109,7 @@ func (r *connector) disconnected(err error) state {
 
 func (r *connector) backingOff(ctx context.Context) state {
 	cfg := &r.c.cfg
-	// The wait that a node asks for is capped, because another node may have room at once.
+	// Cap the delay that the node requested, because another node may have capacity now.
 	pause := max(jitter(cfg.BackoffMin, r.c.longestPause(), r.attempt), min(retryAfter(r.lastErr), cfg.BackoffMax))
 	r.c.log.Info("client is reconnecting", "err", r.lastErr, "pause_ms", pause.Milliseconds(), "attempt", r.attempt)
 	r.attempt++
@@ -124,8 +125,8 @@ func (r *connector) backingOff(ctx context.Context) state {
 	return r.dialing
 }
 
-// sendingPauseMax bounds the pause between dials while a caller waits for a message. The full backoff would keep
-// the message waiting for seconds after the nodes are back.
+// sendingPauseMax caps the delay between dials while a message is waiting to be sent. The full backoff would
+// delay the message by seconds after the nodes recover.
 const sendingPauseMax = time.Second
 
 func (c *Client) longestPause() time.Duration {
@@ -137,8 +138,8 @@ func (c *Client) longestPause() time.Duration {
 	return sendingPauseMax
 }
 
-// errNoToken marks a failure of the token source that says nothing of the user, as
-// when it cannot be reached. Only a client that never had a token gives up then.
+// errNoToken marks a token source failure that does not mean the user is unauthorized, such as a network error.
+// Such failures stop the client only before its first connection.
 var errNoToken = errors.New("no token is available")
 
 func tokenError(err error) error {
@@ -148,8 +149,8 @@ func tokenError(err error) error {
 	return fault("dial", chat.Unauthenticated, "cannot get a token from the token source", err)
 }
 
-// final reports whether another connection would end the same way. A token may
-// have ended while it was on its way, so it takes two refusals of it.
+// final reports whether err is permanent, so that reconnecting is pointless. A token can expire in transit, so
+// only a second rejection is permanent.
 func final(err error, refusals int) bool {
 	switch chat.CodeOf(err) {
 	case chat.Replaced, chat.UnsupportedVer, chat.WrongClust, chat.Forbidden, chat.Invalid:
@@ -161,7 +162,7 @@ func final(err error, refusals int) bool {
 	}
 }
 
-// jitter draws a pause from [0, min(longest, shortest·2^attempt)).
+// jitter returns a random backoff in [0, min(longest, shortest·2^attempt)).
 func jitter(shortest, longest time.Duration, attempt int) time.Duration {
 	limit := longest
 	if attempt < 16 {

@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// Limits of a question for front-ends.
+// Limits and route for front-end discovery.
 const (
 	discoverTimeout  = 3 * time.Second
 	discoverBytesMax = 64 << 10
 	discoverPath     = "/v1/frontends"
 )
 
-// places are the sockets that a client connects to.
+// places holds the WebSocket URLs that the client can connect to.
 type places struct {
 	given []string
-	next  int      // of the given ones
-	named []string // by the service, for the next attempts; the given ones come after them
-	heard []string // named before: who knows the given addresses only from its start may need them
+	next  int      // index of the next address in given
+	named []string // discovered addresses that have not been tried yet; used before given
+	heard []string // the last discovery result; queried if the given addresses no longer respond
 }
 
 func newPlaces(given []string, inOrder bool) *places {
@@ -34,7 +34,7 @@ func newPlaces(given []string, inOrder bool) *places {
 	return p
 }
 
-// take gives the next one to try.
+// take returns the next address to try.
 func (p *places) take() string {
 	if len(p.named) > 0 {
 		first := p.named[0]
@@ -46,7 +46,7 @@ func (p *places) take() string {
 	return at
 }
 
-// discover asks the service which front-ends take clients, when all that it has named are tried.
+// discover requests the list of available front-ends once all previously discovered ones have been tried.
 func (c *Client) discover(ctx context.Context, p *places) {
 	if !c.cfg.Discover || len(p.named) > 0 {
 		return
@@ -59,7 +59,7 @@ func (c *Client) discover(ctx context.Context, p *places) {
 	for _, address := range append(append([]string(nil), p.given...), p.heard...) {
 		base, err := BaseURL(address)
 		if err != nil {
-			continue // a gateway's address with a query
+			continue // a gateway address with a query has no base URL
 		}
 		if named := askFrontends(ctx, transport, base+discoverPath); len(named) > 0 {
 			p.named, p.heard = named, named
@@ -68,7 +68,7 @@ func (c *Client) discover(ctx context.Context, p *places) {
 	}
 }
 
-// askFrontends gives the sockets that are named at a URL, none when nobody there knows any.
+// askFrontends fetches the front-ends' WebSocket URLs from the URL at. It returns nil on any error.
 func askFrontends(ctx context.Context, way http.RoundTripper, at string) (named []string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at, nil)
 	if err != nil {
@@ -89,14 +89,15 @@ func askFrontends(ctx context.Context, way http.RoundTripper, at string) (named 
 	}
 	for _, f := range answer.Frontends {
 		socket, err := endpoint(f.URL)
-		if err == nil && (strings.HasPrefix(at, "http:") || strings.HasPrefix(socket, "wss:")) { // a token does not leave TLS
+		// Never downgrade from TLS, which would expose the token.
+		if err == nil && (strings.HasPrefix(at, "http:") || strings.HasPrefix(socket, "wss:")) {
 			named = append(named, socket)
 		}
 	}
 	return named
 }
 
-// route is how the client reaches nodes.
+// route returns the dialer, proxy and TLS settings for connecting to nodes.
 func (c *Client) route() route {
 	way := route{open: c.cfg.NetDial, tls: c.cfg.TLS}
 	if way.open == nil {

@@ -1,53 +1,69 @@
-// Package client is the Go SDK: it sends to and reads from conversations over
-// one WebSocket connection to any node of a cluster, and keeps the order and
-// the number of messages while nodes, connections and leaders come and go.
+// Package client is the Go SDK for chatnode. It sends messages, subscribes to conversations, reads history and
+// transfers files. It reconnects and retries automatically, so messages are not lost, duplicated or reordered
+// when a connection or node fails. docs/guides/go-sdk.md is a tutorial.
 //
-// A [Client] is one session of one device. It owns an outbox of sends that are
-// not yet answered, the subscriptions that are open, and the requests that
-// wait. When the connection breaks it dials another address after a random
-// pause, says hello, resends the outbox in order under the same ids, opens the
-// subscriptions again from the entry after the last one delivered, and repeats
-// the requests. Callers see a pause, not an error.
+// Connect with [Dial], send with [Client.Send], receive with [Client.Subscribe], and read earlier messages with
+// [Client.History]. To authenticate, pass [StaticToken] for a JWT or API key, or use [Account] for a password.
+// To receive webhooks, use [ReadHook].
 //
-// Thousands of clients that lose their node at once would delay everybody at the
-// others. A node with many connections therefore tells each client when to go
-// elsewhere, within half a minute. Until then the client tries that node again,
-// which costs no time if only the connection was broken. A message to be sent
-// ends the wait.
+// # Reconnecting
 //
-// Files travel over HTTP beside the connection: [Client.Upload] makes an attachment
-// for a message, [Client.Download] reads one. Both go on at another node after a
-// failure, and compare the SHA-256 of the whole file.
+// A [Client] uses one WebSocket connection to any node of the cluster. When the connection fails, the client
+// waits for a random backoff and connects again. It then resends the unacknowledged messages in order with the
+// same IDs, resumes each subscription after the last delivered entry, and retries the pending requests. Callers
+// see a delay, not an error.
 //
-// With [Config.Keys] the same methods serve private conversations, whose ids are made by [chat.PrivateID] and
-// [chat.PrivateDirectID]: texts and files are sealed before they leave, and opened and checked when they come. An
-// entry that cannot be read, or does not count, has no text, and says why in Opened.Err. [Client.Devices] lets
-// further devices in, and [Client.Privacy] says who can read a conversation.
+// If a node with thousands of clients fails, their simultaneous failover could overload the other nodes. A busy
+// node therefore assigns each client a failover delay of up to 30 seconds. During that time the client retries
+// only the same node, which is instant if only the connection failed. Sending a message ends the delay.
 //
-// Invariants:
+// # Errors
 //
-//	K1  A message keeps its client id over any number of attempts, so it is
-//	    appended at most once.
-//	K2  Messages of one Client to one conversation are appended in the order of
-//	    the calls: each names in `after` the nearest earlier one without an
-//	    answer, and nothing is sent past the first that was refused for now. That
-//	    holds for a message, too, whose caller was told of a failure while it may
-//	    still be appended: it is repeated until its fate is known.
-//	K3  A subscription delivers the entries from its start without gap,
-//	    duplicate or reordering. What it cannot hold it reads again later. For
-//	    a user who was removed it ends behind the entry that says so.
-//	K4  A callback runs exactly once for every accepted send, also when the
-//	    client is closed.
-//	K5  Queues are bounded by number and bytes. Send waits for room.
-//	K6  Close waits until every goroutine of the client has ended.
-//	K7  After a restore of the service a subscription goes on only if its history
-//	    is the same up to its cursor. Otherwise it ends with a [RewoundError].
-//	    What waits and names an entry by its seq, such as an answer, fails with conflict.
-//	K8  No text, file, draft or search word for a private conversation leaves in
-//	    clear, whatever the service says.
+// Errors carry a machine-readable code; read it with [chat.CodeOf]. [chat.MayBeDone] reports whether a failed
+// operation may still have taken effect. docs/reference/errors.md lists the codes.
 //
-// Callbacks and handlers of one client run one at a time, and none after Close
-// has returned. The connection is not read meanwhile: they must return soon and
-// must not call what waits for an answer (Send, History, Close, …); SendAsync
-// from a callback is allowed with [Message.NoWait].
+// # Features
+//
+// Some methods require a server feature, such as "drafts". [Client.Welcome] lists the features that the cluster
+// offers.
+//
+// # Attachments
+//
+// Files are transferred over HTTP, separately from the WebSocket. [Client.Upload] returns an attachment for a
+// message, and [Client.Download] reads one. Both resume on another node after a failure, and verify the file's
+// SHA-256 checksum.
+//
+// # End-to-end encryption
+//
+// Set [Config.Keys] to use private (end-to-end encrypted) conversations, whose IDs come from [chat.PrivateID]
+// and [chat.PrivateDirectID]. The same methods then encrypt messages and files before sending them, and decrypt
+// and verify them on receipt. If an entry cannot be decrypted or verified, it has no text, and its Opened.Err
+// field explains why. [Client.Devices] approves and removes the user's devices, and [Client.Privacy] reports who
+// can read a conversation. See docs/guides/end-to-end-encryption.md.
+//
+// # Callbacks
+//
+// The callbacks and handlers of one client run one at a time, and never after [Client.Close] has returned. The
+// client does not read from the connection while they run. They must therefore return quickly, and must not call
+// methods that wait for the server, such as Send, History or Close. A callback may call [Client.SendAsync] with
+// [Message.NoWait].
+//
+// # Guarantees
+//
+//   - K1: A message keeps its client ID across retries, so it is stored at most once.
+//   - K2: Messages from one Client to one conversation are stored in the order of the calls. Each message
+//     references the previous unacknowledged one in its `after` field, and a temporary error pauses all later
+//     messages. If a send fails but the message may still be stored, the client keeps retrying it until the
+//     outcome is known, so that no later message overtakes it.
+//   - K3: A subscription delivers entries without gaps, duplicates or reordering. If its buffer is full, it
+//     fetches the remaining entries later. If the user is removed from the conversation, it ends after the entry
+//     that records the removal.
+//   - K4: The callback of every accepted send runs exactly once, even if the client is closed.
+//   - K5: All queues are limited in length and in bytes. Send blocks while the outbox is full.
+//   - K6: Close waits until all of the client's goroutines have exited.
+//   - K7: After the server is restored from a backup, a subscription continues only if the history is unchanged
+//     up to its position. Otherwise it ends with a [RewoundError]. Pending operations that refer to an entry by
+//     sequence number, such as replies, fail with the code [chat.Conflict].
+//   - K8: The client never sends a private conversation's messages, files, drafts or search terms in plaintext,
+//     whatever the server responds.
 package client

@@ -17,22 +17,25 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Download is one file of a message to be read.
+// Download holds the parameters of [Client.Download].
 type Download struct {
-	Conv       chat.ConvID
-	Attachment chat.Attachment // as the message has it
-	To         io.Writer
+	Conv       chat.ConvID     // the conversation that contains the message
+	Attachment chat.Attachment // the attachment, as it appears in the message
+	To         io.Writer       // receives the file's contents
 
-	// Have is the start of the file, from an earlier call that broke off. To then gets only the rest. Nil for none.
+	// Have optionally supplies the first part of the file from an interrupted download. To then receives only
+	// the remaining bytes.
 	Have io.Reader
 
-	// Progress is told how many bytes are there.
+	// Progress, if not nil, is called with the total number of bytes received so far.
 	Progress func(received int64)
 }
 
-// Download writes the bytes of a file. After a failure it goes on at the next node. It gives up when nothing has
-// arrived for [Config.SendTimeout]. The error corrupt says that the bytes are not those of the message's SHA-256:
-// use what was written only after Download has returned nil.
+// Download writes the contents of an attachment to d.To, decrypting it if necessary. After a network error it
+// resumes on the next node. It fails if it makes no progress for [Config.SendTimeout].
+//
+// If the contents do not match the attachment's SHA-256 checksum, the error has the code [chat.Corrupt]. The
+// checksum is verified at the end, so use the written data only after Download returns nil.
 func (c *Client) Download(ctx context.Context, d Download) error {
 	const op = "download"
 	if err := checkKept(op, d.Conv, d.Attachment); err != nil {
@@ -58,7 +61,7 @@ func (c *Client) Download(ctx context.Context, d Download) error {
 		}
 	}
 	if hex.EncodeToString(down.sum.Sum(nil)) != d.Attachment.SHA256 {
-		if down.transfer != nil { // the next node has another copy
+		if down.transfer != nil { // use another node's copy for the next attempt
 			down.node.Store((down.at + 1) % int64(len(down.bases)))
 		}
 		return fault(op, chat.Corrupt, "the downloaded file does not match the attachment's checksum: discard it and download it again", nil)
@@ -73,7 +76,7 @@ func checkKept(op string, conv chat.ConvID, a chat.Attachment) error {
 	return nil
 }
 
-// downloading is one call of [Client.Download].
+// downloading holds the state of one [Client.Download] call.
 type downloading struct {
 	*transfer
 	Download
@@ -81,7 +84,7 @@ type downloading struct {
 	offset, size int64
 }
 
-// rest asks one node for what is missing.
+// rest downloads the remaining bytes from the current node.
 func (d *downloading) rest(ctx context.Context) error {
 	r := request{method: http.MethodGet, path: filePath(d.Conv, d.Attachment.File)}
 	if d.offset > 0 {
@@ -126,8 +129,8 @@ func (d *downloading) take(p []byte) error {
 	return nil
 }
 
-// FilePreview returns the small picture of an attachment whose field Preview is not 0. Its sender made it: decode it
-// with limits.
+// FilePreview downloads the preview image of an attachment whose Preview field is not 0. The sender created the
+// image, so treat it as untrusted and decode it with size limits.
 func (c *Client) FilePreview(ctx context.Context, conv chat.ConvID, a chat.Attachment) (picture []byte, err error) {
 	if err := checkKept("preview", conv, a); err != nil {
 		return nil, err
@@ -154,8 +157,9 @@ func (c *Client) FilePreview(ctx context.Context, conv chat.ConvID, a chat.Attac
 	return picture, err
 }
 
-// FileLink returns an address that opens a file without a token, for a browser or a player. It holds until
-// expires, and only while this user may read the file.
+// FileLink returns a signed URL that downloads an attachment without a token, for use in a browser or media
+// player. The URL is valid until expires, and only while the caller may read the file. Encrypted attachments
+// have no such URL.
 func (c *Client) FileLink(ctx context.Context, conv chat.ConvID, a chat.Attachment) (address string, expires time.Time, err error) {
 	if err := checkKept("link", conv, a); err != nil {
 		return "", expires, err

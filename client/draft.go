@@ -8,12 +8,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Draft is what the user is about to write in a conversation or thread, as the user's devices share it. One without a
-// text and a reply is cleared.
+// Draft is an unsent message in a conversation or thread, synchronized between the user's devices. A draft with
+// no text and no reply target has been cleared.
 type Draft = wire.SavedDraft
 
-// Drafts lists the user's drafts that have changed after a version, 0 for all, the oldest change first. Cleared ones
-// are among them. It needs the feature "drafts".
+// Drafts returns the user's drafts that changed after the version since, oldest change first. Pass 0 to get all
+// drafts. The result includes cleared drafts. It requires the server feature "drafts".
 func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err error) {
 	for {
 		r, err := c.do(ctx, &wire.DraftsRequest{Since: since})
@@ -22,15 +22,16 @@ func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err err
 		}
 		all = append(all, r.Drafts.Drafts...)
 		if !r.Drafts.More || len(r.Drafts.Drafts) == 0 {
-			// The service gets no drafts of private conversations, so it would have made them up.
+			// Drafts of private conversations are never sent to the server, so any that it returns are forged.
 			return slices.DeleteFunc(all, func(d Draft) bool { return chat.IsPrivate(d.Conv) }), nil
 		}
 		since = all[len(all)-1].Version
 	}
 }
 
-// SaveDraft replaces the draft whose version is d.Version, 0 for a new one, and returns it with its new version. If
-// another device has changed the draft meanwhile, the error has the code [chat.Conflict].
+// SaveDraft stores a draft and returns it with its new version. d.Version must be the version that it replaces,
+// or 0 for a new draft. If another device has changed the draft since then, the error has the code
+// [chat.Conflict].
 func (c *Client) SaveDraft(ctx context.Context, d Draft) (Draft, error) {
 	if chat.IsPrivate(d.Conv) {
 		return Draft{}, fault("draft", chat.Forbidden, "drafts of private conversations cannot be saved on the server: store them on the device", nil)

@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// fault makes every error that callers of this package get: a sentence for a person, with
-// the code and the cause for the program.
+// fault creates the errors that this package returns. The error's text is a readable sentence, and the code and
+// cause are available to programs.
 func fault(op string, code chat.Code, msg string, cause error) *chat.Error {
 	if msg == "" {
 		msg = wire.FaultOf(code).Title

@@ -11,18 +11,21 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// FeedQuery asks for the conversations of the user, the newest first.
+// FeedQuery selects a page of the user's conversation list (the feed), most recently active first.
 type FeedQuery struct {
-	Token  string // of an earlier feed: only what has changed since then; "" for all
-	Before string // of the last page: the one behind it
-	Limit  int    // of rows, at most [wire.FeedRowsMax]; 0 for the node's choice
+	Token  string // sync token from an earlier result, to get only the changes; empty for the full list
+	Before string // pagination cursor from the previous page
+	Limit  int    // maximum rows, up to [wire.FeedRowsMax]; 0 uses the server's default
 
-	// For a first screen: the newest entries of so many conversations come along.
+	// Conversations and Entries prefetch messages for an initial screen: the result includes the latest Entries
+	// entries of the first Conversations conversations.
 	Conversations, Entries int
 }
 
-// Feed reads the user's conversations, or what has changed in them. The entries of a private one are opened and checked. Its row,
-// with the title, is the service's word: [Client.Info] has the signed one.
+// Feed returns a page of the user's conversation list with unread counts, or the changes since q.Token.
+//
+// Prefetched entries of private conversations are decrypted and verified, but the rows are not authenticated.
+// Use [Client.Info] to get the signed title of a private conversation.
 func (c *Client) Feed(ctx context.Context, q FeedQuery) (wire.Feed, error) {
 	r, err := c.do(ctx, &wire.FeedRequest{
 		Token: q.Token, Place: q.Before, Limit: uint64(max(q.Limit, 0)),
@@ -32,28 +35,28 @@ func (c *Client) Feed(ctx context.Context, q FeedQuery) (wire.Feed, error) {
 	return r.Feed, err
 }
 
-// Mark says how far the user has read conversations. A mark never goes back, so it may
-// be repeated in any order.
+// Mark updates the user's read positions, which drive unread counts and read receipts. A read position never
+// moves backwards, so calls are safe to repeat or reorder.
 func (c *Client) Mark(ctx context.Context, marks ...wire.Mark) error {
 	_, err := c.do(ctx, &wire.MarkRequest{Marks: marks})
 	return err
 }
 
 const (
-	feedRowsKept   = 1000        // rows that wait for who watches; beyond, the feed is read again
-	feedAgainAfter = time.Second // after an answer that was partial
+	feedRowsKept   = 1000        // rows buffered per watcher; on overflow the feed is read again
+	feedAgainAfter = time.Second // delay before rereading the feed after a partial response
 )
 
-// feedWatch is one who watches the feed. The client's lock guards it.
+// feedWatch is the state of one WatchFeed call. It is guarded by Client.mu.
 type feedWatch struct {
-	rows    map[chat.ConvID]wire.FeedRow // told and not taken yet
-	token   string                       // told last
-	lost    bool                         // something may not have been told
-	rewound bool                         // another cluster answers: the rows that were told do not count
+	rows    map[chat.ConvID]wire.FeedRow // pushed rows that have not been delivered yet
+	token   string                       // the latest pushed sync token
+	lost    bool                         // updates may have been missed
+	rewound bool                         // the cluster was restored, so the rows are invalid
 	wake    chan struct{}                // capacity 1
 }
 
-// onFeed takes what the node tells without being asked.
+// onFeed handles a feed update pushed by the node.
 func (c *Client) onFeed(f *wire.Feed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -61,21 +64,21 @@ func (c *Client) onFeed(f *wire.Feed) {
 		w.lost = w.lost || f.Before != "" || len(w.rows)+len(f.Rows) > feedRowsKept
 		for _, r := range f.Rows {
 			old := w.rows[r.Conv]
-			if r.Kind == 0 { // a new title that still waits here is not told again
+			if r.Kind == 0 { // the update omits unchanged fields, so keep those of the buffered row
 				r.Kind, r.Title, r.Members, r.Avatar = old.Kind, old.Title, old.Members, old.Avatar
 			}
 			if !w.lost && r.Version >= old.Version {
 				w.rows[r.Conv] = r
 			}
 		}
-		if f.Token != "" && !w.lost { // or the next read would skip what is missing
+		if f.Token != "" && !w.lost { // after a loss, the new token would skip the missed updates
 			w.token = f.Token
 		}
 		wake(w.wake)
 	}
 }
 
-// feedsLost is called under the lock, when the connection is gone.
+// feedsLost tells the feed watchers that the connection was lost. The caller must hold c.mu.
 func (c *Client) feedsLost() {
 	for w := range c.feeds {
 		w.lost = true
@@ -83,13 +86,13 @@ func (c *Client) feedsLost() {
 	}
 }
 
-// WatchFeed gives the user's conversations, and then what changes in them, until ctx ends
-// or the caller stops. A row replaces the one before of its conversation, unless its
-// Version is lower; where its Kind is 0, title and members are as they were.
+// WatchFeed yields the user's conversation list and then its changes, until ctx is done or the caller stops
+// iterating. A row replaces the earlier row of the same conversation unless its Version is lower. If a row's
+// Kind is 0, its title and members are unchanged.
 //
-// Without a token it begins with one page, and [Client.Feed] reads those behind it. Changes
-// always come completely, if need be in several pages, of which only the last has a Token.
-// After a restore of the service it ends with a [RewoundError].
+// Without q.Token, the first result is one page; use [Client.Feed] to read further pages. Changes are always
+// complete. They may span several results, of which only the last has a Token. If the server is restored from a
+// backup, the iterator ends with a [RewoundError].
 func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed, error] {
 	return func(yield func(wire.Feed, error) bool) {
 		w := &feedWatch{rows: make(map[chat.ConvID]wire.FeedRow), wake: make(chan struct{}, 1)}
@@ -112,7 +115,8 @@ func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed
 	}
 }
 
-// unlessRewound ends a watch before it hands on anything of another cluster, whose versions cannot be compared.
+// unlessRewound wraps yield so that the watch ends before it delivers rows from a restored cluster, whose
+// versions are not comparable with the old ones.
 func (c *Client) unlessRewound(w *feedWatch, yield func(wire.Feed, error) bool) func(wire.Feed, error) bool {
 	return func(f wire.Feed, err error) bool {
 		c.mu.Lock()
@@ -126,7 +130,8 @@ func (c *Client) unlessRewound(w *feedWatch, yield func(wire.Feed, error) bool) 
 	}
 }
 
-// catchUp hands on all pages of changes, and returns the token to go on with. ok is false when the watch is over.
+// catchUp yields all pages of changes and returns the token to continue from. ok is false if the watch has
+// ended.
 func (c *Client) catchUp(ctx context.Context, q FeedQuery, yield func(wire.Feed, error) bool) (token string, partial, ok bool) {
 	for token = q.Token; ; {
 		f, err := c.Feed(ctx, q)
@@ -150,8 +155,7 @@ func (c *Client) catchUp(ctx context.Context, q FeedQuery, yield func(wire.Feed,
 	}
 }
 
-// watchLive hands on what is told, until the feed has to be read again. It reports false when
-// the watch is over.
+// watchLive yields pushed updates until the feed must be read again. It returns false if the watch has ended.
 func (c *Client) watchLive(ctx context.Context, w *feedWatch, q *FeedQuery, partial bool, yield func(wire.Feed, error) bool) bool {
 	var again <-chan time.Time
 	if partial {

@@ -10,14 +10,14 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Save copies a message into the caller's own conversation, [chat.SavedID]. To forward one to others, see [Message].
-// It needs the feature "saved".
+// Save copies a message to the caller's saved messages ([chat.SavedID]). It requires the server feature "saved".
+// To forward a message to another conversation, set [Message.Forward].
 func (c *Client) Save(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.Send(ctx, Message{To: c.Welcome().User, Forward: wire.Source{Conv: conv, Seq: message}})
 }
 
-// Reactors yields who has reacted to a message, in the order of their ids: with this emoji, or with "" in any way.
-// It needs the feature "reactions".
+// Reactors yields the users who reacted to a message with emoji, ordered by user ID. An empty emoji matches all
+// reactions. It requires the server feature "reactions".
 func (c *Client) Reactors(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) iter.Seq2[chat.Reactor, error] {
 	return func(yield func(chat.Reactor, error) bool) {
 		for place := ""; ; {
@@ -45,22 +45,24 @@ func (c *Client) Reactors(ctx context.Context, conv chat.ConvID, message chat.Se
 	}
 }
 
-// Preview returns the preview that a message with this link would get, the zero one if the link has none. It needs the
-// feature "previews".
+// Preview returns the link preview that a message containing link would get, or the zero value if none is
+// available. It requires the server feature "previews".
 func (c *Client) Preview(ctx context.Context, link string) (chat.LinkPreview, error) {
 	r, err := c.do(ctx, &wire.PreviewRequest{URL: link})
 	return r.Preview, err
 }
 
-// DropPreview takes the preview of the caller's message away, for good. It needs the feature "drop_preview".
+// DropPreview permanently removes the link preview from one of the caller's messages. It requires the server
+// feature "drop_preview".
 func (c *Client) DropPreview(ctx context.Context, conv chat.ConvID, message chat.Seq) (chat.Ack, error) {
 	return c.act(ctx, &wire.DropPreviewRequest{Header: in(conv), Target: message})
 }
 
-// codeOrLink finds code too, so that the links within it are passed over.
+// codeOrLink matches links, and also Markdown code so that links inside code are skipped.
 var codeOrLink = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`|\\bhttps?://[^\\s\\pZ\\p{So}<>\"`、。，！？）」]+")
 
-// FirstLink returns the first link of a text that may have a preview, or "". Links in code have none.
+// FirstLink returns the first link in text that is eligible for a preview, or "" if there is none. It ignores
+// links inside Markdown code. Use the result for [Message.Preview].
 func FirstLink(text string) string {
 	for _, link := range codeOrLink.FindAllString(text, -1) {
 		for was := ""; link != was; {
@@ -76,7 +78,7 @@ func FirstLink(text string) string {
 	return ""
 }
 
-// checkCopy refuses a forward that no node would take.
+// checkCopy rejects a forwarded message that any node would reject.
 func (m *Message) checkCopy() error {
 	if m.Forward == (wire.Source{}) {
 		return nil

@@ -17,20 +17,23 @@ import (
 
 const (
 	opHook       = "hook"
-	hookLife     = 5 * time.Minute // of a request
+	hookLife     = 5 * time.Minute // maximum age of a webhook request
 	hookBytesMax = 4 << 20
 )
 
-// Hooked is what a node posts to the hook of a user: the next entries of one of his conversations.
+// Hooked is the payload of a webhook request: a batch of new entries from one of the user's conversations.
 type Hooked struct {
-	Conv    chat.ConvID
-	Entries []chat.Entry // ascending; the first ones may have come before
-	Head    chat.Seq     // the newest one there is
-	More    bool         // the next request has more
+	Conv    chat.ConvID  // the conversation that contains the entries
+	Entries []chat.Entry // in ascending order; the first ones may be redeliveries
+	Head    chat.Seq     // the conversation's latest sequence number
+	More    bool         // more entries will follow in the next request
 }
 
-// ReadHook reads a request to a hook, and checks by its secret that a node has sent it. Answer with
-// a status of 2xx once the entries are dealt with: else they come again.
+// ReadHook verifies the signature of a webhook request with the webhook's secret, and parses its body. If the
+// signature is invalid or more than 5 minutes old, the error has the code [chat.Unauthenticated].
+//
+// Respond with a 2xx status after processing the entries; otherwise the server delivers them again. See
+// docs/guides/webhooks-and-bots.md.
 func ReadHook(r *http.Request, secret string) (h Hooked, err error) {
 	body, err := signedBody(r, secret)
 	if err != nil {
@@ -43,21 +46,21 @@ func ReadHook(r *http.Request, secret string) (h Hooked, err error) {
 	return Hooked{Conv: p.Conv, Entries: p.Entries, Head: p.Head, More: p.More}, nil
 }
 
-// Notice is what a node posts to a hook that has asked for notices: one message that the user has chosen to hear of.
+// Notice is the payload of a notification webhook: one message that matches the user's notification preferences.
 type Notice struct {
-	Conv   chat.ConvID `json:"conv"`
-	Seq    chat.Seq    `json:"seq"`
-	Thread chat.Seq    `json:"thread"` // of an answer that shows in its thread only: the message that began it
-	Title  string      `json:"title"`
-	From   string      `json:"from"`
-	Text   string      `json:"text"`
-	TimeMS int64       `json:"time"`
-	Unread uint64      `json:"unread"`
-	Badge  uint64      `json:"badge"`
-	Read   bool        `json:"read"` // it retracts the notices up to Seq
+	Conv   chat.ConvID `json:"conv"`   // the conversation that contains the message
+	Seq    chat.Seq    `json:"seq"`    // sequence number of the message
+	Thread chat.Seq    `json:"thread"` // for a thread-only reply, the thread's first message
+	Title  string      `json:"title"`  // title of the conversation
+	From   string      `json:"from"`   // the sender; set in group conversations and channels
+	Text   string      `json:"text"`   // the message text to display
+	TimeMS int64       `json:"time"`   // time of the message, in Unix milliseconds
+	Unread uint64      `json:"unread"` // unread count of the conversation
+	Badge  uint64      `json:"badge"`  // app badge count: unread messages that may notify, in all conversations
+	Read   bool        `json:"read"`   // the user has read up to Seq, so dismiss the earlier notifications
 }
 
-// ReadNotice is [ReadHook] for a hook that has asked for notices.
+// ReadNotice is like [ReadHook], for a webhook that was registered to receive notifications.
 func ReadNotice(r *http.Request, secret string) (n Notice, err error) {
 	body, err := signedBody(r, secret)
 	if err != nil {
@@ -69,7 +72,7 @@ func ReadNotice(r *http.Request, secret string) (n Notice, err error) {
 	return n, nil
 }
 
-// signedBody reads the body of a request that a node has signed of late.
+// signedBody reads a webhook request's body, and verifies its signature and timestamp.
 func signedBody(r *http.Request, secret string) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, hookBytesMax))
 	if err != nil {

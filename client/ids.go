@@ -9,20 +9,20 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// ids draws UUIDv7s that never repeat and never go back within one client, by
-// counting in the twelve bits after the time (RFC 9562, 6.2, method 1). Their time is
-// the service's. It is used under the client's lock.
+// ids generates UUIDv7 values that are unique and increasing within one client. It uses the 12 bits after the
+// timestamp as a counter (RFC 9562, section 6.2, method 1), and takes the timestamp from the server's clock. It
+// is guarded by Client.mu.
 type ids struct {
 	clock clock
 	rnd   *rand.ChaCha8
-	last  int64  // milliseconds of the newest id
-	count uint16 // its counter
+	last  int64  // timestamp of the last ID, in milliseconds
+	count uint16 // counter of the last ID
 }
 
 const (
 	idCounterMax = 1<<12 - 1
-	// idAheadMS is how far ids may be ahead of the service. Beyond, a node with a wrong
-	// clock was heard before, and what it misled to would be refused.
+	// idAheadMS is how far the last ID may be ahead of the server's clock. A larger lead means that the
+	// timestamp came from a node with a wrong clock, so next starts over to avoid IDs that would be rejected.
 	idAheadMS = int64(chat.ClientIDFutureMax/time.Millisecond) / 2
 )
 
@@ -37,9 +37,9 @@ func (g *ids) next(now time.Time) chat.ClientID {
 	switch {
 	case ms > g.last || g.last-ms > idAheadMS:
 		g.last = ms
-		g.count = uint16(g.rnd.Uint64() & 0xff) // room to count on
+		g.count = uint16(g.rnd.Uint64() & 0xff) // start low, to leave room for the counter to grow
 	case g.count == idCounterMax:
-		g.last++ // ahead of the clock by a millisecond, never behind
+		g.last++ // the counter is exhausted, so run one millisecond ahead of the clock
 		g.count = 0
 	default:
 		g.count++
@@ -50,7 +50,8 @@ func (g *ids) next(now time.Time) chat.ClientID {
 	return id
 }
 
-// timeless draws a UUIDv4. The service takes it at any time, and remembers it for as long.
+// timeless generates a UUIDv4. It has no timestamp, so the server accepts it whatever the clocks say, and
+// deduplicates it for the usual window.
 func (g *ids) timeless() chat.ClientID {
 	var id chat.ClientID
 	binary.BigEndian.PutUint64(id[:8], g.rnd.Uint64()&^0xf000|4<<12)
@@ -58,12 +59,12 @@ func (g *ids) timeless() chat.ClientID {
 	return id
 }
 
-// ofTime reports whether a refusal may be for the time within an id: the node that told
-// it, or the leader, has a wrong clock, or the device slept since.
+// ofTime reports whether an error code may have been caused by the timestamp in an ID. That happens if a node's
+// clock is wrong, or the device was suspended after it synchronized its clock.
 func ofTime(code chat.Code) bool { return code == chat.Expired || code == chat.Invalid }
 
-// rename gives a message that was refused, and is in no log, an id without a time. An id
-// of the caller's stays.
+// rename gives a rejected message a new ID without a timestamp, and reports whether it did. It never changes an
+// ID that the caller chose, or the ID of a message that may have been stored.
 func (g *ids) rename(o *pending, code chat.Code) bool {
 	if !ofTime(code) || !o.msg.drawn || o.inDoubt {
 		return false
@@ -72,10 +73,12 @@ func (g *ids) rename(o *pending, code chat.Code) bool {
 	return true
 }
 
-// NewID draws a UUIDv7 for a caller that names its messages itself, so that it
-// can repeat one after a restart. Its time is the service's once a client of this
-// process is connected; before that it is the device's, and where that is wrong by more
-// than a day the service refuses the id.
+// NewID generates a UUIDv7 for [Message.ID]. Choose the ID yourself if you need to retry a message safely after
+// a restart.
+//
+// The timestamp comes from the server's clock once any client in this process has connected, and from the local
+// clock before that. The server rejects an ID whose timestamp is more than a day in the future, or older than
+// [chat.ClientIDMemory].
 func NewID() chat.ClientID {
 	g := newIDs()
 	if c := newestClock.Load(); c != nil {

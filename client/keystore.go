@@ -12,18 +12,20 @@ import (
 	"sync"
 )
 
-// KeyStore keeps what a device needs for private conversations: its private keys, and how far it has seen each log of keys.
-// Whoever can read it can read the conversations. One store serves one user of one service, in any number of clients.
+// KeyStore persists a device's state for private (end-to-end encrypted) conversations: its private keys, and the
+// latest key log states that it has seen. Anyone who can read the store can decrypt the user's conversations.
 //
-// Names consist of lower-case letters, digits, "-" and ".".
+// A store belongs to one user on one cluster, and can be shared by several clients. Names consist of lowercase
+// letters, digits, "-" and ".". [KeyDir] and [KeysInMemory] provide implementations.
 type KeyStore interface {
-	Names() ([]string, error)
-	Get(name string) ([]byte, error)     // fs.ErrNotExist for a name that is not there
-	Put(name string, value []byte) error // all or nothing, and durable when it returns
-	Delete(name string) error            // nil for a name that is not there
+	Names() ([]string, error)            // lists the names of all stored values
+	Get(name string) ([]byte, error)     // returns fs.ErrNotExist if name is not stored
+	Put(name string, value []byte) error // must be atomic, and durable when it returns
+	Delete(name string) error            // returns nil if name is not stored
 }
 
-// KeyDir keeps the keys as files in a directory, which it makes, for the owner only. Several processes may share it.
+// KeyDir returns a [KeyStore] that keeps its data in files under path. It creates the directory if necessary,
+// accessible only to the current user. Several processes can share the directory.
 func KeyDir(path string) KeyStore { return keyDir(path) }
 
 type keyDir string
@@ -56,10 +58,10 @@ func (d keyDir) Put(name string, value []byte) error {
 		err = os.Rename(f.Name(), filepath.Join(string(d), name))
 	}
 	if err != nil {
-		_ = os.Remove(f.Name()) // the first error is the one to tell
+		_ = os.Remove(f.Name()) // best effort; return the original error
 		return err
 	}
-	if runtime.GOOS == "windows" { // which syncs no directories
+	if runtime.GOOS == "windows" { // Windows cannot sync a directory
 		return nil
 	}
 	dir, err := os.Open(string(d))
@@ -77,7 +79,8 @@ func (d keyDir) Delete(name string) error {
 	return nil
 }
 
-// KeysInMemory keeps the keys as long as the program runs. If they were the user's only ones, his private conversations end with it.
+// KeysInMemory returns a [KeyStore] that loses its keys when the process exits. If the user has no other device
+// or recovery code, the user then loses access to their private conversations.
 func KeysInMemory() KeyStore { return &keyMap{values: make(map[string][]byte)} }
 
 type keyMap struct {

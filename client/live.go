@@ -5,21 +5,22 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// SubscribeLive is Subscribe for who wants to see what goes on now. Where more comes than
-// can be followed, or than came through in time, the node leaves entries out: a jump in Seq
-// shows it, and [Client.History] has them.
+// SubscribeLive is like [Client.Subscribe], but favors the latest entries over completeness. If entries arrive
+// faster than the client can receive them, the server skips some. A jump in Seq shows where; use
+// [Client.History] to fetch the skipped entries.
 func (c *Client) SubscribeLive(conv chat.ConvID, from chat.Seq) (*Subscription, error) {
 	return c.subscribe(&Subscription{conv: conv, next: from, live: true})
 }
 
-// SubscribeLiveFunc is SubscribeLive with a handler, as [Client.SubscribeFunc] has it. skipped, which may
-// be nil, is called in the same way and in order with it, for the entries that are left out, both ends included.
+// SubscribeLiveFunc is like [Client.SubscribeLive], but delivers the entries to handler, as
+// [Client.SubscribeFunc] does. If skipped is not nil, it is called with each inclusive range of skipped entries,
+// in order with the calls to handler.
 func (c *Client) SubscribeLiveFunc(conv chat.ConvID, from chat.Seq, handler func([]chat.Entry), skipped func(from, to chat.Seq)) (*Subscription, error) {
 	return c.subscribe(&Subscription{conv: conv, next: from, live: true, handler: handler, skipped: skipped})
 }
 
-// onSkip notes what the node leaves out of a live subscription. Like an entry, a skip has to follow
-// what came before it.
+// onSkip handles a skip frame of a live subscription. Like an entry, the skipped range must directly follow what
+// was already delivered.
 func (c *Client) onSkip(r *wire.Reply) {
 	c.mu.Lock()
 	s := c.subs[r.Conv]

@@ -10,35 +10,36 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// The rule for mentions. ts/src/mention.ts has the same one; testdata/mentions.json tests both.
+// Mention parsing. ts/src/mention.ts implements the same rules, and testdata/mentions.json tests both.
 
-// Person is a user whom a text may mention, by id or by display name.
+// Person is a user who can be mentioned by ID or by display name.
 type Person struct {
-	User chat.UserID
-	Name string // may be empty
+	User chat.UserID // the user's ID
+	Name string      // the display name; may be empty
 }
 
-// Mention is a mention in a text: text[From:To] begins with its @.
+// Mention is an @mention that was found in a text.
 type Mention struct {
-	From, To int
-	User     chat.UserID
+	From, To int         // byte offsets; text[From:To] is the mention, including the @
+	User     chat.UserID // the mentioned user
 }
 
 var (
 	// Code and web addresses are matched only to skip them.
 	atSign = regexp.MustCompile("(?s)```.*?```|``[^\n]+?``|`[^`\n]+`|(?i:https?)://[!-_a-~]+|@")
-	// An id without the punctuation of the sentence: bob, staff:bob, cas@example.org, auth0|17.
+	// A user ID without trailing punctuation: bob, staff:bob, cas@example.org, auth0|17.
 	bareID      = regexp.MustCompile(`^\w+(?:(?:[.:@|+=]|-+)\w+)*`)
 	lowerStart  = regexp.MustCompile(`^[a-z\d]`)
 	capitalized = regexp.MustCompile(`^[A-Z][a-z._-]+\d*$`)
 	pathSegment = regexp.MustCompile(`^/\w`)
 )
 
-// FindMentions finds the mentions in a text. Names, other capitals and unusual ids are recognized for the given people
-// only. Any other id counts too, since a client may not know all members; the service ignores those who are none.
+// FindMentions returns the @mentions in text, ignoring code and URLs. For the given people, it also recognizes
+// display names, different capitalization and IDs with unusual characters. Any other word that looks like a user
+// ID is returned too, because a client may not know all members. The server ignores mentions of non-members.
 func FindMentions(text string, people ...Person) []Mention {
 	var found []Mention
-	end := -2 // of the last mention
+	end := -2 // end of the previous mention
 	for _, at := range atSign.FindAllStringIndex(text, -1) {
 		from := at[0]
 		before, _ := utf8.DecodeLastRuneInString(text[:from])
@@ -54,7 +55,8 @@ func FindMentions(text string, people ...Person) []Mention {
 	return found
 }
 
-// MentionedUsers returns the Mentions of a [Message] with this text: each user once, at most [chat.MentionsMax].
+// MentionedUsers returns the value of [Message.Mentions] for text: the distinct users that [FindMentions] finds,
+// up to [chat.MentionsMax].
 func MentionedUsers(text string, people ...Person) []chat.UserID {
 	var users []chat.UserID
 	for _, m := range FindMentions(text, people...) {
@@ -65,9 +67,10 @@ func MentionedUsers(text string, people ...Person) []chat.UserID {
 	return users
 }
 
-// MentionedEveryone returns the Everyone of a [Message] with this text: @all if it has that, else @here. A quoted line does
-// not count. A user whose id is all or here changes nothing, so nobody can take these words away by choosing a name.
-// Set it only where [chat.MayAddressEveryone] allows that: the service refuses the message otherwise.
+// MentionedEveryone returns the value of [Message.Everyone] for text. It recognizes @all and @here, prefers
+// @all, and ignores quoted lines. These words keep their meaning even if a user has the ID "all" or "here".
+//
+// Set Message.Everyone only if [chat.MayAddressEveryone] allows it; otherwise the server rejects the message.
 func MentionedEveryone(text string, people ...Person) (everyone chat.Everyone) {
 	for _, m := range FindMentions(text, people...) {
 		if strings.HasPrefix(text[strings.LastIndexByte(text[:m.From], '\n')+1:], ">") {
@@ -82,14 +85,15 @@ func MentionedEveryone(text string, people ...Person) (everyone chat.Everyone) {
 	return everyone
 }
 
-// resolveMention returns the user whom the text after an @ names, and how many bytes that takes.
+// resolveMention returns the user that the text after an @ refers to, and the length of the match in bytes.
 func resolveMention(rest string, people []Person) (user chat.UserID, length int) {
 	id := bareID.FindString(rest[:min(len(rest), chat.UserIDBytesMax+2)])
 	endsAt := func(n int) bool {
 		next, _ := utf8.DecodeRuneInString(rest[n:])
 		return n > 0 && n >= len(id) && !wordPart(next) && !pathSegment.MatchString(rest[n:])
 	}
-	// What looks like an id is never taken for a name, or anyone could catch the mentions of another by renaming themselves.
+	// Never match a display name against text that looks like an ID. Otherwise users could rename themselves to
+	// receive another user's mentions.
 	byName := !lowerStart.MatchString(id) || !endsAt(len(id))
 	best := 0
 	for _, p := range people {
@@ -106,14 +110,14 @@ func resolveMention(rest string, people []Person) (user chat.UserID, length int)
 			if rank := mentionRank(typed, form, p.User); rank > best {
 				user, length, best = p.User, len(typed), rank
 			} else if rank == best && p.User != user {
-				user = "" // a tie mentions nobody
+				user = "" // an ambiguous match mentions no one
 			}
 		}
 	}
 	if best > 0 || len(id) > chat.UserIDBytesMax || !endsAt(len(id)) {
 		return user, length
 	}
-	if capitalized.MatchString(id) { // as phones do to words
+	if capitalized.MatchString(id) { // phone keyboards capitalize words automatically
 		id = strings.ToLower(id)
 	}
 	return chat.UserID(id), len(id)
@@ -131,8 +135,8 @@ func mentionRank(typed, form string, user chat.UserID) int {
 	return rank
 }
 
-// wordPart reports whether r is part of a word, except in scripts that put no space between a name and the next word.
-// Like the TypeScript SDK, it knows the Basic Multilingual Plane only.
+// wordPart reports whether r continues a word. It is false for scripts that put no space between a name and the
+// next word. Like the TypeScript SDK, it covers only the Basic Multilingual Plane.
 func wordPart(r rune) bool {
 	return r <= 0xffff && (r == '_' || unicode.IsLetter(r) || unicode.IsNumber(r)) &&
 		!unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai, unicode.Lm)

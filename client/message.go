@@ -11,48 +11,49 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Message is one text to append.
+// Message is a message to send with [Client.Send] or [Client.SendAsync]. Set exactly one of Conv and To.
 type Message struct {
-	Conv chat.ConvID
-	To   chat.UserID // instead of Conv: the direct conversation with this user, made by the first message; never the private one
+	Conv chat.ConvID // the conversation to send to
+	To   chat.UserID // recipient of an unencrypted direct message; creates the conversation if necessary
 
-	Text        string
-	ContentType string // "" means text/plain
+	Text        string // the message text
+	ContentType string // media type of Text; empty means text/plain
 
-	Target   chat.Seq      // the message that this one answers
-	Mentions []chat.UserID // at most 50
+	Target   chat.Seq      // the message to reply to; 0 if none
+	Mentions []chat.UserID // users to notify, at most 50; see [MentionedUsers]
 
-	// These need the feature "notify". ThreadOnly keeps an answer out of the conversation's timeline: only those who follow
-	// the thread hear of it. Everyone mentions all members, or those who are connected; see [MentionedEveryone].
+	// ThreadOnly keeps a reply out of the conversation's main timeline, and notifies only the thread's
+	// followers. ThreadOnly and Everyone require the server feature "notify".
 	ThreadOnly bool
-	Everyone   chat.Everyone
+	Everyone   chat.Everyone // mentions all members (@all) or those connected (@here); see [MentionedEveryone]
 
-	// Files that belong to the message, at most 10. [Client.Upload] makes one of a file for the
-	// service to keep. With an attachment the text may be empty.
+	// Attachments lists up to 10 files, usually the results of [Client.Upload]. Text may be empty if there is an
+	// attachment.
 	Attachments []chat.Attachment
 
-	// Forward names a message that the node copies, with its author, in place of a text. It needs the feature "forward".
+	// Forward identifies a message to forward instead of sending Text. The server copies it and records its
+	// author. It requires the server feature "forward".
 	Forward wire.Source
 
-	// Preview is a link in Text that gets a preview, such as [FirstLink] finds. It needs the feature "previews".
+	// Preview is a link in Text for which the server should create a link preview; see [FirstLink]. It requires
+	// the server feature "previews".
 	Preview string
 
-	// ID makes repeated calls append once, also from another process. Zero
-	// for one drawn by the client.
+	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes
+	// send them. If ID is zero, the client generates one. See [NewID].
 	ID    chat.ClientID
-	drawn bool // by the client, which may draw another
+	drawn bool // the client generated ID, and may replace it
 
-	// After is the ID of a message of the same user that has to be in the log before
-	// this one, for an order that outlasts the program. Within one Client the order
-	// of the calls holds by itself.
+	// After is the ID of an earlier message from the same user that must be stored before this one. Use it to
+	// keep messages in order across restarts. Within one Client, messages are ordered automatically.
 	After chat.ClientID
 
-	// NoWait answers busy at once when the outbox is full or others wait for room
-	// in it, instead of waiting.
+	// NoWait makes the send fail immediately with the code [chat.Busy], instead of blocking, if the outbox is
+	// full or other senders are waiting for space.
 	NoWait bool
 }
 
-// conversation is where m goes, when self sends it.
+// conversation returns the ID of the conversation that m goes to when self sends it.
 func (m *Message) conversation(self chat.UserID) chat.ConvID {
 	if m.To != "" {
 		return chat.DirectID(self, m.To)
@@ -60,7 +61,7 @@ func (m *Message) conversation(self chat.UserID) chat.ConvID {
 	return m.Conv
 }
 
-// check refuses what no node would take, before it takes a place in the outbox.
+// check rejects a message that any node would reject, before it is added to the outbox.
 func (m *Message) check() error {
 	const op = "send"
 	switch {
@@ -94,7 +95,7 @@ func (m *Message) check() error {
 	return m.checkCopy()
 }
 
-// bytes is what of m has no bound of its own.
+// bytes returns the approximate total size of the variable-length fields of m.
 func (m *Message) bytes() int {
 	n := len(m.Text) + len(m.Preview)
 	for _, u := range m.Mentions {
@@ -107,7 +108,7 @@ func (m *Message) bytes() int {
 	return n
 }
 
-// escapedBytes bounds the length of s within JSON.
+// escapedBytes returns an upper bound on the length of s after JSON escaping.
 func escapedBytes(s string) int {
 	n := len(s)
 	for i := 0; i < len(s); i++ {
@@ -121,8 +122,9 @@ func escapedBytes(s string) int {
 	return n
 }
 
-// Send appends m and waits for the answer. When ctx ends first, the message may
-// or may not be appended; sending it again with the same ID is safe.
+// Send sends m and waits until the server has stored it, retrying across reconnects. It fails when ctx is done
+// or after [Config.SendTimeout]. The message may still be stored after such an error. To retry without creating
+// a duplicate, set [Message.ID] and reuse it.
 func (c *Client) Send(ctx context.Context, m Message) (chat.Ack, error) {
 	type answer struct {
 		ack chat.Ack
@@ -140,14 +142,14 @@ func (c *Client) Send(ctx context.Context, m Message) (chat.Ack, error) {
 		if c.abandon(ref) {
 			return chat.Ack{}, contextError(ctx, "send")
 		}
-		a := <-got // it was answered meanwhile
+		a := <-got // the response arrived in the meantime
 		return a.ack, a.err
 	}
 }
 
-// SendAsync puts m into the outbox and returns; it waits only for room there.
-// done is called once, see the package comment for where. After an error of
-// SendAsync itself done is not called.
+// SendAsync adds m to the outbox and returns without waiting for the server. It blocks only while the outbox is
+// full. If it returns nil, done is called exactly once with the result; otherwise done is never called. done
+// must follow the rules for callbacks in the package documentation.
 func (c *Client) SendAsync(ctx context.Context, m Message, done func(chat.Ack, error)) error {
 	_, err := c.enqueue(ctx, &m, done)
 	return err
@@ -167,7 +169,7 @@ func (c *Client) enqueue(ctx context.Context, m *Message, done func(chat.Ack, er
 	if m.ID.IsZero() {
 		m.ID, m.drawn = c.ids.next(now), true
 	}
-	c.typed.conv = "" // the next message is another one to tell of
+	c.typed.conv = "" // let the next keystroke send a typing indicator immediately
 	o := c.box.add(m, now.Add(c.cfg.SendTimeout), done)
 	ref := o.ref
 	c.armExpiry(now)
@@ -176,15 +178,15 @@ func (c *Client) enqueue(ctx context.Context, m *Message, done func(chat.Ack, er
 	}
 	c.box.markReady(o.conv)
 	if c.leave != nil {
-		c.leave() // who writes does not wait
+		c.leave() // a waiting message ends the failover delay
 	}
 	c.fill()
-	c.wakeWaiter() // there may be room for the next one, too
+	c.wakeWaiter() // the next waiter's message may fit too
 	c.mu.Unlock()
 	return ref, nil
 }
 
-// abandon takes away the callback of a send; false when it was answered.
+// abandon removes the callback of a send. It returns false if the send has already completed.
 func (c *Client) abandon(ref uint64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -197,9 +199,8 @@ func (c *Client) abandon(ref uint64) bool {
 	return true
 }
 
-// giveUp ends the caller's wait for o. What cannot be appended any more is dropped;
-// anything else is repeated until its outcome is known, so that no later message of the
-// conversation gets ahead of it.
+// giveUp detaches the caller from o. It drops the send if the message can no longer be stored. Otherwise the
+// client keeps retrying until the outcome is known, so that no later message overtakes it.
 func (c *Client) giveUp(o *pending) {
 	o.done, o.detached = nil, true
 	if !o.mayBeAppended() {
@@ -207,7 +208,7 @@ func (c *Client) giveUp(o *pending) {
 	}
 }
 
-// dropOp removes o and lets its conversation and a waiting caller go on.
+// dropOp removes o from the outbox, resumes its conversation and wakes a waiting sender.
 func (c *Client) dropOp(o *pending) {
 	l := o.conv
 	c.box.remove(o)
@@ -215,7 +216,7 @@ func (c *Client) dropOp(o *pending) {
 	c.wakeWaiter()
 }
 
-// contextError says that the caller's context ended.
+// contextError converts the error of a finished context to a chat.Error.
 func contextError(ctx context.Context, op string) error {
 	cause := context.Cause(ctx)
 	if ctx.Err() == context.DeadlineExceeded {
@@ -224,5 +225,5 @@ func contextError(ctx context.Context, op string) error {
 	return fault(op, chat.Canceled, "canceled before the server responded; the request may still have taken effect", cause)
 }
 
-// clone keeps a small string without the frame that it points into.
+// clone copies s, so that keeping it does not keep the whole frame that it points into.
 func clone(s string) string { return strings.Clone(s) }

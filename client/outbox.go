@@ -8,17 +8,17 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// pending is one send without an answer. It is in two lists: the outbox of the client,
-// in the order of the calls, and that of its conversation.
+// pending is an unacknowledged send. It belongs to two linked lists, both in call order: the client's outbox and
+// its conversation's outbox.
 type pending struct {
-	prev, next         *pending // outbox
+	prev, next         *pending // links in the client's outbox
 	convPrev, convNext *pending
 	conv               *convOutbox
 	ref                uint64
-	wired              bool // written to the present connection, not yet answered there
-	first              bool // written so with nothing before it, so that `after` is the caller's
-	detached           bool // the caller has an answer, or gave up waiting for one
-	inDoubt            bool // an earlier attempt may be appended yet
+	wired              bool // written to the current connection and awaiting a response
+	first              bool // written with no pending predecessor, so `after` is the caller's value
+	detached           bool // the caller has received a result or stopped waiting
+	inDoubt            bool // an earlier attempt may still be stored
 	deadline           time.Time
 	msg                Message
 	sealed             *envelope             // nil unless the conversation is private
@@ -27,32 +27,31 @@ type pending struct {
 
 // convOutbox is the outbox of one conversation.
 //
-// Its sends before `unsent` are on the wire, those from it on wait to be written. After a
-// refusal that asks for another attempt it is stalled until everything on the wire is
-// answered; then all that is left is written again from the head, so that the order of the
-// calls survives.
+// The sends before unsent are in transit, and the rest are waiting to be written. After a temporary error, the
+// outbox stalls until every send in transit has a response. It then writes all remaining sends again from the
+// head, which preserves their order.
 type convOutbox struct {
 	key        chat.ConvID
 	head, tail *pending
 	unsent     *pending
 	onWire     int
 	stalled    bool
-	ready      bool // stands in outbox.ready
-	attempts   int  // refusals in a row
-	sealing    bool // a goroutine seals its sends
-	stale      bool // that has to read the keys again
+	ready      bool // listed in outbox.ready
+	attempts   int  // consecutive temporary errors
+	sealing    bool // a goroutine is encrypting this conversation's sends
+	stale      bool // that goroutine must reload the keys first
 	notBefore  time.Time
-	timer      *time.Timer // ends the pause of a stalled one; nil when none is needed
+	timer      *time.Timer // resumes a stalled outbox after its backoff; nil if not needed
 }
 
-// outbox owns the sends of a client. All of it is used under the client's lock.
+// outbox holds a client's unacknowledged sends. It is guarded by Client.mu.
 type outbox struct {
 	perConvMax int
-	self       chat.UserID // as the node knows the client
+	self       chat.UserID // the user ID that the node reported
 	convs      map[chat.ConvID]*convOutbox
 	head, tail *pending
-	expiring   *pending   // the first whose caller still waits for its deadline
-	slots      []*pending // by the slot in a ref
+	expiring   *pending   // the oldest send whose caller is still waiting
+	slots      []*pending // indexed by the slot bits of a ref
 	freeSlots  []uint32
 	generation uint64
 	free       []*pending
@@ -61,11 +60,11 @@ type outbox struct {
 	ready      []*convOutbox // conversations with something to write
 }
 
-// mayBeAppended reports whether an attempt may still be appended. Nothing of the
-// conversation may get ahead of o then, whatever its caller was told.
+// mayBeAppended reports whether an attempt to send o may still succeed. If so, no later message to the
+// conversation may overtake o, even if its caller has received an error.
 func (o *pending) mayBeAppended() bool { return (o.wired || o.inDoubt) && !sabotage.NoOrder() }
 
-// bytes bounds what of o has no bound of its own in a frame.
+// bytes returns the approximate size of the variable-length fields of o in a frame.
 func (o *pending) bytes() int {
 	if o.sealed != nil {
 		return o.msg.bytes() + len(o.sealed.text)
@@ -73,7 +72,7 @@ func (o *pending) bytes() int {
 	return o.msg.bytes()
 }
 
-// refused takes o off the wire: it was refused there.
+// refused marks o as no longer in transit after the node rejected it.
 func (o *pending) refused() {
 	if o.wired {
 		o.wired = false
@@ -81,8 +80,8 @@ func (o *pending) refused() {
 	}
 }
 
-// refusal is what the caller of o gets for a refusal. Where it does not hold for the
-// earlier attempts, it says so.
+// refusal returns the error to report for a rejected send. If an earlier attempt may still be stored, the error
+// says so.
 func (o *pending) refusal(err *chat.Error, never bool) error {
 	if never || !o.inDoubt {
 		return err
@@ -90,7 +89,7 @@ func (o *pending) refusal(err *chat.Error, never bool) error {
 	return fault("send", err.Code, maybeAppended, err)
 }
 
-// timeoutError is what the caller of o gets at its deadline.
+// timeoutError returns the error to report when the deadline of o expires.
 func (o *pending) timeoutError() error {
 	if !o.mayBeAppended() {
 		return fault("send", chat.Unavailable, "timed out before any node accepted the message; it was not sent, so it is safe to retry", nil)
@@ -100,8 +99,8 @@ func (o *pending) timeoutError() error {
 
 const maybeAppended = "the message may have been stored: resend it with the same ID to avoid a duplicate"
 
-// closedError is what o gets when the client is over. Some codes of that are those of a refusal,
-// too, and what a node may have got may be in the log.
+// closedError returns the error to report for o when the client stops with err. The codes forbidden and invalid
+// would imply that the message was rejected, so they are replaced if it may have been stored.
 func (o *pending) closedError(err error) error {
 	switch code := chat.CodeOf(err); {
 	case !o.mayBeAppended(), code != chat.Forbidden && code != chat.Invalid:
@@ -111,7 +110,7 @@ func (o *pending) closedError(err error) error {
 	}
 }
 
-// A ref of a send is generation<<17 | slot<<1, that of a request is odd.
+// The ref of a send is generation<<17 | slot<<1, which is even. The refs of other requests are odd.
 const (
 	slotBits      = 16
 	idleConvsMax  = 4096
@@ -188,7 +187,7 @@ func (b *outbox) conv(m *Message) *convOutbox {
 	return l
 }
 
-// find gives the send of a ref, nil when it has been answered.
+// find returns the pending send for ref, or nil if it has completed.
 func (b *outbox) find(ref uint64) *pending {
 	slot := ref >> 1 & (1<<slotBits - 1)
 	if slot >= uint64(len(b.slots)) {
@@ -200,7 +199,8 @@ func (b *outbox) find(ref uint64) *pending {
 	return nil
 }
 
-// remove takes an answered or abandoned send out. It must not be used after.
+// remove takes a completed or abandoned send out of the outbox and recycles it. The caller must not use o
+// afterwards.
 func (b *outbox) remove(o *pending) {
 	l := o.conv
 	if o.wired {
@@ -256,12 +256,12 @@ func unlinkConv(l *convOutbox, o *pending) {
 	}
 }
 
-// writable reports whether the next unsent send of l may go on the wire.
+// writable reports whether the next unsent message of l can be written now.
 func (b *outbox) writable(l *convOutbox) bool {
 	return l.unsent != nil && !l.stalled && l.onWire < b.perConvMax && (l.unsent.sealed == nil || l.unsent.sealed.text != "")
 }
 
-// markReady puts l where the writer looks.
+// markReady adds l to the writer's list if it has a message that can be written.
 func (b *outbox) markReady(l *convOutbox) {
 	if !l.ready && b.writable(l) {
 		l.ready = true
@@ -269,7 +269,7 @@ func (b *outbox) markReady(l *convOutbox) {
 	}
 }
 
-// request gives the frame of the next unsent send of l and counts it as written.
+// request fills r with the next unsent message of l, and marks that message as in transit.
 func (l *convOutbox) request(r *wire.SendRequest) {
 	o := l.unsent
 	*r = wire.SendRequest{
@@ -295,8 +295,8 @@ func (l *convOutbox) request(r *wire.SendRequest) {
 	l.unsent = o.convNext
 }
 
-// stall stops the conversation after a refusal for now, until nothing of it is on the wire
-// and the pause is over.
+// stall pauses the conversation after a temporary error, until notBefore has passed and none of its sends are in
+// transit.
 func (l *convOutbox) stall(notBefore time.Time) {
 	l.stalled = true
 	if notBefore.After(l.notBefore) {
@@ -304,8 +304,8 @@ func (l *convOutbox) stall(notBefore time.Time) {
 	}
 }
 
-// restart lets a stalled conversation go on if nothing of it is on the wire; wait is what
-// is left of its pause.
+// restart resumes a stalled conversation if none of its sends are in transit and its backoff has passed. It
+// returns the remaining backoff.
 func (l *convOutbox) restart(now time.Time) (wait time.Duration) {
 	if !l.stalled || l.onWire > 0 {
 		return 0
@@ -326,7 +326,7 @@ func (l *convOutbox) stopTimer() {
 	}
 }
 
-// rewind forgets the connection: nothing is on the wire, everything is unsent.
+// rewind resets the outbox for a new connection by marking every send as unsent.
 func (b *outbox) rewind() {
 	for o := b.head; o != nil; o = o.next {
 		o.inDoubt = o.inDoubt || o.wired

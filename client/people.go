@@ -15,21 +15,22 @@ import (
 
 const (
 	profilesPerRequest = 50
-	peopleBytesMax     = 1 << 20 // of an answer
+	peopleBytesMax     = 1 << 20 // maximum response size
 )
 
-// Profile is what a user shows to others.
+// Profile is a user's public profile.
 type Profile struct {
-	User   chat.UserID `json:"user"`
-	Name   string      `json:"name"`
-	About  string      `json:"about"`
-	Avatar string      `json:"avatar"`
-	// Address is the e-mail address that an identity provider has given, where the id tells nothing and everyone may find the user.
+	User   chat.UserID `json:"user"`   // the user's ID
+	Name   string      `json:"name"`   // display name
+	About  string      `json:"about"`  // the user's self-description
+	Avatar string      `json:"avatar"` // avatar image or emoji
+	// Address is the user's email address from the identity provider. It is set only if the user ID is opaque
+	// and all users may find this user.
 	Address string `json:"address"`
 }
 
-// Profiles reads the profiles of any number of users, in their order. Like [Client.FindMembers] and [Client.InCommon] it
-// needs the feature "people".
+// Profiles returns the profiles of any number of users, in the given order. Like [Client.FindPeople],
+// [Client.FindMembers] and [Client.InCommon], it requires the server feature "people".
 func (c *Client) Profiles(ctx context.Context, users ...chat.UserID) (all []Profile, err error) {
 	for some := range slices.Chunk(users, profilesPerRequest) {
 		ids := make([]string, len(some))
@@ -45,26 +46,26 @@ func (c *Client) Profiles(ctx context.Context, users ...chat.UserID) (all []Prof
 	return all, nil
 }
 
-// PeopleQuery asks for people by parts of their names, ids and addresses. Case and accents do not matter.
+// PeopleQuery holds the parameters of [Client.FindPeople].
 type PeopleQuery struct {
-	Text  string
-	Conv  chat.ConvID // to search only its members; "" for all whom the caller may find
-	Limit int         // 0 means 20; at most 100
+	Text  string      // part of a name, user ID or email address; case and accents are ignored
+	Conv  chat.ConvID // search only this conversation's members; empty searches all visible users
+	Limit int         // maximum results, up to 100; 0 means 20
 }
 
-// FoundPeople are the best matches, the best first.
+// FoundPeople is the result of a user search. People is ordered by relevance, best match first.
 type FoundPeople struct {
 	People []struct {
-		User    chat.UserID `json:"user"`
-		Name    string      `json:"name"`
-		Address string      `json:"address"` // from an identity provider
-		Bot     bool        `json:"bot"`
-		Shared  bool        `json:"shared"` // is in a conversation with the caller
+		User    chat.UserID `json:"user"`    // the user's ID
+		Name    string      `json:"name"`    // display name
+		Address string      `json:"address"` // email address from the identity provider
+		Bot     bool        `json:"bot"`     // the user is a bot
+		Shared  bool        `json:"shared"`  // the user shares a conversation with the caller
 	} `json:"people"`
-	Partial bool `json:"partial"` // a part of the cluster has not answered
+	Partial bool `json:"partial"` // part of the cluster did not respond, so results may be missing
 }
 
-// FindPeople searches all whom the caller may find.
+// FindPeople searches the users who are visible to the caller.
 func (c *Client) FindPeople(ctx context.Context, q PeopleQuery) (found FoundPeople, err error) {
 	query := url.Values{"q": {q.Text}}
 	if q.Conv != "" {
@@ -77,28 +78,32 @@ func (c *Client) FindPeople(ctx context.Context, q PeopleQuery) (found FoundPeop
 	return found, err
 }
 
-// MemberQuery asks for the members whose name or id contains every word of Text. Case and accents do not matter.
+// MemberQuery holds the parameters of [Client.FindMembers]. A member matches if their name or ID contains every
+// word of Text, ignoring case and accents.
 type MemberQuery struct {
-	Conv   chat.ConvID
-	Text   string // "" for all
-	Offset int
-	Limit  int // 0 means 60; at most 500
+	Conv   chat.ConvID // the conversation whose members to list
+	Text   string      // search words; empty matches all members
+	Offset int         // number of matches to skip
+	Limit  int         // maximum results, up to 500; 0 means 60
 }
 
-// FoundMembers is a page of members: owners and admins first, then by name.
+// FoundMembers is one page of a conversation's members. Owners and admins come first, and the rest are sorted by
+// name.
 type FoundMembers struct {
 	Members []struct {
-		User chat.UserID `json:"user"`
-		Role string      `json:"role"`
-		Name string      `json:"name"`
-		// Invited says that nobody has the name yet. Whoever registers it needs an invitation link to come in.
+		User chat.UserID `json:"user"` // the member's ID
+		Role string      `json:"role"` // "reader", "writer", "admin" or "owner"
+		Name string      `json:"name"` // display name
+		// Invited is true if no one has registered this user name yet. The user who registers it still needs an
+		// invitation link to join.
 		Invited bool `json:"invited"`
 	} `json:"members"`
-	Matches     int `json:"matches"` // on all pages
-	MemberCount int `json:"member_count"`
+	Matches     int `json:"matches"`      // total number of matches on all pages
+	MemberCount int `json:"member_count"` // total number of members
 }
 
-// FindMembers lists or searches the members of a conversation, of which [Client.Info] has only the first 500.
+// FindMembers lists or searches the members of a conversation. Use it for large conversations, because
+// [Client.Info] returns only the first 500 members.
 func (c *Client) FindMembers(ctx context.Context, q MemberQuery) (found FoundMembers, err error) {
 	query := url.Values{"q": {q.Text}, "offset": {strconv.Itoa(q.Offset)}}
 	if q.Limit != 0 {
@@ -108,21 +113,21 @@ func (c *Client) FindMembers(ctx context.Context, q MemberQuery) (found FoundMem
 	return found, err
 }
 
-// Common is a group or channel that two users are in.
+// Common is a group conversation or channel that two users share.
 type Common struct {
-	Conv        chat.ConvID `json:"conv"`
-	Title       string      `json:"title"`
-	MemberCount int         `json:"member_count"`
+	Conv        chat.ConvID `json:"conv"`         // the conversation's ID
+	Title       string      `json:"title"`        // display name
+	MemberCount int         `json:"member_count"` // total number of members
 }
 
-// InCommon lists up to 50 groups and channels that the caller shares with a user, the smallest first.
+// InCommon returns up to 50 group conversations and channels that the caller shares with user, smallest first.
 func (c *Client) InCommon(ctx context.Context, user chat.UserID) ([]Common, error) {
 	var answer struct{ Conversations []Common }
 	err := c.getPeople(ctx, "conversations in common", "/v1/users/"+url.PathEscape(string(user))+"/conversations", &answer)
 	return answer.Conversations, err
 }
 
-// getPeople calls a route that has no frame, at any node that answers.
+// getPeople calls an HTTP route that has no WebSocket equivalent, on any available node.
 func (c *Client) getPeople(ctx context.Context, op, path string, into any) error {
 	if !slices.Contains(c.Welcome().Features, "people") {
 		return fault(op, chat.Invalid, "this request requires feature level 3: ask the operator to finalize the cluster upgrade", nil)

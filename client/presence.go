@@ -11,32 +11,34 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Presence is what has changed around a conversation that is on the screen.
+// Presence is an update from [Client.WatchPresence].
 type Presence struct {
-	Users  []wire.Presence // each replaces what was known of the user
-	Typing []chat.UserID   // who writes now: show it for [TypingLife], or until a message of his comes
+	Users  []wire.Presence // the new presence states; each replaces the user's previous state
+	Typing []chat.UserID   // users who are typing; show each for [TypingLife] or until their message arrives
 }
 
-// Times of typing.
+// Timing of typing indicators.
 const (
-	TypingLife  = 6 * time.Second // after which somebody who is not told of again has stopped
-	TypingEvery = 3 * time.Second // while the user writes, he is told of as often
+	TypingLife  = 6 * time.Second // how long an indicator lasts unless it is repeated
+	TypingEvery = 3 * time.Second // how often the client repeats the indicator while the user types
 )
 
-// screen is one who watches presence. The client's lock guards it.
+// screen is the state of one WatchPresence call. It is guarded by Client.mu.
 type screen struct {
 	conv   chat.ConvID
 	users  []chat.UserID
-	states map[chat.UserID]wire.Presence // told and not taken yet
+	states map[chat.UserID]wire.Presence // pushed states that have not been delivered yet
 	typing map[chat.UserID]struct{}
-	lost   bool          // the connection has gone, and with it what the node knew
+	lost   bool          // the connection was lost, so the watch must be registered again
 	wake   chan struct{} // capacity 1
 }
 
-// WatchPresence gives the states of the users whom the program shows of a conversation, then what
-// changes, and who writes there if the conversation is subscribed to. It goes on until ctx ends or
-// the caller stops. Who may not be seen is not among them. Without conv the users are those of
-// direct conversations, and those who have the caller as a contact. The node knows one list of each conversation, the newest.
+// WatchPresence yields the current presence of the given members of conv, and then the changes, until ctx is
+// done or the caller stops iterating. If the client is subscribed to conv, it also yields typing indicators.
+// Users whose presence the caller may not see are omitted.
+//
+// If conv is empty, the users must have a direct conversation with the caller, or have the caller as a contact.
+// The server keeps only the latest list of users for each conversation.
 func (c *Client) WatchPresence(ctx context.Context, conv chat.ConvID, users ...chat.UserID) iter.Seq2[Presence, error] {
 	return func(yield func(Presence, error) bool) {
 		s := &screen{
@@ -66,8 +68,8 @@ func (c *Client) WatchPresence(ctx context.Context, conv chat.ConvID, users ...c
 	}
 }
 
-// watchScreen hands on what is told, until the states have to be asked for again. It reports false
-// when the watch is over.
+// watchScreen yields pushed updates until the states must be requested again. It returns false if the watch has
+// ended.
 func (c *Client) watchScreen(ctx context.Context, s *screen, again <-chan time.Time, yield func(Presence, error) bool) bool {
 	for {
 		select {
@@ -92,7 +94,8 @@ func (c *Client) watchScreen(ctx context.Context, s *screen, again <-chan time.T
 	}
 }
 
-// lookAway ends a watch, unless another one has taken its place.
+// lookAway removes a watch. It also cancels the watch on the node, unless another one exists for the same
+// conversation.
 func (c *Client) lookAway(s *screen) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -107,7 +110,7 @@ func (c *Client) lookAway(s *screen) {
 	}
 }
 
-// onPresence takes what the node tells without being asked.
+// onPresence handles a presence or typing frame pushed by the node.
 func (c *Client) onPresence(r *wire.Reply) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -127,7 +130,7 @@ func (c *Client) onPresence(r *wire.Reply) {
 	}
 }
 
-// screensLost is called under the lock, when the connection is gone.
+// screensLost tells the presence watchers that the connection was lost. The caller must hold c.mu.
 func (c *Client) screensLost() {
 	for s := range c.screens {
 		s.lost = true
@@ -135,8 +138,9 @@ func (c *Client) screensLost() {
 	}
 }
 
-// SetPresence says what others see of this device, on this connection and later ones: online, idle,
-// offline or invisible. Others hear of no typing and get no receipts from a device that is offline or invisible.
+// SetPresence sets this device's presence to online, idle, offline or invisible. The state is kept across
+// reconnects. While it is offline or invisible, other users receive no typing indicators or read receipts from
+// this device.
 func (c *Client) SetPresence(ctx context.Context, state wire.PresenceState) error {
 	c.mu.Lock()
 	c.state = state
@@ -145,18 +149,18 @@ func (c *Client) SetPresence(ctx context.Context, state wire.PresenceState) erro
 	return err
 }
 
-// sayState repeats on a new connection what others see of this device. It is called under the lock.
+// sayState resends the presence state on a new connection. The caller must hold c.mu.
 func (c *Client) sayState() {
 	if c.state != wire.StateUnknown {
-		waiting := c.callWait // they go second: a mark before "invisible" would give the user away
+		waiting := c.callWait // send the state first: a read receipt before "invisible" would reveal the user
 		c.callWait = nil
 		c.startCall(&call{op: "presence", once: true, req: &wire.PresenceRequest{State: c.state}})
 		c.callWait = append(c.callWait, waiting...)
 	}
 }
 
-// Typing tells the others in a conversation that the user writes: call it at each key. Without a
-// connection it is forgotten.
+// Typing sends a typing indicator to the other members of conv. Call it on every keystroke; it sends at most one
+// indicator per [TypingEvery]. It does nothing while the client is disconnected.
 func (c *Client) Typing(conv chat.ConvID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

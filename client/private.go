@@ -11,62 +11,70 @@ import (
 	"github.com/chatnode/chatnode/sealed"
 )
 
-// Causes of errors in private conversations, for errors.Is.
+// Errors from private (end-to-end encrypted) conversations. Test for them with [errors.Is].
 var (
-	ErrLocked    = errors.New("this device is not approved or was removed; approve it from another device or enter a recovery code")
-	ErrOutside   = errors.New("another member must readmit you to the conversation")
-	ErrNoKeys    = errors.New("the user has no encryption keys and must first sign in with an up-to-date client")
+	// ErrLocked means that this device needs approval. See [Devices.AskToBeLetIn] and [Devices.Recover].
+	ErrLocked = errors.New("this device is not approved or was removed; approve it from another device or enter a recovery code")
+	// ErrOutside means that another member must readmit the user to the conversation with [Client.LetIn].
+	ErrOutside = errors.New("another member must readmit you to the conversation")
+	// ErrNoKeys means that another user has never set up a device for encryption. See [Devices.Status].
+	ErrNoKeys = errors.New("the user has no encryption keys and must first sign in with an up-to-date client")
+	// ErrWrongCode means that a device approval code or a recovery code is not correct.
 	ErrWrongCode = errors.New("the code is incorrect")
-	// ErrRolledBack says that the service lacks changes of members or devices that this device has seen. See [Devices.AcceptRestore].
+	// ErrRolledBack means that the server is missing member or device changes that this device has already seen.
+	// See [Devices.AcceptRestore].
 	ErrRolledBack = errors.New("the server was restored from a backup, or its data was tampered with; ask the operator")
 )
 
-// Limits of what a client remembers of private conversations. Beyond, it begins again.
+// Limits on the cached state of private conversations. When one is reached, the client discards the keyring and
+// rebuilds it.
 const (
 	roomsMax = 4096
 	usersMax = 100_000
 )
 
-// refreshAfter is for how long a writer goes by the devices of members as he has read them.
+// refreshAfter is how long a sender relies on its cached copies of the members' key logs.
 const refreshAfter = 5 * time.Minute
 
-// keyring is all that a client knows of keys. It follows from the logs and the store, so it may be dropped at any time.
+// keyring is the client's cache of encryption state. It is derived from the key logs and the key store, so it
+// can be discarded at any time.
 //
-// Its methods read from the service without a lock, and merge what is new under mu. So one conversation that does not
-// answer holds up no other.
+// Its methods fetch from the server without holding a lock, and merge the results under mu. An unavailable
+// conversation therefore does not block the others.
 type keyring struct {
 	c       *Client
 	user    chat.UserID
 	cluster string
-	turn    chan struct{} // capacity 1: held while the own log is brought in order
+	turn    chan struct{} // capacity 1; held while prepare updates the user's own key log
 
-	// mu guards all below, and the rooms. The store is used under it, the network never.
+	// mu guards the fields below and all rooms. The key store may be accessed while it is held, but never the
+	// network.
 	mu      sync.Mutex
-	spoilt  error          // a log has gone back: nothing here may be used any more
-	device  *sealed.Device // that signs; nil while this one is not let in
-	checked time.Time      // when the own log was last in order
+	spoilt  error          // set when a log was rolled back; the keyring must no longer be used
+	device  *sealed.Device // this device's signing keys; nil until it is approved
+	checked time.Time      // when prepare last succeeded
 	users   map[chat.UserID]*sealed.UserLog
 	rooms   map[chat.ConvID]*room
 	known   knownStates
 }
 
-// room is what a client knows of one private conversation.
+// room is the client's state for one private conversation.
 type room struct {
 	*keyring
 	id   chat.ConvID
 	keys *sealed.Conv
 
-	through chat.Seq  // all keys and changes of members up to here are in keys
-	fresh   time.Time // when the logs of the members were read
+	through chat.Seq  // keys includes all key and membership entries up to this one
+	fresh   time.Time // when the members' key logs were last read
 	mending bool
 	roots   roots
-	senders map[chat.Seq]chat.UserID // of recent messages
+	senders map[chat.Seq]chat.UserID // senders of recent messages, for checking edits
 	emoji   map[reactionTag]string
-	differs map[chat.UserID]bool // who was shown another history
+	differs map[chat.UserID]bool // users who saw a different history
 	own     map[chat.ClientID]ownChange
 }
 
-// keyring gives the present one.
+// keyring returns the current keyring, and creates a new one if it is missing or no longer usable.
 func (c *Client) keyring(op string) (*keyring, error) {
 	if c.cfg.Keys == nil {
 		return nil, fault(op, chat.Forbidden, "private conversations require a key store for this device: set Config.Keys", nil)
@@ -97,7 +105,7 @@ func (k *keyring) usable() bool {
 	return k.spoilt == nil && len(k.rooms) < roomsMax && len(k.users) < usersMax
 }
 
-// locked runs do under the lock.
+// locked runs do while holding k.mu, unless the keyring is no longer usable.
 func (k *keyring) locked(do func() error) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -107,7 +115,7 @@ func (k *keyring) locked(do func() error) error {
 	return do()
 }
 
-// log is a [sealed.Logs]. It is called under the lock.
+// log implements [sealed.Logs]. The caller must hold k.mu.
 func (k *keyring) log(user chat.UserID) *sealed.UserLog {
 	l := k.users[user]
 	if l == nil {
@@ -118,7 +126,7 @@ func (k *keyring) log(user chat.UserID) *sealed.UserLog {
 	return l
 }
 
-// room gives a private conversation, with the device's own keys in order.
+// room returns the state of a private conversation, after preparing the device's own keys.
 func (c *Client) room(ctx context.Context, op string, conv chat.ConvID) (*room, error) {
 	if !chat.ValidConvID(conv) {
 		return nil, fault(op, chat.Invalid, "missing or invalid conversation ID", nil)
@@ -143,10 +151,12 @@ func (c *Client) room(ctx context.Context, op string, conv chat.ConvID) (*room, 
 	return k.rooms[conv], nil
 }
 
-// opens reports whether the client decrypts what it reads of a conversation. Without keys it hands the entries on as they are.
+// opens reports whether the client decrypts the entries of conv. Without a key store, it returns them still
+// encrypted.
 func (c *Client) opens(conv chat.ConvID) bool { return c.cfg.Keys != nil && chat.IsPrivate(conv) }
 
-// backgroundLocked runs work on a goroutine that ends with the client, unless that is over. It is called under the client's lock.
+// backgroundLocked runs work in a goroutine whose context is canceled when the client stops. If the client has
+// already stopped, it returns the reason instead. The caller must hold c.mu.
 func (c *Client) backgroundLocked(work func(context.Context)) error {
 	if c.failed == nil {
 		c.working.Go(func() {
@@ -171,7 +181,7 @@ func (c *Client) background(work func(context.Context)) error {
 	return c.backgroundLocked(work)
 }
 
-// nowMS is the service's time: that of the device may be wrong by days.
+// nowMS returns the server's time, because the device's clock may be wrong by days.
 func (c *Client) nowMS() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -191,7 +201,7 @@ func lockedError(op string) error {
 	return fault(op, chat.Forbidden, "cannot use private conversations", ErrLocked)
 }
 
-// refusedBy turns what package sealed refuses to make into an error of this package.
+// refusedBy converts an error from package sealed to an error of this package.
 func refusedBy(op string, err error) error {
 	if missing, ok := errors.AsType[*sealed.MissingError](err); ok {
 		return fault(op, chat.NotFound, string(missing.User)+" cannot join private conversations yet", ErrNoKeys)

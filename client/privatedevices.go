@@ -10,23 +10,25 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Devices manages which of the user's devices read private conversations. It needs [Config.Keys].
+// Devices manages the devices that can decrypt the user's private (end-to-end encrypted) conversations. It
+// requires [Config.Keys].
 //
-// Taking a device out and starting anew fail with stale_login unless the user has signed in within the last ten minutes.
+// Removing a device and resetting keys fail with the code [chat.StaleLogin] unless the user signed in within the
+// last ten minutes.
 type Devices struct{ c *Client }
 
-// Devices gives the user's devices.
+// Devices returns the manager for the user's encryption devices.
 func (c *Client) Devices() *Devices { return &Devices{c} }
 
-// DeviceStatus is what a device knows of itself and the user's others.
+// DeviceStatus describes this device and the user's other devices.
 type DeviceStatus struct {
-	Ready    bool            // this device reads private conversations; else see [Devices.AskToBeLetIn] and [Devices.Recover]
-	Replaced bool            // somebody has started anew as this user: see [Devices.Deny]
-	Own      sealed.DeviceID // zero unless one of the two
-	Devices  []sealed.Listed // with recovery codes, the oldest first
+	Ready    bool            // this device is approved; if not, see [Devices.AskToBeLetIn] and [Devices.Recover]
+	Replaced bool            // a key reset replaced this device; see [Devices.Deny]
+	Own      sealed.DeviceID // this device's ID; zero unless Ready or Replaced is true
+	Devices  []sealed.Listed // the active devices and recovery codes, oldest first
 }
 
-// prepared gives the keyring with the own log as it is now.
+// prepared returns the keyring after refreshing the user's own key log.
 func (d *Devices) prepared(ctx context.Context, op string) (*keyring, error) {
 	k, err := d.c.keyring(op)
 	if err != nil {
@@ -35,7 +37,8 @@ func (d *Devices) prepared(ctx context.Context, op string) (*keyring, error) {
 	return k, k.prepare(ctx, true)
 }
 
-// Status reads the user's devices. If the user has none, this one becomes the first: only then can others write to him in private.
+// Status returns the state of the user's devices. If the user has no devices yet, it registers this one as the
+// first. Other users cannot add the user to a private conversation until then.
 func (d *Devices) Status(ctx context.Context) (s DeviceStatus, err error) {
 	k, err := d.prepared(ctx, "devices")
 	if err != nil {
@@ -52,7 +55,7 @@ func (d *Devices) Status(ctx context.Context) (s DeviceStatus, err error) {
 	return s, err
 }
 
-// change lets cards in and takes devices out by the word of this device.
+// change appends a statement, signed by this device, that adds and removes the devices that what returns.
 func (k *keyring) change(ctx context.Context, op string, what func(*sealed.UserLog) ([]sealed.Card, []sealed.DeviceID, error)) error {
 	return k.tell(ctx, op, func(own *sealed.UserLog, _ drawDevice) (sealed.Proposal, error) {
 		if k.device == nil || !own.In(k.device.ID()) {
@@ -66,8 +69,8 @@ func (k *keyring) change(ctx context.Context, op string, what func(*sealed.UserL
 	})
 }
 
-// NewRecoveryCode makes a code with which a device lets itself in. It is kept nowhere: show it to the user. A user has at most two;
-// to replace one, remove it first.
+// NewRecoveryCode generates a recovery code, with which a new device can approve itself. The code is not stored
+// anywhere, so show it to the user. A user can have two recovery codes; to replace one, remove it first.
 func (d *Devices) NewRecoveryCode(ctx context.Context) (string, error) {
 	const op = "recovery code"
 	k, err := d.prepared(ctx, op)
@@ -87,7 +90,7 @@ func (d *Devices) NewRecoveryCode(ctx context.Context) (string, error) {
 	return code, nil
 }
 
-// Recover lets this device in by a recovery code, which stays good.
+// Recover approves this device with a recovery code. The code remains valid afterwards.
 func (d *Devices) Recover(ctx context.Context, code string) error {
 	const op = "recover"
 	k, err := d.c.keyring(op)
@@ -112,8 +115,9 @@ func (d *Devices) Recover(ctx context.Context, code string) error {
 	})
 }
 
-// Remove takes other devices or recovery codes out, and then makes new keys in the user's private conversations, the newest first.
-// After a failure it may be called again, also without ids. progress may be nil.
+// Remove revokes other devices or recovery codes, and then rotates the keys of the user's private conversations,
+// most recently active first. If progress is not nil, it is called after each conversation. After a failure,
+// call Remove again to finish the rotation; ids may then be empty.
 func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress func(done, all int)) error {
 	const op = "remove device"
 	k, err := d.prepared(ctx, op)
@@ -122,7 +126,7 @@ func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress fu
 	}
 	err = k.change(ctx, op, func(own *sealed.UserLog) (_ []sealed.Card, gone []sealed.DeviceID, _ error) {
 		for _, id := range ids {
-			switch now := own.Successor(id); { // so that renewing is no way to stay
+			switch now := own.Successor(id); { // follow renewals, so that a device cannot evade removal by renewing its keys
 			case now == k.device.ID():
 				return nil, nil, fault(op, chat.Invalid, "a device cannot remove itself: remove it from one of your other devices", nil)
 			case own.In(now) && !slices.Contains(gone, now):
@@ -138,7 +142,7 @@ func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress fu
 	}
 	convs, err := d.c.privateConversations(ctx)
 	for i, conv := range convs {
-		// Where this user cannot make a key, the next writer does.
+		// If this user may not create a key, the next member who sends a message will.
 		if _, failed := d.c.writable(ctx, op, conv, true); chat.CodeOf(failed) != chat.Forbidden && chat.CodeOf(failed) != chat.NotFound {
 			err = errors.Join(err, failed)
 		}
@@ -152,7 +156,8 @@ func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress fu
 	return err
 }
 
-// privateConversations lists those in which the user writes. With an error the list may lack some.
+// privateConversations returns the private conversations in which the user may send. If it also returns an
+// error, the list may be incomplete.
 func (c *Client) privateConversations(ctx context.Context) (convs []chat.ConvID, incomplete error) {
 	for q := (FeedQuery{Limit: wire.FeedRowsMax}); ; {
 		f, err := c.Feed(ctx, q)
@@ -173,8 +178,11 @@ func (c *Client) privateConversations(ctx context.Context) (convs []chat.ConvID,
 	}
 }
 
-// StartAnew makes this device the user's only one, for who has no other and no recovery code left. He stays in his conversations,
-// and reads each once another member has let him back in: see [Client.LetIn]. Notes to himself are lost.
+// StartAnew resets the user's keys and makes this the user's only device. It is the last resort for a user who
+// has lost all devices and recovery codes.
+//
+// The user remains a member of their conversations, but can read each one only after another member readmits
+// them with [Client.LetIn]. The user's private notes to self are lost.
 func (d *Devices) StartAnew(ctx context.Context) error {
 	const op = "start anew"
 	k, err := d.c.keyring(op)
@@ -186,7 +194,8 @@ func (d *Devices) StartAnew(ctx context.Context) error {
 	})
 }
 
-// Deny tells the others that it was not the user who has started anew. It takes a device from before.
+// Deny disputes a key reset, which warns other users that the account may be compromised. It must be called on a
+// device that the reset replaced.
 func (d *Devices) Deny(ctx context.Context) error {
 	const op = "deny"
 	k, err := d.c.keyring(op)
@@ -204,8 +213,9 @@ func (d *Devices) Deny(ctx context.Context) error {
 	})
 }
 
-// CodeOf gives 20 characters that stand for all devices of a user, the caller included. Two people who find the same code for him
-// are shown the same devices.
+// CodeOf returns the key fingerprint of user, who may be the caller. The fingerprint has 20 characters and
+// covers all of the user's devices. If two people see the same fingerprint, the server has shown them the same
+// devices.
 func (d *Devices) CodeOf(ctx context.Context, user chat.UserID) (code string, err error) {
 	const op = "code"
 	k, err := d.c.keyring(op)
@@ -225,8 +235,9 @@ func (d *Devices) CodeOf(ctx context.Context, user chat.UserID) (code string, er
 	return code, err
 }
 
-// AcceptRestore makes this device go on after [ErrRolledBack] with what the service has now. Call it only once the operator has
-// confirmed a restore, and look at members and devices then: those removed since the backup are back.
+// AcceptRestore makes this device trust the server's current key logs after [ErrRolledBack]. Call it only after
+// the operator has confirmed a restore from backup. Then review the members and devices, because those removed
+// since the backup have access again.
 func (d *Devices) AcceptRestore() error {
 	const op = "accept restore"
 	if d.c.cfg.Keys == nil {

@@ -6,8 +6,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Disclose gives the proof that the sender of an entry has written its text, which anybody can check against the logs of keys. It
-// opens that text and its files, and nothing else. The entry is one that this client has opened.
+// Disclose returns a proof that the sender of e wrote its text, for example for an abuse report. Anyone can
+// verify the proof against the key logs. It reveals that message and its attachments, and nothing else. e must
+// be an entry that this client has decrypted.
 func (c *Client) Disclose(ctx context.Context, e *chat.Entry) (disclosed string, err error) {
 	const op = "disclose"
 	switch {
@@ -35,8 +36,8 @@ func (c *Client) Disclose(ctx context.Context, e *chat.Entry) (disclosed string,
 	return disclosed, err
 }
 
-// KeyLog reads the entries that have made keys or changed members, unchecked: those of a private conversation, or all of the log of
-// a user's keys.
+// KeyLog returns the key and membership entries of a private conversation, or all entries of a user's key log.
+// It does not validate them.
 func (c *Client) KeyLog(ctx context.Context, conv chat.ConvID) ([]chat.Entry, error) {
 	var log keyLog
 	log.Conv = conv

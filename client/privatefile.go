@@ -16,10 +16,11 @@ import (
 	"github.com/chatnode/chatnode/sealed"
 )
 
-// storedName is all that the service learns of what a sealed file is.
+// storedName is the placeholder name that the server sees for every encrypted file.
 const storedName = "file"
 
-// uploadPrivate is [Client.Upload] with a key for each file. The preview is a file of its own.
+// uploadPrivate implements [Client.Upload] for a private conversation. It encrypts the file and its preview as
+// separate uploads, each with its own key.
 func (c *Client) uploadPrivate(ctx context.Context, u Upload) (chat.Attachment, error) {
 	const op = "upload"
 	a := chat.Attachment{File: NewID().String(), Name: u.Name, Type: u.Type}
@@ -40,7 +41,7 @@ func (c *Client) uploadPrivate(ctx context.Context, u Upload) (chat.Attachment, 
 		return chat.Attachment{}, lockedError(op)
 	}
 	key := sealed.NewFileKey()
-	if !u.ID.IsZero() { // to go on with an upload takes the same key
+	if !u.ID.IsZero() { // resuming an upload requires the same key, so derive it
 		sum, err := hashOf(ctx, u.Data, u.Size)
 		if err != nil {
 			return chat.Attachment{}, err
@@ -58,10 +59,10 @@ func (c *Client) uploadPrivate(ctx context.Context, u Upload) (chat.Attachment, 
 	return sealed.Attach(a, f), nil
 }
 
-// mediaType finds the type of a picture, film or sound, as the service does where it can read the file.
+// mediaType detects the type of an image, video or audio file, as the server does for unencrypted files.
 func mediaType(data io.ReaderAt) string {
 	start := make([]byte, 512)
-	n, _ := data.ReadAt(start, 0) // it has just been read
+	n, _ := data.ReadAt(start, 0) // the upload has just read this data successfully
 	found := http.DetectContentType(start[:n])
 	if kind, _, _ := strings.Cut(found, "/"); kind != "image" && kind != "video" && kind != "audio" {
 		return ""
@@ -79,12 +80,13 @@ func (c *Client) uploadBlob(ctx context.Context, u Upload, key [32]byte) (chat.B
 		return chat.Blob{}, err
 	}
 	b := chat.Blob{Key: key, Size: uint64(u.Size)}
-	b.ID, _ = chat.ParseClientID(a.File) // upload has made the one, and compared the other
+	b.ID, _ = chat.ParseClientID(a.File) // cannot fail: upload generated the ID and verified the checksum
 	_, _ = hex.Decode(b.SHA256[:], []byte(a.SHA256))
 	return b, nil
 }
 
-// downloadBlob is [Client.Download] of a sealed file. The hash is that of all stored bytes, so those of d.Have come again.
+// downloadBlob implements [Client.Download] for an encrypted file. The checksum covers the whole ciphertext, so
+// the part in d.Have is downloaded again.
 func (c *Client) downloadBlob(ctx context.Context, d Download, b chat.Blob) error {
 	const op = "download"
 	size, had := int64(b.Size), sha256.New()
@@ -109,7 +111,7 @@ func (c *Client) downloadBlob(ctx context.Context, d Download, b chat.Blob) erro
 	return err
 }
 
-// restWriter hashes the first bytes, and passes the others on.
+// restWriter hashes and discards the first skip bytes, and writes the rest to its destination.
 type restWriter struct {
 	to      io.Writer
 	skip    int64

@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	clockSlack        = 10 * time.Minute // between the clocks of nodes, and the client's estimate of them
-	retentionPagesMax = 10               // that are searched for the end of a retention
+	clockSlack        = 10 * time.Minute // tolerated difference between the nodes' clocks and the client's estimate
+	retentionPagesMax = 10               // history pages searched for a change of the retention period
 )
 
-// gapless refuses entries of a private conversation between which some are left out, unless the user was no member then, or they
-// have expired. before is the entry that came before them, nil for none.
+// gapless verifies that the server omitted no entries of a private conversation. A gap is allowed only if the
+// user was not a member at the time, or the entries have expired. before is the preceding entry, or nil.
 func (c *Client) gapless(ctx context.Context, conv chat.ConvID, before *chat.Entry, entries []chat.Entry) error {
 	for i := range entries {
 		e := &entries[i]
@@ -33,13 +33,15 @@ func (c *Client) gapless(ctx context.Context, conv chat.ConvID, before *chat.Ent
 	return nil
 }
 
-// endsStay reports whether an entry removes the user. No retention hides it from him.
+// endsStay reports whether e removed the user from the conversation. Retention never hides such an entry from
+// that user.
 func (c *Client) endsStay(e *chat.Entry) bool {
 	return e.Type == chat.MemberRemoved && slices.Contains(usersOf(e.Body.Changes), c.Welcome().User)
 }
 
-// expiredBetween reports whether retention explains a gap: all before it is gone too, and the conversation keeps texts for less
-// than their age, or has done so. That is the service's word, but one that members are shown.
+// expiredBetween reports whether message retention explains a gap. It does if all earlier entries are gone too,
+// and the retention period is shorter than their age or was changed since. The retention setting is not signed,
+// but it is visible to the members.
 func (c *Client) expiredBetween(ctx context.Context, conv chat.ConvID, before *chat.Entry, next chat.Seq) (bool, error) {
 	if next <= before.Seq {
 		return false, nil
@@ -50,7 +52,7 @@ func (c *Client) expiredBetween(ctx context.Context, conv chat.ConvID, before *c
 	}
 	r, err := c.do(ctx, &wire.InfoRequest{Header: in(conv)})
 	switch {
-	case chat.CodeOf(err) == chat.NotFound: // a former member is not told the settings
+	case chat.CodeOf(err) == chat.NotFound: // a former member cannot read the settings
 		return true, nil
 	case err != nil:
 		return false, err
@@ -60,7 +62,8 @@ func (c *Client) expiredBetween(ctx context.Context, conv chat.ConvID, before *c
 	return c.retentionChanged(ctx, conv, next)
 }
 
-// retentionChanged reports whether an entry from a seq on changes the retention, or there are too many to tell.
+// retentionChanged reports whether an entry at or after from changed the retention period. It also returns true
+// if there are too many entries to search.
 func (c *Client) retentionChanged(ctx context.Context, conv chat.ConvID, from chat.Seq) (bool, error) {
 	q := Query{Conv: conv, Page: wire.After, At: from - 1}
 	for range retentionPagesMax {

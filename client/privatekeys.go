@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// refresh reads the conversation's log, and those of its members and of some others.
+// refresh fetches the conversation's key entries, and the key logs of its members and of others.
 func (r *room) refresh(ctx context.Context, others ...chat.UserID) error {
 	began := time.Now()
 	if err := r.sync(ctx); err != nil {
@@ -36,7 +36,8 @@ func usersOf(changes []chat.Change) (users []chat.UserID) {
 	return users
 }
 
-// dueLocked says whether this device has to make a key before it writes. The error says that it can do neither.
+// dueLocked reports whether this device must create a key before it sends. It returns an error if the device may
+// neither send nor create keys.
 func (r *room) dueLocked(op string, nowMS int64) (sealed.Need, error) {
 	if r.device == nil {
 		return 0, lockedError(op)
@@ -46,7 +47,7 @@ func (r *room) dueLocked(op string, nowMS int64) (sealed.Need, error) {
 	switch err := r.keys.MayWrite(r.device, own); {
 	case err == nil:
 		return r.keys.Due(r.log, r.through, nowMS), nil
-	case r.keys.Number() == 0 && !chat.IsPrivateGroup(r.id): // what the other one began with does not count
+	case r.keys.Number() == 0 && !chat.IsPrivateGroup(r.id): // the peer's first statement was invalid, so create a new first key
 		return sealed.Closed, nil
 	case slices.Contains(r.keys.Ghosts(), r.user):
 		return 0, refusedBy(op, sealed.ErrDevice)
@@ -55,7 +56,8 @@ func (r *room) dueLocked(op string, nowMS int64) (sealed.Need, error) {
 	}
 }
 
-// writable gives a conversation whose newest key this device may write under, and makes that key if need be.
+// writable returns the conversation's state once this device can send with its latest key. It creates a new key
+// if one is due.
 func (c *Client) writable(ctx context.Context, op string, conv chat.ConvID, stale bool) (*room, error) {
 	r, err := c.room(ctx, op, conv)
 	if err != nil {
@@ -81,7 +83,7 @@ func (c *Client) writable(ctx context.Context, op string, conv chat.ConvID, stal
 		switch {
 		case err == nil && need == sealed.NoNeed:
 			return r, nil
-		case !stale: // neither a refusal nor a key should rest on old logs
+		case !stale: // refresh the logs before failing or creating a key
 		case err != nil:
 			return nil, err
 		default:
@@ -98,8 +100,9 @@ func errRaces(op string) error {
 	return fault(op, chat.Busy, "the members or devices of this conversation kept changing during the request: try again", nil)
 }
 
-// mendLocked makes a key in the background if some member cannot read otherwise: at once if that is this one. If it is another,
-// many may be able to help, and a random wait lets one of them be first.
+// mendLocked creates a new key in the background if a member cannot decrypt the current keys. If this device is
+// affected, it starts immediately. Otherwise many members may notice the problem, so it waits a random time to
+// let one of them go first.
 func (r *room) mendLocked(nowMS int64) {
 	need, err := r.dueLocked(opKeys, nowMS)
 	if err != nil || r.mending || need != sealed.Unopened && need != sealed.Unreached {
@@ -118,7 +121,7 @@ func (r *room) mendLocked(nowMS int64) {
 	})
 }
 
-// rekey makes a key that changes something.
+// rekey creates a new conversation key that applies plan.
 func (c *Client) rekey(ctx context.Context, op string, conv chat.ConvID, id chat.ClientID, plan sealed.Plan) (chat.Ack, error) {
 	r, err := c.room(ctx, op, conv)
 	if err != nil {
@@ -154,7 +157,7 @@ func (c *Client) rekey(ctx context.Context, op string, conv chat.ConvID, id chat
 		switch ack, err := c.act(ctx, req); {
 		case err == nil && last:
 			return ack, cmp.Or(r.sync(ctx), r.confirm(op, func() bool { return r.keys.State(p.Number) == p.State }))
-		case chat.CodeOf(err) == chat.Conflict && !clashed: // another program may just have done it under this id
+		case chat.CodeOf(err) == chat.Conflict && !clashed: // another process may just have made this change with the same ID
 			clashed = true
 		case err != nil && chat.CodeOf(err) != chat.StaleKey:
 			return ack, err
@@ -163,7 +166,7 @@ func (c *Client) rekey(ctx context.Context, op string, conv chat.ConvID, id chat
 	return chat.Ack{}, errRaces(op)
 }
 
-// propose makes the next key of a conversation. It is called under the lock.
+// propose creates the statement for a conversation's next key. The caller must hold k.mu.
 func (k *keyring) propose(op string, keys *sealed.Conv, plan sealed.Plan) (sealed.Proposal, error) {
 	if k.device == nil {
 		return sealed.Proposal{}, lockedError(op)
@@ -179,7 +182,7 @@ func (k *keyring) propose(op string, keys *sealed.Conv, plan sealed.Plan) (seale
 	return p, refusedBy(op, err)
 }
 
-// createPrivate is [Client.Create] with the first key.
+// createPrivate implements [Client.Create] for a private conversation, and creates its first key.
 func (c *Client) createPrivate(ctx context.Context, n Conversation) (Created, error) {
 	const op = "create"
 	r, err := c.room(ctx, op, n.Conv)
@@ -214,12 +217,13 @@ func (c *Client) createPrivate(ctx context.Context, n Conversation) (Created, er
 	if err != nil {
 		return Created{}, err
 	}
-	// Else the service could put a group of its own making there, with further members.
+	// Verify the founder, or a malicious server could substitute its own group with additional members.
 	own := func() bool { return req.Kind == chat.Direct || r.keys.Founder() == r.user }
 	return Created{Conv: n.Conv, Ack: reply.Ack}, cmp.Or(r.sync(ctx), r.confirm(op, own))
 }
 
-// createdBefore tells a repeat from a clash, which the service cannot, as each attempt has another key.
+// createdBefore distinguishes a retry of a create request from a real ID conflict. The server cannot, because
+// each attempt carries a different key.
 func (c *Client) createdBefore(ctx context.Context, req *wire.CreateRequest, refusal error) (chat.Ack, error) {
 	page, err := c.history(ctx, Query{Conv: req.Conv, Page: wire.After, Limit: 1})
 	if err != nil || len(page.Entries) == 0 {
@@ -232,7 +236,7 @@ func (c *Client) createdBefore(ctx context.Context, req *wire.CreateRequest, ref
 	return chat.Ack{Seq: 1, TimeMS: first.TimeMS, Root: chat.LeafHash(first), RootSize: 1, Dup: true}, nil
 }
 
-// changePrivate is [Client.ChangeMembersWithID] in a private conversation.
+// changePrivate implements [Client.ChangeMembersWithID] for a private conversation.
 func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (chat.Ack, error) {
 	const op = "members"
 	if err := checkRequest(op, &wire.MembersRequest{Header: wire.Header{Conv: req.Conv, ID: NewID()}, Changes: req.Changes}); err != nil {
@@ -242,19 +246,20 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 		return c.rekey(ctx, op, req.Conv, req.ID, sealed.Plan{Changes: req.Changes})
 	}
 	ack, err := c.removedBefore(ctx, req)
-	repeat := ack.Dup // the first call may have ended before its key, and who went may be back since
+	repeat := ack.Dup // a retry: the first call may not have rotated the key, and the user may have rejoined
 	if err == nil && !repeat {
-		// Removals need no key, so that nobody can stay by making keys faster, and a device that is not let in can leave.
+		// A removal needs no key. A member therefore cannot block it by racing with new keys, and an unapproved
+		// device can still leave.
 		ack, err = c.act(ctx, req)
 	}
 	gone := usersOf(req.Changes)
 	if err != nil || c.cfg.Keys == nil || slices.Contains(gone, c.Welcome().User) {
 		return ack, err
 	}
-	// Only the next key makes the removal more than the service's word.
+	// Rotate the key, because until then only the server enforces the removal.
 	r, err := c.writable(ctx, op, req.Conv, true)
 	switch {
-	case chat.CodeOf(err) == chat.Forbidden: // the next writer makes it
+	case chat.CodeOf(err) == chat.Forbidden: // the next member who sends a message rotates the key
 		return ack, nil
 	case err != nil || repeat:
 		return ack, err
@@ -264,26 +269,28 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 	})
 }
 
-// LetIn gives the keys of a private conversation to one of its [Privacy.Ghosts] or [Privacy.Anew]. Ask the user to make sure first
-// that it is the right person: a service can put anybody there.
+// LetIn readmits user to a private conversation by giving them its keys. The user must be in [Privacy.Ghosts] or
+// [Privacy.Anew]. Have the caller confirm the person's identity first, because a malicious server can put anyone
+// in those lists.
 func (c *Client) LetIn(ctx context.Context, conv chat.ConvID, user chat.UserID) (chat.Ack, error) {
 	return c.rekey(ctx, opPair, conv, chat.ClientID{}, sealed.Plan{LetIn: []chat.UserID{user}})
 }
 
-// Privacy is what the members of a private conversation have signed, and where the service says otherwise.
+// Privacy describes who can read a private conversation according to its signed statements, and where the server
+// disagrees.
 type Privacy struct {
-	Title   string
-	Members []chat.Change // in the order of their coming
+	Title   string        // the signed title
+	Members []chat.Change // the signed member list, in the order of joining
 
-	Ghosts  []chat.UserID // whom the service lists and no member has added; they read nothing
-	Anew    []chat.UserID // members who have lost their devices and started anew; they read nothing new
-	Denied  []chat.UserID // of those: an older device says that it was not they
-	Differs []chat.UserID // who were shown another history than this device, as far as it has read
+	Ghosts  []chat.UserID // users whom the server lists but no member added; they cannot decrypt anything
+	Anew    []chat.UserID // members who reset their keys; they cannot decrypt new messages until readmitted
+	Denied  []chat.UserID // the users in Anew whose key reset is disputed by one of their earlier devices
+	Differs []chat.UserID // users found to have seen a different history than this device
 
-	Outside bool // this device reads nothing new until another member lets the user in
+	Outside bool // this device cannot decrypt new messages until a member readmits the user
 }
 
-// Privacy reads who can read a private conversation.
+// Privacy fetches the latest key logs and reports who can read a private conversation.
 func (c *Client) Privacy(ctx context.Context, conv chat.ConvID) (p Privacy, err error) {
 	const op = "privacy"
 	if !chat.IsPrivate(conv) {
@@ -309,7 +316,7 @@ func (c *Client) Privacy(ctx context.Context, conv chat.ConvID) (p Privacy, err 
 	return p, err
 }
 
-// signedTitle is the title of a private conversation by the word of its admins.
+// signedTitle returns the title of a private conversation that its admins signed.
 func (c *Client) signedTitle(ctx context.Context, conv chat.ConvID) (title string, err error) {
 	r, err := c.room(ctx, "info", conv)
 	if err != nil {

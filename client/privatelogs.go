@@ -19,24 +19,24 @@ import (
 const (
 	opKeys        = "keys"
 	logsPerRead   = 200
-	logEntriesMax = 1 << 18 // of one log at one time
+	logEntriesMax = 1 << 18 // maximum entries fetched from one log in one call
 )
 
-// keyEntry is an entry of a log of keys with the caller's boxes.
+// keyEntry is a key or membership entry with the keys that it wraps for the caller.
 type keyEntry struct {
 	chat.Entry
 	boxes []chat.Box
 }
 
-// keyLog is the rest of a log of keys.
+// keyLog collects the newly fetched entries of one log.
 type keyLog struct {
-	wire.KeysOf // After moves on while pages are read
+	wire.KeysOf // After advances as pages are read
 	entries     []keyEntry
 	head        chat.Seq
 	absent      bool
 }
 
-// readLogs reads some logs to their ends.
+// readLogs fetches all remaining entries of the given logs.
 func (c *Client) readLogs(ctx context.Context, logs ...*keyLog) error {
 	for attempt := 0; len(logs) > 0; {
 		some, req := logs[:min(len(logs), logsPerRead)], new(wire.KeysRequest)
@@ -76,7 +76,7 @@ func (c *Client) pause(ctx context.Context, attempt int) bool {
 	return mono.Sleep(ctx, jitter(c.cfg.BackoffMin, c.cfg.BackoffMax, attempt))
 }
 
-// take adds a page, and reports whether it is the last.
+// take adds a page of entries, and reports whether it was the last page.
 func (l *keyLog) take(page *wire.KeyLog) (done bool, err error) {
 	switch {
 	case page.Code == chat.NotFound:
@@ -101,7 +101,7 @@ func (l *keyLog) take(page *wire.KeyLog) (done bool, err error) {
 	return !page.More, nil
 }
 
-// readUsers brings the logs of some users up to date.
+// readUsers brings the key logs of the given users up to date.
 func (k *keyring) readUsers(ctx context.Context, users ...chat.UserID) error {
 	users = slices.Compact(slices.Sorted(slices.Values(users)))
 	logs := make([]*keyLog, len(users))
@@ -119,7 +119,7 @@ func (k *keyring) readUsers(ctx context.Context, users ...chat.UserID) error {
 			l := k.log(user)
 			seen := l.Seen()
 			for _, e := range logs[i].entries {
-				if e.Seq > l.Seen() { // else another call was faster
+				if e.Seq > l.Seen() { // a concurrent call may have added the entry already
 					k.skipped(logs[i].Conv, e.Seq, l.Add(&e.Entry, e.boxes))
 				}
 			}
@@ -140,8 +140,9 @@ func (k *keyring) skipped(conv chat.ConvID, seq chat.Seq, why error) {
 	}
 }
 
-// sync brings the keys and members of a conversation up to date. It waits for a user's log that is shorter than a statement
-// says: to skip the statement would split the members.
+// sync brings the conversation's keys and members up to date. If a statement pins a key log state that the
+// server has not returned yet, sync waits for it. Skipping the statement would make this client disagree with
+// the other members.
 func (r *room) sync(ctx context.Context) error {
 	r.mu.Lock()
 	log := &keyLog{KeysOf: wire.KeysOf{Conv: r.id, After: r.keys.Seen()}}
@@ -168,7 +169,7 @@ func (r *room) sync(ctx context.Context) error {
 	}
 }
 
-// lacking gives the users of whose logs some entries name more than is here.
+// lacking returns the users whose key logs must be read further to validate entries.
 func (r *room) lacking(entries []keyEntry) (users []chat.UserID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -210,7 +211,8 @@ func (r *room) merge(log *keyLog) error {
 	return r.saveKnown(r.witness(r.id, r.keys.Number(), r.keys.State))
 }
 
-// knownStates has the newest state that a device has seen of each log. With it a service can lie only to a device that is new.
+// knownStates holds the latest state that this device has seen of each log. It detects rollbacks, so a malicious
+// server can show an outdated log only to a new device.
 type knownStates map[chat.ConvID]knownState
 
 type knownState struct {
@@ -235,7 +237,8 @@ func readKnown(store KeyStore) (knownStates, error) {
 	return known, nil
 }
 
-// witness holds a log that was read to its end against what is known of it, and reports whether it has grown.
+// witness compares a fully read log with its last known state, and disables the keyring if they conflict. It
+// reports whether the log has grown.
 func (k *keyring) witness(conv chat.ConvID, number uint32, stateAt func(uint32) chat.Hash) bool {
 	state := func(number uint32) knownState { return knownState{number, hex.EncodeToString(new(stateAt(number))[:])} }
 	was, ok := k.known[conv]
@@ -249,7 +252,8 @@ func (k *keyring) witness(conv chat.ConvID, number uint32, stateAt func(uint32) 
 	return number > was.Number
 }
 
-// saveKnown writes the states, with those that other processes have written meanwhile. It is called under the lock.
+// saveKnown stores the known states, merged with those that other processes have stored. The caller must hold
+// k.mu.
 func (k *keyring) saveKnown(grown bool) error {
 	if k.spoilt != nil || !grown {
 		return k.spoilt
@@ -261,10 +265,10 @@ func (k *keyring) saveKnown(grown bool) error {
 				all[conv] = state
 			}
 		}
-		b, _ := json.Marshal(all) // of strings and numbers
+		b, _ := json.Marshal(all) // cannot fail for strings and numbers
 		err = k.c.cfg.Keys.Put(knownName, b)
 	}
-	if err != nil { // it only shows lies sooner: a full disk should not end the conversations
+	if err != nil { // the states only help to detect rollbacks, so a full disk should not block messaging
 		k.c.log.Warn("failed to save the latest key log states in the key store", "err", err)
 	}
 	return nil

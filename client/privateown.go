@@ -15,21 +15,23 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// racesMax bounds how often a key is made again because another came first.
+// racesMax limits the retries when another device creates a key first.
 const racesMax = 20
 
-// formerPairsMax is how many key pairs a device keeps after it has replaced them: those of a year. A service that is restored from a
-// backup knows the device by one of them. They open nothing that the present one does not.
+// formerPairsMax is the number of old key pairs that a device keeps after renewals, which is one year's worth. A
+// server that is restored from a backup knows the device only by one of them. They decrypt nothing that the
+// current pair cannot.
 const formerPairsMax = 12
 
-// Each key pair has a name of its own, and is stored before any log names it. So processes that share a store need no lock.
+// Each key pair is stored under its own name before any log refers to it, so processes that share a key store
+// need no lock.
 const devicePrefix, deviceSuffix = "device-", ".key"
 
 func deviceName(id sealed.DeviceID) string {
 	return devicePrefix + hex.EncodeToString(id[:]) + deviceSuffix
 }
 
-// newDevice draws and stores a key pair.
+// newDevice generates and stores a key pair.
 func (k *keyring) newDevice() (*sealed.Device, error) {
 	d := sealed.NewDevice(k.user)
 	if err := k.c.cfg.Keys.Put(deviceName(d.ID()), []byte(d.Export()+"\n")); err != nil {
@@ -38,7 +40,7 @@ func (k *keyring) newDevice() (*sealed.Device, error) {
 	return d, nil
 }
 
-// discard deletes a key pair that is of no use. One that stays does no harm.
+// discard deletes an unused key pair. A failure is only logged, because a leftover pair is harmless.
 func (k *keyring) discard(d *sealed.Device) {
 	if err := k.c.cfg.Keys.Delete(deviceName(d.ID())); err != nil {
 		k.c.log.Warn("failed to delete this device's old keys from the key store", "err", err)
@@ -62,16 +64,17 @@ func (k *keyring) storedDevices() (all []*sealed.Device, err error) {
 		switch {
 		case err == nil:
 			all = append(all, d)
-		case !errors.Is(err, fs.ErrNotExist): // else another process has just deleted it
+		case !errors.Is(err, fs.ErrNotExist): // a missing file was just deleted by another process
 			return nil, fault(opKeys, chat.Invalid, name+" in this device's key store is unreadable (if you delete it, the device must be approved again)", err)
 		}
 	}
 	return all, nil
 }
 
-// chooseDevice finds the stored key pair that the own log has. It is called under the lock.
+// chooseDevice selects the stored key pair that is active in the user's key log. The caller must hold k.mu.
 //
-// One that was replaced goes on where no member has let the newcomer in: a stolen password takes nothing away.
+// If there is none, it selects a pair that a key reset replaced. That pair keeps working in conversations that
+// have not readmitted the user, so an attacker with a stolen password cannot lock the user out.
 func (k *keyring) chooseDevice() error {
 	stored, err := k.storedDevices()
 	if err != nil {
@@ -95,8 +98,9 @@ func (k *keyring) chooseDevice() error {
 	return nil
 }
 
-// prepare brings the own log in order, unless that was done of late: it makes the user's first keys, replaces a key that this
-// device cannot open, and renews the device's own. A device that is not let in is no error here.
+// prepare maintains the user's own key log. It creates the user's first keys, rotates a user key that this
+// device cannot decrypt, and renews the device's keys when they are due. Unless now is set, it does nothing if
+// it ran recently. An unapproved device is not an error here.
 func (k *keyring) prepare(ctx context.Context, now bool) error {
 	k.mu.Lock()
 	recent := k.device != nil && time.Since(k.checked) < refreshAfter
@@ -136,10 +140,11 @@ func (k *keyring) prepare(ctx context.Context, now bool) error {
 	return nil
 }
 
-// drawDevice gives a new key pair of this device to what makes a statement with it.
+// drawDevice passes a new key pair for this device to a function that builds a statement with it.
 type drawDevice func(func(*sealed.Device) (sealed.Proposal, error)) (sealed.Proposal, error)
 
-// tell appends to the own log what propose makes of its newest state, under the lock; nothing if that has no text.
+// tell appends a statement to the user's own key log, and retries if another device appends first. It calls
+// propose with the latest log while holding k.mu. An empty proposal appends nothing.
 func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.UserLog, drawDevice) (sealed.Proposal, error)) (err error) {
 	var drawn *sealed.Device
 	draw := func(use func(*sealed.Device) (sealed.Proposal, error)) (p sealed.Proposal, err error) {
@@ -150,7 +155,7 @@ func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.User
 		}
 		return use(drawn)
 	}
-	sent := false // and not refused
+	sent := false // the statement was sent and may have been accepted
 	defer func() {
 		if drawn != nil && !sent {
 			k.discard(drawn)
@@ -162,7 +167,7 @@ func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.User
 		}
 		var p sealed.Proposal
 		err = k.locked(func() (err error) {
-			sent = drawn != nil && k.log(k.user).In(drawn.ID()) // an earlier attempt was appended after all
+			sent = drawn != nil && k.log(k.user).In(drawn.ID()) // an earlier attempt succeeded after all
 			if !sent {
 				p, err = propose(k.log(k.user), draw)
 			}
@@ -183,7 +188,7 @@ func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.User
 	return err
 }
 
-// confirm looks, under the lock, whether the logs have what the service has acknowledged.
+// confirm checks that the logs contain a change that the server acknowledged. It calls done while holding k.mu.
 func (k *keyring) confirm(op string, done func() bool) error {
 	return k.locked(func() error {
 		if !done() {

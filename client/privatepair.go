@@ -19,13 +19,15 @@ const (
 	settingsBytesMax = 2 << 20
 )
 
-// errPairBroken is never answered by beginning again unasked: each attempt gives a lying service one guess at the code.
+// errPairBroken reports a failed approval. The client must never retry automatically, because each attempt gives
+// a malicious server one guess at the code.
 func errPairBroken() error {
 	return fault(opPair, chat.Conflict, "device approval failed because the other device canceled or the code was wrong: start again on both devices", nil)
 }
 
-// AskToBeLetIn has this device let in by another one of the user, which calls [Devices.Await]. Once that waits, show is called with
-// six characters that the user types there. It returns when this device is in.
+// AskToBeLetIn requests approval of this device from one of the user's approved devices, which must call
+// [Devices.Await]. When that device responds, show is called with a six-character code for the user to type
+// there. AskToBeLetIn returns nil once this device is approved.
 func (d *Devices) AskToBeLetIn(ctx context.Context, show func(code string)) error {
 	k, err := d.prepared(ctx, opPair)
 	if err != nil {
@@ -42,7 +44,7 @@ func (d *Devices) AskToBeLetIn(ctx context.Context, show func(code string)) erro
 	guest, said := sealed.NewGuest(device.Card(k.log(k.user), d.c.cfg.DeviceName))
 	k.mu.Unlock()
 	defer func() {
-		if said.New == "" { // else the other device may let it in yet
+		if said.New == "" { // after the reveal, the other device may still approve these keys
 			k.discard(device)
 		}
 	}()
@@ -78,7 +80,7 @@ func (d *Devices) AskToBeLetIn(ctx context.Context, show func(code string)) erro
 	return errPairBroken()
 }
 
-// isIn reads the own log, and reports whether it has this device.
+// isIn refreshes the user's key log and reports whether this device is active in it.
 func (k *keyring) isIn(ctx context.Context) (in bool, err error) {
 	if err := k.readUsers(ctx, k.user); err != nil {
 		return false, err
@@ -88,16 +90,17 @@ func (k *keyring) isIn(ctx context.Context) (in bool, err error) {
 	return k.device != nil && k.log(k.user).In(k.device.ID()), nil
 }
 
-// Guest is a device that asks to be let in, and shows a code.
+// Guest is a new device that is requesting approval and is showing a code.
 type Guest struct {
-	Name string // what it calls itself
+	Name string // the name that the device reports; not authenticated until approval
 
 	keys  *keyring
 	host  *sealed.Host
 	third sealed.Pairing
 }
 
-// Await waits for a device of the user that has called [Devices.AskToBeLetIn].
+// Await waits until a new device of the same user calls [Devices.AskToBeLetIn], and returns it. This device must
+// be approved. Complete the approval with [Guest.LetIn].
 func (d *Devices) Await(ctx context.Context) (*Guest, error) {
 	k, err := d.prepared(ctx, opPair)
 	if err != nil {
@@ -130,7 +133,8 @@ func (d *Devices) Await(ctx context.Context) (*Guest, error) {
 	return &Guest{Name: host.Name(), keys: k, host: host, third: third}, nil
 }
 
-// LetIn lets the device in if the user has typed the code that it shows. There is one try: after [ErrWrongCode] both begin again.
+// LetIn approves the new device if typed matches the code that it shows, and returns its ID. Only one attempt is
+// allowed: after [ErrWrongCode], both devices must start again.
 func (g *Guest) LetIn(ctx context.Context, typed string) (id sealed.DeviceID, err error) {
 	card, err := g.host.Accept(g.third, typed)
 	if err != nil {
@@ -145,13 +149,13 @@ func (g *Guest) LetIn(ctx context.Context, typed string) (id sealed.DeviceID, er
 	return id, err
 }
 
-// putPairing writes the setting through which two devices talk; nil deletes it.
+// putPairing writes the user setting through which the two devices exchange messages. A nil p deletes it.
 func (c *Client) putPairing(ctx context.Context, p *sealed.Pairing) error {
 	return c.transfer(ctx, opPair, func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {
 			r := request{method: http.MethodDelete, path: "/v1/settings/pair"}
 			if p != nil {
-				b, _ := json.Marshal(p) // of strings
+				b, _ := json.Marshal(p) // cannot fail for strings
 				r.method, r.header = http.MethodPut, http.Header{"Content-Type": {"application/json"}}
 				r.body = io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
 			}
@@ -160,7 +164,7 @@ func (c *Client) putPairing(ctx context.Context, p *sealed.Pairing) error {
 	})
 }
 
-// pairing reads that setting. What is not of its form counts as none.
+// pairing reads the setting that putPairing writes. It treats a malformed value as empty.
 func (c *Client) pairing(ctx context.Context) (p sealed.Pairing, err error) {
 	err = c.transfer(ctx, opPair, func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {

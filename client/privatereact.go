@@ -10,7 +10,8 @@ import (
 	"github.com/chatnode/chatnode/internal/emoji"
 )
 
-// The service counts reactions by tags, from which a client finds the emoji by trying: the usual ones under all keys, then the rest.
+// The server counts encrypted reactions by opaque tags. A client finds the emoji for a tag by trial: first the
+// common emoji under all keys, then all others.
 const (
 	usualEmoji  = "👍 ❤️ 😂 🎉 🙏 👀 ✅ 🔥 😮 😢 👎 😊 💯 👏 🤔 🚀 😄 🙌 👋 😍"
 	tagKeysMax  = 64
@@ -40,11 +41,11 @@ var spellings = sync.OnceValue(func() map[string]string {
 	return all
 })
 
-// spelling gives an emoji as the table has it, so that one is counted as one. It is "" for what is not in the table: nobody would find
-// it from its tag.
+// spelling returns the canonical spelling of an emoji, so that its variants are counted together. It returns ""
+// for an emoji that is not in the table, because other clients could not recover it from its tag.
 func spelling(sign string) string { return spellings()[bare(sign)] }
 
-// emojiOf gives the emoji of some tags, "" where none fits. It is called under the lock.
+// emojiOf returns the emoji for each tag, or "" if none matches. The caller must hold r.mu.
 func (r *room) emojiOf(message chat.Seq, tags ...string) []string {
 	found := make([]string, len(tags))
 	var wanted []string
@@ -77,7 +78,8 @@ func (r *room) emojiOf(message chat.Seq, tags ...string) []string {
 	return found
 }
 
-// openReactors gives those of a page who have reacted with an emoji, or with "" in any way.
+// openReactors decrypts a page of reactions and returns those that match the emoji sign. An empty sign matches
+// all.
 func (c *Client) openReactors(ctx context.Context, conv chat.ConvID, message chat.Seq, sign string, page []chat.Reactor) (who []chat.Reactor, err error) {
 	r, err := c.room(ctx, "reactions", conv)
 	if err != nil {

@@ -14,16 +14,17 @@ import (
 
 const opOpen = "open"
 
-// reading is one run of entries on its way from sealed to clear.
+// reading holds the state for decrypting and verifying one batch of entries.
 type reading struct {
 	*room
 	entries []chat.Entry
-	texts   []*sealed.Text // by entry; nil where there is none that counts
-	errs    []error        // likewise, why not
+	texts   []*sealed.Text // the plaintext of each entry; nil if it has no valid text
+	errs    []error        // for each entry, why it has no valid text
 }
 
-// Open gives entries of a private conversation in clear that did not come through this client, such as those of [ReadHook].
-// They must be in ascending order. One that cannot be read, or does not count, says so in its field Opened.
+// Open decrypts and verifies entries of a private conversation that this client did not fetch itself, such as
+// those from [ReadHook]. The entries must be in ascending order. If an entry cannot be decrypted or verified,
+// its Opened.Err field explains why. Entries of other conversations are returned unchanged.
 func (c *Client) Open(ctx context.Context, conv chat.ConvID, entries []chat.Entry) ([]chat.Entry, error) {
 	if !chat.IsPrivate(conv) {
 		return entries, nil
@@ -32,7 +33,7 @@ func (c *Client) Open(ctx context.Context, conv chat.ConvID, entries []chat.Entr
 	return p.Entries, err
 }
 
-// openPage gives a page in clear, and leaves the one given as it is.
+// openPage returns a decrypted copy of p.
 func (c *Client) openPage(ctx context.Context, conv chat.ConvID, p Page) (Page, error) {
 	if len(p.Entries) == 0 {
 		p.Notes = nil
@@ -80,7 +81,8 @@ func (c *Client) openPage(ctx context.Context, conv chat.ConvID, p Page) (Page, 
 	return p, err
 }
 
-// editsOf gives the newest texts in the notes of a page as the entries that they were, were they the writers' own.
+// editsOf reconstructs the edit entries from the notes of a page, so that they can be decrypted. It assumes that
+// each edit is by the message's sender; the signature check fails otherwise.
 func editsOf(p *Page) (edits []chat.Entry) {
 	for _, n := range p.Notes {
 		i, ok := slices.BinarySearchFunc(p.Entries, n.Seq, func(e chat.Entry, seq chat.Seq) int { return cmp.Compare(e.Seq, seq) })
@@ -91,7 +93,8 @@ func editsOf(p *Page) (edits []chat.Entry) {
 	return edits
 }
 
-// hasText reports whether an entry is one that a member has to seal. An edit of the first entry changes settings.
+// hasText reports whether the entry's type requires encrypted text. An edit of entry 1 is a settings change,
+// which is not encrypted.
 func hasText(e *chat.Entry) bool {
 	return e.Type == chat.Message || e.Type == chat.React || e.Type == chat.Redact || e.Type == chat.Edit && e.Target != 1
 }
@@ -100,7 +103,8 @@ func changesKeys(e *chat.Entry) bool {
 	return e.Type == chat.Key || e.Type == chat.Created || e.Type >= chat.MemberAdded && e.Type <= chat.RoleChanged
 }
 
-// cover makes sure that all keys and removals before the entries are known. Entries that follow without a gap show that by themselves.
+// cover ensures that all key changes and removals before the entries are known. It needs no request if the
+// entries directly follow the known ones and change no keys.
 func (in *reading) cover(ctx context.Context) error {
 	covered := func() bool {
 		in.mu.Lock()
@@ -123,7 +127,8 @@ func (in *reading) cover(ctx context.Context) error {
 	return fault(opOpen, chat.Corrupt, "history verification failed: the server returned entries that the conversation's key log does not cover", nil)
 }
 
-// decrypt opens the texts. A writer's log is read again if it lacks his device, which may be new.
+// decrypt decrypts the entries. If a signing device is unknown, it refreshes the sender's key log and tries
+// again, because the device may be new.
 func (in *reading) decrypt(ctx context.Context) error {
 	var unknown []chat.UserID
 	pass := func() error {
@@ -150,7 +155,7 @@ func (in *reading) decrypt(ctx context.Context) error {
 	return in.locked(pass)
 }
 
-// checkEdits drops the edits that are not by the writers of their messages.
+// checkEdits rejects edits whose sender is not the author of the edited message.
 func (in *reading) checkEdits(ctx context.Context) error {
 	for i := range in.entries {
 		e := &in.entries[i]
@@ -169,7 +174,7 @@ func (in *reading) checkEdits(ctx context.Context) error {
 				return err
 			}
 			if len(page.Entries) == 0 || page.Entries[0].Seq != e.Target {
-				continue // what cannot be read cannot be falsified
+				continue // the user cannot read the message, so a forged edit has no effect
 			}
 			writer = page.Entries[0].Sender
 		}
@@ -180,7 +185,8 @@ func (in *reading) checkEdits(ctx context.Context) error {
 	return nil
 }
 
-// reveal puts the clear text into an entry. Nothing that the service alone says stays in its body. It is called under the lock.
+// reveal replaces the body of e with its plaintext, and drops the fields that the sender did not sign. The
+// caller must hold in.mu.
 func (in *reading) reveal(e *chat.Entry, t *sealed.Text, why error) {
 	if !hasText(e) {
 		return
@@ -218,7 +224,8 @@ func (in *reading) unreadable(why error) error {
 	return fault(opOpen, chat.Forbidden, "this message cannot be decrypted", why)
 }
 
-// structureTitle writes a structure as the title of an open entry has it, for programs that pass entries on as JSON.
+// structureTitle encodes s as the Body.Title of an unencrypted entry, for applications that forward entries as
+// JSON.
 func structureTitle(s *chat.Structure, threadOnly bool) string {
 	fields := struct {
 		Mentions    []chat.UserID     `json:"mentions,omitzero"`
@@ -230,13 +237,13 @@ func structureTitle(s *chat.Structure, threadOnly bool) string {
 	if threadOnly {
 		fields.Only = "thread"
 	}
-	if b, _ := json.Marshal(fields); string(b) != "{}" { // of strings and numbers
+	if b, _ := json.Marshal(fields); string(b) != "{}" { // cannot fail for strings and numbers
 		return string(b)
 	}
 	return ""
 }
 
-// revealNote puts clear texts into a note. An edit that does not count is left out. It is called under the lock.
+// revealNote decrypts the edit and reactions in a note, and drops an invalid edit. The caller must hold in.mu.
 func (in *reading) revealNote(n *chat.Note) {
 	edit := n.Edit
 	n.Text, n.Preview = "", nil
@@ -251,7 +258,7 @@ func (in *reading) revealNote(n *chat.Note) {
 		tags = append(tags, r.Text)
 	}
 	emoji := in.emojiOf(n.Seq, tags...)
-	var counted []chat.Reaction // one emoji has a tag under each key
+	var counted []chat.Reaction // merge the counts, because an emoji has a different tag under each key
 	for i, r := range n.Reactions {
 		r.Text = emoji[i+1]
 		if at := slices.IndexFunc(counted, func(c chat.Reaction) bool { return c.Text == r.Text }); at >= 0 {
@@ -263,8 +270,8 @@ func (in *reading) revealNote(n *chat.Note) {
 	n.Own, n.Reactions = emoji[0], counted
 }
 
-// openFeed opens the entries that come with a feed. A page that fails is left out: [Client.History] says why. So is one that a
-// client without keys has not asked for.
+// openFeed decrypts the prefetched pages of a feed. It omits a page that fails; [Client.History] reports the
+// error. Without a key store, it omits all pages of private conversations.
 func (c *Client) openFeed(ctx context.Context, f *wire.Feed) {
 	var kept []wire.FeedPage
 	for _, page := range f.Pages {

@@ -9,17 +9,19 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// No two keys are alike, so the service cannot tell a repeated change of members from another under the same id. And the repeat
-// may not even get there: who has given his role away cannot sign it again. So the client finds it in the log of keys.
+// This file makes membership changes in private conversations idempotent. The server cannot recognize a retry,
+// because every attempt carries a different key. A retry may not even reach the server: a user who gave up a
+// role cannot sign the change again. The client therefore looks for the original change in the conversation's
+// log.
 
-// ownChange is a removal or a key that the user has made.
+// ownChange records a membership or key entry that this user created.
 type ownChange struct {
-	ack     chat.Ack      // without a root
-	changes []chat.Change // of the service's list
-	named   []chat.UserID // by the statement: those whom the service listed already are not among the changes
+	ack     chat.Ack      // the entry's ack, without a Merkle root
+	changes []chat.Change // the changes to the server's member list
+	named   []chat.UserID // users in the statement; those already on the server's list are not in changes
 }
 
-// noteOwn follows the entries of the log of keys that count. It is called under the lock.
+// noteOwn records a valid key or membership entry if this user created it. The caller must hold r.mu.
 func (r *room) noteOwn(e *chat.Entry) {
 	if e.Sender != r.user {
 		return
@@ -28,7 +30,7 @@ func (r *room) noteOwn(e *chat.Entry) {
 	for _, ch := range e.Body.Changes {
 		made.changes = append(made.changes, chat.Change{User: chat.UserID(clone(string(ch.User))), Role: ch.Role})
 	}
-	// The changes that come with a key stand right before it, in an entry without an id.
+	// The membership changes of a key are in the preceding entry, which has no client ID.
 	if unnamed := r.own[chat.ClientID{}]; e.Type == chat.Key && unnamed.ack.Seq == e.Seq-1 {
 		made.changes = unnamed.changes
 	}
@@ -48,8 +50,8 @@ func (o *ownChange) is(changes []chat.Change) bool {
 	return !slices.ContainsFunc(o.changes, func(was chat.Change) bool { return !slices.Contains(changes, was) })
 }
 
-// changedBefore gives the answer to a change of members that the log has under its id, as far as that was read. It is the zero
-// one if there is none.
+// changedBefore returns the ack of an earlier membership change with the same ID, among the entries read so far.
+// It returns the zero Ack if there is none.
 func (r *room) changedBefore(ctx context.Context, id chat.ClientID, changes []chat.Change) (chat.Ack, error) {
 	r.mu.Lock()
 	made, found := r.own[id]
@@ -68,7 +70,8 @@ func (r *room) changedBefore(ctx context.Context, id chat.ClientID, changes []ch
 	return made.ack, nil
 }
 
-// removedBefore is changedBefore for a removal, which must not depend on keys: where they cannot be read, the service decides.
+// removedBefore is changedBefore for a removal. A removal must work without keys, so if the log cannot be read,
+// it leaves deduplication to the server.
 func (c *Client) removedBefore(ctx context.Context, req *wire.MembersRequest) (chat.Ack, error) {
 	if req.ID.IsZero() || c.cfg.Keys == nil {
 		return chat.Ack{}, nil

@@ -10,16 +10,17 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// roots is the one history that a device has been shown of a conversation. Its texts name the newest root, and those of others are
-// held against it: so whoever is shown another history learns it from the next text.
+// roots tracks the Merkle tree of the history that this device has seen of a conversation. Every message
+// includes the sender's latest root, and recipients check it against their own tree. If the server shows members
+// different histories, the next message reveals it.
 type roots struct {
 	newest Root
-	tree   merkle.Range           // of newest, from which entries that follow lead on without a proof
-	at     map[chat.Seq]chat.Hash // some roots of that history
+	tree   merkle.Range           // the tree of newest; consecutive entries extend it without a proof
+	at     map[chat.Seq]chat.Hash // cached roots of this history, by size
 }
 
-// follow adds entries to the history, or fails if they belong to another. Of a selection, such as a thread, only those at its end
-// that have no gap can be placed.
+// follow adds entries to the known history, and fails if they conflict with it. For a filtered page, such as a
+// thread, it can verify only the consecutive entries at the end.
 func (r *room) follow(ctx context.Context, entries []chat.Entry) error {
 	from := len(entries)
 	for from > 0 && entries[from-1].Type != 0 && (from == len(entries) || entries[from-1].Seq+1 == entries[from].Seq) {
@@ -61,7 +62,8 @@ func (r *room) follow(ctx context.Context, entries []chat.Entry) error {
 	}
 }
 
-// extend takes a run that fits was, unless another has come between.
+// extend records a run of entries that was verified against the root was. It returns false if another goroutine
+// changed the root in the meantime.
 func (r *room) extend(was, last Root, tree merkle.Range, run map[chat.Seq]chat.Hash) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -77,8 +79,11 @@ func (r *room) extend(was, last Root, tree merkle.Range, run map[chat.Seq]chat.H
 	return true
 }
 
-// treeBefore gives the tree of the entries before one. The proof that it has grown by that entry has its peaks, the smallest first,
-// with the new leaf in second place; a single peak is the root. Unlike the entry's own proof, it is given after the entry has expired.
+// treeBefore returns the Merkle tree of the entries before seq.
+//
+// It takes the peaks from the consistency proof between the sizes seq-1 and seq. That proof lists the peaks
+// smallest first, with the new leaf in second position. If there is only one peak, it is the root. The entry's
+// inclusion proof also has the peaks, but is unavailable after the entry expires.
 func (r *room) treeBefore(ctx context.Context, seq chat.Seq) (merkle.Range, error) {
 	r.mu.Lock()
 	size, peaks := r.roots.tree.Size(), slices.Clone(r.roots.tree.Peaks())
@@ -104,7 +109,7 @@ func (r *room) treeBefore(ctx context.Context, seq chat.Seq) (merkle.Range, erro
 	return tree, nil
 }
 
-// consistent reports whether the service can prove that one of two roots has grown from the other.
+// consistent reports whether the server can prove that one of the two roots extends the other.
 func (r *room) consistent(ctx context.Context, a, b Root) (bool, error) {
 	if a.Size == b.Size {
 		return a.Hash == b.Hash, nil
@@ -113,14 +118,14 @@ func (r *room) consistent(ctx context.Context, a, b Root) (bool, error) {
 		a, b = b, a
 	}
 	reply, err := r.c.do(ctx, &wire.ProofRequest{Header: in(r.id), FromSize: a.Size, Size: b.Size})
-	if chat.CodeOf(err) == chat.Invalid { // a size that it has never had
+	if chat.CodeOf(err) == chat.Invalid { // the conversation never had that size
 		return false, nil
 	}
 	return err == nil && merkle.VerifyConsistency(uint64(a.Size), uint64(b.Size), a.Hash, b.Hash, reply.Proof.Path) == nil, err
 }
 
-// checkRoots drops the texts whose writers were shown another history. One proof for each writer is enough, since the root of his
-// newest text contains those before.
+// checkRoots rejects messages whose senders saw a different history. One proof per sender is enough, because the
+// root in a sender's latest message covers the earlier ones.
 func (in *reading) checkRoots(ctx context.Context) error {
 	proven := make(map[chat.UserID]chat.Seq)
 	for i, t := range slices.Backward(in.texts) {

@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	searchPagesMax = 50 // of one call: 10,000 messages
+	searchPagesMax = 50 // history pages scanned per call: 10,000 messages
 	searchHits     = 20
-	snippetBefore  = 60 // bytes
+	snippetBefore  = 60 // bytes of context before the first match
 	snippetBytes   = 300
 )
 
-// terms are what a message must have. Words match anywhere, in either case.
+// terms are the conditions of a search query. Words match as substrings, ignoring case.
 type terms struct {
 	words             []*regexp.Regexp
 	senders           []chat.UserID
@@ -55,7 +55,7 @@ func parseTerms(query string, zone *time.Location) (t terms, err error) {
 	return t, nil
 }
 
-// hit gives the part of a text around its first match, and reports whether it has all the words.
+// hit reports whether a message matches all terms, and returns an excerpt around the first match.
 func (t *terms) hit(e *chat.Entry, text string) (h chat.Hit, ok bool) {
 	if text == "" || t.senders != nil && !slices.Contains(t.senders, e.Sender) || e.TimeMS < t.afterMS || t.beforeMS != 0 && e.TimeMS >= t.beforeMS {
 		return h, false
@@ -98,7 +98,8 @@ func runeStart(s string, at int) int {
 	return at
 }
 
-// searchPrivate reads a private conversation from its end. The words never leave the device.
+// searchPrivate searches a private conversation on the device, by scanning its history backwards. The query is
+// never sent to the server.
 func (c *Client) searchPrivate(ctx context.Context, q SearchQuery, zone *time.Location) (found wire.Found, err error) {
 	t, err := parseTerms(q.Text, zone)
 	if err != nil {

@@ -10,11 +10,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// envelope is what the outbox has of a message to a private conversation besides its clear text.
+// envelope holds the encrypted form of a message in the outbox.
 type envelope struct {
-	id       chat.ClientID // the first that the message had: by it readers know a repeat
-	text     string        // sealed; while it is "", the message and all behind it wait
-	mentions []chat.UserID // those that the service may know
+	id       chat.ClientID // the message's original ID, by which recipients detect duplicates
+	text     string        // the ciphertext; while it is empty, this and all later messages wait
+	mentions []chat.UserID // the mentions that are revealed to the server
 }
 
 func (m *Message) content() sealed.Content {
@@ -31,7 +31,7 @@ func checkContent(op string, typ chat.EntryType, content sealed.Content) error {
 	return nil
 }
 
-// checkPrivate refuses what would give a private text away, or cannot be sealed.
+// checkPrivate rejects a message that would leak private content or cannot be encrypted.
 func (c *Client) checkPrivate(m *Message) error {
 	const op = "send"
 	switch private := chat.IsPrivate(m.Conv); {
@@ -48,7 +48,7 @@ func (c *Client) checkPrivate(m *Message) error {
 	return checkContent(op, chat.Message, m.content())
 }
 
-// wrap puts the sealed text in place of all that the service must not see.
+// wrap replaces everything in r that the server must not see with the ciphertext.
 func (e *envelope) wrap(r *wire.SendRequest) {
 	files := r.Attachments
 	r.Text, r.Mentions, r.ContentType, r.Preview, r.Attachments = e.text, e.mentions, "", "", nil
@@ -62,7 +62,8 @@ func (e *envelope) wrap(r *wire.SendRequest) {
 	}
 }
 
-// withFewerPreviews leaves out the previews that the service would not keep, for each counts as an attachment.
+// withFewerPreviews drops the previews that exceed the attachment limit. The server counts each encrypted
+// preview as a separate attachment.
 func withFewerPreviews(files []chat.Attachment) []chat.Attachment {
 	files = slices.Clone(files)
 	room := chat.AttachmentsMax - len(files)
@@ -76,7 +77,8 @@ func withFewerPreviews(files []chat.Attachment) []chat.Attachment {
 	return files
 }
 
-// sealLocked has the messages of a conversation sealed that are not. It is called under the client's lock.
+// sealLocked starts a goroutine that encrypts the conversation's pending messages, unless one is running. The
+// caller must hold c.mu.
 func (c *Client) sealLocked(l *convOutbox) {
 	if !l.sealing {
 		l.sealing = nil == c.backgroundLocked(func(ctx context.Context) {
@@ -86,7 +88,8 @@ func (c *Client) sealLocked(l *convOutbox) {
 	}
 }
 
-// unsealLocked follows stale_key: o is not in the log and never will be with this text, and so are those that name it in `after`.
+// unsealLocked handles a stale_key error. The server will never accept this ciphertext of o, or the later
+// messages that depend on it, so they are all encrypted again.
 func (c *Client) unsealLocked(o *pending) {
 	l := o.conv
 	for o.inDoubt = false; o != nil; o = o.convNext {
@@ -96,13 +99,14 @@ func (c *Client) unsealLocked(o *pending) {
 	c.sealLocked(l)
 }
 
-// unsealed is a message on its way through the sealer. Its place in the outbox may be another's by the end.
+// unsealed is a copy of a message that is being encrypted. It refers to the outbox by ref, because the pending
+// entry may be recycled in the meantime.
 type unsealed struct {
 	ref  uint64
 	text sealed.Text
 }
 
-// sealSome seals what waits, and reports whether it should be called again.
+// sealSome encrypts a batch of pending messages, and reports whether it should be called again.
 func (c *Client) sealSome(ctx context.Context, l *convOutbox, attempt *int) bool {
 	var batch []unsealed
 	c.mu.Lock()
@@ -122,7 +126,8 @@ func (c *Client) sealSome(ctx context.Context, l *convOutbox, attempt *int) bool
 	limited, cancel := context.WithTimeout(ctx, c.cfg.SendTimeout)
 	defer cancel()
 	r, err := c.writableOrNew(limited, l.key, stale)
-	// The outbox tells the callers at their deadlines. A limit is an error here only if it lasts beyond them.
+	// Retry temporary errors; the outbox fails the sends at their deadlines. A rate limit error reaches this
+	// point only if it outlasts them.
 	if code := chat.CodeOf(err); err != nil && code != chat.RateLimited && (retryable(code) || code == chat.Timeout) {
 		c.mu.Lock()
 		l.stale = true
@@ -143,7 +148,7 @@ func (c *Client) sealSome(ctx context.Context, l *convOutbox, attempt *int) bool
 	return ctx.Err() == nil
 }
 
-// writableOrNew is writable that begins a direct conversation, as a first message does.
+// writableOrNew is like writable, but creates a direct conversation that does not exist yet.
 func (c *Client) writableOrNew(ctx context.Context, conv chat.ConvID, stale bool) (*room, error) {
 	r, err := c.writable(ctx, "send", conv, stale)
 	if chat.CodeOf(err) != chat.NotFound || chat.DirectPeer(conv, c.Welcome().User) == "" {
@@ -155,7 +160,8 @@ func (c *Client) writableOrNew(ctx context.Context, conv chat.ConvID, stale bool
 	return c.writable(ctx, "send", conv, true)
 }
 
-// sealed lets a message go, or tells its caller why it cannot. It reports false if the key has turned out stale meanwhile.
+// sealed releases an encrypted message for sending, or fails it with err. It returns false if the key became
+// stale in the meantime.
 func (c *Client) sealed(l *convOutbox, ref uint64, e envelope, err error) bool {
 	var told finished
 	c.calling.Lock()
@@ -178,14 +184,14 @@ func (c *Client) sealed(l *convOutbox, ref uint64, e envelope, err error) bool {
 	return !stale
 }
 
-// seal gives the text of an entry, with what this device has seen of the conversation.
+// seal encrypts t, and includes the latest Merkle root that this device has seen.
 func (r *room) seal(op string, t *sealed.Text) (text string, err error) {
 	nowMS := r.c.nowMS()
 	err = r.locked(func() error {
 		switch need, err := r.dueLocked(op, nowMS); {
 		case err != nil:
 			return err
-		case need != sealed.NoNeed: // another call has read news since writable
+		case need != sealed.NoNeed: // a concurrent call has read changes since writable returned
 			return fault(op, chat.StaleKey, "", nil)
 		}
 		t.Seen, t.Root = r.roots.newest.Size, r.roots.newest.Hash
@@ -195,7 +201,8 @@ func (r *room) seal(op string, t *sealed.Text) (text string, err error) {
 	return text, err
 }
 
-// membersAmong leaves out the mentions that name no member. Any word behind an @ counts as a mention, and is a part of the text.
+// membersAmong returns the mentions that refer to members. Any word after an @ is parsed as a mention, so
+// sending the others to the server would leak parts of the plaintext.
 func (r *room) membersAmong(mentions []chat.UserID) []chat.UserID {
 	if len(mentions) == 0 {
 		return mentions
@@ -206,7 +213,7 @@ func (r *room) membersAmong(mentions []chat.UserID) []chat.UserID {
 	return slices.DeleteFunc(slices.Clone(mentions), func(u chat.UserID) bool { return !slices.Contains(members, u) })
 }
 
-// actPrivate seals an edit, a deletion or a reaction, and sends the request that wrap makes of it.
+// actPrivate encrypts an edit, deletion or reaction, and sends the request that wrap builds from the ciphertext.
 func (c *Client) actPrivate(ctx context.Context, op string, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request) (chat.Ack, error) {
 	if err := checkContent(op, t.Type, t.Content); err != nil {
 		return chat.Ack{}, err
@@ -219,7 +226,7 @@ func (c *Client) actPrivate(ctx context.Context, op string, conv chat.ConvID, t 
 			text, err = r.seal(op, &t)
 		}
 		if t.Text == "" && t.Type != chat.Edit && chat.CodeOf(err) == chat.Forbidden {
-			err = nil // who cannot write may still take back what is his, unsigned
+			err = nil // a user who may not send can still delete a message or reaction, unsigned
 		}
 		var ack chat.Ack
 		if err == nil {

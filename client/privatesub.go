@@ -6,17 +6,17 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// opener stands between the queue of a subscription to a private conversation and its reader. Opening may need the connection, so it
-// cannot be done where frames are read.
+// opener decrypts the entries of a subscription to a private conversation, between its queue and its consumer.
+// Decryption may need requests to the server, so it cannot run on the goroutine that reads frames.
 type opener struct {
-	turn   chan struct{} // capacity 1: held by who reads; guards all below
-	sealed []chat.Entry  // taken from the queue
+	turn   chan struct{} // capacity 1; held by the consumer, and guards the fields below
+	sealed []chat.Entry  // entries taken from the queue but not yet decrypted
 	clear  []chat.Entry
-	last   *chat.Entry // that was opened
-	failed error       // for good
+	last   *chat.Entry // the last decrypted entry
+	failed error       // a permanent error
 }
 
-// openPrivate makes s deliver clear texts. It is called under the lock, before s is opened.
+// openPrivate makes s deliver decrypted entries. Call it with c.mu held, before s is opened.
 func (s *Subscription) openPrivate() {
 	s.opener = &opener{turn: make(chan struct{}, 1)}
 	handler, skipped, from := s.handler, s.skipped, s.next
@@ -24,7 +24,7 @@ func (s *Subscription) openPrivate() {
 	if handler == nil {
 		return
 	}
-	_ = s.c.backgroundLocked(func(ctx context.Context) { // the caller has seen that the client lives
+	_ = s.c.backgroundLocked(func(ctx context.Context) { // cannot fail: the caller checked that the client is running
 		for attempt := 0; ; {
 			entries, err := s.nextClear(ctx, s.c.cfg.SubscriptionQueue)
 			if err != nil {
@@ -40,7 +40,7 @@ func (s *Subscription) openPrivate() {
 	})
 }
 
-// hand calls the handler with runs that have no gap. It reports false once the subscription is closed.
+// hand calls handler with each run of consecutive entries. It returns false if the subscription was closed.
 func (s *Subscription) hand(entries []chat.Entry, next *chat.Seq, handler func([]chat.Entry), skipped func(from, to chat.Seq)) bool {
 	s.c.calling.Lock()
 	defer s.c.calling.Unlock()
@@ -62,7 +62,8 @@ func (s *Subscription) hand(entries []chat.Entry, next *chat.Seq, handler func([
 	return true
 }
 
-// nextClear gives one or more entries. After an error that may pass, such as the end of ctx, none is lost.
+// nextClear returns between one and most decrypted entries. No entries are lost after a temporary error, such as
+// the cancellation of ctx.
 func (s *Subscription) nextClear(ctx context.Context, most int) ([]chat.Entry, error) {
 	o := s.opener
 	select {
@@ -85,7 +86,7 @@ func (s *Subscription) nextClear(ctx context.Context, most int) ([]chat.Entry, e
 	return entries, nil
 }
 
-// openQueued waits for an entry, and opens all that are there.
+// openQueued waits for an entry, and then decrypts all queued entries.
 func (s *Subscription) openQueued(ctx context.Context) error {
 	o := s.opener
 	if len(o.sealed) == 0 {

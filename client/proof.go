@@ -8,27 +8,29 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Root is the Merkle root over the first Size entries of a conversation. A
-// client that keeps one can later have every other root held against it.
+// Root is the Merkle root of the first Size entries of a conversation. Store a root to verify later that the
+// server has not changed that history; see [Client.VerifyGrowth].
 type Root struct {
-	Size chat.Seq
-	Hash chat.Hash
+	Size chat.Seq  // number of entries that the root covers
+	Hash chat.Hash // the root hash
 }
 
-// RootOf is the root that an ack states: over its entry, those before it, and
-// perhaps some that were appended together with it.
+// RootOf returns the Merkle root in an acknowledgment. It covers the acknowledged entry, all earlier entries,
+// and possibly later entries from the same batch.
 func RootOf(a chat.Ack) Root { return Root{Size: a.RootSize, Hash: a.Root} }
 
-// Proof asks for a proof, and gives it unchecked.
+// Proof requests a Merkle proof and returns it without verifying it. [Client.VerifyEntry] and
+// [Client.VerifyGrowth] request and verify proofs.
 func (c *Client) Proof(ctx context.Context, req wire.ProofRequest) (wire.ProofReply, error) {
 	r, err := c.do(ctx, &req)
 	return r.Proof, err
 }
 
-// VerifyEntry asks for the proof that e is in the tree of trusted and checks it
-// against e itself: a node that gives a changed entry is found out. Only MsgNo is
-// not covered, which follows from the entries before. The error has the code corrupt
-// when the proof does not hold, and invalid when trusted ends before e.
+// VerifyEntry verifies that e is part of the history that the root trusted covers, using an inclusion proof from
+// the server. It detects a change to any field except MsgNo, which is derived from earlier entries.
+//
+// The error has the code [chat.Corrupt] if verification fails, and [chat.Invalid] if trusted does not cover
+// e.Seq.
 func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) error {
 	const op = "verify entry"
 	if e.Seq < 1 || e.Seq > trusted.Size {
@@ -52,15 +54,15 @@ func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) e
 	return nil
 }
 
-// errUnknownType is for an entry of a type that came after this program: its leaf
-// cannot be computed, which says nothing against who gave it.
+// errUnknownType reports an entry whose type is newer than this client. Its leaf hash cannot be computed, which
+// is not evidence of tampering.
 func errUnknownType(op string) error {
 	return fault(op, chat.UnsupportedVer, "cannot verify an entry of an unknown type: upgrade the client", nil)
 }
 
-// VerifyGrowth asks for the proof that the tree of trusted is a prefix of the
-// present one, checks it, and gives the present root to be trusted next. The error
-// has the code corrupt when the history was rewritten or is shorter than it was.
+// VerifyGrowth verifies that the conversation's current history extends the root trusted, using a consistency
+// proof from the server. It returns the current root, which the caller can trust from then on. If the history
+// was rewritten or truncated, the error has the code [chat.Corrupt].
 func (c *Client) VerifyGrowth(ctx context.Context, conv chat.ConvID, trusted Root) (Root, error) {
 	const op = "verify growth"
 	if !chat.ValidConvID(conv) || trusted.Size < 1 {
@@ -68,7 +70,7 @@ func (c *Client) VerifyGrowth(ctx context.Context, conv chat.ConvID, trusted Roo
 	}
 	r, err := c.doAs(ctx, op, &wire.ProofRequest{Header: in(conv), FromSize: trusted.Size})
 	if chat.CodeOf(err) == chat.Invalid {
-		// A node calls a size invalid that it has never had.
+		// The server returns invalid if the conversation never had that size.
 		if p, perr := c.history(ctx, Query{Conv: conv, Limit: 1}); perr == nil && p.Head < trusted.Size {
 			return Root{}, fault(op, chat.Corrupt, "history verification failed: the conversation has fewer entries than the trusted root covers", err)
 		}
@@ -86,21 +88,21 @@ func (c *Client) VerifyGrowth(ctx context.Context, conv chat.ConvID, trusted Roo
 	return Root{Size: p.Size, Hash: p.Root}, nil
 }
 
-// Tree follows a conversation from its first entry and knows its root at every
-// size, so that acks, infos and other devices can be held against what was
-// read. It is not safe for concurrent use.
+// Tree computes a conversation's Merkle roots locally from its entries. Use it to check that a root from an
+// acknowledgment, from [Client.Info] or from another device matches the entries that you have read. A Tree is
+// not safe for concurrent use.
 type Tree struct {
 	conv  chat.ConvID
 	tree  merkle.Range
-	roots [treeRoots]chat.Hash // of the newest sizes, by size modulo treeRoots
+	roots [treeRoots]chat.Hash // the latest roots, indexed by size modulo treeRoots
 }
 
 const treeRoots = 256
 
-// NewTree follows conv.
+// NewTree returns an empty Tree for conv.
 func NewTree(conv chat.ConvID) *Tree { return &Tree{conv: conv} }
 
-// Add takes the next entry.
+// Add appends the next entry. Entries must be added in order without gaps, starting at sequence number 1.
 func (t *Tree) Add(e *chat.Entry) error {
 	if e.Conv != t.conv || uint64(e.Seq) != t.tree.Size()+1 {
 		return fault("tree", chat.Invalid, "the entry is not the next one in this conversation: add entries in order, starting at sequence number 1", nil)
@@ -113,11 +115,11 @@ func (t *Tree) Add(e *chat.Entry) error {
 	return nil
 }
 
-// Root is the root over everything added.
+// Root returns the root of all entries added so far.
 func (t *Tree) Root() Root { return Root{Size: chat.Seq(t.tree.Size()), Hash: t.tree.Root()} }
 
-// Check holds a root against the tree. It answers corrupt for another history,
-// and behind when the size is not among the newest 256 that were added.
+// Check compares r with the tree's own root of the same size. The error has the code [chat.Corrupt] if they
+// differ, and [chat.Behind] if r.Size is not among the last 256 entries added.
 func (t *Tree) Check(r Root) error {
 	size := t.tree.Size()
 	if uint64(r.Size) > size || uint64(r.Size)+treeRoots <= size || r.Size == 0 {

@@ -8,16 +8,16 @@ import (
 	"net/url"
 )
 
-// route is the way of one connection to a node: directly, or through a proxy.
+// route describes how one connection reaches a node: directly or through a proxy.
 type route struct {
 	open  func(ctx context.Context, network, address string) (net.Conn, error)
-	find  func(*http.Request) (*url.URL, error) // the proxy for a request, nil for none
-	tls   *tls.Config                           // for nodes, and for proxies as net/http has it
-	inTLS string                                // the host of the proxy, if it is spoken to over TLS
+	find  func(*http.Request) (*url.URL, error) // selects the proxy for a request; nil disables proxies
+	tls   *tls.Config                           // used for nodes and, as in net/http, for HTTPS proxies
+	inTLS string                                // the proxy's host name, if the proxy uses TLS
 }
 
-// proxy names the proxy as the WebSocket library understands it, which knows fewer
-// kinds than net/http does.
+// proxy returns the proxy URL in a form that the WebSocket library supports. The library knows fewer proxy
+// schemes than net/http.
 func (w *route) proxy(r *http.Request) (*url.URL, error) {
 	if w.find == nil {
 		return nil, nil
@@ -29,7 +29,7 @@ func (w *route) proxy(r *http.Request) (*url.URL, error) {
 	u := *found
 	switch u.Scheme {
 	case "socks5h":
-		u.Scheme = "socks5" // it looks names up there, too
+		u.Scheme = "socks5" // the library's socks5 also resolves names on the proxy
 	case "https":
 		w.inTLS = u.Hostname()
 		u.Scheme = "http"
@@ -53,7 +53,7 @@ func (w *route) dial(ctx context.Context, network, address string) (net.Conn, er
 	if conf.ServerName == "" {
 		conf.ServerName = w.inTLS
 	}
-	conf.NextProtos = nil // CONNECT of HTTP/1.1
+	conf.NextProtos = nil // the CONNECT request uses HTTP/1.1
 	secure := tls.Client(raw, conf)
 	if err := secure.HandshakeContext(ctx); err != nil {
 		_ = raw.Close()

@@ -6,37 +6,39 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Offer is what an invitation to a conversation shows to whoever has its code.
+// Offer is the preview of a conversation invitation, which anyone with the code can see.
 type Offer struct {
-	Conv  chat.ConvID `json:"conv"`
-	State string      `json:"state"` // "open", "full" or "ended"; one that has ended shows only By
-	By    Profile     `json:"by"`    // id and name; zero when the inviter no longer may invite
+	Conv  chat.ConvID `json:"conv"`  // the conversation to join
+	State string      `json:"state"` // "open", "full" or "ended"; an ended invitation shows only By
+	By    Profile     `json:"by"`    // the inviter's ID and name; zero if that user may no longer invite
 
-	Title       string `json:"title"`
-	Topic       string `json:"topic"`
-	MemberCount int    `json:"member_count"`
-	Registers   bool   `json:"registers"` // it can be the Join of a [Registration]
+	Title       string `json:"title"`        // the conversation's title
+	Topic       string `json:"topic"`        // the conversation's topic
+	MemberCount int    `json:"member_count"` // the current number of members
+	Registers   bool   `json:"registers"`    // the invitation also allows creating an account; see [Registration.Join]
 }
 
-// Offer tells who invites to what. It needs Addresses only, and a cluster of level 3.
+// Offer returns the preview of an invitation without signing in. Only a.Addresses must be set. It requires
+// feature level 3.
 func (a *Account) Offer(ctx context.Context, conv chat.ConvID, code string) (o Offer, err error) {
 	err = a.call(ctx, "/v1/invitation", "", map[string]string{"join": string(conv) + "/" + code}, &o)
 	return o, err
 }
 
-// Registration is what a new account may need besides its user name and password.
+// Registration holds the optional parameters of [Account.Register].
 type Registration struct {
-	Invitation string // of an administrator
-	Join       string // CONVERSATION/CODE in place of that, from level 3 on: the user becomes a member, too
-	Name       string // that others see
+	Invitation string // an account invitation code from an administrator
+	Join       string // alternatively, a conversation invitation as CONVERSATION/CODE; requires feature level 3
+	Name       string // the user's display name
 }
 
-// Register makes the account of User and Password, and signs in. It returns the conversation that was joined. If that is ""
-// in spite of Join, the account exists, and [Client.Accept] has to do the rest.
+// Register creates an account with a.User and a.Password, and signs in. If r.Join is set, it also joins that
+// conversation and returns its ID. If joined is empty although r.Join was set, the account was created but
+// joining failed; call [Client.Accept] to join.
 func (a *Account) Register(ctx context.Context, r Registration) (joined chat.ConvID, err error) {
 	body := map[string]string{"user": a.User, "password": a.Password, "device_name": a.Name}
 	for field, value := range map[string]string{"invitation": r.Invitation, "join": r.Join, "name": r.Name} {
-		if value != "" { // older nodes refuse fields that they do not know
+		if value != "" { // older nodes reject unknown fields
 			body[field] = value
 		}
 	}
@@ -50,6 +52,6 @@ func (a *Account) Register(ctx context.Context, r Registration) (joined chat.Con
 	a.mu.Lock()
 	a.Grant, a.unkept = answer.Grant, a.Keep != nil
 	a.mu.Unlock()
-	_, err = a.Token(ctx) // which hands the grant to Keep
+	_, err = a.Token(ctx) // passes the grant to Keep
 	return answer.Joined, err
 }

@@ -9,17 +9,17 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Conversation is one to be created.
+// Conversation holds the parameters of [Client.Create].
 type Conversation struct {
-	Conv    chat.ConvID // "" for a direct conversation, unless it is private
-	Kind    chat.Kind   // 0 means chat.Group
-	To      chat.UserID // the other one of a direct conversation
-	Title   string
-	Policy  chat.HistoryPolicy // 0 for the default
-	Members []chat.Change      // besides the creator
-	ID      chat.ClientID      // zero for one drawn by the client
+	Conv    chat.ConvID        // the new conversation's ID; empty for an unencrypted direct conversation
+	Kind    chat.Kind          // direct, group or channel; 0 means chat.Group
+	To      chat.UserID        // the other user of a direct conversation
+	Title   string             // display name
+	Policy  chat.HistoryPolicy // whether new members can read earlier entries; 0 uses the default
+	Members []chat.Change      // initial members other than the creator
+	ID      chat.ClientID      // idempotency key; zero generates one
 
-	MembersMax int // how many members it may have; 0 for the default of its kind
+	MembersMax int // member limit; 0 uses the default for the kind
 }
 
 func (n *Conversation) request() *wire.CreateRequest {
@@ -29,14 +29,13 @@ func (n *Conversation) request() *wire.CreateRequest {
 	}
 }
 
-// Created says where a conversation begins.
+// Created is the result of [Client.Create]. The embedded Ack describes the conversation's first entry.
 type Created struct {
-	Conv chat.ConvID
+	Conv chat.ConvID // the conversation's ID
 	chat.Ack
 }
 
-// submit sends a request that appends, under an id of the client's where the caller gave
-// none.
+// submit sends a request that appends an entry. It generates a client ID if the request has none.
 func (c *Client) submit(ctx context.Context, req wire.Request) (wire.Reply, error) {
 	if !req.Head().ID.IsZero() {
 		return c.do(ctx, req)
@@ -53,7 +52,8 @@ func (c *Client) submit(ctx context.Context, req wire.Request) (wire.Reply, erro
 	return r, err
 }
 
-// Create makes a conversation; repeated with the same ID it makes one.
+// Create creates a conversation. To create a private (end-to-end encrypted) one, use an ID from [chat.PrivateID]
+// or [chat.PrivateDirectID]. Calls with the same n.ID create only one conversation.
 func (c *Client) Create(ctx context.Context, n Conversation) (Created, error) {
 	n.Kind = cmp.Or(n.Kind, chat.Group)
 	if n.MembersMax < 0 {
@@ -70,13 +70,14 @@ func (c *Client) Create(ctx context.Context, n Conversation) (Created, error) {
 	return Created{Conv: r.Conv, Ack: r.Ack}, nil
 }
 
-// ChangeMembers adds, removes (chat.NoRole) or changes the roles of members.
+// ChangeMembers adds members, changes their roles or removes them. A change with the role [chat.NoRole] removes
+// the user.
 func (c *Client) ChangeMembers(ctx context.Context, conv chat.ConvID, changes ...chat.Change) (chat.Ack, error) {
 	return c.ChangeMembersWithID(ctx, conv, chat.ClientID{}, changes...)
 }
 
-// ChangeMembersWithID is ChangeMembers under an id of the caller's: repeated
-// with the same id it is done once, also by another process.
+// ChangeMembersWithID is like [Client.ChangeMembers], with id as the idempotency key. Calls with the same ID are
+// applied only once, even from different processes.
 func (c *Client) ChangeMembersWithID(ctx context.Context, conv chat.ConvID, id chat.ClientID, changes ...chat.Change) (chat.Ack, error) {
 	req := &wire.MembersRequest{Header: wire.Header{Conv: conv, ID: id}, Changes: changes}
 	if chat.IsPrivate(conv) {
@@ -90,27 +91,26 @@ func (c *Client) Leave(ctx context.Context, conv chat.ConvID) (chat.Ack, error) 
 	return c.ChangeMembers(ctx, conv, chat.Change{User: c.Welcome().User})
 }
 
-// Query asks for a page of history: the newest entries, or those before, after
-// or around At, or those from a time on.
+// Query selects a page of a conversation's history. By default it selects the latest entries.
 type Query struct {
-	Conv   chat.ConvID
-	Page   wire.Direction
-	At     chat.Seq
-	TimeMS int64      // with wire.Since
-	Limit  int        // 0 for the most that the node gives
-	Level  wire.Level // the zero value is linearizable
-	MinSeq chat.Seq   // with wire.Stale: what the replica must have reached
+	Conv   chat.ConvID    // the conversation to read
+	Page   wire.Direction // wire.Before, wire.After or wire.Around for At; wire.Since for TimeMS
+	At     chat.Seq       // the sequence number that Page is relative to
+	TimeMS int64          // start time for wire.Since, in Unix milliseconds
+	Limit  int            // maximum entries; 0 uses the server's maximum
+	Level  wire.Level     // read consistency; the zero value is linearizable
+	MinSeq chat.Seq       // with wire.Stale, the sequence number that the replica must have reached
 
-	Messages bool // as people see the conversation: with notes instead of what only changes messages
+	Messages bool // return edits, deletions and reactions as Page.Notes instead of as entries
 
-	// Of the messages only some.
-	Thread chat.Seq // not 0: the thread that this message is in, with the one that began it
-	Pinned bool
+	// The remaining fields select a subset of the messages. Set at most one of them.
+	Thread chat.Seq // if not 0, the thread that contains this message, including its first message
+	Pinned bool     // the pinned messages
 
-	// These need the feature "notify".
-	Timeline bool // without the answers that show in their thread only
-	Answers  bool // the newest unread answer of each thread that the user follows
-	Files    bool // those with files that the service keeps
+	// Timeline and Answers require the server feature "notify".
+	Timeline bool // all messages except thread-only replies
+	Answers  bool // the latest unread reply in each thread that the user follows
+	Files    bool // the messages that have uploaded attachments
 }
 
 func (q *Query) request() *wire.HistoryRequest {
@@ -142,22 +142,23 @@ func (q *Query) request() *wire.HistoryRequest {
 	return req
 }
 
-// Page is a part of a conversation in ascending order.
+// Page is one page of a conversation's history.
 type Page struct {
-	Entries []chat.Entry
-	Head    chat.Seq
-	More    bool // there is more in the direction of reading
+	Entries []chat.Entry // the entries, in ascending order
+	Head    chat.Seq     // the conversation's latest sequence number
+	More    bool         // there are more entries in the requested direction
 
-	// Of a query for messages.
-	Notes    []chat.Note // what has become of them, ascending
-	From, To chat.Seq    // the next page is before From, or after To; 0 for the ends of Entries
+	// The remaining fields are set only by queries for messages.
+	Notes    []chat.Note // the edits, replies and reactions of the messages, in ascending order
+	From, To chat.Seq    // read on before From or after To; if 0, use the first or last of Entries
 }
 
 func pageOf(r *wire.Reply) Page {
 	return Page{Entries: r.Entries, Head: r.Head, More: r.More, Notes: r.Notes, From: r.From, To: r.To}
 }
 
-// History reads one page.
+// History returns one page of a conversation's history. It decrypts and verifies the entries of a private
+// conversation.
 func (c *Client) History(ctx context.Context, q Query) (Page, error) {
 	p, err := c.history(ctx, q)
 	if err != nil || !c.opens(q.Conv) {
@@ -171,7 +172,7 @@ func (c *Client) History(ctx context.Context, q Query) (Page, error) {
 	return c.openPage(ctx, q.Conv, p)
 }
 
-// history reads a page as the service has it.
+// history returns a page as the server sent it, without decrypting it.
 func (c *Client) history(ctx context.Context, q Query) (Page, error) {
 	r, err := c.do(ctx, q.request())
 	if err != nil {
@@ -180,8 +181,8 @@ func (c *Client) history(ctx context.Context, q Query) (Page, error) {
 	return pageOf(&r), nil
 }
 
-// HistoryAsync reads one page and hands it to done, see the package comment for
-// where that runs.
+// HistoryAsync is like [Client.History], but returns immediately and passes the result to done. If it returns an
+// error, done is never called. done must follow the rules for callbacks in the package documentation.
 func (c *Client) HistoryAsync(q Query, done func(Page, error)) error {
 	if c.opens(q.Conv) {
 		return c.background(func(ctx context.Context) {
@@ -201,8 +202,8 @@ func (c *Client) HistoryAsync(q Query, done func(Page, error)) error {
 	return err
 }
 
-// ReadAll reads every entry after the seq given, page by page, and calls each
-// with it until it returns false.
+// ReadAll calls each for every entry after the sequence number after, in order, fetching pages as needed. It
+// stops at the end of the conversation, or when each returns false.
 func (c *Client) ReadAll(ctx context.Context, conv chat.ConvID, after chat.Seq, each func(chat.Entry) bool) error {
 	for last := (*chat.Entry)(nil); ; {
 		p, err := c.History(ctx, Query{Conv: conv, Page: wire.After, At: after})
@@ -227,7 +228,7 @@ func (c *Client) ReadAll(ctx context.Context, conv chat.ConvID, after chat.Seq, 
 	}
 }
 
-// Info reads the head and the members of a conversation.
+// Info returns a conversation's settings, members and latest sequence number.
 func (c *Client) Info(ctx context.Context, conv chat.ConvID) (chat.Info, error) {
 	r, err := c.do(ctx, &wire.InfoRequest{Header: in(conv)})
 	r.Info.Conv = conv
@@ -237,7 +238,7 @@ func (c *Client) Info(ctx context.Context, conv chat.ConvID) (chat.Info, error) 
 	return r.Info, err
 }
 
-// Ping measures the way to the node and back.
+// Ping returns the round-trip time to the connected node.
 func (c *Client) Ping(ctx context.Context) (time.Duration, error) {
 	start := time.Now()
 	_, err := c.do(ctx, &wire.PingRequest{})

@@ -12,18 +12,21 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// RewoundError says that the service was restored to an earlier state, and no longer has entries that this client has
-// seen. Their seqs are given again. It comes inside an error with the code conflict: use errors.As.
+// RewoundError reports that the server was restored from a backup and has lost entries that this client has
+// seen. The server reuses their sequence numbers. A RewoundError is wrapped in an error with the code
+// [chat.Conflict]; extract it with [errors.As].
 type RewoundError struct {
-	Conv   chat.ConvID // "" from [Client.WatchFeed]: forget all rows, and watch anew without a token
-	Common chat.Seq    // up to here the history is as it was: forget what follows, and subscribe from the next
-	Seen   chat.Seq    // the newest entry that the client knew
+	Conv   chat.ConvID // empty if from [Client.WatchFeed]: discard all rows and watch again without a token
+	Common chat.Seq    // the last unchanged entry; discard later entries and subscribe from Common+1
+	Seen   chat.Seq    // the latest entry that the client had seen
 
-	// Lost are this client's messages that were acknowledged and are gone, for [Config.OnRewound] only. They may be sent
-	// again as they are, except that a Target behind Common and uploaded files may be gone, too.
+	// Lost lists the messages from this client that were acknowledged but are now lost. It is set only for
+	// [Config.OnRewound]. They can be resent unchanged, but their uploaded files and any Target after Common may
+	// also be lost.
 	Lost []Message
 }
 
+// Error describes the lost entries.
 func (e *RewoundError) Error() string {
 	if e.Conv == "" {
 		return "reload the conversation list"
@@ -35,20 +38,23 @@ func (e *RewoundError) fault(op string) error {
 	return fault(op, chat.Conflict, "the server was restored from a backup", e)
 }
 
-// position is how far a client knows a conversation.
+// position is the last entry that the client knows of a conversation.
 type position struct {
 	seq    chat.Seq
-	timeMS int64 // of that entry if exact; else it was there by then
+	timeMS int64 // the entry's time if exact is set; otherwise an upper bound
 	exact  bool
 }
 
-// commonPagesMax bounds the search for what two histories share; beyond, nothing counts as shared.
+// commonPagesMax limits the search for the last entry that two histories share. Beyond it, they are treated as
+// having nothing in common.
 const commonPagesMax = 100
 
-// Common compares a conversation with an entry or an ack that was kept of it, after Welcome().Cluster has changed. It gives
-// seq if the history is the same up to there, and else the last entry that is still the same, 0 for none.
+// Common finds how much of a locally cached history survived a restore from backup. Call it when
+// Welcome().Cluster has changed, with the sequence number and time of the last cached entry or acknowledgment.
+// It returns seq if the history is unchanged up to that entry. Otherwise it returns the last unchanged entry, or
+// 0 if there is none.
 //
-// It goes by times: whatever a restored cluster appends is later than all that the old one had.
+// It compares timestamps: every entry that a restored cluster adds is later than all entries of the old cluster.
 func (c *Client) Common(ctx context.Context, conv chat.ConvID, seq chat.Seq, timeMS int64) (chat.Seq, error) {
 	return c.common(ctx, conv, position{seq, timeMS, true})
 }
@@ -60,12 +66,12 @@ func (c *Client) common(ctx context.Context, conv chat.ConvID, at position) (cha
 		if chat.CodeOf(err) == chat.NotFound {
 			return 0, nil
 		}
-		if err != nil || len(page.Entries) == 0 { // what cannot be read cannot be missed
+		if err != nil || len(page.Entries) == 0 { // the user cannot read earlier entries, so their loss does not matter
 			return min(page.Head, q.At-1), err
 		}
 		for _, e := range slices.Backward(page.Entries) {
 			if e.Seq == at.seq && at.exact && e.TimeMS < at.timeMS {
-				return 0, nil // both clusters ran at once, so times tell nothing
+				return 0, nil // both clusters ran at the same time, so timestamps prove nothing
 			}
 			if e.TimeMS <= at.timeMS {
 				return e.Seq, nil
@@ -76,14 +82,15 @@ func (c *Client) common(ctx context.Context, conv chat.ConvID, at position) (cha
 	return 0, nil
 }
 
-// acknowledged is a message that is kept in case the service loses it.
+// acknowledged is a sent message that is kept in case a restore loses it.
 type acknowledged struct {
 	conv chat.ConvID
 	at   position
 	msg  Message
 }
 
-// keepAcknowledged remembers as many messages as may be in flight. It is called under the lock.
+// keepAcknowledged remembers a sent message for Config.OnRewound, within the limits InFlightMax and
+// InFlightBytesMax. The caller must hold c.mu.
 func (c *Client) keepAcknowledged(o *pending, ack *chat.Ack) {
 	if c.cfg.OnRewound == nil {
 		return
@@ -97,7 +104,8 @@ func (c *Client) keepAcknowledged(o *pending, ack *chat.Ack) {
 	}
 }
 
-// isOtherCluster takes the id in a welcome. Nodes of version 0.2.0 name none, and the id of a restored cluster ends in -r.
+// isOtherCluster records the cluster ID from a welcome frame, and reports whether it has changed. Nodes of
+// version 0.2.0 send no ID; after such a node, a restored cluster is recognized by the suffix "-r".
 func (c *Client) isOtherCluster(id string) bool {
 	was := c.cluster
 	if id == "" || id == was {
@@ -109,8 +117,9 @@ func (c *Client) isOtherCluster(id string) bool {
 
 const seqInDoubt = "the server was restored from a backup, so the sequence number may now refer to a different entry: reload the conversation"
 
-// doubt is called under the lock when another cluster answers, before anything is written to it. Subscriptions stay closed
-// until their conversations are compared.
+// doubt handles a connection to a restored cluster. It fails the operations that refer to sequence numbers, and
+// keeps the subscriptions closed until their histories have been compared. Call it with c.mu held, before
+// writing to the connection.
 func (c *Client) doubt(ctx context.Context) {
 	c.log.Warn("the cluster ID changed: the server was restored from a backup", "cluster", c.cluster)
 	for _, k := range c.calls {
@@ -121,7 +130,7 @@ func (c *Client) doubt(ctx context.Context) {
 	}
 	c.failSendsThatNameEntries()
 	for w := range c.feeds {
-		w.rewound = true // it reads again after each break
+		w.rewound = true // the watcher notices this when it rereads the feed after the reconnect
 	}
 	known, subs := make(map[chat.ConvID]position), make(map[chat.ConvID]*Subscription)
 	for conv, s := range c.subs {
@@ -138,7 +147,7 @@ func (c *Client) doubt(ctx context.Context) {
 	acked := slices.Clone(c.acked)
 	c.working.Go(func() {
 		for _, conv := range slices.Sorted(maps.Keys(known)) {
-			common, err := c.common(ctx, conv, known[conv]) // 0 where it may not be read: then nothing is sure
+			common, err := c.common(ctx, conv, known[conv]) // 0 if the conversation cannot be read, so nothing is assumed to survive
 			if err != nil && c.isOver(ctx) {
 				return
 			}
@@ -147,7 +156,7 @@ func (c *Client) doubt(ctx context.Context) {
 	})
 }
 
-// failSendsThatNameEntries takes answers and forwards out of the outbox. It is called under the lock.
+// failSendsThatNameEntries fails the replies and forwarded messages in the outbox. The caller must hold c.mu.
 func (c *Client) failSendsThatNameEntries() {
 	var failed []finished
 	for o := c.box.head; o != nil; {
@@ -162,7 +171,7 @@ func (c *Client) failSendsThatNameEntries() {
 		}
 		o = next
 	}
-	c.working.Go(func() { // no callback runs under the lock
+	c.working.Go(func() { // callbacks must not run while c.mu is held
 		c.calling.Lock()
 		defer c.calling.Unlock()
 		for i := range failed {
@@ -177,7 +186,8 @@ func (c *Client) isOver(ctx context.Context) bool {
 	return ctx.Err() != nil || c.failed != nil
 }
 
-// namesEntries reports whether a request changes entries that it names by their seqs. Its caller only waits at a channel.
+// namesEntries reports whether a request modifies entries that it refers to by sequence number. The callback of
+// such a request only sends on a channel, so it is safe to call with c.mu held.
 func namesEntries(req wire.Request) bool {
 	switch req.(type) {
 	case *wire.MarkRequest, *wire.MarkThreadRequest, *wire.FollowRequest, *wire.UnfollowRequest, *wire.EditRequest, *wire.EraseRequest,
@@ -187,7 +197,8 @@ func namesEntries(req wire.Request) bool {
 	return false
 }
 
-// settle lets a subscription go on or ends it, and tells of what is lost. s may be nil.
+// settle resumes or ends a subscription after its history was compared, and reports the lost entries. s may be
+// nil.
 func (c *Client) settle(r *RewoundError, s *Subscription, acked []acknowledged) {
 	c.calling.Lock()
 	defer c.calling.Unlock()
@@ -218,10 +229,11 @@ func (c *Client) settle(r *RewoundError, s *Subscription, acked []acknowledged) 
 	}
 }
 
-// reach moves a subscription behind entries that are delivered.
+// reach advances the subscription past the delivered entry last.
 func (s *Subscription) reach(last *chat.Entry) {
 	s.next, s.seen = last.Seq+1, position{last.Seq, last.TimeMS, true}
 }
 
-// reachUnseen notes that all before s.next is there by now, although the client has not seen the last of it.
+// reachUnseen records that all entries before s.next exist by now, when the client has not seen the last of
+// them.
 func (s *Subscription) reachUnseen() { s.seen = position{timeMS: s.c.ids.clock.now(time.Now())} }

@@ -13,22 +13,24 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// SearchQuery says what to look for.
+// SearchQuery holds the parameters of a full-text search.
 type SearchQuery struct {
-	// Text has words and "phrases", and may have from:USER, after:DATE and before:DATE, such
-	// as before:2026-03-01. A message is found when it has all of them.
+	// Text consists of words, "quoted phrases" and the filters from:USER, after:DATE and before:DATE, such as
+	// before:2026-03-01. A message must match all of them.
 	Text string
-	// Prefix lets each word outside of quotes be the beginning of a word, for a search while the user types. Nodes without
-	// the feature "prefix" look for whole words.
+	// Prefix makes each unquoted word match as a prefix, for search as you type. A server without the feature
+	// "prefix" matches whole words.
 	Prefix bool
-	Conv   chat.ConvID    // "" for all conversations of the user
-	Limit  int            // of hits, at most [wire.HitsMax]; 0 for the node's choice
-	Before string         // of the last page: the one behind it
-	Zone   *time.Location // of the dates; nil for the local one
+	Conv   chat.ConvID    // the conversation to search; empty searches all of the user's conversations
+	Limit  int            // maximum hits, up to [wire.HitsMax]; 0 uses the server's default
+	Before string         // pagination cursor from the previous page
+	Zone   *time.Location // time zone of the dates in Text; nil means time.Local
 }
 
-// Search finds messages that the user may read, the newest first. A private conversation is searched on this device, where words
-// match within words, too, and only if the query names it.
+// Search returns one page of matching messages that the user can read, most recent first.
+//
+// A private conversation is searched only if q.Conv specifies it. That search runs on this device, and also
+// matches substrings of words.
 func (c *Client) Search(ctx context.Context, q SearchQuery) (wire.Found, error) {
 	zone := cmp.Or(q.Zone, time.Local)
 	if chat.IsPrivate(q.Conv) {
@@ -39,18 +41,19 @@ func (c *Client) Search(ctx context.Context, q SearchQuery) (wire.Found, error) 
 	})
 }
 
-// searchService drops hits in private conversations: the service cannot read those, so it would have made them up.
+// searchService runs a search on the server. It drops hits in private conversations: the server cannot read
+// those, so the hits must be forged.
 func (c *Client) searchService(ctx context.Context, req *wire.SearchRequest) (wire.Found, error) {
 	r, err := c.do(ctx, req)
 	r.Found.Hits = slices.DeleteFunc(r.Found.Hits, func(h chat.Hit) bool { return chat.IsPrivate(h.Conv) })
 	return r.Found, err
 }
 
-// searchPart splits a query as a node does: into phrases in quotes, and what stands between spaces.
+// searchPart splits a query as the server does, into quoted phrases and words.
 var searchPart = regexp.MustCompile(`["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|[^\s\v\x85\pZ]+`)
 
-// resolveDates replaces each date of a query by the moment at which it begins. That is done here because the
-// local zone has no name to send, and older nodes know only fixed offsets.
+// resolveDates replaces each date in a query with the timestamp of its start in zone. The client does this
+// because the local time zone has no name that it could send, and older nodes support only fixed offsets.
 func resolveDates(query string, zone *time.Location) string {
 	return searchPart.ReplaceAllStringFunc(query, func(part string) string {
 		name, date, _ := strings.Cut(part, ":")
@@ -61,13 +64,13 @@ func resolveDates(query string, zone *time.Location) string {
 	})
 }
 
-// Mentions finds the messages that mention the user, the newest first: limit of them, or with 0 the
-// node's choice, behind the page that has given before.
+// Mentions returns one page of the messages that mention the user, most recent first. before is the cursor from
+// the previous page, or "". A limit of 0 uses the server's default.
 func (c *Client) Mentions(ctx context.Context, before string, limit int) (wire.Found, error) {
 	return c.searchService(ctx, &wire.SearchRequest{Mentioned: true, Place: before, Limit: uint64(max(limit, 0))})
 }
 
-// SearchAll gives all that a search finds, page by page, until the caller stops.
+// SearchAll yields all results of a search, fetching pages as needed. An error ends the iteration.
 func (c *Client) SearchAll(ctx context.Context, q SearchQuery) iter.Seq2[chat.Hit, error] {
 	return func(yield func(chat.Hit, error) bool) {
 		for {

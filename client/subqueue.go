@@ -5,8 +5,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// keepLocked queues entries for Next. When the queue is full the rest is left
-// to the node, which is asked again when there is room.
+// keepLocked queues entries for Next. If the queue fills up, it drops the rest and unsubscribes; popLocked
+// resubscribes when there is space.
 func (s *Subscription) keepLocked(entries []chat.Entry) {
 	if len(entries) == 0 {
 		return
@@ -37,7 +37,7 @@ func (s *Subscription) keepLocked(entries []chat.Entry) {
 	wake(s.changed)
 }
 
-// roomLocked is how many of the entries may be kept.
+// roomLocked returns how many of the entries fit in the queue.
 func (s *Subscription) roomLocked(entries []chat.Entry) int {
 	bytes := s.bytes
 	for i := range entries {
@@ -50,14 +50,14 @@ func (s *Subscription) roomLocked(entries []chat.Entry) int {
 	return len(entries)
 }
 
-// heldBytes is the part of an entry that may be large.
+// heldBytes returns the size of the fields of e that can be large.
 func heldBytes(e *chat.Entry) int { return len(e.Body.Text) + 32*len(e.Body.Changes) }
 
-// ownBytes is about what an entry takes in a frame besides that.
+// ownBytes is the approximate size of an entry's other fields in a frame.
 const ownBytes = 512
 
-// own gives e strings of its own: they point into the frame, and would hold all of it
-// while e is in the queue.
+// own copies the strings of e. They point into the received frame, and would keep all of it in memory while e is
+// queued.
 func (s *Subscription) own(e *chat.Entry) {
 	e.Conv = s.conv
 	e.Sender, e.Device = chat.UserID(clone(string(e.Sender))), chat.DeviceID(clone(string(e.Device)))

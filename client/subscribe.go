@@ -10,11 +10,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Subscription delivers the entries of one conversation in order.
+// Subscription delivers the entries of one conversation in order, and resumes automatically after a reconnect.
 //
-// The entries of one subscription are dense but for what its user may not read:
-// a jump is taken only where the node, asked again from the missing entry,
-// starts later.
+// The sequence numbers have no gaps, except for entries that the user may not read and entries that a live
+// subscription skips. If the client sees a gap, it resubscribes from the missing entry, and accepts the gap only
+// if the server again starts later.
 type Subscription struct {
 	c       *Client
 	conv    chat.ConvID
@@ -23,51 +23,54 @@ type Subscription struct {
 	skipped func(from, to chat.Seq)
 	opener  *opener // nil unless the conversation is private
 
-	// Under the client's lock.
-	next     chat.Seq // the next to be delivered; 0 while only the future was asked for
-	seen     position // when the entry before it was there
-	doubts   int      // restores after which it has yet to be compared
-	started  bool     // an entry came since the node's answer to the last opening
+	// Guarded by Client.mu.
+	next     chat.Seq // the next entry to deliver; 0 until the server reports where "now" starts
+	seen     position // time of the entry before next, for comparison after a restore
+	doubts   int      // number of restores for which the history comparison is pending
+	started  bool     // an entry has arrived since the last subscribe response
 	state    subState
-	ref      uint64 // of the opening that counts
+	ref      uint64 // ref of the current subscribe request
 	head     chat.Seq
-	queue    []chat.Entry  // delivered by Next
-	bytes    int           // of its texts
-	paused   bool          // the queue was full: closed at the node until it is half empty
-	err      error         // why it ended
-	tries    int           // refusals "for now" in a row
-	behind   int           // of which said that the conversation does not reach so far
-	changed  chan struct{} // capacity 1: queue or err changed, for who reads
-	answered chan struct{} // capacity 1: taken by the node or ended, for who waits for that
+	queue    []chat.Entry  // entries waiting for Next
+	bytes    int           // total text size of queue
+	paused   bool          // the queue filled up; unsubscribed until it is half empty
+	err      error         // why the subscription ended
+	tries    int           // consecutive temporary errors
+	behind   int           // how many of those errors had the code behind
+	changed  chan struct{} // capacity 1; tells Next that queue or err changed
+	answered chan struct{} // capacity 1; tells Ready that the subscription was confirmed or ended
 }
 
 type subState uint8
 
 const (
-	subClosed  subState = iota // nothing at the node
-	subOpening                 // asked, entries are of an older opening
+	subClosed  subState = iota // not subscribed on the node
+	subOpening                 // subscribe request sent; arriving entries belong to an earlier request
 	subOpen
 	subEnded
 )
 
-// behindMax bounds the openings in a row that are refused as behind: what this client
-// has seen may never come again. Other refusals "for now" end with an outage.
+// behindMax limits the consecutive subscribe attempts that fail with the code behind, because the entries that
+// this client has seen may be lost permanently. Other temporary errors end with the outage, so they are retried
+// without limit.
 const behindMax = 20
 
-// Subscribe delivers conv from the seq given, 0 for only what is appended from
-// now on. Entries are read with [Subscription.Next] or [Subscription.All].
+// Subscribe subscribes to a conversation, starting at the sequence number from. Pass 1 for the whole history, or
+// 0 for new entries only. Read the entries with [Subscription.Next] or [Subscription.All].
+//
+// Subscribe does not wait for the server; use [Subscription.Ready] for that. A client can have only one
+// subscription per conversation.
 func (c *Client) Subscribe(conv chat.ConvID, from chat.Seq) (*Subscription, error) {
 	return c.subscribe(&Subscription{conv: conv, next: from})
 }
 
-// SubscribeFunc is Subscribe with a handler, which is called with one or more
-// entries at a time, see the package comment. The entries may be kept, the slice
-// may not.
+// SubscribeFunc is like [Client.Subscribe], but calls handler with each batch of entries. The handler may keep
+// copies of the entries, but not the slice. It must follow the rules for callbacks in the package documentation.
 func (c *Client) SubscribeFunc(conv chat.ConvID, from chat.Seq, handler func([]chat.Entry)) (*Subscription, error) {
 	return c.subscribe(&Subscription{conv: conv, next: from, handler: handler})
 }
 
-// subscribe opens s, which says what is wanted.
+// subscribe registers s, and opens it if the client is connected.
 func (c *Client) subscribe(s *Subscription) (*Subscription, error) {
 	const op = "subscribe"
 	if !chat.ValidConvID(s.conv) {
@@ -94,7 +97,7 @@ func (c *Client) subscribe(s *Subscription) (*Subscription, error) {
 	return s, nil
 }
 
-// openLocked asks the node for everything from s.next on.
+// openLocked sends a subscribe request that starts at s.next.
 func (s *Subscription) openLocked() {
 	if s.state == subEnded || s.paused || s.doubts > 0 {
 		return
@@ -106,7 +109,7 @@ func (s *Subscription) openLocked() {
 	s.ref = k.ref
 }
 
-// closeLocked notes that the connection is gone.
+// closeLocked marks s as closed after the connection was lost.
 func (s *Subscription) closeLocked() {
 	if s.state != subEnded {
 		s.state = subClosed
@@ -114,13 +117,13 @@ func (s *Subscription) closeLocked() {
 	}
 }
 
-// opened takes the node's answer to an opening.
+// opened handles the response to a subscribe request.
 func (s *Subscription) opened(ref uint64, r *wire.Reply, err error) {
 	c := s.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s.ref != ref || s.state != subOpening {
-		return // of an opening that does not count any more
+		return // the response to a superseded request
 	}
 	switch {
 	case chat.CodeOf(err) == chat.NotFound && s.next > 0 && c.failed == nil:
@@ -142,7 +145,7 @@ func (s *Subscription) opened(ref uint64, r *wire.Reply, err error) {
 	wake(s.answered)
 }
 
-// refusedLocked opens s again later, or ends it.
+// refusedLocked schedules a retry after a temporary error, and otherwise ends s.
 func (s *Subscription) refusedLocked(err error) {
 	s.tries++
 	if chat.CodeOf(err) == chat.Behind {
@@ -156,8 +159,8 @@ func (s *Subscription) refusedLocked(err error) {
 	s.endLocked(err)
 }
 
-// readRestLocked asks for what a user may still read who is no member any more: had s been
-// open at his removal, the node would have delivered it. why is the end behind it.
+// readRestLocked fetches the entries that a removed user may still read. The node would have delivered them if s
+// had been open at the time of the removal. The subscription then ends with the error why.
 func (s *Subscription) readRestLocked(why error) {
 	k := &call{op: "subscribe", once: true, req: &wire.HistoryRequest{
 		Header: in(s.conv), After: new(s.next - 1),
@@ -167,8 +170,8 @@ func (s *Subscription) readRestLocked(why error) {
 	s.ref = k.ref
 }
 
-// onRest takes a page of it. When the queue is full, s is opened again, and refused
-// again, once there is room.
+// onRest handles a page requested by readRestLocked. If the queue fills up, s resubscribes once there is space,
+// is rejected again, and continues from there.
 func (s *Subscription) onRest(ref uint64, why error, r *wire.Reply, err error) {
 	c := s.c
 	c.mu.Lock()
@@ -202,7 +205,7 @@ func (s *Subscription) onRest(ref uint64, why error, r *wire.Reply, err error) {
 	}
 }
 
-// onEntries hands new entries to their subscription.
+// onEntries delivers pushed entries to their subscription.
 func (c *Client) onEntries(r *wire.Reply) {
 	c.mu.Lock()
 	s := c.subs[r.Conv]
@@ -231,9 +234,8 @@ func (c *Client) onEntries(r *wire.Reply) {
 	}
 }
 
-// freshLocked gives the entries that come next, without what was delivered
-// before, up to the first that leaves one out. The first after an opening may
-// be later than asked for: what is before it may not be read.
+// freshLocked returns the new consecutive entries, dropping duplicates and stopping at the first gap. The first
+// entry after a subscribe may be later than requested, because the user may not read earlier ones.
 func (s *Subscription) freshLocked(entries []chat.Entry) (fresh []chat.Entry, gap bool) {
 	for len(entries) > 0 && entries[0].Seq < s.next {
 		s.c.stats.Duplicates++
@@ -251,7 +253,7 @@ func (s *Subscription) freshLocked(entries []chat.Entry) (fresh []chat.Entry, ga
 	return entries, false
 }
 
-// reopenLater opens s again after a pause.
+// reopenLater resubscribes after a backoff.
 func (s *Subscription) reopenLater(pause time.Duration) {
 	c := s.c
 	pause = max(pause, jitter(c.cfg.BackoffMin, c.cfg.BackoffMax, s.tries))
@@ -264,8 +266,8 @@ func (s *Subscription) reopenLater(pause time.Duration) {
 	})
 }
 
-// wake lets one of those go on who wait at c, which has capacity 1. Whoever goes on
-// and leaves something for the next one wakes that one.
+// wake signals c, which must have capacity 1, without blocking. It wakes one waiter; a waiter that leaves work
+// for others must call wake again.
 func wake(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -273,7 +275,7 @@ func wake(c chan struct{}) {
 	}
 }
 
-// onUnsubscribed ends a subscription that the node ended, as after a removal.
+// onUnsubscribed handles a subscription that the node ended, for example because the user was removed.
 func (c *Client) onUnsubscribed(r *wire.Reply) {
 	if r.Ref != 0 {
 		c.answerCall(r)
@@ -295,7 +297,7 @@ func (c *Client) onUnsubscribed(r *wire.Reply) {
 	s.endLocked(e)
 }
 
-// endLocked ends s with err; what is queued can still be read.
+// endLocked ends s with err. Queued entries can still be read.
 func (s *Subscription) endLocked(err error) {
 	if s.state == subEnded {
 		return
@@ -308,10 +310,13 @@ func (s *Subscription) endLocked(err error) {
 	wake(s.answered)
 }
 
-// Next gives the next entry. It waits for one until ctx or the subscription
-// ends; the error of an ended subscription says why: not_found after the user
-// was removed, behind when the conversation does not reach so far any more,
-// conflict with a [RewoundError] after a restore, canceled after Close.
+// Next returns the next entry. It blocks until one is available, ctx is done or the subscription ends. After the
+// subscription has ended, the error's code gives the reason:
+//
+//   - [chat.NotFound]: the user is not a member, or was removed.
+//   - [chat.Behind]: the conversation has fewer entries than the requested position.
+//   - [chat.Conflict]: the server was restored from a backup. The error wraps a [RewoundError].
+//   - [chat.Canceled]: the subscription or the client was closed.
 func (s *Subscription) Next(ctx context.Context) (chat.Entry, error) {
 	if s.opener == nil {
 		return s.nextQueued(ctx)
@@ -334,7 +339,7 @@ func (s *Subscription) nextQueued(ctx context.Context) (chat.Entry, error) {
 		err := s.err
 		s.c.mu.Unlock()
 		if err != nil {
-			wake(s.changed) // for another waiting reader
+			wake(s.changed) // pass the signal on to other waiting callers
 			return chat.Entry{}, err
 		}
 		select {
@@ -345,8 +350,8 @@ func (s *Subscription) nextQueued(ctx context.Context) (chat.Entry, error) {
 	}
 }
 
-// All ranges over the entries until ctx or the subscription ends; the last step
-// carries the error.
+// All returns an iterator over the entries. When ctx is done or the subscription ends, it yields the error from
+// [Subscription.Next] and stops.
 func (s *Subscription) All(ctx context.Context) iter.Seq2[chat.Entry, error] {
 	return func(yield func(chat.Entry, error) bool) {
 		for {
@@ -358,14 +363,16 @@ func (s *Subscription) All(ctx context.Context) iter.Seq2[chat.Entry, error] {
 	}
 }
 
-// Position is the seq that comes next and the newest head that the node told.
+// Position returns the next sequence number that the subscription expects from the server, and the latest
+// sequence number that the server has reported.
 func (s *Subscription) Position() (next, head chat.Seq) {
 	s.c.mu.Lock()
 	defer s.c.mu.Unlock()
 	return s.next, s.head
 }
 
-// Ready waits until the node has taken the subscription (or ended it).
+// Ready waits until the server has confirmed the subscription. It returns an error if the subscription has ended
+// or ctx is done.
 func (s *Subscription) Ready(ctx context.Context) error {
 	for {
 		s.c.mu.Lock()
@@ -383,14 +390,14 @@ func (s *Subscription) Ready(ctx context.Context) error {
 	}
 }
 
-// Err says why the subscription ended, nil while it lives.
+// Err returns the reason why the subscription ended, or nil if it is active.
 func (s *Subscription) Err() error {
 	s.c.mu.Lock()
 	defer s.c.mu.Unlock()
 	return s.err
 }
 
-// Close ends the subscription; the node is told.
+// Close ends the subscription. Entries that are already buffered can still be read.
 func (s *Subscription) Close() {
 	s.end(fault("subscription", chat.Canceled, "the subscription is closed", nil))
 }

@@ -20,27 +20,28 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Limits of the requests that carry files.
+// Limits for file transfers.
 const (
-	uploadsMax       = 4 // at once, which is what a node takes of one user
+	uploadsMax       = 4 // concurrent uploads; the server's limit per user
 	idleConnsMax     = 16
 	idleConnTime     = 30 * time.Second
 	answerBytesMax   = 64 << 10
 	transferBufBytes = 256 << 10
 )
 
-// fileRoutes is what the transfers of one client share. Files travel over HTTP beside the WebSocket, so that
-// messages do not wait behind them.
+// fileRoutes is the state that a client's transfers share. Files use HTTP instead of the WebSocket, so that they
+// do not delay messages.
 type fileRoutes struct {
 	transport *http.Transport
 	bases     []string
-	uploads   chan struct{} // holds a value for each upload that runs
-	node      atomic.Int64  // index into bases of the node that answered last
-	bodyBytes atomic.Int64  // of a request, as far as the proxies on the way take them
+	uploads   chan struct{} // semaphore that limits concurrent uploads
+	node      atomic.Int64  // index in bases of the last node that responded successfully
+	bodyBytes atomic.Int64  // request body size limit; lowered when a proxy rejects a body
 	token     atomic.Pointer[string]
 }
 
-// routes makes them at first use: most clients of a load test never send a file.
+// routes returns the shared transfer state. It is created on first use, because most clients in a load test
+// never transfer a file.
 func (c *Client) routes() *fileRoutes {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -54,7 +55,7 @@ func (c *Client) routes() *fileRoutes {
 	}}
 	for _, socket := range c.addresses {
 		socket, _, _ = strings.Cut(socket, "?")
-		base, _ := BaseURL(socket) // Dial has parsed it
+		base, _ := BaseURL(socket) // Dial has already validated the address
 		c.files.bases = append(c.files.bases, base)
 	}
 	if !c.cfg.InOrder {
@@ -64,7 +65,7 @@ func (c *Client) routes() *fileRoutes {
 	return c.files
 }
 
-// closeRoutes ends the connections that no transfer uses.
+// closeRoutes closes the idle HTTP connections.
 func (c *Client) closeRoutes() {
 	c.mu.Lock()
 	files := c.files
@@ -74,7 +75,8 @@ func (c *Client) closeRoutes() {
 	}
 }
 
-// KeepsFiles reports whether the service takes uploads. Older ones only take attachments that are kept elsewhere.
+// KeepsFiles reports whether the server accepts file uploads. Older servers accept only attachments that are
+// hosted elsewhere.
 func (c *Client) KeepsFiles() bool { return slices.Contains(c.Welcome().Features, "files") }
 
 func filePath(conv chat.ConvID, file string) string {
@@ -85,18 +87,18 @@ func filePath(conv chat.ConvID, file string) string {
 	return path
 }
 
-// transfer is one call that may need many requests, at more than one node.
+// transfer is one operation that may take many HTTP requests, possibly to several nodes.
 type transfer struct {
 	*fileRoutes
 	c        *Client
 	op       string
 	at       int64 // index into bases
-	moved    int64 // when it made progress last, as mono.Now
-	failures int   // since then
-	renewed  bool  // the token, since then
+	moved    int64 // time of the last progress, from mono.Now
+	failures int   // failures since the last progress
+	renewed  bool  // the token was renewed since the last progress
 }
 
-// transfer runs do with a context that also ends when the client is closed.
+// transfer runs do with a context that is also canceled when the client is closed.
 func (c *Client) transfer(ctx context.Context, op string, do func(context.Context, *transfer) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var watch sync.WaitGroup
@@ -115,14 +117,15 @@ func (c *Client) transfer(ctx context.Context, op string, do func(context.Contex
 
 func (t *transfer) progressed() { t.moved, t.failures, t.renewed = mono.Now(), 0, false }
 
-// retry prepares another attempt after err, at the next node. It returns an error if there is to be none.
+// retry switches to the next node and waits for a backoff after err. It returns an error if the transfer should
+// not be retried.
 func (t *transfer) retry(ctx context.Context, err error) error {
 	code := chat.CodeOf(err)
 	_, typed := errors.AsType[*chat.Error](err)
 	switch {
 	case ctx.Err() != nil:
 		return contextError(ctx, t.op)
-	case code == chat.Unauthenticated && !t.renewed: // a token may end during a long transfer
+	case code == chat.Unauthenticated && !t.renewed: // the token may expire during a long transfer
 		t.renewed = true
 		t.token.Store(nil)
 		return nil
@@ -142,7 +145,7 @@ func (t *transfer) pause(ctx context.Context, least time.Duration) error {
 	return nil
 }
 
-// persist repeats attempt until it succeeds or fails for good.
+// persist calls attempt until it succeeds or fails permanently.
 func (t *transfer) persist(ctx context.Context, attempt func() error) error {
 	for {
 		err := attempt()
@@ -160,7 +163,7 @@ type request struct {
 	method, path string
 	header       http.Header
 	body         *io.SectionReader // nil for none
-	sent         func(bytes int64) // told how much of the body was taken; may be nil
+	sent         func(bytes int64) // called with the number of body bytes sent so far; may be nil
 }
 
 var (
@@ -168,8 +171,8 @@ var (
 	errProxy413 = errors.New("a proxy in front of the server rejects requests of this size; raise its request body limit")
 )
 
-// exchange makes one request, and gives a successful answer to read. The body that read gets fails when the node
-// falls silent.
+// exchange sends one request and passes a successful response to read. Reads from the body fail if the node
+// stops sending data.
 func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Response, io.Reader) error) error {
 	token, err := t.bearer(ctx)
 	if err != nil {
@@ -214,7 +217,7 @@ func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Resp
 	return read(resp, answer)
 }
 
-// call makes one request and decodes its JSON answer, unless out is nil.
+// call sends one request and decodes the JSON response into out, which may be nil.
 func (t *transfer) call(ctx context.Context, r request, out any) error {
 	return t.exchange(ctx, r, func(_ *http.Response, body io.Reader) error {
 		b, err := io.ReadAll(io.LimitReader(body, answerBytesMax))
@@ -239,7 +242,7 @@ func (t *transfer) bearer(ctx context.Context) (string, error) {
 	return token, nil
 }
 
-// refusal reads the error of a node, or makes one of a proxy's status.
+// refusal converts an HTTP error response from a node or proxy to an error.
 func (t *transfer) refusal(base string, resp *http.Response, body io.Reader) error {
 	var p struct {
 		Code         chat.Code `json:"code"`
@@ -262,12 +265,13 @@ func (t *transfer) refusal(base string, resp *http.Response, body io.Reader) err
 	}
 }
 
-// requestBody reads the caller's data for the transport, which may go on reading after it has the answer.
+// requestBody guards access to the caller's data, because the transport may keep reading after it has returned
+// the response.
 type requestBody struct {
 	request
 	alive func()
 
-	mu       sync.Mutex // guards what follows, and is held while the caller's code runs
+	mu       sync.Mutex // guards the fields below, and is held while the caller's code runs
 	taken    int64
 	finished bool
 	failed   error
@@ -291,7 +295,7 @@ func (b *requestBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// finish ends all reading, and returns why the caller's data could not be read.
+// finish blocks further reads, and returns any error from reading the caller's data.
 func (b *requestBody) finish() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -299,7 +303,8 @@ func (b *requestBody) finish() error {
 	return b.failed
 }
 
-// answerBody runs the timer only within Read, since the caller may be slow to take the bytes.
+// answerBody detects a stalled response. Its timer runs only during Read, because the caller may be slow to
+// consume the data.
 type answerBody struct {
 	body     io.Reader
 	stall    *time.Timer

@@ -18,38 +18,41 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Sizes of request bodies. A proxy that buffers them loses at most one when the line breaks.
+// Request body sizes for uploads. If the connection to a buffering proxy fails, at most one body must be resent.
 const (
 	bodyBytesFirst = 8 << 20
-	bodyBytesProxy = 900 << 10 // nginx takes 1 MiB unless it is told otherwise
+	bodyBytesProxy = 900 << 10 // below nginx's default limit of 1 MiB
 	bodyBytesLeast = 32 << 10
 )
 
-// Upload is one file for a message that is yet to be sent.
+// Upload holds the parameters of [Client.Upload].
 type Upload struct {
-	Conv chat.ConvID
-	To   chat.UserID // instead of Conv: the direct conversation with this user
+	Conv chat.ConvID // the conversation to which the file will be sent
+	To   chat.UserID // instead of Conv, the other user of a direct conversation
 
-	// ID names the file. Another call with the same ID and data goes on where the last one stopped, also in
-	// another process, for a day. Zero for one drawn by the client.
+	// ID identifies the upload. Within a day, another call with the same ID and data resumes it, even from
+	// another process. If ID is zero, the client generates one.
 	ID chat.ClientID
 
-	Name string // without directories
-	Type string // such as application/pdf; the service finds that of pictures, films and sound itself
-	Data io.ReaderAt
-	Size int64
+	Name string      // file name, without directories
+	Type string      // media type, such as application/pdf; detected for images, video and audio
+	Data io.ReaderAt // the file's contents
+	Size int64       // the file's size in bytes
 
-	// Preview is a small picture of at most 128 KiB and 1,280 pixels, as package preview makes it; nil for none.
+	// Preview is an optional preview image of at most 128 KiB and 1,280 pixels per side. Package preview can
+	// create one.
 	Preview []byte
 
-	// Progress is told how many bytes have been sent. The number falls when some have to be sent again. Calls do
-	// not overlap, and end before Upload returns.
+	// Progress, if not nil, is called with the total number of bytes sent. The number decreases if data must be
+	// resent. Calls never overlap, and none happens after Upload returns.
 	Progress func(sent int64)
 }
 
-// Upload stores a file on the nodes, and returns the attachment for one message of that conversation. After a
-// failure it goes on at the next node. It gives up when nothing has arrived for [Config.SendTimeout]. A client runs
-// four uploads at once, and further calls wait.
+// Upload stores a file on the server and returns an attachment for [Message.Attachments] in the same
+// conversation. For a private conversation, it encrypts the file first.
+//
+// After a network error it resumes on the next node. It fails if it makes no progress for [Config.SendTimeout].
+// A client runs up to four uploads concurrently, and further calls block.
 func (c *Client) Upload(ctx context.Context, u Upload) (chat.Attachment, error) {
 	if chat.IsPrivate(u.Conv) {
 		return c.uploadPrivate(ctx, u)
@@ -76,7 +79,7 @@ func (c *Client) upload(ctx context.Context, u Upload) (a chat.Attachment, err e
 		case <-ctx.Done():
 			return contextError(ctx, t.op)
 		}
-		t.progressed() // the wait does not count
+		t.progressed() // time spent in the queue does not count towards the timeout
 		up := &uploading{transfer: t, Upload: u, fresh: !resumed}
 		if err := up.run(ctx); err != nil {
 			return err
@@ -112,7 +115,8 @@ func (c *Client) checkUpload(u *Upload, a *chat.Attachment) error {
 	return nil
 }
 
-// CancelUpload deletes what was uploaded under an id and not sent. Without it the nodes do so after a day.
+// CancelUpload deletes an upload that has not been attached to a message. The server otherwise deletes such
+// uploads after a day.
 func (c *Client) CancelUpload(ctx context.Context, conv chat.ConvID, id chat.ClientID) error {
 	return c.transfer(ctx, "upload", func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {
@@ -121,7 +125,8 @@ func (c *Client) CancelUpload(ctx context.Context, conv chat.ConvID, id chat.Cli
 	})
 }
 
-// uploadState is a node's answer about an upload. SHA256 and what follows it come with the last byte.
+// uploadState is the server's response to an upload request. The fields other than Offset are set once the
+// upload is complete.
 type uploadState struct {
 	Offset int64  `json:"offset"`
 	SHA256 string `json:"sha256"`
@@ -130,22 +135,23 @@ type uploadState struct {
 	Height uint64 `json:"height"`
 }
 
-// uploading is one call of [Client.Upload].
+// uploading holds the state of one [Client.Upload] call.
 type uploading struct {
 	*transfer
 	Upload
 	digest func() ([]byte, error) // waits for the SHA-256 of Data
 
 	state    uploadState
-	fresh    bool  // no node has heard of the id, so the first request can bring bytes
-	known    bool  // state is what the nodes have
-	furthest int64 // offset so far
-	breaks   int   // requests in a row that broke without moving it
-	fragile  bool  // there were two of them
+	fresh    bool  // the ID is new, so the first request can include data
+	known    bool  // state matches the server's state
+	furthest int64 // the highest offset confirmed so far
+	breaks   int   // consecutive requests that failed without progress
+	fragile  bool  // two consecutive requests failed, so use smaller bodies
 }
 
 func (u *uploading) run(ctx context.Context) error {
-	// The hash is computed beside the upload, from a second reading. A file that changes meanwhile shows as a mismatch.
+	// Compute the checksum concurrently, in a second pass over the data. If the file changes during the upload,
+	// the checksums will differ.
 	hashing, stop := context.WithCancel(ctx)
 	u.digest = sync.OnceValues(func() ([]byte, error) { return hashOf(hashing, u.Data, u.Size) })
 	var hasher sync.WaitGroup
@@ -167,7 +173,7 @@ func (u *uploading) run(ctx context.Context) error {
 	return err
 }
 
-// step sends the next body, or asks how far the upload is.
+// step sends the next chunk, or asks the server for the current offset.
 func (u *uploading) step(ctx context.Context) error {
 	r := request{method: http.MethodPatch, path: filePath(u.Conv, u.ID.String()), header: http.Header{}}
 	from := u.state.Offset
@@ -210,7 +216,7 @@ func (u *uploading) step(ctx context.Context) error {
 	return nil
 }
 
-// bodyError is the failure of a request with a body of that size.
+// bodyError is the error of a request with a body, and records the body's size.
 type bodyError struct {
 	error
 	size int64
@@ -218,8 +224,9 @@ type bodyError struct {
 
 func (e bodyError) Unwrap() error { return e.error }
 
-// bodyLimit is smaller after repeated breaks: some proxies close the connection in place of a 413, and one that
-// buffers passes nothing on from a line that never holds for a whole body.
+// bodyLimit returns the maximum chunk size, which is lower after repeated connection failures. Some proxies
+// close the connection instead of returning 413. Also, a buffering proxy forwards nothing if the connection
+// never lasts for a whole body.
 func (u *uploading) bodyLimit() int64 {
 	if u.fragile {
 		return min(u.bodyBytes.Load(), bodyBytesProxy)
@@ -240,7 +247,8 @@ func (u *uploading) afterFailure(ctx context.Context, err error) error {
 		u.bodyBytes.Store(max(bodyBytesLeast, min(failed.size/2, bodyBytesProxy)))
 		return nil
 	case code == chat.Conflict, code == chat.NotFound:
-		// The nodes have another offset, or have lost the upload. The next step asks, and fails if it is for good.
+		// The server has a different offset, or has lost the upload. The next step queries the offset, and fails
+		// if the error is permanent.
 		if mono.Since(u.moved) <= u.c.cfg.SendTimeout {
 			return u.pause(ctx, 0)
 		}

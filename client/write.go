@@ -10,7 +10,7 @@ import (
 
 const writeTimeout = 20 * time.Second
 
-// write sends what fill gathers until the connection breaks.
+// write writes the frames that fill assembles, until the connection fails.
 func (c *Client) write(cn *conn) {
 	for {
 		c.mu.Lock()
@@ -40,7 +40,7 @@ func (c *Client) write(cn *conn) {
 	}
 }
 
-// writeFrame closes the array in buf; a single object goes without brackets.
+// writeFrame completes and writes the JSON array in buf. A single object is written without brackets.
 func (cn *conn) writeFrame(buf []byte, objects int) error {
 	if objects == 1 {
 		buf = buf[1:]
@@ -51,14 +51,15 @@ func (cn *conn) writeFrame(buf []byte, objects int) error {
 	return cn.ws.WriteMessage(websocket.TextMessage, buf)
 }
 
-// callBytes is a sixth of the largest request without a text, with 100 users and a title.
+// callBytes is one sixth of the size of the largest request without text (100 users and a title). roomFor
+// multiplies it by six.
 const callBytes = 2 << 10
 
-// frameSlack is what an object of a send takes besides its text, at most.
+// frameSlack is the maximum size of a send object, excluding its text.
 const frameSlack = 1024
 
-// fill moves what may be written into the pending frame and wakes the writer.
-// It is called under the lock.
+// fill moves writable requests and messages into the pending frame, and wakes the writer. The caller must hold
+// c.mu.
 func (c *Client) fill() {
 	cn := c.conn
 	if cn == nil {
@@ -75,12 +76,12 @@ func (c *Client) fill() {
 	}
 }
 
-// fillPending is fill for the writer itself.
+// fillPending is like fill, but does not wake the writer.
 func (c *Client) fillPending(cn *conn) {
 	if c.conn != cn {
 		return
 	}
-	if cn.asks && c.roomFor(cn, 0) { // not in the line: all that is written may wait for a quorum
+	if cn.asks && c.roomFor(cn, 0) { // the ping skips the queue, where requests may be waiting for a quorum
 		cn.asks = false
 		cn.append(&wire.PingRequest{})
 	}
@@ -88,7 +89,7 @@ func (c *Client) fillPending(cn *conn) {
 		k := c.callWait[0]
 		c.callWait = c.callWait[1:]
 		if c.calls[k.ref] != k {
-			continue // answered or abandoned meanwhile
+			continue // the call completed or was abandoned in the meantime
 		}
 		k.wired = true
 		c.onWire++
@@ -105,9 +106,9 @@ func (c *Client) fillPending(cn *conn) {
 	c.box.ready = c.box.ready[:copy(c.box.ready, c.box.ready[done:])]
 }
 
-// longBytes is the size of what may be long in a request.
+// longBytes estimates the size of the fields of req that can be large.
 func longBytes(req wire.Request) int {
-	const boxBytes, logBytes = 300, 300 // with the longest names
+	const boxBytes, logBytes = 300, 300 // assuming the longest IDs
 	switch req := req.(type) {
 	case *wire.EditRequest:
 		return len(req.Text)
@@ -125,7 +126,7 @@ func longBytes(req wire.Request) int {
 	return 0
 }
 
-// fillConv writes what it may of one conversation; false when the frame is full.
+// fillConv adds the writable messages of one conversation to the frame. It returns false if the frame is full.
 func (c *Client) fillConv(cn *conn, l *convOutbox) bool {
 	for c.box.writable(l) {
 		if !c.roomFor(cn, l.unsent.bytes()) {
@@ -137,8 +138,8 @@ func (c *Client) fillConv(cn *conn, l *convOutbox) bool {
 	return true
 }
 
-// roomFor reports whether an object with a text of n bytes may join the frame:
-// in the worst case each byte of it is escaped to six.
+// roomFor reports whether an object with n bytes of text fits in the pending frame. It assumes the worst case,
+// in which JSON escaping expands every byte to six.
 func (c *Client) roomFor(cn *conn, n int) bool {
 	if cn.objects == 0 {
 		return true

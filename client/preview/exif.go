@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 )
 
-// Markers of JPEG.
+// JPEG markers.
 const (
 	markerStart = 0xd8
 	markerEnd   = 0xd9
@@ -14,14 +14,14 @@ const (
 	markerApp2  = 0xe2 // color profiles
 )
 
-// Tags of Exif.
+// Exif tags, and the size of a directory entry.
 const (
 	tagOrientation = 0x0112
 	tagGPS         = 0x8825
 	entryBytes     = 12
 )
 
-// jpegMeta is what a JPEG has besides its pixels. exif and xmp point into the file's bytes.
+// jpegMeta is the metadata of a JPEG file. exif and xmp point into the file's bytes.
 type jpegMeta struct {
 	exif   exif
 	xmp    [][]byte
@@ -29,7 +29,8 @@ type jpegMeta struct {
 	scans  int
 }
 
-// readJPEG walks the segments of a JPEG, as leniently as decoders do. It finds nothing in other formats.
+// readJPEG extracts the metadata of a JPEG file, and is as lenient as image decoders are. It returns the zero
+// value for other formats.
 func readJPEG(data []byte) (m jpegMeta) {
 	if !bytes.HasPrefix(data, []byte{0xff, markerStart}) {
 		return m
@@ -60,8 +61,9 @@ func readJPEG(data []byte) (m jpegMeta) {
 	}
 }
 
-// RemoveLocation overwrites, in place, where a JPEG photo was taken, and reports whether it had a location. The
-// pixels, the orientation and the length stay as they are.
+// RemoveLocation erases the GPS location from the Exif and XMP metadata of a JPEG file, in place, and reports
+// whether it found one. The pixels, the orientation and the file's length do not change. Other formats are left
+// as they are.
 func RemoveLocation(data []byte) (found bool) {
 	m := readJPEG(data)
 	for _, packet := range m.xmp {
@@ -77,7 +79,7 @@ func RemoveLocation(data []byte) (found bool) {
 	order := m.exif.order()
 	directory := uint64(order.Uint32(pointer[8:]))
 	for _, entry := range m.exif.entries(directory) {
-		if size := valueBytes(order.Uint16(entry[2:])) * uint64(order.Uint32(entry[4:])); size > 4 { // else it is in the entry
+		if size := valueBytes(order.Uint16(entry[2:])) * uint64(order.Uint32(entry[4:])); size > 4 { // smaller values are stored inside the entry
 			clear(m.exif.slice(uint64(order.Uint32(entry[8:])), size))
 		}
 		clear(entry)
@@ -97,7 +99,7 @@ func (e exif) order() binary.ByteOrder {
 	return binary.BigEndian
 }
 
-// slice returns nil for what is out of bounds.
+// slice returns size bytes at offset, or nil if they are out of bounds.
 func (e exif) slice(offset, size uint64) []byte {
 	if offset+size > uint64(len(e)) {
 		return nil
@@ -131,7 +133,7 @@ func (e exif) find(tag uint16) []byte {
 	return nil
 }
 
-// orientation is 1, upright, unless the data says something else that is valid.
+// orientation returns the Exif orientation, or 1 (upright) if it is missing or invalid.
 func (e exif) orientation() int {
 	if entry := e.find(tagOrientation); entry != nil {
 		if o := int(e.order().Uint16(entry[8:])); o >= 1 && o <= 8 {

@@ -1,11 +1,14 @@
-// Package preview prepares pictures for sending: a small preview, a ThumbHash that shows until the preview has
-// loaded, and a photo of the usual size. Nodes decode no pictures, so this is the sender's work. It is apart from
-// package client because it links the decoders of JPEG, PNG, GIF and WebP.
+// Package preview prepares images for upload. It creates a small preview image, a ThumbHash placeholder to show
+// while the preview loads, and a downscaled copy of a large photo. It can also remove the GPS location from a
+// photo.
+//
+// The server never decodes images, so the sender must create these. The package is separate from package client
+// because it links the JPEG, PNG, GIF and WebP decoders. See docs/guides/attachments.md.
 //
 // Invariants:
 //
-//	V1  Nothing is decoded whose header promises more work than the limits allow.
-//	V2  What is made is upright, and has none of the source's Exif data.
+//   - V1: An image is not decoded if its header shows that decoding would exceed the limits.
+//   - V2: Generated images are upright and contain none of the source's Exif data.
 package preview
 
 import (
@@ -24,14 +27,15 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Limits of what is decoded. A few kilobytes can claim gigabytes of pixels, or thousands of passes over them.
+// Decoding limits. They protect against decompression bombs: a file of a few kilobytes can declare gigabytes of
+// pixels or thousands of passes.
 const (
-	SourceBytesMax = 64 << 20
-	pixelsMax      = 52_000_000 // cameras of phones make 50 million
-	scansMax       = 64         // of a progressive JPEG; encoders write about 10
+	SourceBytesMax = 64 << 20   // largest file that Decode accepts
+	pixelsMax      = 52_000_000 // phone cameras produce 50 megapixels
+	scansMax       = 64         // scans in a progressive JPEG; encoders write about 10
 )
 
-// Sizes of what is made.
+// Sizes and JPEG qualities of the generated images.
 const (
 	photoPixels    = 2048 // the longer side
 	photoQuality   = 85
@@ -40,22 +44,23 @@ const (
 	blurPixels     = 100
 )
 
-// Errors of [Decode]. Such a file can still be sent, without a preview.
+// Errors returned by [Decode]. The file can still be sent, but without a preview.
 var (
 	ErrFormat   = errors.New("the file is not a valid JPEG, PNG, GIF or WebP image")
 	ErrTooLarge = errors.New("the image is too large to decode safely")
 )
 
-// Picture is a decoded picture.
+// Picture is a decoded image, from which previews can be generated.
 type Picture struct {
-	Width, Height int // of the source, upright
+	Width, Height int // size of the source in pixels, after applying its Exif orientation
 
 	pixels *image.RGBA // upright, at most photoPixels on each side
 	isJPEG bool
 	colors []byte // the JPEG segments with the source's color profile
 }
 
-// Decode reads a picture, or the first frame of an animation.
+// Decode decodes a JPEG, PNG, GIF or WebP image. For an animation, it decodes the first frame. Its errors match
+// [ErrFormat] or [ErrTooLarge].
 func Decode(data []byte) (*Picture, error) {
 	size, format, err := image.DecodeConfig(bytes.NewReader(data))
 	if err != nil || size.Width < 1 || size.Height < 1 {
@@ -77,14 +82,15 @@ func Decode(data []byte) (*Picture, error) {
 	if transposes(orientation) {
 		p.Width, p.Height = p.Height, p.Width
 	}
-	if _, rgb := source.(*image.YCbCr); rgb { // a profile for gray or CMYK does not fit what is encoded here
+	if _, rgb := source.(*image.YCbCr); rgb { // a grayscale or CMYK profile would not match the RGB output
 		p.colors = meta.colors
 	}
 	return p, nil
 }
 
-// Shrunk returns a photo as a JPEG of at most 2,048 pixels on each side. It returns nil for what is that small
-// already, and for other formats than JPEG: screenshots and animations would suffer.
+// Shrunk returns the photo as a JPEG that is scaled down to at most 2,048 pixels on each side, and its
+// dimensions. It returns nil if the photo is already that small. It also returns nil if the source is not a
+// JPEG, because recompression would degrade screenshots and animations.
 func (p *Picture) Shrunk() (data []byte, width, height int) {
 	if !p.isJPEG || max(p.Width, p.Height) <= photoPixels {
 		return nil, 0, 0
@@ -93,8 +99,8 @@ func (p *Picture) Shrunk() (data []byte, width, height int) {
 	return bytes.Join([][]byte{plain[:2], p.colors, plain[2:]}, nil), p.pixels.Rect.Dx(), p.pixels.Rect.Dy()
 }
 
-// Preview returns a picture of at most 640 pixels on each side and 128 KiB: a PNG where the source is transparent
-// and that fits, else a JPEG.
+// Preview returns a preview image of at most 640 pixels on each side and at most 128 KiB. It is a PNG if the
+// source has transparency and the PNG fits, and otherwise a JPEG.
 func (p *Picture) Preview() []byte {
 	small := fit(p.pixels, previewPixels)
 	if !small.Opaque() {
@@ -112,14 +118,14 @@ func (p *Picture) Preview() []byte {
 	}
 }
 
-// Blur returns the picture's ThumbHash in base64, for the field of an attachment.
+// Blur returns the image's ThumbHash in base64, for [chat.Attachment.Blur].
 func (p *Picture) Blur() string {
 	return base64.StdEncoding.EncodeToString(thumbHash(fit(p.pixels, blurPixels)))
 }
 
 func encodeJPEG(m *image.RGBA, quality int) []byte {
 	var b bytes.Buffer
-	_ = jpeg.Encode(&b, m, &jpeg.Options{Quality: quality}) // fails only for the writer, or beyond 65,535 pixels
+	_ = jpeg.Encode(&b, m, &jpeg.Options{Quality: quality}) // fails only on a write error or for more than 65,535 pixels per side
 	return b.Bytes()
 }
 
@@ -130,8 +136,8 @@ func onWhite(m *image.RGBA) *image.RGBA {
 	return out
 }
 
-// fit scales a picture down until no side is longer than side. It halves step by step: the fast filter reads
-// four pixels for each that it makes, and would skip the others in a larger step.
+// fit scales an image down until no side is longer than side. It halves the size repeatedly, because the fast
+// filter reads only four source pixels per output pixel and would skip pixels in a larger step.
 func fit(m image.Image, side int) *image.RGBA {
 	w, h := m.Bounds().Dx(), m.Bounds().Dy()
 	if longer := max(w, h); longer > side {
@@ -151,7 +157,7 @@ func fit(m image.Image, side int) *image.RGBA {
 // transposes reports whether an Exif orientation exchanges width and height.
 func transposes(orientation int) bool { return orientation >= 5 }
 
-// upright turns and mirrors a picture as its Exif orientation, 1 to 8, asks for.
+// upright rotates and mirrors an image according to its Exif orientation (1 to 8).
 func upright(m *image.RGBA, orientation int) *image.RGBA {
 	if orientation == 1 {
 		return m

@@ -1,5 +1,5 @@
-// Package ts holds the TypeScript SDK: its source in src, and in dist the modules that the
-// compiler made of it, which npm publishes and the pages of the service import.
+// Package ts embeds the compiled TypeScript SDK. The sources are in src. The compiled modules in dist are the
+// contents of the npm package, and are also imported by the web client.
 package ts
 
 import (
@@ -10,12 +10,12 @@ import (
 //go:embed dist/*.js dist/sealed/*.js
 var dist embed.FS
 
-// Modules are the compiled modules. Pages import index.js, which imports the others from
-// beside it.
+// Modules returns the compiled JavaScript modules. The entry point is index.js, which imports the others by
+// relative path.
 func Modules() fs.FS {
 	modules, err := fs.Sub(dist, "dist")
 	if err != nil {
-		panic(err) // the name of the directory is malformed
+		panic(err) // only for an invalid directory name
 	}
 	return modules
 }
