@@ -1,4 +1,4 @@
-/** The base URL of a node: `host:port` and `https://host/path` are taken. */
+/** Returns the HTTP base URL of a node. Accepts `host:port` and URLs such as `https://host/path`. */
 export declare function baseURL(node: string): string;
-/** The URL of a node's socket. */
+/** Returns the URL of a node's WebSocket endpoint. */
 export declare function socketURL(node: string): string;

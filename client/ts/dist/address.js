@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-/** The base URL of a node: `host:port` and `https://host/path` are taken. */
+/** Returns the HTTP base URL of a node. Accepts `host:port` and URLs such as `https://host/path`. */
 export function baseURL(node) {
     try {
         const url = new URL(/^[a-z]+:\/\//i.test(node) ? node : `http://${node}`);
@@ -13,7 +13,7 @@ export function baseURL(node) {
         throw new ChatError("invalid", `invalid server address "${node}": use https://HOST:PORT`, 0, { cause });
     }
 }
-/** The URL of a node's socket. */
+/** Returns the URL of a node's WebSocket endpoint. */
 export function socketURL(node) {
     return `${baseURL(node).replace("http", "ws")}/v1/ws`;
 }

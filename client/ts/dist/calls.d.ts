@@ -4,7 +4,7 @@ import { type Write } from "./socket.js";
 type Request = {
     type: string;
 } & Record<string, unknown>;
-/** Requests that are no messages: each is repeated until it has an answer, or its time is over. */
+/** Tracks the pending requests other than sends. Each is retried until it gets a response or times out. */
 export declare class Calls {
     private readonly write;
     private readonly within;
@@ -16,7 +16,7 @@ export declare class Calls {
     connected(): void;
     disconnected(): void;
     stop(error: ChatError): void;
-    /** After a restore, the seq in a request may be another entry's. */
+    /** Fails the requests that refer to a sequence number, which may identify a different entry after a restore. */
     restored(): void;
     private fill;
     private answered;

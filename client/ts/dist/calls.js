@@ -1,9 +1,9 @@
 import { ChatError, errorOf } from "./errors.js";
 import { pauseAfter } from "./retry.js";
 import { bytesOf, frameBytes } from "./socket.js";
-const wiredMax = 60; // a node takes 64 of most kinds
+const wiredMax = 60; // the server accepts 64 concurrent requests of most types
 const callsMax = 10_000;
-/** Requests that are no messages: each is repeated until it has an answer, or its time is over. */
+/** Tracks the pending requests other than sends. Each is retried until it gets a response or times out. */
 export class Calls {
     write;
     within;
@@ -43,7 +43,7 @@ export class Calls {
         for (const call of this.calls)
             this.drop(call, error);
     }
-    /** After a restore, the seq in a request may be another entry's. */
+    /** Fails the requests that refer to a sequence number, which may identify a different entry after a restore. */
     restored() {
         const error = new ChatError("conflict", "the server was restored from a backup: reload the conversation");
         for (const call of this.calls)
@@ -66,7 +66,7 @@ export class Calls {
         call.wired = false;
         const error = frame.type === "error" ? errorOf(frame) : undefined;
         if (!this.calls.has(call)) {
-            // Its time was over.
+            // The request has already timed out.
         }
         else if (!error) {
             this.drop(call);

@@ -9,15 +9,24 @@ import type { Ack, Change, FeedPage, Found, Info, Invitation, Mark, Page, Proof,
 import type { Sealer } from "./sealer.js";
 import { Subscription, type SubscribeOptions } from "./subscription.js";
 export type { CreateOptions, Events, HistoryOptions, Options };
-/** One session of one user. All that it sends and receives goes over one connection at a time. */
+/**
+ * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
+ * with `connect`.
+ *
+ * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
+ * cluster offers.
+ */
 export declare class Client<S extends Sealer = Sealer> {
-    /** Jumps in the numbers of entries that were seen, and closed by reading again. */
+    /** The number of gaps that subscriptions detected in their sequence numbers, and filled by resubscribing. */
     gaps: number;
-    /** Whether every subscription and feed has all that the node knows. */
+    /** Whether the client is online and every subscription and feed has caught up with the server. */
     current: boolean;
-    /** Whose numbers the client has; "" while the nodes name none. A program that has kept numbers sets their cluster before the first welcome. */
+    /**
+     * The ID of the cluster that the client's sequence numbers belong to, or "" if the server reports none. An application that caches sequence numbers
+     * should store this value, and set it before the first connection so that the client detects a restore from backup.
+     */
     cluster: string | undefined;
-    /** What seals and opens private conversations, as the option `sealed` gives it. */
+    /** Returns the end-to-end encryption module from the `sealed` option, and loads it on first use. */
     readonly sealed: () => Promise<S>;
     private user;
     private readonly storage;
@@ -33,29 +42,55 @@ export declare class Client<S extends Sealer = Sealer> {
     private readonly acked;
     private adopting;
     constructor(urls: string[] | Nodes, options: Options<S>);
-    /** Another tab may have been closed: what it has left is sent here. */
+    /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */
     private readonly focused;
-    /** What the node of the present or last connection said. */
+    /** The handshake response of the current or most recent connection, with the user ID and the server's features and limits. */
     get welcome(): Welcome | undefined;
+    /** The current state of the connection. The `state` event reports changes. */
     get state(): State;
-    /** Calls listener at each event, until the function that it returns is called. */
+    /** Adds a listener for one of the {@link Events}, and returns a function that removes it. */
     on<E extends keyof Events>(event: E, listener: (event: Events[E]) => void): () => void;
     /**
-     * Appends a message and says where. Messages of one client to a conversation are appended in
-     * the order of the calls, each once, whatever happens to connections and nodes.
+     * Sends a message, and resolves when the server has stored it. Messages from one client to one conversation are stored exactly once and in the order of
+     * the calls, even if connections or nodes fail.
+     *
+     * @example
+     * ```ts
+     * const ack = await chat.send({ conv: "tea", text: "Hello" });
+     * await chat.send({ conv: "tea", text: "This is a reply", target: ack.seq });
+     * await chat.send({ to: "bob", text: "This is a direct message" });
+     * ```
      */
     send(message: Message): Promise<Ack>;
-    /** What the service does not have yet, and what failed, in the order of the calls. */
+    /** Returns the unsent and failed messages in the order of the calls, optionally for one conversation only. */
     outbox(conv?: string): Outgoing[];
-    /** Sends a failed message of the outbox again. */
+    /** Resends the failed message with the given ID from the outbox. */
     retry(id: string): void;
-    /** Takes a message out of the outbox; false when it is on its way and may be appended. */
+    /** Removes a message from the outbox. Returns false if it is not there, or if it was already transmitted and may still be stored. */
     discard(id: string): boolean;
-    /** Delivers the entries of a conversation in order, each once. */
+    /**
+     * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation.
+     *
+     * @example
+     * ```ts
+     * for await (const entry of chat.subscribe("tea", { from: 1 })) {
+     *   if (entry.type === "message") console.log(entry.sender, entry.text);
+     * }
+     * ```
+     */
     subscribe(conv: string, options?: SubscribeOptions): Subscription;
-    /** Follows the list of the user's conversations. */
+    /**
+     * Returns the user's conversation list (the feed), and keeps it up to date until it is closed.
+     *
+     * @example
+     * ```ts
+     * const feed = chat.follow({
+     *   changed: (rows) => rows.forEach((row) => console.log(row.conv, row.unread)),
+     * });
+     * ```
+     */
     follow(options?: FeedOptions): Feed;
-    /** Reads a page of the user's conversations, the newest first. */
+    /** Reads one page of the user's conversation list, most recently active first. Use {@link follow} for live updates. */
     feed(query?: {
         token?: string;
         before?: string;
@@ -63,23 +98,34 @@ export declare class Client<S extends Sealer = Sealer> {
         first?: number;
         entries?: number;
     }): Promise<FeedPage>;
-    /** Reads a page of a conversation: the newest entries, or those before, after or around a seq. */
+    /**
+     * Reads one page of a conversation's history: the latest entries, or those before, after or around a sequence number.
+     *
+     * @example
+     * ```ts
+     * const latest = await chat.history("tea", { limit: 50 });
+     * const older = await chat.history("tea", { before: latest.entries[0].seq, limit: 50 });
+     * ```
+     */
     history(conv: string, options?: HistoryOptions): Promise<Page>;
     /**
-     * Checks a conversation against what this device knows of it, and what its subscription brings.
-     * `changed` is called when the state is another one.
+     * Starts verifying with Merkle proofs that a conversation's history extends what this device has seen before. New entries from the conversation's
+     * subscription are verified too. `changed` is called when the verification state changes.
      */
     verify(conv: string, changed?: () => void): History;
+    /** Reads a conversation's settings, members and latest sequence number. */
     info(conv: string): Promise<Info>;
+    /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
     proof(conv: string, of: {
         seq?: number;
         from_size?: number;
         size?: number;
     }): Promise<Proof>;
     /**
-     * Finds messages by words, the newest first. `text` may also have "phrases", `from:USER`, `after:DATE` and
-     * `before:DATE`. Dates are days in `zone`, such as "Europe/Berlin", by default this device's. Needs the feature `search`.
-     * With `prefix` a word may be the beginning of one, where the service has the feature `prefix`.
+     * Searches the full text of messages, most recent first. Requires the server feature `search`.
+     *
+     * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
+     * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
      */
     search(text: string, { zone, ...options }?: {
         conv?: string;
@@ -88,68 +134,80 @@ export declare class Client<S extends Sealer = Sealer> {
         zone?: string;
         prefix?: boolean;
     }): Promise<Found>;
-    /** Finds what mentions the user, the newest first. Needs the feature `search`. */
+    /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
     mentions(options?: {
         conv?: string;
         limit?: number;
         before?: string;
     }): Promise<Found>;
-    /** Says how far the user has read. Calls are gathered and written once a second, and when the page is hidden. */
+    /** Updates the user's read position in a conversation. Updates are batched, and sent once per second and when the page is hidden. */
     mark(mark: Mark): void;
-    /** Resolves when the service has all marks so far. Wait for it before setting `marked_unread`, which a later mark ends. */
+    /**
+     * Resolves when the server has stored all read positions so far. Wait for it before you set `marked_unread`, because a later read position clears that
+     * flag.
+     */
     marksStored(): Promise<void>;
     /**
-     * Names the users whose presence is shown, of a conversation, or without one of direct conversations
-     * and those who have the user as a contact. It replaces the users named before; `presenceOf` and the event tell about them.
+     * Watches the presence of the given members of `conv`, replacing the previous list for that conversation. Without `conv`, the users must have a direct
+     * conversation with the caller, or have the caller as a contact. Read the states with {@link presenceOf}; the `presence` event reports changes.
      */
     watch(users: string[], conv?: string): void;
+    /** Returns the last known presence of a user who was passed to {@link watch}. */
     presenceOf(user: string): PresenceState;
-    /** What others see of this device. */
+    /** Sets the presence that other users see for this device. The state is kept across reconnects. */
     setPresence(state: "online" | "idle" | "offline" | "invisible"): void;
-    /** Says that the user writes. Call it at every key. */
+    /** Sends a typing indicator. Call it on every keystroke; it sends at most one indicator every 3 seconds. */
     typing(conv: string): void;
+    /** Creates a group conversation or channel. It generates an ID unless `options.conv` is set. */
     create(options: CreateOptions): Promise<Ack>;
+    /** Adds members, changes their roles, or removes them with the role `none`. */
     members(conv: string, changes: Change[]): Promise<Ack>;
+    /** Updates the given settings of a conversation, such as its title. Requires the admin role. */
     alter(conv: string, changes: Settings): Promise<Ack>;
-    /** Deletes a group or channel for all its members, for ever. Takes an owner. */
+    /** Permanently deletes a group conversation or channel for all members. Requires the owner role. */
     deleteConversation(conv: string): Promise<Ack>;
-    /** Gives an own message another text, and other mentions if these are given. This and the next three need the feature `messages`. */
+    /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. Requires the server feature `messages`. */
     edit(conv: string, target: number, text: string, mentions?: string[]): Promise<Ack>;
-    /** Deletes the text of a message for everybody. */
+    /** Deletes a message for all members. Requires the server feature `messages`. */
     erase(conv: string, target: number): Promise<Ack>;
-    /** Sets the user's reaction to a message, an emoji; an empty one takes it back. */
+    /** Sets the user's emoji reaction to a message. An empty string removes it. Requires the server feature `messages`. */
     react(conv: string, target: number, emoji: string): Promise<Ack>;
-    /** Puts a message among those that all see as important, or takes it away. */
+    /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
     pin(conv: string, target: number, pinned?: boolean): Promise<Ack>;
+    /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. */
     invite(conv: string, options?: {
         role?: Role;
         uses?: number;
         expires?: number;
         code?: string;
     }): Promise<Invitation>;
+    /** Joins a conversation with an invitation code. */
     accept(conv: string, code: string): Promise<Ack>;
-    /** Sends any request of the protocol and gives its answer, over any number of connections. */
+    /**
+     * Sends any request of the WebSocket API and returns its response, retrying across reconnects. Requests for a private conversation are encrypted, and
+     * their responses are decrypted. See docs/reference/websocket-api.md.
+     */
     request<T>(request: {
         type: string;
     } & Record<string, unknown>): Promise<T>;
-    /** Like `request`, but nothing is sealed or opened: the service gets and gives what stands there. */
+    /** Like {@link request}, but never encrypts the request or decrypts the response. */
     ask<T>(request: {
         type: string;
     } & Record<string, unknown>): Promise<T>;
-    /** Now by the service's clock, in Unix milliseconds. */
+    /** Returns the current time according to the server's clock, in Unix milliseconds. */
     now(): number;
-    /** Waits for a connection; throws when none can come about. */
+    /** Resolves when the client is connected. Rejects if the client is closed or has stopped after a permanent error. */
     ready(): Promise<Welcome>;
-    /** Connects now, also after the client has stopped; with a connection it asks for a sign of life. */
+    /** Reconnects immediately, even after a permanent error. If the client is connected, it pings the server instead. */
     reconnect(): void;
-    /** Ends everything. What the outbox has stays in the storage. */
+    /** Closes the connection, and all subscriptions and feeds. Unsent messages remain in the storage. */
     close(): void;
-    /** The service cannot search a private conversation, so it could only have made up a hit there. */
+    /** Runs a search and drops hits in other private conversations. The server cannot search those, so such hits must be forged. */
     private find;
     private emit;
     private sent;
     private connected;
-    /** Subscriptions stay closed until their conversations are compared. */
+    /** Handles a restore from backup. Subscriptions stay closed until their histories have been compared with the server's. */
     private restored;
     private disconnected;
     private take;

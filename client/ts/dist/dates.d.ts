@@ -1,6 +1,7 @@
 /**
- * Replaces each date of a search by the moment at which it begins in an IANA zone, by default that of this device.
- * Older nodes know only fixed offsets. A zone that is unknown here is left to the node.
+ * Replaces each date in a search query with the timestamp of its start in an IANA time zone, by default the device's. The
+ * client does this because older nodes support only fixed offsets. A zone that this runtime does not know is passed to the
+ * server instead.
  */
 export declare function resolveDates(text: string, zone?: string): {
     text: string;

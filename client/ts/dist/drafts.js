@@ -1,6 +1,7 @@
 /**
- * Lists the drafts that have changed after the version `since`, cleared ones included, the oldest change first. After `follow`
- * the event `frame` brings a `drafts_changed` for each change, until the connection ends. Needs the feature `drafts`.
+ * Returns the drafts that changed after the version `since`, including cleared ones, oldest change first. With `follow`,
+ * the client's `frame` event delivers a `drafts_changed` frame for each later change, until the connection closes.
+ * Requires the server feature `drafts`.
  */
 export async function readDrafts(client, { since = 0, follow = false } = {}) {
     const all = [];
@@ -11,7 +12,10 @@ export async function readDrafts(client, { since = 0, follow = false } = {}) {
             return all;
     }
 }
-/** Stores or clears a draft, and gives it with its new version. Fails with `conflict` if another device has changed it since `base`. */
+/**
+ * Saves or clears a draft, and returns it with its new version. Rejects with `conflict` if another device has changed it
+ * since `base`.
+ */
 export async function saveDraft(client, change) {
     const { drafts } = await client.request({ type: "draft", ...change });
     return drafts[0];

@@ -1,33 +1,51 @@
 declare const comeBack: readonly ["internal", "shutting_down", "slow_reader", "busy", "rate_limited", "unavailable", "disk_full", "moved", "not_leader", "behind", "timeout", "canceled", "predecessor_missing", "stale_key"];
 declare const stayAway: readonly ["invalid", "unauthenticated", "too_large", "invalid_utf8", "unknown_type", "unsupported_version", "forbidden", "not_found", "exists", "conflict", "expired", "member_limit", "last_owner", "already_member", "not_member", "fixed_members", "replaced", "wrong_cluster", "bad_join_token", "corrupt", "stale_login"];
-/** What went wrong, for programs. A newer service may have further codes. */
+/** A machine-readable error code; see docs/reference/errors.md. Newer servers may add codes. */
 export type Code = (typeof comeBack)[number] | (typeof stayAway)[number] | (string & {});
-/** Every error of this package: `code` is for programs, `message` for people. */
+/**
+ * The error type of this package. Branch on `code`; `message` is for people and may change between releases.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await chat.send({ conv: "tea", text: "Hello" });
+ * } catch (error) {
+ *   if (error instanceof ChatError && error.code === "forbidden") console.log("You cannot post here.");
+ *   else throw error;
+ * }
+ * ```
+ */
 export declare class ChatError extends Error {
+    /** The machine-readable error code. */
     readonly code: Code;
-    /** The shortest wait in ms before another try, as the service said. */
+    /** The minimum delay before a retry that the server requested, in milliseconds; 0 if unspecified. */
     readonly retryAfter: number;
     readonly name = "ChatError";
-    constructor(code: Code, message: string, 
-    /** The shortest wait in ms before another try, as the service said. */
+    constructor(
+    /** The machine-readable error code. */
+    code: Code, message: string, 
+    /** The minimum delay before a retry that the server requested, in milliseconds; 0 if unspecified. */
     retryAfter?: number, options?: ErrorOptions);
-    /** Whether the same request may succeed later. */
+    /** Whether the error is temporary, so that the same request may succeed later. */
     get retry(): boolean;
 }
-/** Ends a subscription whose history a restored service has lost behind the entry `common`. Subscribe again from the next one. */
+/**
+ * The error that ends a subscription when the server was restored from a backup and has lost the entries after `common`.
+ * Discard those entries, and subscribe again from `common + 1`.
+ */
 export declare class Rewound extends ChatError {
     readonly common: number;
     constructor(common: number);
 }
-/** The code whose connections a node closes with the number n. */
+/** Returns the error code for the WebSocket close code n. */
 export declare function codeOfClose(n: number): Code;
-/** The error that a node's frame, or the body of an HTTP answer, tells of. */
+/** Converts an error frame or the body of an HTTP error response to a ChatError. */
 export declare function errorOf(frame: {
     code?: Code;
     message?: string;
     detail?: string;
     retry_after_ms?: number;
 }): ChatError;
-/** Makes a ChatError of anything that was thrown. */
+/** Returns cause if it is a ChatError, and otherwise wraps it in one. */
 export declare function asChatError(cause: unknown, code: Code, message: string): ChatError;
 export {};

@@ -1,4 +1,5 @@
-// The codes of docs/errors.md, in the order of their close codes.
+// The codes of docs/reference/errors.md, in the order of their WebSocket close codes: first the retryable ones,
+// then the permanent ones.
 const comeBack = [
     "internal", "shutting_down", "slow_reader", "busy", "rate_limited", "unavailable", "disk_full", "moved", "not_leader",
     "behind", "timeout", "canceled", "predecessor_missing", "stale_key",
@@ -8,24 +9,41 @@ const stayAway = [
     "not_found", "exists", "conflict", "expired", "member_limit", "last_owner", "already_member", "not_member",
     "fixed_members", "replaced", "wrong_cluster", "bad_join_token", "corrupt", "stale_login",
 ];
-/** Every error of this package: `code` is for programs, `message` for people. */
+/**
+ * The error type of this package. Branch on `code`; `message` is for people and may change between releases.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await chat.send({ conv: "tea", text: "Hello" });
+ * } catch (error) {
+ *   if (error instanceof ChatError && error.code === "forbidden") console.log("You cannot post here.");
+ *   else throw error;
+ * }
+ * ```
+ */
 export class ChatError extends Error {
     code;
     retryAfter;
     name = "ChatError";
-    constructor(code, message, 
-    /** The shortest wait in ms before another try, as the service said. */
+    constructor(
+    /** The machine-readable error code. */
+    code, message, 
+    /** The minimum delay before a retry that the server requested, in milliseconds; 0 if unspecified. */
     retryAfter = 0, options) {
         super(message, options);
         this.code = code;
         this.retryAfter = retryAfter;
     }
-    /** Whether the same request may succeed later. */
+    /** Whether the error is temporary, so that the same request may succeed later. */
     get retry() {
         return !stayAway.includes(this.code);
     }
 }
-/** Ends a subscription whose history a restored service has lost behind the entry `common`. Subscribe again from the next one. */
+/**
+ * The error that ends a subscription when the server was restored from a backup and has lost the entries after `common`.
+ * Discard those entries, and subscribe again from `common + 1`.
+ */
 export class Rewound extends ChatError {
     common;
     constructor(common) {
@@ -33,17 +51,17 @@ export class Rewound extends ChatError {
         this.common = common;
     }
 }
-/** The code whose connections a node closes with the number n. */
+/** Returns the error code for the WebSocket close code n. */
 export function codeOfClose(n) {
     return (n >= 4500 ? stayAway[n - 4500] : comeBack[n - 4000]) ?? "unavailable";
 }
-/** The error that a node's frame, or the body of an HTTP answer, tells of. */
+/** Converts an error frame or the body of an HTTP error response to a ChatError. */
 export function errorOf(frame) {
     const wait = Number(frame.retry_after_ms);
     const text = frame.message ?? frame.detail ?? "the server rejected the request";
     return new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0);
 }
-/** Makes a ChatError of anything that was thrown. */
+/** Returns cause if it is a ChatError, and otherwise wraps it in one. */
 export function asChatError(cause, code, message) {
     return cause instanceof ChatError ? cause : new ChatError(code, message, 0, { cause });
 }

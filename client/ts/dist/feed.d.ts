@@ -1,42 +1,48 @@
 import type { ChatError } from "./errors.js";
 import type { FeedPage, FeedRow, Frame, Page } from "./protocol.js";
+/** The options of `Client.follow`. */
 export interface FeedOptions {
-    /** Rows that are kept from an earlier visit, with the token of that feed. */
+    /** Rows that were cached in an earlier run. Pass them together with `token` to fetch only the changes. */
     rows?: Iterable<FeedRow>;
+    /** The sync token that was cached with `rows`; see {@link Feed.token}. */
     token?: string;
-    /** For a first screen: the newest `entries` of the `first` conversations come along. */
+    /** The number of conversations for which to prefetch entries, for an initial screen. */
     first?: number;
+    /** The number of latest entries to prefetch for each of the `first` conversations. */
     entries?: number;
-    /** Gets the rows that changed, each whole, and the pages that were asked for. */
+    /** Called with the complete rows that changed, and with any prefetched pages. */
     changed?(rows: FeedRow[], pages: Page[]): void;
-    /** Says why the list cannot be read at all. */
+    /** Called if the list cannot be read because of a permanent error. */
     failed?(error: ChatError): void;
 }
-/** The conversations of the user, kept up to date until `close`. */
+/** The user's conversation list with unread counts, kept up to date until {@link close}. Create one with `Client.follow`. */
 export declare class Feed {
     private readonly options;
     private readonly ask;
     private readonly told;
     private readonly left;
+    /** The rows of the list, by conversation ID. */
     readonly rows: Map<string, FeedRow>;
-    /** Of the newest complete answer: what changes later is found by it. */
+    /** The sync token of the latest complete response. Cache it with the rows to fetch only the changes next time. */
     token: string;
-    /** Whether all rows were read since the connection was made, and no page of changes is still to come. */
+    /** Whether the list has been read completely on the current connection, with no pages of changes outstanding. */
     current: boolean;
     private timer;
     private reading;
     private readonly named;
     constructor(options: FeedOptions, ask: (query: Record<string, unknown>) => Promise<FeedPage>, told: () => void, left: () => void);
-    /** Messages that were not read, in all conversations that the user is in and has not hidden. */
+    /** The total number of unread messages in the conversations that the user belongs to and has not hidden. */
     get unread(): number;
+    /** Stops updating the list. */
     close(): void;
+    /** Used by the client when the connection is lost. */
     disconnected(): void;
-    /** Forgets the rows of another cluster. Its token counts as none. */
+    /** Used by the client to discard the rows after a restore from backup. The restored server ignores the old token. */
     restored(): void;
-    /** Reads what has changed since the token, or everything. */
+    /** Reads the changes since the token, or the whole list if there is no token. The client calls this automatically. */
     read(): Promise<void>;
     private readAgain;
-    /** Takes what the node tells without being asked. */
+    /** Used by the client to apply an update that the server pushed. */
     push(frame: Frame): void;
     private take;
 }

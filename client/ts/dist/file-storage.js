@@ -1,20 +1,32 @@
-// A Storage for Node.js, in an entry point of its own.
+// A Storage for Node.js. It has its own entry point so that browser bundles do not import Node.js modules.
 import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { ChatError } from "./errors.js";
 import { hex, randomHex } from "./ids.js";
 import { sha256 } from "./sha256.js";
 const ownFile = /^[a-z]*-[\da-f]{32}\.json$/;
-/** Files begin with the first word of their keys, so that a list need not read all. */
+/** File names start with the first word of the key, so that listing a prefix need not read every file. */
 const kindOf = (key) => /^[a-z]{0,32}/.exec(key)[0];
 function unlessAbsent(error) {
     if (error.code !== "ENOENT")
         throw error;
     return undefined;
 }
-/** Keeps each value in a file that only its owner can read. Several processes may share the directory. */
+/**
+ * A {@link Storage} for Node.js that keeps each value in a file that only its owner can read. Several processes can share
+ * the directory.
+ *
+ * @example
+ * ```ts
+ * import { connect } from "@chatnode/client";
+ * import { FileStorage } from "@chatnode/client/file-storage";
+ *
+ * const chat = connect("http://127.0.0.1:7400", { token, storage: new FileStorage("./chat-data") });
+ * ```
+ */
 export class FileStorage {
     directory;
-    last = Promise.resolve(); // changes take effect in the order of the calls
+    last = Promise.resolve(); // serializes changes in the order of the calls
+    /** @param directory The directory for the files. It is created on the first write. */
     constructor(directory) {
         this.directory = directory;
     }
@@ -63,7 +75,10 @@ export class FileStorage {
         this.last = done.catch(() => { });
         return done;
     }
-    /** Keys may be longer than names of files, and may differ only in case. */
+    /**
+     * Returns the file path for a key. It hashes the key, because keys can be too long for file names or differ only in
+     * case.
+     */
     path(key) {
         return `${this.directory}/${kindOf(key)}-${hex(sha256(new TextEncoder().encode(key))).slice(0, 32)}.json`;
     }

@@ -6,38 +6,55 @@ import { tell } from "./retry.js";
 import { Sha256 } from "./sha256.js";
 import { canceled, transfer, watchdog } from "./transfer.js";
 import { BodySize, json, Patience, Upload } from "./upload.js";
-const bodiesMax = 3; // at once; a node takes four of one user
-/** The path of an uploaded file on any node. Its preview is at this path with `/preview` added. */
+const bodiesMax = 3; // concurrent request bodies; the server accepts four per user
+/** Returns the URL path of an uploaded file, which is valid on every node. Append `/preview` for its preview image. */
 export function filePath(conv, file) {
     return `${uploadPath(conv)}/${encodeURIComponent(file)}`;
 }
 const uploadPath = (conv) => `/v1/files/${encodeURIComponent(conv)}`;
 const picturePath = (conv) => (conv ? `/v1/conversations/${encodeURIComponent(conv)}/picture` : "/v1/profile/picture");
-/** Uploads and downloads files. It needs the feature `files`, and no connection of a `Client`. */
+/**
+ * Uploads and downloads attachments over HTTP. It does not need a `Client`, and requires the server feature `files`. See
+ * docs/guides/attachments.md.
+ *
+ * @example
+ * ```ts
+ * const files = new Files("http://127.0.0.1:7400", { token });
+ * const uploaded = await files.upload("tea", new Blob(["Green tea: 2 minutes"]));
+ * await chat.send({ conv: "tea", text: "", attachments: [{ ...uploaded, name: "recipe.txt" }] });
+ * ```
+ */
 export class Files {
     nodes;
     token;
     bodySize = new BodySize();
     bodies = 0;
     queue = [];
+    /** Creates a file client for the given node addresses. Either `session` or `token` is required. */
     constructor(nodes, { session, token }) {
         if (!token && !session)
             throw new ChatError("invalid", "the token or session option is required");
         this.nodes = nodes instanceof Nodes ? nodes : new Nodes(nodes);
         this.token = typeof token === "string" ? () => token : (token ?? ((refused) => session.token(refused)));
     }
-    /** Uploads a file for a message to `conv`, over broken connections and lost nodes. Name the result in `attachments` within a day. */
+    /**
+     * Uploads a file for a message to `conv`, resuming after connection and node failures. Add a `name` to the result and
+     * send it in a message's `attachments` within a day. For a private conversation, use `uploadSealed` instead.
+     */
     upload(conv, blob, options = {}) {
         if (isPrivate(conv) && !options.sealed) {
             return Promise.reject(new ChatError("invalid", "files in private conversations must be encrypted: use uploadSealed"));
         }
         return new Upload((path, request) => this.send(path, request), this.bodySize, uploadPath(conv), blob, options).run();
     }
-    /** Deletes an upload that no message names. */
+    /** Deletes an upload that has not been attached to a message. */
     async abandon(conv, file) {
         await this.request("DELETE", filePath(conv, file));
     }
-    /** Yields the bytes of a file, over broken connections and lost nodes. Throws `corrupt` at the end if they lack the attachment's hash. */
+    /**
+     * Streams the contents of an attachment, resuming after connection and node failures. Throws `corrupt` at the end if the
+     * contents do not match the attachment's checksum.
+     */
     async *read(conv, { file = "", size = 0, sha256 }, options = {}) {
         const hash = new Sha256();
         const patience = new Patience(options);
@@ -59,25 +76,35 @@ export class Files {
         if (sha256 && sha256 !== hex(hash.sum()))
             throw new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
     }
-    /** Like `read`, for a file that fits into memory. */
+    /** Like {@link read}, but returns the whole file as a Blob. The file must fit in memory. */
     async download(conv, attachment, options) {
         const chunks = [];
         for await (const chunk of this.read(conv, attachment, options))
             chunks.push(chunk);
-        return new Blob(chunks, { type: "application/octet-stream" }); // with another type, or none, a browser could make a page of it
+        // With any other type, or none, a browser might render the file as a page.
+        return new Blob(chunks, { type: "application/octet-stream" });
     }
-    /** An address that opens the file without a token, for an hour or until the user leaves the conversation. */
+    /**
+     * Returns a signed URL that downloads the file without a token. It is valid for an hour, or until the user leaves the
+     * conversation.
+     */
     async link(conv, { file = "", name }) {
         const { url } = await this.request("POST", `${filePath(conv, file)}/link`).then(json);
         return this.nodes.current + url + (name ? `&name=${encodeURIComponent(name)}` : "");
     }
-    /** Sets the picture of a conversation, or else of the user, and returns the new `avatar`. With null it removes the picture. */
+    /**
+     * Sets the avatar image of `conv`, or of the user if `conv` is omitted, and returns the new `avatar` value. Pass null to
+     * remove it.
+     */
     async setPicture(picture, conv) {
         const request = { headers: { "Idempotency-Key": newID() }, body: await picture?.arrayBuffer() };
         const { avatar = "" } = await this.request(picture ? "PUT" : "DELETE", picturePath(conv), request).then(json);
         return avatar;
     }
-    /** Makes a request that may be repeated, at the first node that answers: for a preview, or an `avatar` that is a path. */
+    /**
+     * Sends an authenticated, idempotent request to the first available node. Use it to fetch a preview image or an `avatar`
+     * path.
+     */
     async request(method, path, request = {}) {
         if (!path.startsWith("/"))
             throw new ChatError("invalid", "expected a path that starts with /, so that the token is sent only to the server");
@@ -97,7 +124,7 @@ export class Files {
         const reader = response.body.getReader();
         try {
             for (;;) {
-                const dog = watchdog(signal); // only while the reader waits for the network, however slow the caller is
+                const dog = watchdog(signal); // times only the wait for the network, not a slow consumer
                 dog.signal.onabort = () => void reader.cancel().catch(() => { });
                 const { done, value } = await reader.read().finally(dog.stop);
                 dog.signal.throwIfAborted();
@@ -115,7 +142,7 @@ export class Files {
             reader.cancel().catch(() => { });
         }
     }
-    /** Makes one request to the present node, and moves on to the next node if that one is gone. */
+    /** Sends one request to the current node. If that node is down, later requests use the next one. */
     async send(path, request) {
         if (request.body && ++this.bodies > bodiesMax)
             await new Promise((turn) => this.queue.push(turn));

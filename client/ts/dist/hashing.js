@@ -1,3 +1,3 @@
-// What history.ts loads with its first check.
+// The hashing code that history.ts loads on first use.
 export { leafOf } from "./leaf.js";
 export { isPrefix, rootOfRun, treeOfLast } from "./merkle.js";

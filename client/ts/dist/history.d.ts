@@ -1,9 +1,11 @@
 import { ChatError } from "./errors.js";
 import type { Entry, Page, Proof } from "./protocol.js";
 import type { Storage } from "./storage.js";
-/** The root over the first `size` entries of a conversation: equal for all who have the same history. */
+/** A Merkle root. Two devices have the same root for a given size only if they have the same history. */
 export interface Root {
+    /** The number of entries that the root covers, counted from the start of the conversation. */
     size: number;
+    /** The root hash, in hexadecimal. */
     root: string;
 }
 export interface HistorySource {
@@ -18,8 +20,8 @@ export interface HistorySource {
     now(): number;
 }
 /**
- * Holds a conversation against what this device has seen of it before. Nobody can change, drop
- * or insert an entry without another root.
+ * Verifies a conversation's history against the Merkle root that this device stored earlier. Any modified, removed or
+ * inserted entry changes the root and is detected. Create one with `Client.verify`.
  */
 export declare class History {
     readonly conv: string;
@@ -28,13 +30,18 @@ export declare class History {
     private readonly key;
     private readonly changed;
     private readonly left;
-    /** `broken`: this is not the history that the device knows. `unchecked`: see `error`. */
+    /**
+     * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
+     * that verification could not be completed; see `error`.
+     */
     state: "checking" | "verified" | "broken" | "unchecked";
+    /** The reason for the state `broken` or `unchecked`. */
     error: ChatError | undefined;
-    /** When the device checked the conversation for the first time, by the service's clock. */
+    /** When this device first verified the conversation, in Unix milliseconds on the server's clock. */
     since: number;
-    /** Where it is broken: the root that was expected, and the one that the service has now. */
+    /** In the state `broken`, the root that this device expected. */
     expected: Root | undefined;
+    /** In the state `broken`, the root that the server's data has, if it is known. */
     found: Root | undefined;
     private tree;
     private starting;
@@ -43,20 +50,21 @@ export declare class History {
     private readonly claims;
     private timer;
     private again;
-    constructor(conv: string, source: HistorySource, storage: Storage, key: () => string, // the user is known once a node has answered
+    constructor(conv: string, source: HistorySource, storage: Storage, key: () => string, // a function, because the user may be unknown until the first connection
     changed: (() => void) | undefined, left: () => void);
-    /** The root of everything that was checked. */
+    /** The root of all entries that have been verified. */
     get root(): Root | undefined;
-    /** Checks that entries from `history` are those of the verified history; throws `corrupt` if not. */
+    /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */
     check(entries: Entry[]): Promise<void>;
-    /** Takes the history that the service has now for the right one. */
+    /** Discards the stored root and trusts the server's current history, for example after a confirmed restore from backup. */
     accept(): Promise<void>;
+    /** Stops verifying, and saves the latest verified root. */
     close(): void;
-    /** Ties the newest entry to the root that the device has kept. */
+    /** Verifies that the current history extends the stored root. The client calls this automatically. */
     start(): Promise<void>;
-    /** Takes new entries of a subscription. */
+    /** Used by the client to add new entries from a subscription. */
     take(entries: Entry[]): void;
-    /** Holds a root that an ack or an info tells against the own one. */
+    /** Compares a root from an acknowledgment or from `Client.info` with the locally computed root of the same size. */
     claim({ size, root }: Root): void;
     private keep;
     private checkRun;

@@ -1,10 +1,10 @@
 import { asChatError, ChatError } from "./errors.js";
 import { tell } from "./retry.js";
 const rootsMax = 256;
-const earlyMax = 1000; // entries that come during a check
+const earlyMax = 1000; // entries buffered while a check is running
 const saveAfter = 1000;
-const againAfter = 5000; // where the service could not tell
-// Loaded with the first check, so that a page can show messages before it has this code.
+const againAfter = 5000; // retry delay after a temporary error, in ms
+// Loaded on first use, so that a page can show messages before it has downloaded this code.
 let hashing;
 async function loadHashing() {
     try {
@@ -15,8 +15,8 @@ async function loadHashing() {
     }
 }
 /**
- * Holds a conversation against what this device has seen of it before. Nobody can change, drop
- * or insert an entry without another root.
+ * Verifies a conversation's history against the Merkle root that this device stored earlier. Any modified, removed or
+ * inserted entry changes the root and is detected. Create one with `Client.verify`.
  */
 export class History {
     conv;
@@ -25,22 +25,27 @@ export class History {
     key;
     changed;
     left;
-    /** `broken`: this is not the history that the device knows. `unchecked`: see `error`. */
+    /**
+     * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
+     * that verification could not be completed; see `error`.
+     */
     state = "checking";
+    /** The reason for the state `broken` or `unchecked`. */
     error;
-    /** When the device checked the conversation for the first time, by the service's clock. */
+    /** When this device first verified the conversation, in Unix milliseconds on the server's clock. */
     since = 0;
-    /** Where it is broken: the root that was expected, and the one that the service has now. */
+    /** In the state `broken`, the root that this device expected. */
     expected;
+    /** In the state `broken`, the root that the server's data has, if it is known. */
     found;
     tree;
     starting = false;
     early = [];
-    roots = new Map(); // the newest of the tree
-    claims = new Map(); // of sizes that it has not reached
-    timer; // until it is saved
+    roots = new Map(); // the latest roots, by size
+    claims = new Map(); // roots that the server reported for sizes not reached yet
+    timer; // delays saving the root
     again;
-    constructor(conv, source, storage, key, // the user is known once a node has answered
+    constructor(conv, source, storage, key, // a function, because the user may be unknown until the first connection
     changed, left) {
         this.conv = conv;
         this.source = source;
@@ -49,11 +54,11 @@ export class History {
         this.changed = changed;
         this.left = left;
     }
-    /** The root of everything that was checked. */
+    /** The root of all entries that have been verified. */
     get root() {
         return this.tree && { size: this.tree.size, root: this.tree.root() };
     }
-    /** Checks that entries from `history` are those of the verified history; throws `corrupt` if not. */
+    /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */
     async check(entries) {
         const root = this.root;
         if (!root || this.state !== "verified")
@@ -66,12 +71,13 @@ export class History {
             from = to;
         }
     }
-    /** Takes the history that the service has now for the right one. */
+    /** Discards the stored root and trusts the server's current history, for example after a confirmed restore from backup. */
     async accept() {
         await this.storage.delete(this.key()).catch(() => { });
         this.reset();
         await this.start();
     }
+    /** Stops verifying, and saves the latest verified root. */
     close() {
         clearTimeout(this.timer);
         clearTimeout(this.again);
@@ -79,7 +85,7 @@ export class History {
             this.save();
         this.left();
     }
-    /** Ties the newest entry to the root that the device has kept. */
+    /** Verifies that the current history extends the stored root. The client calls this automatically. */
     async start() {
         if (this.starting || this.state === "broken")
             return;
@@ -89,10 +95,10 @@ export class History {
             const newest = async () => (await this.source.history(this.conv, { limit: 1 })).entries.at(-1);
             const stored = () => this.storage.get(this.key()).catch(() => undefined);
             const key = this.key();
-            const early = stored(); // while there is no connection yet
+            const early = stored(); // read the storage while the connection is being established
             let [last] = await Promise.all([newest(), loadHashing()]);
             const known = this.root ?? (await (this.key() === key ? early : stored()));
-            // Another tab may have seen more meanwhile, and kept it.
+            // Another tab may have stored a later root in the meantime.
             if (last && known && known.size > last.seq)
                 last = await newest();
             if (!last)
@@ -127,7 +133,7 @@ export class History {
         }
         this.take(this.early.splice(0));
     }
-    /** Takes new entries of a subscription. */
+    /** Used by the client to add new entries from a subscription. */
     take(entries) {
         if (this.starting) {
             this.early = this.early.concat(entries).slice(-earlyMax);
@@ -150,7 +156,7 @@ export class History {
         }
         this.timer ??= setTimeout(() => this.save(), saveAfter);
     }
-    /** Holds a root that an ack or an info tells against the own one. */
+    /** Compares a root from an acknowledgment or from `Client.info` with the locally computed root of the same size. */
     claim({ size, root }) {
         const own = this.roots.get(size);
         if (own !== undefined && own !== root)
@@ -196,7 +202,7 @@ export class History {
         if (this.state !== "verified")
             return;
         const known = { ...this.root, since: this.since };
-        this.storage.set(this.key(), known).catch(() => { }); // the next visit begins anew
+        this.storage.set(this.key(), known).catch(() => { }); // on failure, the next run verifies from an older root or none
     }
     enter(state, error) {
         this.state = state;

@@ -1,10 +1,13 @@
+/** The options of an HTTP request. */
 export interface HttpRequest {
+    /** The bearer token. */
     token?: string;
-    /** Sent as JSON. */
+    /** The request body, which is sent as JSON. */
     body?: unknown;
-    /** Makes a request that changes something safe to repeat. */
+    /** An idempotency key, which makes it safe to retry a request that changes state. */
     key?: string;
+    /** Cancels the request. */
     signal?: AbortSignal;
 }
-/** Calls a route of docs/http.md or docs/accounts.md, and gives its JSON. */
+/** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export declare function http<T>(base: string, method: string, path: string, request?: HttpRequest, within?: number): Promise<T>;

@@ -1,7 +1,7 @@
 import { ChatError, errorOf } from "./errors.js";
 import { heardDate } from "./ids.js";
 const answerWithin = 30_000;
-/** Calls a route of docs/http.md or docs/accounts.md, and gives its JSON. */
+/** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export async function http(base, method, path, request = {}, within = answerWithin) {
     const headers = {};
     if (request.token)
@@ -29,7 +29,7 @@ export async function http(base, method, path, request = {}, within = answerWith
         answer = text === "" ? undefined : JSON.parse(text);
     }
     catch (cause) {
-        // A proxy answered, or something that is no node.
+        // The response came from a proxy or from another kind of server.
         throw new ChatError("unavailable", `unexpected response from ${base} (HTTP ${response.status}, not JSON)`, 0, { cause });
     }
     if (!response.ok)

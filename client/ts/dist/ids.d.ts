@@ -1,19 +1,20 @@
-/** Now by the service's clock, in Unix milliseconds; by the device's until a node was heard. */
+/** Returns the server's current time in Unix milliseconds, or the device's time until a node has responded. */
 export declare function serviceTime(): number;
 export declare function setServiceTime(ms: number): void;
-/** Takes the header of an HTTP answer, which is good to a second: enough to correct a wrong clock. */
+/** Corrects the estimate from the Date header of an HTTP response. Its one-second precision is enough to fix a wrong clock. */
 export declare function heardDate(header: string | null): void;
 export declare function randomHex(bytes: number): string;
 export declare function hex(bytes: Uint8Array): string;
 /**
- * Draws a version 7 UUID for a message. Those of one page ascend: twelve bits behind the
- * time count. It works without HTTPS, where browsers have no crypto.randomUUID.
+ * Generates a version 7 UUID to use as a message ID. Successive IDs increase, because the 12 bits after the timestamp are
+ * a counter. Unlike `crypto.randomUUID`, it also works on pages without HTTPS.
  */
 export declare function newID(): string;
-/** Draws a version 4 UUID, which carries no time: the service takes it whatever the clocks say. */
+/** Generates a version 4 UUID. It has no timestamp, so the server accepts it even if a clock is wrong. */
 export declare function timelessID(): string;
 /**
- * Whether `welcome.cluster` is not the one that was kept; undefined for none. Nodes of version 0.2.0 name no cluster, which
- * is kept as "", and the id of a restored one ends in -r.
+ * Returns whether the cluster ID `now` differs from the stored ID `kept`, which means that the server was restored from a
+ * backup. Pass undefined if no ID was stored. Nodes of version 0.2.0 report no ID, which is stored as ""; in that case a
+ * restored cluster is recognized by the suffix "-r".
  */
 export declare const isOtherCluster: (kept: string | undefined, now: string) => boolean;

@@ -1,8 +1,8 @@
-// The service's time: what a node said last, and how long ago that was. The device's own
-// clock may be wrong by days, and the service refuses ids of such a time.
+// The server's time is estimated from the last timestamp that a node reported and the time since then. The
+// device's clock can be wrong by days, and the server rejects IDs with such timestamps.
 let said = Date.now();
 let at = performance.now();
-/** Now by the service's clock, in Unix milliseconds; by the device's until a node was heard. */
+/** Returns the server's current time in Unix milliseconds, or the device's time until a node has responded. */
 export function serviceTime() {
     return Math.floor(said + performance.now() - at);
 }
@@ -12,7 +12,7 @@ export function setServiceTime(ms) {
         at = performance.now();
     }
 }
-/** Takes the header of an HTTP answer, which is good to a second: enough to correct a wrong clock. */
+/** Corrects the estimate from the Date header of an HTTP response. Its one-second precision is enough to fix a wrong clock. */
 export function heardDate(header) {
     const ms = Date.parse(header ?? "") + 500;
     if (Math.abs(ms - serviceTime()) > 2000)
@@ -28,18 +28,18 @@ export function hex(bytes) {
         out += octets[b];
     return out;
 }
-let last = 0; // milliseconds of the newest id
-let count = 0; // within them
+let last = 0; // timestamp of the last ID, in milliseconds
+let count = 0; // counter within that millisecond
 /**
- * Draws a version 7 UUID for a message. Those of one page ascend: twelve bits behind the
- * time count. It works without HTTPS, where browsers have no crypto.randomUUID.
+ * Generates a version 7 UUID to use as a message ID. Successive IDs increase, because the 12 bits after the timestamp are
+ * a counter. Unlike `crypto.randomUUID`, it also works on pages without HTTPS.
  */
 export function newID() {
     const now = serviceTime();
     if (now > last || last - now > 43_200_000) {
-        // The second case: a node with a wrong clock was heard before.
+        // The second condition means that the last ID used the time of a node with a wrong clock.
         last = now;
-        count = crypto.getRandomValues(new Uint8Array(1))[0]; // leaves room to count on
+        count = crypto.getRandomValues(new Uint8Array(1))[0]; // start low, to leave room for the counter to grow
     }
     else if (++count > 0xfff) {
         last++;
@@ -47,7 +47,7 @@ export function newID() {
     }
     return uuid(last.toString(16).padStart(12, "0") + (0x7000 | count).toString(16) + randomHex(8));
 }
-/** Draws a version 4 UUID, which carries no time: the service takes it whatever the clocks say. */
+/** Generates a version 4 UUID. It has no timestamp, so the server accepts it even if a clock is wrong. */
 export function timelessID() {
     const h = randomHex(16);
     return uuid(h.slice(0, 12) + "4" + h.slice(13));
@@ -57,7 +57,8 @@ function uuid(h) {
     return `${h.slice(0, 8)}-${h.slice(8, 12)}-${h.slice(12, 16)}-${variant}${h.slice(17, 20)}-${h.slice(20, 32)}`;
 }
 /**
- * Whether `welcome.cluster` is not the one that was kept; undefined for none. Nodes of version 0.2.0 name no cluster, which
- * is kept as "", and the id of a restored one ends in -r.
+ * Returns whether the cluster ID `now` differs from the stored ID `kept`, which means that the server was restored from a
+ * backup. Pass undefined if no ID was stored. Nodes of version 0.2.0 report no ID, which is stored as ""; in that case a
+ * restored cluster is recognized by the suffix "-r".
  */
 export const isOtherCluster = (kept, now) => kept !== undefined && kept !== now && (!!kept || now.endsWith("-r"));

@@ -2,13 +2,16 @@ import { ChatError } from "./errors.js";
 import { Nodes } from "./nodes.js";
 import type { Frame, Welcome } from "./protocol.js";
 import { type SocketClass } from "./socket.js";
-/** What the client does about its connection. */
+/** The state of a client's connection. */
 export interface State {
-    /** `stopped`: another try would end the same way, see `error`. `reconnect` tries it. */
+    /**
+     * The connection phase. `stopped` means that the client stopped retrying after the permanent error in `error`; call
+     * `Client.reconnect` to try again.
+     */
     phase: "connecting" | "online" | "stopped" | "closed";
-    /** When the phase began, by the device's clock. */
+    /** When the phase began, in Unix milliseconds on the device's clock. */
     since: number;
-    /** Why there is no connection. */
+    /** Why the client is not connected. */
     error?: ChatError;
 }
 export interface LinkOptions {
@@ -16,33 +19,33 @@ export interface LinkOptions {
     hello: Record<string, unknown>;
     token(refused: boolean): string | Promise<string>;
     WebSocket: SocketClass;
-    /** Whose connection this is; "" until a node has said it. */
+    /** Returns the expected user ID, or "" if it is not known yet. */
     user(): string;
-    /** Whether a message waits to be sent. */
+    /** Returns whether a message is waiting to be sent. */
     sending(): boolean;
 }
 export interface LinkEvents {
     connected(welcome: Welcome): void;
     disconnected(): void;
-    /** No further connection mends this. */
+    /** Called after a permanent error, which reconnecting would not fix. */
     stopped(error: ChatError): void;
-    /** The page is hidden or left: this may be the last chance to write. */
+    /** Called when the page is hidden or unloaded, which may be the last chance to send. */
     hidden(): void;
     frame(frame: Frame): void;
     state(state: State): void;
 }
 /**
- * Keeps one connection to any of the nodes, and makes the next one when it breaks.
+ * Maintains one connection to any of the nodes, and reconnects when it fails.
  *
- * Thousands may lose their node at once, and would delay everybody at the others. Such a node tells
- * each client when to go elsewhere. Until then the client tries only that node again, which costs
- * no time if just the connection was broken. Browsers do not say which of the two it was.
+ * If a node with thousands of clients fails, their simultaneous failover could overload the other nodes. A busy node
+ * therefore assigns each client a failover delay. During that time the client retries only the same node, which is instant
+ * if only the connection failed. Browsers do not report whether the node or the connection failed.
  */
 export declare class Link {
     private readonly options;
     private readonly events;
     state: State;
-    /** What the node of the present or last connection said. */
+    /** The handshake response of the current or most recent connection. */
     welcome: Welcome | undefined;
     private connection;
     private turn;
@@ -56,25 +59,25 @@ export declare class Link {
     private ref;
     private readonly answers;
     constructor(options: LinkOptions, events: LinkEvents);
-    /** Writes to the present connection. Without one there is no answer: whoever waits hears of the next. */
+    /** Sends an object on the current connection. While offline it does nothing; callers resend on the `connected` event. */
     write(object: Record<string, unknown>, answer: (frame: Frame) => void): void;
-    /** Connects at once, also after a stop. */
+    /** Reconnects immediately, even after a permanent error. */
     reconnect(): void;
-    /** Goes to another node now, if the client only tries the one that it has lost. */
+    /** Ends the failover delay, if there is one, and connects to another node immediately. */
     leave(): void;
     private endStay;
     close(): void;
     private followPage;
-    /** The device has a network again, or somebody looks at the page after it slept. */
+    /** Handles the device coming back online, and the page being shown or hidden. */
     private readonly look;
-    /** A browser may keep a page that was left, and its connection: the user would seem to look at it. */
+    /** Disconnects when the user leaves the page. Otherwise the back/forward cache could keep the user appearing online. */
     private readonly hide;
     private connect;
-    /** The URL of the socket to try next. */
+    /** Returns the WebSocket URL to try next. */
     private pick;
     private take;
     private told;
-    /** The connection has broken that there was. */
+    /** Handles the loss of an established connection, and starts the failover delay. */
     private lost;
     private ended;
     private enter;

@@ -6,39 +6,39 @@ import { reconnectPause } from "./retry.js";
 import { Connection } from "./socket.js";
 const finalCodes = ["replaced", "unsupported_version", "wrong_cluster", "forbidden", "invalid"];
 const answerWithin = 60_000;
-const steadyAfter = 20_000; // a connection that broke earlier counts as a failed try
-const stayMax = 300_000; // whatever a node asks for, which is half a minute at most
+const steadyAfter = 20_000; // a connection that fails sooner counts as a failed attempt
+const stayMax = 300_000; // caps the failover delay; nodes assign at most 30 seconds
 /**
- * Keeps one connection to any of the nodes, and makes the next one when it breaks.
+ * Maintains one connection to any of the nodes, and reconnects when it fails.
  *
- * Thousands may lose their node at once, and would delay everybody at the others. Such a node tells
- * each client when to go elsewhere. Until then the client tries only that node again, which costs
- * no time if just the connection was broken. Browsers do not say which of the two it was.
+ * If a node with thousands of clients fails, their simultaneous failover could overload the other nodes. A busy node
+ * therefore assigns each client a failover delay. During that time the client retries only the same node, which is instant
+ * if only the connection failed. Browsers do not report whether the node or the connection failed.
  */
 export class Link {
     options;
     events;
     state = { phase: "connecting", since: Date.now() };
-    /** What the node of the present or last connection said. */
+    /** The handshake response of the current or most recent connection. */
     welcome;
     connection;
-    turn = Math.floor(Math.random() * 2 ** 30); // of a fixed list of sockets
-    node = ""; // of Nodes: the one that was tried last
+    turn = Math.floor(Math.random() * 2 ** 30); // index into a fixed list of URLs
+    node = ""; // the last node tried, if the addresses are a Nodes object
     tries = 0;
-    refusals = 0; // of the token, in a row
+    refusals = 0; // consecutive token rejections
     timer;
-    stayFor = 0; // ms, as the node said last
-    stay; // while only the node of the last connection is tried
-    stayed = false; // the present connection came about so
+    stayFor = 0; // the failover delay that the node last assigned, in ms
+    stay; // set during the failover delay
+    stayed = false; // the current connection was made during the failover delay
     ref = 0;
-    answers = new Map(); // the oldest first
+    answers = new Map(); // pending requests by ref, oldest first
     constructor(options, events) {
         this.options = options;
         this.events = events;
         this.followPage("addEventListener");
         void this.connect();
     }
-    /** Writes to the present connection. Without one there is no answer: whoever waits hears of the next. */
+    /** Sends an object on the current connection. While offline it does nothing; callers resend on the `connected` event. */
     write(object, answer) {
         if (this.state.phase !== "online")
             return;
@@ -46,7 +46,7 @@ export class Link {
         this.answers.set(ref, { answer, since: performance.now() });
         this.connection?.send(JSON.stringify({ ...object, ref }));
     }
-    /** Connects at once, also after a stop. */
+    /** Reconnects immediately, even after a permanent error. */
     reconnect() {
         if (this.state.phase === "closed")
             return;
@@ -59,14 +59,14 @@ export class Link {
             void this.connect();
         }
     }
-    /** Goes to another node now, if the client only tries the one that it has lost. */
+    /** Ends the failover delay, if there is one, and connects to another node immediately. */
     leave() {
         if (this.stay === undefined)
             return;
         this.endStay();
         const open = this.connection;
         if (this.timer === undefined && !open)
-            return; // a token is on its way, and then the next node is taken
+            return; // connect is waiting for a token, and will then pick the next node
         this.connection = undefined;
         open?.close(new ChatError("canceled", "switching to another node"));
         void this.connect();
@@ -91,19 +91,19 @@ export class Link {
         globalThis[method]?.("pagehide", this.hide);
         globalThis.document?.[method]("visibilitychange", this.look);
     }
-    /** The device has a network again, or somebody looks at the page after it slept. */
+    /** Handles the device coming back online, and the page being shown or hidden. */
     look = () => {
         if (globalThis.document?.visibilityState === "hidden")
             this.events.hidden();
         else if (this.state.phase !== "stopped")
             this.reconnect();
     };
-    /** A browser may keep a page that was left, and its connection: the user would seem to look at it. */
+    /** Disconnects when the user leaves the page. Otherwise the back/forward cache could keep the user appearing online. */
     hide = () => {
         this.events.hidden();
         this.connection?.close(new ChatError("unavailable", "the user left the page"));
         this.endStay();
-        clearTimeout(this.timer); // until it is shown again
+        clearTimeout(this.timer); // stay offline until the page is shown again
     };
     async connect() {
         clearTimeout(this.timer);
@@ -117,7 +117,7 @@ export class Link {
         catch (cause) {
             const error = asChatError(cause, "unavailable", "cannot get an access token");
             if (error.code === "unauthenticated")
-                this.refusals++; // the source has tried
+                this.refusals++; // the token source itself was rejected
             this.ended(error);
             return;
         }
@@ -132,7 +132,7 @@ export class Link {
                 welcome: (welcome) => {
                     const user = this.options.user();
                     if (user && user !== welcome.user) {
-                        // Nobody's texts are sent in the name of another.
+                        // Never send one user's messages as another user.
                         connection.close(new ChatError("invalid", `the token belongs to ${welcome.user}, not to ${user}`));
                         return;
                     }
@@ -161,7 +161,7 @@ export class Link {
             this.ended(new ChatError(code, `cannot open a WebSocket to ${url}`, 0, { cause }));
         }
     }
-    /** The URL of the socket to try next. */
+    /** Returns the WebSocket URL to try next. */
     pick() {
         const { urls } = this.options;
         if (!(urls instanceof Nodes))
@@ -183,7 +183,7 @@ export class Link {
             this.events.frame(frame);
         const [oldest] = this.answers.values();
         if (oldest && performance.now() - oldest.since > answerWithin) {
-            // It would hold up what is behind it for ever.
+            // An unanswered request would block the later ones indefinitely.
             this.connection?.close(new ChatError("unavailable", "the server did not respond in time"));
         }
     }
@@ -193,11 +193,11 @@ export class Link {
             void this.options.urls.discover();
         this.stayFor = Math.min(Number(stayFor) || 0, stayMax);
     }
-    /** The connection has broken that there was. */
+    /** Handles the loss of an established connection, and starts the failover delay. */
     lost(steady) {
         if (steady)
             this.tries = 0;
-        // A node that is there and breaks its connections is not tried for ever.
+        // Do not keep retrying a node that is up but drops its connections.
         if (this.stayFor <= 0 || this.options.sending() || (this.stayed && !steady))
             return;
         this.stay = setTimeout(() => this.leave(), this.stayFor);
@@ -209,9 +209,10 @@ export class Link {
         this.answers.clear();
         if (error.code === "unauthenticated")
             this.refusals++;
+        // The node gave a reason, so fail over now.
         if (error.retryAfter > 0 || !["unavailable", "timeout"].includes(error.code))
-            this.endStay(); // it said so itself
-        // A token may have ended while it was on its way, so it takes two refusals.
+            this.endStay();
+        // A token can expire in transit, so only a second rejection is permanent.
         const final = finalCodes.includes(error.code) || this.refusals > 1;
         this.enter(final ? "stopped" : "connecting", error);
         if (final) {

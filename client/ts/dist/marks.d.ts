@@ -1,5 +1,5 @@
 import type { Mark } from "./protocol.js";
-/** Gathers how far the user has read, and tells the service at most once a second. */
+/** Batches the user's read positions, and sends them at most once per second. */
 export declare class Marks {
     private readonly ask;
     private waiting;
@@ -8,8 +8,8 @@ export declare class Marks {
     private readonly unanswered;
     constructor(ask: (marks: Mark[]) => Promise<unknown>);
     add(mark: Mark): void;
-    /** Writes now, as before a page is hidden. */
+    /** Sends the batch immediately, for example before the page is hidden. */
     flush(): void;
-    /** Writes now, and waits until the service has all that was added. */
+    /** Sends the batch immediately, and waits until the server has stored all read positions. */
     stored(): Promise<void>;
 }

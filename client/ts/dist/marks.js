@@ -1,6 +1,6 @@
-const pause = 1000; // between two writes
-const marksMax = 100; // of one write
-/** Gathers how far the user has read, and tells the service at most once a second. */
+const pause = 1000; // minimum interval between requests, in ms
+const marksMax = 100; // read positions per request
+/** Batches the user's read positions, and sends them at most once per second. */
 export class Marks {
     ask;
     waiting = new Map();
@@ -21,7 +21,7 @@ export class Marks {
         });
         this.timer ??= setTimeout(() => this.flush(), Math.max(0, this.last + pause - performance.now()));
     }
-    /** Writes now, as before a page is hidden. */
+    /** Sends the batch immediately, for example before the page is hidden. */
     flush() {
         clearTimeout(this.timer);
         this.timer = undefined;
@@ -30,7 +30,7 @@ export class Marks {
         while (all.length) {
             const marks = all.splice(0, marksMax);
             this.last = performance.now();
-            // A mark never goes back, so one that failed for now may be added again behind newer ones.
+            // Read positions never move backwards, so it is safe to retry a failed one after newer ones.
             const answer = this.ask(marks).finally(() => this.unanswered.delete(answer));
             this.unanswered.add(answer);
             answer.catch((error) => {
@@ -40,7 +40,7 @@ export class Marks {
             });
         }
     }
-    /** Writes now, and waits until the service has all that was added. */
+    /** Sends the batch immediately, and waits until the server has stored all read positions. */
     async stored() {
         this.flush();
         await Promise.all(this.unanswered);

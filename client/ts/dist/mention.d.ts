@@ -1,27 +1,41 @@
-/** A user whom a text may mention, by id or by display name. */
+/** A user who can be mentioned by ID or by display name. */
 export interface Person {
+    /** The user's ID. */
     user: string;
+    /** The user's display name. */
     name?: string;
 }
-/** A mention in a text: `text.slice(from, to)` begins with its @. */
+/** A mention that was found in a text. `text.slice(from, to)` is the mention, including the at sign. */
 export interface Mention {
+    /** The index at which the mention starts. */
     from: number;
+    /** The index after the mention's last character. */
     to: number;
+    /** The mentioned user's ID. */
     user: string;
 }
 /**
- * Finds the mentions in a text. Names, other capitals and unusual ids are recognized for the given people only.
- * Any other id counts too, since a client may not know all members; the service ignores those who are none.
+ * Returns the mentions in a text, ignoring code and URLs. For the given people, it also recognizes display names,
+ * different capitalization and IDs with unusual characters. Any other word that looks like a user ID is returned too,
+ * because a client may not know all members. The server ignores mentions of non-members.
  */
 export declare function findMentions(text: string, people?: Person[]): Mention[];
-/** The `mentions` of a message with this text: each user once, at most 50. */
+/**
+ * Returns the value of `Message.mentions` for a text: the distinct mentioned users, at most 50.
+ *
+ * @example
+ * ```ts
+ * const text = "Tea is ready, @bob";
+ * await chat.send({ conv: "tea", text, mentions: mentionedUsers(text) });
+ * ```
+ */
 export declare function mentionedUsers(text: string, people?: Person[]): string[];
 /**
- * The `everyone` of a message with this text: @all if it has that, else @here. A quoted line does not count. A user whose id is
- * all or here changes nothing, so nobody can take these words away by choosing a name.
+ * Returns the value of `Message.everyone` for a text. It recognizes `@all` and `@here`, prefers `@all`, and ignores quoted
+ * lines. These words keep their meaning even if a user has the ID "all" or "here".
  */
 export declare function mentionedEveryone(text: string, people?: Person[]): "all" | "here" | undefined;
-/** Whether a member may send a message with `everyone`. The service refuses it otherwise. */
+/** Returns whether a member may set `Message.everyone`. The server rejects the message otherwise. */
 export declare function mayAddressEveryone({ kind, role, member_count }: {
     kind?: string;
     role?: string;

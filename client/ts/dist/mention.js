@@ -1,15 +1,16 @@
-// The rule for mentions. client/mention.go has the same one; client/testdata/mentions.json tests both.
+// Mention parsing. client/mention.go implements the same rules, and client/testdata/mentions.json tests both.
 const mentionsMax = 50;
 const idMax = 120;
 // Code and web addresses are matched only to skip them.
 const atSign = /```[^]*?```|``[^\n]+?``|`[^`\n]+`|https?:\/\/[!-_a-~]+|@/gi;
-// An id without the punctuation of the sentence: bob, staff:bob, cas@example.org, auth0|17.
+// A user ID without trailing punctuation: bob, staff:bob, cas@example.org, auth0|17.
 const bareID = /^\w+(?:(?:[.:@|+=]|-+)\w+)*/;
 // Part of a word, except in scripts that put no space between a name and the next word.
 const wordPart = /(?![\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{Lm}])[\p{L}\p{N}_]/u;
 /**
- * Finds the mentions in a text. Names, other capitals and unusual ids are recognized for the given people only.
- * Any other id counts too, since a client may not know all members; the service ignores those who are none.
+ * Returns the mentions in a text, ignoring code and URLs. For the given people, it also recognizes display names,
+ * different capitalization and IDs with unusual characters. Any other word that looks like a user ID is returned too,
+ * because a client may not know all members. The server ignores mentions of non-members.
  */
 export function findMentions(text, people = []) {
     const found = [];
@@ -25,13 +26,21 @@ export function findMentions(text, people = []) {
     }
     return found;
 }
-/** The `mentions` of a message with this text: each user once, at most 50. */
+/**
+ * Returns the value of `Message.mentions` for a text: the distinct mentioned users, at most 50.
+ *
+ * @example
+ * ```ts
+ * const text = "Tea is ready, @bob";
+ * await chat.send({ conv: "tea", text, mentions: mentionedUsers(text) });
+ * ```
+ */
 export function mentionedUsers(text, people = []) {
     return [...new Set(findMentions(text, people).map(({ user }) => user))].slice(0, mentionsMax);
 }
 /**
- * The `everyone` of a message with this text: @all if it has that, else @here. A quoted line does not count. A user whose id is
- * all or here changes nothing, so nobody can take these words away by choosing a name.
+ * Returns the value of `Message.everyone` for a text. It recognizes `@all` and `@here`, prefers `@all`, and ignores quoted
+ * lines. These words keep their meaning even if a user has the ID "all" or "here".
  */
 export function mentionedEveryone(text, people = []) {
     const words = findMentions(text, people)
@@ -39,15 +48,16 @@ export function mentionedEveryone(text, people = []) {
         .flatMap(({ from, to, user }) => [text.slice(from + 1, to), user]);
     return ["all", "here"].find((word) => words.includes(word));
 }
-/** Whether a member may send a message with `everyone`. The service refuses it otherwise. */
+/** Returns whether a member may set `Message.everyone`. The server rejects the message otherwise. */
 export function mayAddressEveryone({ kind, role, member_count = 0 }) {
     return role === "owner" || role === "admin" || (role === "writer" && kind === "group" && member_count <= 50);
 }
-/** The user whom the text after an @ names, and how much of the text that takes. */
+/** Returns the user that the text after an at sign refers to, and the length of the match. */
 function resolve(rest, people) {
     const id = bareID.exec(rest.slice(0, idMax + 2))?.[0] ?? "";
     const endsAt = (n) => n > 0 && n >= id.length && !wordPart.test(rest.charAt(n)) && !/^\/\w/.test(rest.slice(n, n + 2));
-    // What looks like an id is never taken for a name, or anyone could catch the mentions of another by renaming themselves.
+    // Never match a display name against text that looks like an ID. Otherwise users could rename themselves to
+    // receive another user's mentions.
     const byName = !(/^[a-z\d]/.test(id) && endsAt(id.length));
     let best = { user: "", length: 0, rank: 0 };
     for (const { user, name = "" } of people) {
@@ -56,7 +66,7 @@ function resolve(rest, people) {
             const typed = rest.slice(0, length);
             if (typed.toLowerCase() !== form.toLowerCase() || !endsAt(length))
                 continue;
-            // An exact id wins, then the longest match, then an id over a name. A tie mentions nobody.
+            // An exact ID wins, then the longest match, then an ID over a name. An ambiguous match mentions no one.
             const rank = (typed === user ? 1e6 : 0) + 2 * length + Number(form === user);
             if (rank > best.rank)
                 best = { user, length, rank };
@@ -66,5 +76,5 @@ function resolve(rest, people) {
     }
     if (best.rank || id.length > idMax || !endsAt(id.length))
         return [best.user, best.length];
-    return [/^[A-Z][a-z._-]+\d*$/.test(id) ? id.toLowerCase() : id, id.length]; // phones capitalize words
+    return [/^[A-Z][a-z._-]+\d*$/.test(id) ? id.toLowerCase() : id, id.length]; // phone keyboards capitalize words
 }

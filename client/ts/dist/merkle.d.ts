@@ -1,5 +1,5 @@
 export declare function bytes(digits: string): Uint8Array;
-/** The roots of the complete subtrees of a tree, the largest first: all that appending needs. */
+/** A Merkle tree, represented by the roots of its perfect subtrees (peaks), largest first. That is enough to append leaves. */
 export declare class Tree {
     size: number;
     readonly peaks: string[];
@@ -7,12 +7,15 @@ export declare class Tree {
     append(leaf: string): void;
     root(): string;
 }
-/** The tree of size leaves of which the last one and its inclusion path are known. Undefined for a wrong path. */
+/** Rebuilds a tree from its last leaf and that leaf's inclusion proof. Returns undefined if the proof has the wrong length. */
 export declare function treeOfLast(size: number, leaf: string, path: string[]): Tree | undefined;
 /**
- * The root of a tree of size leaves with the given ones from index first on. The inclusion
- * paths of the first and the last of them have everything else. Undefined for a wrong path.
+ * Computes the root of a tree from consecutive leaves that start at the index `first`, and the inclusion proofs of the
+ * first and last of them. Returns undefined if a proof has the wrong length.
  */
 export declare function rootOfRun(leaves: string[], first: number, size: number, pathFirst: string[], pathLast: string[]): string | undefined;
-/** Whether the tree of old leaves is a prefix of that of size leaves (RFC 9162, 2.1.4.2). */
+/**
+ * Verifies a consistency proof: that the tree of `size` leaves extends the tree of `old` leaves (RFC 9162, section
+ * 2.1.4.2).
+ */
 export declare function isPrefix(old: number, size: number, oldRoot: string, root: string, proof: string[]): boolean;

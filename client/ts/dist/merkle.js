@@ -1,5 +1,5 @@
-// The tree of RFC 6962 over the entries of a conversation, as merkle/doc.go describes it. Hashes
-// are hexadecimal digits, as in the protocol.
+// The RFC 6962 Merkle tree of a conversation's entries; see merkle/doc.go. Hashes are hexadecimal strings, as in
+// the protocol.
 import { hex } from "./ids.js";
 import { sha256 } from "./sha256.js";
 export function bytes(digits) {
@@ -8,7 +8,7 @@ export function bytes(digits) {
         out[i] = (digit(digits, i * 2) << 4) | digit(digits, i * 2 + 1);
     return out;
 }
-/** Several times as quick as parseInt, which counts where a page of messages is checked. */
+/** Parses one hexadecimal digit. It is several times faster than parseInt, which matters when verifying a page of messages. */
 function digit(digits, at) {
     const code = digits.charCodeAt(at);
     return (code & 15) + (code > 57 ? 9 : 0);
@@ -20,7 +20,7 @@ function node(left, right) {
     data.set(bytes(right), 33);
     return hex(sha256(data));
 }
-/** The roots of the complete subtrees of a tree, the largest first: all that appending needs. */
+/** A Merkle tree, represented by the roots of its perfect subtrees (peaks), largest first. That is enough to append leaves. */
 export class Tree {
     size;
     peaks;
@@ -39,26 +39,29 @@ export class Tree {
     }
 }
 const split = (size) => 2 ** Math.floor(Math.log2(size - 1));
-/** What each hash of an inclusion path covers, from the leaf upwards: the path of RFC 6962, 2.1.1. */
+/**
+ * Returns the range of leaves that each hash of an inclusion proof covers, from the leaf upwards (RFC 6962, section
+ * 2.1.1).
+ */
 function covered(index, from, to) {
     if (to - from === 1)
         return [];
     const middle = from + split(to - from);
     return index < middle ? [...covered(index, from, middle), [middle, to]] : [...covered(index, middle, to), [from, middle]];
 }
-/** The tree of size leaves of which the last one and its inclusion path are known. Undefined for a wrong path. */
+/** Rebuilds a tree from its last leaf and that leaf's inclusion proof. Returns undefined if the proof has the wrong length. */
 export function treeOfLast(size, leaf, path) {
     if (path.length !== covered(size - 1, 0, size).length)
         return undefined;
-    const left = [...path]; // all that it has is on the left
+    const left = [...path]; // all siblings of the last leaf are on its left
     let peak = leaf;
     for (let n = size; n % 2 === 0; n /= 2)
         peak = node(left.shift(), peak);
     return new Tree(size, [...left.reverse(), peak]);
 }
 /**
- * The root of a tree of size leaves with the given ones from index first on. The inclusion
- * paths of the first and the last of them have everything else. Undefined for a wrong path.
+ * Computes the root of a tree from consecutive leaves that start at the index `first`, and the inclusion proofs of the
+ * first and last of them. Returns undefined if a proof has the wrong length.
  */
 export function rootOfRun(leaves, first, size, pathFirst, pathLast) {
     const end = first + leaves.length;
@@ -83,7 +86,10 @@ export function rootOfRun(leaves, first, size, pathFirst, pathLast) {
     };
     return root(0, size);
 }
-/** Whether the tree of old leaves is a prefix of that of size leaves (RFC 9162, 2.1.4.2). */
+/**
+ * Verifies a consistency proof: that the tree of `size` leaves extends the tree of `old` leaves (RFC 9162, section
+ * 2.1.4.2).
+ */
 export function isPrefix(old, size, oldRoot, root, proof) {
     if (old < 1 || old > size)
         return false;

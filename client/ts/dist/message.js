@@ -2,8 +2,8 @@ import { ChatError } from "./errors.js";
 import { bytesOf, frameBytes } from "./socket.js";
 const textBytes = 400 * 1024;
 const textRunes = 99_999;
-const frameSlack = 1024; // what a frame has besides the text
-/** Refuses what no node would take, before it gets a place in the outbox. */
+const frameSlack = 1024; // maximum size of a send frame, excluding the text
+/** Throws for a message that any node would reject, before it is added to the outbox. */
 export function checkMessage({ conv, to, text, attachments, forward }) {
     const refuse = (code, why) => {
         throw new ChatError(code, why);
@@ -22,6 +22,7 @@ export function checkMessage({ conv, to, text, attachments, forward }) {
         refuse("too_large", "the message is too long: as JSON it exceeds the size limit of 512 KiB");
     }
 }
+/** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */
 export function structureOf({ type, title }) {
     if ((type !== "message" && type !== "edit") || !title)
         return {};
@@ -29,24 +30,24 @@ export function structureOf({ type, title }) {
         return JSON.parse(title) ?? {};
     }
     catch {
-        return {}; // a later version writes something else there
+        return {}; // ignore metadata that this version cannot parse
     }
 }
-/** The message that began the thread which an entry answers in; 0 when it answers nothing. */
+/** Returns the first message of the thread that an entry replies in, or 0 if the entry is not a reply. */
 export function threadOf(entry) {
     if (entry.type !== "message" || !entry.target)
         return 0;
     return structureOf(entry).thread || entry.target;
 }
-/** The id of the conversation that user's message goes to. */
+/** Returns the ID of the conversation that a message from `user` goes to. */
 export function conversationOf({ conv, to }, user) {
     return conv ?? directID(user, to ?? "");
 }
-/** Whether an id is that of a private conversation, which only its members can read. */
+/** Returns whether `conv` is the ID of a private (end-to-end encrypted) conversation. */
 export const isPrivate = (conv) => String(conv).startsWith("d~~");
-/** The id of the private conversation of two users. */
+/** Returns the ID of the private (end-to-end encrypted) direct conversation between two users, given in either order. */
 export const privateID = (a, b) => `d~${directID(a, b).slice(1)}`;
-/** The id of the direct conversation of two users. */
+/** Returns the ID of the unencrypted direct conversation between two users, given in either order. */
 export function directID(a, b) {
     return a < b ? `d~${a}~${b}` : `d~${b}~${a}`;
 }

@@ -1,23 +1,35 @@
 import { type HttpRequest } from "./http.js";
 /**
- * The addresses of a cluster: the given ones, and those that `GET /v1/frontends` names. A client or
- * a session that gets it in place of an address moves to another node when its own is gone.
+ * A list of a cluster's nodes, with failover and discovery. It starts with the given addresses, and adds those from `GET
+ * /v1/frontends`. Pass it instead of an address to `connect`, `Session` or `Files`, so that they switch to another node
+ * when the current one is down.
+ *
+ * @example
+ * ```ts
+ * const nodes = new Nodes(["https://chat1.example.org", "https://chat2.example.org"]);
+ * const session = await Session.signIn(nodes, { user: "ann", password });
+ * const chat = connect(nodes, { session });
+ * ```
  */
 export declare class Nodes {
-    /** The base URL that requests go to. */
+    /** The base URL of the node that requests are currently sent to. */
     current: string;
     private readonly given;
     private learned;
     private asked;
     private asking;
+    /** @param addresses One or more node addresses, each `host:port` or a URL. */
     constructor(addresses: string | string[]);
-    /** The base URLs of all known nodes, the given ones first. */
+    /** The base URLs of all known nodes, starting with the given ones. */
     get all(): string[];
-    /** Asks the current node for the others, at most once a minute. Never throws. */
+    /** Requests the list of nodes from the current node, at most once per minute. Never rejects. */
     discover(): Promise<void>;
-    /** Makes the node after this one the current one, unless another request has moved on already. */
+    /** Reports that `node` is down. If it is still the current node, the next one becomes current. */
     failed(node: string): void;
-    /** Calls a route at the first node that answers. A POST without a key may have been done, so it is not repeated. */
+    /**
+     * Calls an HTTP route on the first available node. A POST without an idempotency key is not retried, because it may have
+     * taken effect. The exceptions are the sign-in, refresh, sign-out and invitation preview routes.
+     */
     http<T>(method: string, path: string, request?: HttpRequest): Promise<T>;
     private ask;
 }

@@ -3,43 +3,55 @@ import { ChatError } from "./errors.js";
 import { http } from "./http.js";
 const learnedMax = 10;
 const discoverEvery = 60_000;
-const readWithin = 10_000; // where another node could answer instead
+const readWithin = 10_000; // shorter timeout for reads when another node could be tried
 /**
- * The addresses of a cluster: the given ones, and those that `GET /v1/frontends` names. A client or
- * a session that gets it in place of an address moves to another node when its own is gone.
+ * A list of a cluster's nodes, with failover and discovery. It starts with the given addresses, and adds those from `GET
+ * /v1/frontends`. Pass it instead of an address to `connect`, `Session` or `Files`, so that they switch to another node
+ * when the current one is down.
+ *
+ * @example
+ * ```ts
+ * const nodes = new Nodes(["https://chat1.example.org", "https://chat2.example.org"]);
+ * const session = await Session.signIn(nodes, { user: "ann", password });
+ * const chat = connect(nodes, { session });
+ * ```
  */
 export class Nodes {
-    /** The base URL that requests go to. */
+    /** The base URL of the node that requests are currently sent to. */
     current;
     given;
     learned = [];
     asked = -discoverEvery;
     asking;
+    /** @param addresses One or more node addresses, each `host:port` or a URL. */
     constructor(addresses) {
         this.given = [addresses].flat().map(baseURL);
         if (!this.given[0])
             throw new ChatError("invalid", "at least one server address is required");
         this.current = this.given[0];
     }
-    /** The base URLs of all known nodes, the given ones first. */
+    /** The base URLs of all known nodes, starting with the given ones. */
     get all() {
         return [...new Set([...this.given, ...this.learned])];
     }
-    /** Asks the current node for the others, at most once a minute. Never throws. */
+    /** Requests the list of nodes from the current node, at most once per minute. Never rejects. */
     async discover() {
         if (performance.now() - this.asked >= discoverEvery) {
             this.asked = performance.now();
-            this.asking = this.ask(this.current).catch(() => { }); // the known ones stay
+            this.asking = this.ask(this.current).catch(() => { }); // on failure, keep the known nodes
         }
         await this.asking;
     }
-    /** Makes the node after this one the current one, unless another request has moved on already. */
+    /** Reports that `node` is down. If it is still the current node, the next one becomes current. */
     failed(node) {
         const { all } = this;
         if (node === this.current)
             this.current = all[(all.indexOf(node) + 1) % all.length];
     }
-    /** Calls a route at the first node that answers. A POST without a key may have been done, so it is not repeated. */
+    /**
+     * Calls an HTTP route on the first available node. A POST without an idempotency key is not retried, because it may have
+     * taken effect. The exceptions are the sign-in, refresh, sign-out and invitation preview routes.
+     */
     async http(method, path, request = {}) {
         const repeatable = method !== "POST" || request.key || ["/v1/login", "/v1/refresh", "/v1/logout", "/v1/invitation"].includes(path);
         for (let left = this.all.length - 1;; left--) {
@@ -51,7 +63,7 @@ export class Nodes {
                 return answer;
             }
             catch (error) {
-                // An error without a cause is the answer of a living node.
+                // An error without a cause is a response from a running node.
                 const { code, cause } = error;
                 const gone = code === "shutting_down" || (code === "unavailable" && cause);
                 if (gone)
@@ -62,12 +74,14 @@ export class Nodes {
         }
     }
     async ask(node) {
-        // A page behind a proxy has to stay there, and only the node can tell whether this is one.
+        // A page that is served through a proxy must keep using that proxy. Send the page's origin so that the node
+        // can detect this.
         const page = globalThis.location?.origin;
         const query = this.given.includes(page) ? `?page=${encodeURIComponent(page)}` : "";
         const { frontends } = await http(node, "GET", `/v1/frontends${query}`);
         const named = frontends.map(({ url }) => baseURL(url.replace(/\/v1\/ws$/, "")));
-        const safe = named.filter((url) => node.startsWith("http:") || url.startsWith("https:")); // a token does not leave TLS
+        // Never downgrade from TLS, which would expose the token.
+        const safe = named.filter((url) => node.startsWith("http:") || url.startsWith("https:"));
         this.learned = [...new Set([...safe, ...this.learned])].slice(0, learnedMax);
     }
 }

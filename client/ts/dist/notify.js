@@ -1,6 +1,7 @@
 /**
- * What holds in a conversation while it is not muted. `groups` is the user's setting `notify`. Without a choice of its
- * own, a direct conversation notifies of all messages, and a channel at most of mentions.
+ * Returns the effective notification preference of a conversation, ignoring any mute. `groups` is the value of the user's
+ * `notify` setting. By default, a direct conversation notifies for every message, a group conversation follows `groups`,
+ * and a channel notifies at most for mentions.
  */
 export function notifyOf({ notify, kind }, groups) {
     if (notify && notify !== "default")
@@ -9,7 +10,10 @@ export function notifyOf({ notify, kind }, groups) {
         return groups;
     return kind === "channel" || (kind !== "direct" && groups === "mentions") ? "mentions" : "all";
 }
-/** How much of what is unread may notify the user, as the badge of a notice counts it. A thread counts once. */
+/**
+ * Returns how many unread items of a conversation may notify the user, as counted in the badge of push notifications. A
+ * thread counts once.
+ */
 export function wantedOf(row, groups) {
     const { unread, mentions = 0, threads = 0, answer } = row;
     const notify = notifyOf(row, groups);

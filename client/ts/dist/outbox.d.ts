@@ -5,12 +5,12 @@ import type { Sealer } from "./sealer.js";
 import type { Write } from "./socket.js";
 import type { Storage } from "./storage.js";
 /**
- * Sends messages in the order of the calls. Each keeps its id over all attempts, so that it
- * is appended once, and names in `after` the one before it that has no answer. After a refusal
- * for now a conversation waits for all its answers, and goes on from the first that failed.
+ * Sends messages in the order of the calls. A message keeps its ID across retries, so it is stored only once, and its
+ * `after` field references the previous unacknowledged message. After a temporary error, a conversation waits for all
+ * outstanding responses and then resumes at the first failed message.
  *
- * With a storage, a message is in there before it is sent, and stays until the service has it
- * or it is discarded. The next page takes over what a closed one has left.
+ * If there is a storage, each message is saved before it is sent, and stays there until it is acknowledged or discarded.
+ * The next page load takes over the messages that a closed page left behind.
  */
 export declare class Outbox {
     private readonly write;
@@ -26,25 +26,25 @@ export declare class Outbox {
     private user;
     private readonly owner;
     private readonly release;
-    constructor(write: Write, changed: (message: Outgoing) => void, storage: Storage | undefined, within: number, // ms, after which a message counts as not sent
+    constructor(write: Write, changed: (message: Outgoing) => void, storage: Storage | undefined, within: number, // send timeout in ms
     sealer: () => Promise<Sealer>, cluster: () => string | undefined);
-    /** Everything that the service does not have, in the order of the calls. */
+    /** Returns the unsent and failed messages in the order of the calls. */
     list(conv?: string): Outgoing[];
-    /** Whether a message waits for its answer. */
+    /** Whether any message is waiting to be acknowledged. */
     get sending(): boolean;
     send(message: Message): Promise<Ack>;
-    /** Sends a failed message again, behind all others. */
+    /** Resends a failed message, after all messages that are already waiting. */
     retry(id: string): void;
-    /** Forgets a message that failed, or that was not tried yet. Reports whether it did. */
+    /** Removes a message that has failed or has not been transmitted yet. Returns whether it did. */
     discard(id: string): boolean;
-    /** Takes over what is stored of the user, whose outbox this is from now on. */
+    /** Assigns the outbox to a user, and takes over that user's stored messages from closed tabs. */
     load(user: string): Promise<void>;
     private adopt;
-    /** After a restore, the seq of a key may be another key's. */
+    /** Discards the encrypted frames after a restore, because they refer to keys by sequence number. */
     restored(): void;
     connected(): void;
     disconnected(): void;
-    /** Ends with an error that no further connection mends. With a storage everything stays. */
+    /** Handles a permanent connection error. It fails all messages, unless a storage keeps them for a later attempt. */
     stop(error: ChatError): void;
     close(): void;
     private waiting;
@@ -56,7 +56,7 @@ export declare class Outbox {
     private unstore;
     private fillAll;
     private fill;
-    /** The sealed form is not stored: the service knows a repeat by its id, whatever the text. */
+    /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
     private seal;
     private answered;
     private refused;

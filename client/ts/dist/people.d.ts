@@ -1,43 +1,64 @@
-/** Who people are, and what an invitation is for. All of it needs the feature `people`. */
+/** User profiles, user search and invitation previews. All of these require the server feature `people`. */
 import { Nodes } from "./nodes.js";
 import type { Kind, Policy, Role } from "./protocol.js";
-/** Calls routes as a user. A `Session` is one. */
+/** An object that makes authenticated HTTP requests, such as a `Session`. */
 export interface Caller {
+    /** Calls an HTTP route and returns the parsed JSON response. */
     http<T>(method: string, path: string): Promise<T>;
 }
-/** What a user shows to others. */
+/** A user's public profile. */
 export interface Profile {
+    /** The user's ID. */
     user: string;
+    /** The display name. */
     name?: string;
+    /** The user's self-description. */
     about?: string;
+    /** The avatar image or emoji. */
     avatar?: string;
-    /** From an identity provider, where the id tells nothing and everyone may find the user. */
+    /** The email address from the identity provider. Set only if the user ID is opaque and all users may find this user. */
     address?: string;
-    /** Nobody has signed in under this id yet. The service says so only a few times an hour. */
+    /** No one has signed in with this ID yet. The server reveals this only a few times per hour. */
     unknown?: boolean;
 }
-/** What an invitation shows to whoever has its code. One that has ended shows only whom to ask. */
+/**
+ * The preview of a conversation invitation, which anyone with the code can see. An ended invitation shows only the
+ * inviter.
+ */
 export interface Offer {
+    /** The conversation to join. */
     conv: string;
+    /** Whether the invitation can be used (`open`), the conversation is `full`, or the invitation has `ended`. */
     state: "open" | "full" | "ended";
+    /** The inviter. `picture` is the inviter's avatar image in base64. */
     by?: {
         user: string;
         name?: string;
         picture?: string;
     };
-    /** The bytes of the picture in base64, here and in `by`. */
+    /** The conversation's avatar image in base64. */
     picture?: string;
+    /** The kind of the conversation. */
     kind?: Kind;
+    /** The conversation's title. */
     title?: string;
+    /** The conversation's topic. */
     topic?: string;
+    /** The current number of members. */
     member_count?: number;
+    /** Whether new members can read the entries from before they joined. */
     policy?: Policy;
+    /** The role that new members get. */
     role?: Role;
-    /** Somebody without an account can make one with it: see `join` of `Session.register`. */
+    /** Whether the invitation also allows creating an account; see the `join` option of `Session.register`. */
     registers?: boolean;
 }
+/** The result of {@link findPeople}. */
 export interface FoundPeople {
-    /** The best first. `address` is from an identity provider; `shared`: is in a conversation with the caller. */
+    /**
+     * The matches, best first. `address` is the email address from the identity provider. `shared` is true if the user
+     * shares a conversation with the caller.
+     */
     people: {
         user: string;
         name?: string;
@@ -45,40 +66,56 @@ export interface FoundPeople {
         bot?: boolean;
         shared?: boolean;
     }[];
-    /** A part of the cluster has not answered. */
+    /** Whether part of the cluster did not respond, so that results may be missing. */
     partial: boolean;
 }
+/** The result of {@link findMembers}. */
 export interface FoundMembers {
-    /** `invited`: nobody has the name yet, and whoever registers it needs an invitation link to come in. */
+    /**
+     * One page of members. `invited` is true if no one has registered that user name yet. The user who registers it still
+     * needs an invitation link to join.
+     */
     members: {
         user: string;
         role: Role;
         name?: string;
         invited?: boolean;
     }[];
-    /** On all pages. */
+    /** The total number of matches on all pages. */
     matches: number;
+    /** The total number of members. */
     member_count: number;
 }
+/** A group conversation or channel that two users share. */
 export interface Common {
+    /** The conversation's ID. */
     conv: string;
+    /** The kind of the conversation. */
     kind: Kind;
+    /** The display name. */
     title?: string;
+    /** The total number of members. */
     member_count: number;
 }
-/** Tells who invites to what, without a sign-in. `join` is CONVERSATION/CODE. */
+/** Returns the preview of an invitation without signing in. `join` has the form CONVERSATION/CODE. */
 export declare function previewInvitation(node: string | Nodes, join: string): Promise<Offer>;
-/** Reads the profiles of up to 100 users in one request. */
+/** Returns the profiles of up to 100 users in one request. */
 export declare function profiles(caller: Caller, users: string[]): Promise<Profile[]>;
-/** Finds people by parts of their names, ids and addresses: among all whom the caller may find, or among the members of `conv`. */
+/**
+ * Searches users by part of their name, ID or email address. It searches all users who are visible to the caller, or the
+ * members of `conv`.
+ */
 export declare function findPeople(caller: Caller, text: string, { conv, limit }?: {
     conv?: string | undefined;
     limit?: number | undefined;
 }): Promise<FoundPeople>;
-/** Finds the members whose name or id contains every word of `text`: owners and admins first, then by name. */
+/**
+ * Lists the members whose name or ID contains every word of `text`. Owners and admins come first, and the rest are sorted
+ * by name.
+ */
 export declare function findMembers(caller: Caller, conv: string, text?: string, { offset, limit }?: {
     limit?: number | undefined;
     offset?: number | undefined;
 }): Promise<FoundMembers>;
-/** Lists up to 50 groups and channels that the caller shares with a user, the smallest first. */
+/** Returns up to 50 group conversations and channels that the caller shares with a user, smallest first. */
 export declare function inCommon(caller: Caller, user: string): Promise<Common[]>;

@@ -1,19 +1,22 @@
 import type { Frame } from "./protocol.js";
 import type { Write } from "./socket.js";
+/** A user's presence, as returned by `Client.presenceOf`. */
 export interface PresenceState {
-    /** What others see of a user. */
+    /** The user's state, or `unknown` if the client has no information. */
     state: "online" | "idle" | "offline" | "unknown";
-    /** When the user was online last, to the minute. */
+    /** When the user was last online, with a precision of one minute. */
     seen?: number;
-    /** Nothing was heard of the user's node for a while. */
+    /** The state may be out of date, because the user's node has not reported for a while. */
     stale?: boolean;
 }
+/** The typing indicators of one conversation. */
 export interface Typing {
+    /** The conversation's ID. */
     conv: string;
-    /** Who writes there now. */
+    /** The users who are currently typing. */
     users: string[];
 }
-/** Who is online and who writes, for as long as there is a connection. */
+/** Tracks presence and typing indicators. The state is discarded when the connection is lost. */
 export declare class Presence {
     private readonly write;
     private readonly events;
@@ -31,10 +34,10 @@ export declare class Presence {
     of(user: string): PresenceState;
     watch(users: string[], conv?: string): void;
     typing(conv: string): void;
-    /** The user has sent, so that the next text is told of at its first key. */
+    /** Resets the throttle after the user sent a message, so that the next keystroke sends a typing indicator. */
     sent(conv: string): void;
     set(state: "online" | "idle" | "offline" | "invisible"): void;
-    /** A message has come, so its writer writes no more. */
+    /** Clears a user's typing indicator when their message arrives. */
     wrote(conv: string, user: string): void;
     connected(): void;
     disconnected(): void;

@@ -1,11 +1,11 @@
 const typingEvery = 3000;
 const typingHolds = 6000;
-/** Who is online and who writes, for as long as there is a connection. */
+/** Tracks presence and typing indicators. The state is discarded when the connection is lost. */
 export class Presence {
     write;
     events;
     states = new Map();
-    watched = new Map(); // users by conversation; "" for direct ones
+    watched = new Map(); // watched users by conversation; "" for direct conversations
     writers = new Map();
     pauses = new Map();
     said = new Map();
@@ -23,7 +23,8 @@ export class Presence {
             this.watched.set(conv, users);
         else
             this.watched.delete(conv);
-        // No changes come of users whom nobody watches, so they would stay online for ever.
+        // Forget users who are no longer watched. They get no more updates, so they would appear online
+        // indefinitely.
         const still = new Set([...this.watched.values()].flat());
         this.forget([...this.states.keys()].filter((user) => !still.has(user)));
         this.ask(conv, users);
@@ -35,7 +36,7 @@ export class Presence {
         this.said.set(conv, now);
         this.write({ type: "typing", conv }, () => { });
     }
-    /** The user has sent, so that the next text is told of at its first key. */
+    /** Resets the throttle after the user sent a message, so that the next keystroke sends a typing indicator. */
     sent(conv) {
         this.said.delete(conv);
     }
@@ -44,7 +45,7 @@ export class Presence {
         if (this.online)
             this.write({ type: "presence", state }, () => { });
     }
-    /** A message has come, so its writer writes no more. */
+    /** Clears a user's typing indicator when their message arrives. */
     wrote(conv, user) {
         if (this.writers.get(conv)?.has(user))
             this.stopped(conv, user);
@@ -97,7 +98,7 @@ export class Presence {
             if (frame.type !== "presence")
                 return;
             this.take(frame);
-            // Large conversations tell of no changes.
+            // The server does not push changes for large conversations, so poll.
             const again = Number(frame["ttl_ms"]);
             if (again > 0)
                 this.pauses.set(conv, setTimeout(() => this.ask(conv, this.watched.get(conv) ?? []), again));

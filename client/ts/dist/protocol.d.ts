@@ -1,5 +1,5 @@
 import type { Code } from "./errors.js";
-/** Any object of a node. */
+/** Any frame sent by the server. */
 export interface Frame {
     type: string;
     ref?: number;
@@ -14,83 +14,88 @@ export type Policy = "from_join" | "all";
 export type Level = "linearizable" | "leader" | "stale";
 export type Notify = "default" | "all" | "mentions" | "none";
 export type EntryType = "created" | "message" | "member_added" | "member_removed" | "role_changed" | "edit" | "redact" | "react" | "key" | "erased" | (string & {});
-/** Ack says that the entry is on the disks of a quorum. */
+/** Ack confirms that a quorum of replicas has written the entry to disk. */
 export interface Ack {
+    /** The conversation ID. */
     conv?: string;
     seq: number;
+    /** The message number, which counts only the entries that are messages. */
     msg_no: number;
     time: number;
-    /** The Merkle root over the first size entries, or seq entries if size is absent. */
+    /** The Merkle root over the first size entries, or seq entries if size is omitted. */
     root: string;
     size?: number;
+    /** True if an earlier request had already appended the entry. */
     dup?: boolean;
 }
-/** Attachment is a file that belongs to a message: an upload, or an address elsewhere. */
+/** Attachment is a file attached to a message: either an upload or a reference to an external file. */
 export interface Attachment {
-    /** Without directories. */
+    /** The file name, without directories. */
     name: string;
-    /** Such as image/png. */
+    /** The media type, such as image/png. */
     type?: string;
-    /** In bytes. */
+    /** The size of the file in bytes. */
     size?: number;
     url?: string;
-    /** Instead of url: what your own programs find the file by. */
+    /** An application-defined identifier of an external file. Use it instead of url. */
     reference?: string;
     sha256?: string;
     width?: number;
     height?: number;
-    /** What it shows, for people who cannot see it. */
+    /** Alternative text that describes the file for screen readers. */
     alt?: string;
-    /** Instead of url: the id of an upload. The service fills in type, size, sha256 and preview. */
+    /** The ID of an uploaded file, instead of url. The server fills in type, size, sha256 and preview. */
     file?: string;
-    /** A ThumbHash in base64. */
+    /** A blurred placeholder image, as a ThumbHash in Base64. */
     blur?: string;
-    /** The size of the file's preview in bytes; absent if it has none. */
+    /** The size of the file's thumbnail in bytes. Omitted if it has none. */
     preview?: number;
-    /** Of a film or sound. */
+    /** The duration of a video or audio file, in milliseconds. */
     duration_ms?: number;
-    /** The loudness of a voice note over time: base64 digits, each a level from 0 to 63. */
+    /** The waveform of a voice message. Each Base64 digit is a volume level from 0 to 63. */
     wave?: string;
 }
-/** Box is a secret that is encrypted for one reader. */
+/** Box is a wrapped key: a secret key that is encrypted for one recipient. */
 export interface Box {
-    /** Of its key entry; only in answers. */
+    /** The sequence number of the key entry. Present only in responses. */
     seq?: number;
-    /** A member, or in the log of a user's keys a device. */
+    /** The recipient: a user ID in a conversation, or a device ID in a user's key log. */
     for: string;
-    /** Absent for a member who gets nothing. */
+    /** The wrapped key in base64url. Omitted for a member who does not receive the key. */
     box?: string;
 }
-/** Change gives a user a role; none removes the user. */
+/** Change assigns a role to a user. The role none removes the user from the conversation. */
 export interface Change {
+    /** The user ID. */
     user: string;
     role: Role;
 }
-/** DraftPage lists drafts, the oldest change first. */
+/** DraftPage lists drafts, ordered from the oldest change to the most recent. */
 export interface DraftPage {
-    /** There is more in the direction of reading. */
+    /** True if more items exist in the direction of the request. */
     more?: boolean;
     drafts: SavedDraft[];
 }
-/** Entry is one item in the log of a conversation. */
+/** Entry is one record in the log of a conversation, such as a message or a membership change. */
 export interface Entry {
     seq: number;
+    /** The message number, which counts only the entries that are messages. */
     msg_no: number;
-    /** Unix milliseconds; never decreases within a conversation. */
+    /** The time in Unix milliseconds. It never decreases within a conversation. */
     time: number;
     sender: string;
     device?: string;
-    /** As its sender wrote it; in lower case below level 3. Absent if no client named the entry. */
+    /** The UUID as the sender wrote it (lowercase below feature level 3). Omitted if no client supplied one. */
     id?: string;
-    /** One of created, message, member_added, member_removed, role_changed, edit, redact, react, key, erased, or a future one. */
+    /** One of created, message, member_added, member_removed, role_changed, edit, redact, react, key, erased. Later releases may add types. */
     type: EntryType;
-    /** The type that an erased entry had. */
+    /** The original type of a deleted entry. */
     was?: EntryType;
-    /** The entry that this one is about. */
+    /** The sequence number of the entry that this entry replies to or changes. */
     target?: number;
-    /** The answer shows in its thread only. */
+    /** Set if the reply appears only in its thread. */
     only?: "thread";
-    /** Replaces salt and body in the leaf of an erased entry. */
+    /** For a deleted entry: the hash of the original salt and body, from which its Merkle leaf is computed. */
     body_hash?: string;
     salt: string;
     kind?: Kind;
@@ -101,44 +106,50 @@ export interface Entry {
     content_type?: string;
     text?: string;
 }
-/** FeedPage lists conversations, the newest first. */
+/** FeedPage lists the user's conversations, ordered by most recent activity. */
 export interface FeedPage {
-    /** For the next request: what changes from now on. */
+    /** The sync token. Send it in a later request to get only the changes since this response. */
     token: string;
-    /** Where the next page begins. There may be one even after an empty page. */
+    /** The pagination cursor for the next page. It can be present even if this page is empty. */
     before?: string;
-    /** Some groups did not answer, so their conversations are missing. */
+    /** True if some Raft groups did not respond, so their conversations are missing. */
     partial?: boolean;
-    /** Over the conversations that the user is in and has not hidden. */
+    /** The number of unread messages in all of the user's conversations that are not hidden. */
     total_unread?: number;
     rows: FeedRow[];
-    /** The newest entries of the first rows, if asked for. */
+    /** The latest entries of the first conversations, if the request specified first. */
     pages?: Page[];
 }
-/** FeedRow is one conversation in the feed of a user. */
+/** FeedRow is one conversation in a user's conversation list. */
 export interface FeedRow {
+    /** The conversation ID. */
     conv: string;
-    /** None for a former member. */
+    /** The user's role, or none for a former member. */
     role: Role;
-    /** Of the newest entry that the user may see. */
+    /** The time of the latest activity that the user may see, in Unix milliseconds. */
     time: number;
-    /** A row replaces one with the same or a smaller version. */
+    /** The version of the row. Replace your copy unless it has a higher version. */
     version: number;
+    /** The latest sequence number of the conversation. */
     head: number;
     msg_no: number;
+    /** The sequence number of the last entry that the user has read. */
     read: number;
+    /** The read position as a message number. */
     read_no: number;
+    /** The sequence number of the last entry that the user has received. */
     delivered: number;
+    /** The number of unread messages. */
     unread: number;
-    /** Unread messages that mention the user. */
+    /** The number of unread messages that mention the user. */
     mentions?: number;
-    /** Threads that the user follows and that have unread answers which show only there. */
+    /** The number of followed threads that have unread thread-only replies. */
     threads?: number;
-    /** The newest unread answer in a thread that the user follows. */
+    /** The sequence number of the latest unread reply in a followed thread. */
     answer?: number;
-    /** The newest unread message with @here. */
+    /** The sequence number of the latest unread @here message. */
     here?: number;
-    /** Absent for default. */
+    /** The user's notification preference. Omitted if it is the default. */
     notify?: Notify;
     member_count?: number;
     pinned?: boolean;
@@ -148,63 +159,67 @@ export interface FeedRow {
     private?: boolean;
     blocked?: boolean;
     mentioned?: boolean;
-    /** The conversation is gone: drop the row. */
+    /** True if the conversation was deleted. Remove the row. */
     deleted?: boolean;
     muted_until?: number;
-    /** Absent if title and members have not changed since the token. */
+    /** The kind of conversation. Omitted if the title and members have not changed since the sync token. */
     kind?: Kind;
     title?: string;
-    /** The path of its uploaded picture, if it has one. Comes with kind. */
+    /** The URL path of the conversation's uploaded avatar, if any. Sent only together with kind. */
     avatar?: string;
 }
-/** Found lists messages that were found, the newest first. */
+/** Found lists the messages that match a search, most recent first. */
 export interface Found {
-    /** Where the next page begins. There may be one even after an empty page. */
+    /** The pagination cursor for the next page. It can be present even if this page is empty. */
     before?: string;
-    /** Some groups did not answer, so their conversations are missing. */
+    /** True if some Raft groups did not respond, so their conversations are missing. */
     partial?: boolean;
     hits: Hit[];
 }
-/** Hit is a message that a search has found. */
+/** Hit is a message that matches a search. */
 export interface Hit {
+    /** The conversation ID. */
     conv: string;
     kind: Kind;
     title?: string;
     seq: number;
     time: number;
     sender: string;
-    /** The part of the message around the first match. */
+    /** An excerpt of the message around the first match. */
     text: string;
-    /** What matches in text, in UTF-16 units. */
+    /** The ranges of text to highlight, in UTF-16 code units. */
     marks?: {
         from: number;
         to: number;
     }[];
 }
-/** Info has the head, settings and members of a conversation. */
+/** Info contains a conversation's settings, members and latest sequence number. */
 export interface Info {
+    /** The conversation ID. */
     conv: string;
     kind: Kind;
-    /** The name of the conversation. */
+    /** The display name of the conversation. */
     title?: string;
-    /** What the conversation is about. */
+    /** The topic or description of the conversation. */
     topic?: string;
-    /** A URL or an emoji. */
+    /** The conversation's avatar: an image URL or an emoji. */
     avatar?: string;
-    /** Whether people who are not members may read the channel. */
+    /** Whether the channel is public, so that non-members can read it. */
     open?: boolean;
-    /** How long texts are kept, in milliseconds; 0 keeps them for good. */
+    /** Message retention period in milliseconds; 0 keeps messages permanently. */
     retention_ms?: number;
-    /** How long members below admin wait between two messages, in milliseconds; 0 turns slow mode off. */
+    /** Slow mode: the minimum interval between a member's messages, in milliseconds. Admins and owners are exempt; 0 turns slow mode off. */
     slow_ms?: number;
-    /** Pinned messages, the oldest pin first. */
+    /** The sequence numbers of the pinned messages, in the order in which they were pinned. */
     pinned?: number[];
     policy?: Policy;
+    /** The latest sequence number of the conversation. */
     head: number;
+    /** The message number, which counts only the entries that are messages. */
     msg_no: number;
     time: number;
     root: string;
-    /** Absent for a reader of an open channel who is not a member. */
+    /** The caller's role. Omitted if the caller reads a public channel without being a member. */
     role: Role;
     member_count: number;
     members: {
@@ -213,82 +228,94 @@ export interface Info {
         seq: number;
     }[];
 }
-/** Invitation answers invite. */
+/** Invitation contains an invitation. It is the response to invite. */
 export interface Invitation {
+    /** The conversation ID. */
     conv: string;
-    /** Whoever has it can accept. */
+    /** The invitation code. Any user who knows it can accept the invitation. */
     code: string;
     role: Role;
     uses: number;
     expires: number;
 }
-/** KeyLog has the entries of a log that made a key or changed its members. */
+/** KeyLog contains the entries of a log that created a key or changed the members. */
 export interface KeyLog {
+    /** The conversation ID. */
     conv: string;
-    /** Instead of the rest: not_found, or unavailable. */
+    /** The error code if this log could not be read: not_found or unavailable. */
     code?: string;
+    /** The latest sequence number of the conversation. */
     head?: number;
-    /** There is more in the direction of reading. */
+    /** True if more items exist in the direction of the request. */
     more?: boolean;
-    /** Ascending by seq. */
+    /** The entries, in ascending order of sequence number. */
     entries: Entry[];
-    /** Those of the caller. */
+    /** The keys that were wrapped for the caller. */
     boxes?: Box[];
 }
-/** LinkPreview is what a web page says about itself, as plain text. Without fields there is none. */
+/** LinkPreview is the title and description of a linked web page, as plain text. An empty object means no preview. */
 export interface LinkPreview {
-    /** As it stands in the text of the message. */
+    /** The URL exactly as it appears in the message. */
     url?: string;
     title?: string;
     text?: string;
-    /** The name that the site gives itself: show the host of url too. */
+    /** The site's name. The site controls this value, so also display the host of url. */
     site?: string;
 }
-/** Mark says how far a user has read a conversation. */
+/** Mark is the caller's read and delivery position in a conversation. */
 export interface Mark {
+    /** The conversation ID. */
     conv: string;
+    /** The sequence number of the last entry that the user has read. */
     read?: number;
+    /** The sequence number of the last entry that the user has received. */
     delivered?: number;
-    /** Others are not told of read. */
+    /** If true, other members do not see this position. */
     private?: boolean;
 }
-/** Note is what has happened to a message since it was written. */
+/** Note summarizes the edits, replies and reactions of a message. */
 export interface Note {
     seq: number;
+    /** True if the message has been deleted. */
     erased?: boolean;
     text?: string;
+    /** The sequence number of the entry that contains the latest text. */
     edit?: number;
+    /** The time of the latest edit, in Unix milliseconds. */
     edited?: number;
-    /** In the thread that the message began. */
+    /** The number of replies, if the message is the root of a thread. */
     replies?: number;
-    /** When the newest reply came. */
+    /** The time of the latest reply, in Unix milliseconds. */
     replied?: number;
-    /** Who wrote the newest replies. */
+    /** The users who replied most recently. */
     repliers?: string[];
     reactions?: {
         text: string;
         count: number;
     }[];
-    /** The reader's own reaction. */
+    /** The caller's reaction. */
     own?: string;
-    /** Replaces the preview of the message. */
+    /** The current link preview, which replaces the one in the message. */
     preview?: LinkPreview;
 }
-/** Page answers history. */
+/** Page contains a page of entries. It is the response to history. */
 export interface Page {
+    /** The conversation ID. */
     conv: string;
+    /** The latest sequence number of the conversation. */
     head: number;
-    /** There is more in the direction of reading. */
+    /** True if more items exist in the direction of the request. */
     more: boolean;
-    /** Ascending by seq. */
+    /** The entries, in ascending order of sequence number. */
     entries: Entry[];
-    /** With a view: the next page is before from, or after to. */
+    /** With a view: the start of the scanned range. Request the next page with before=from or after=to. */
     from?: number;
     to?: number;
     notes?: Note[];
 }
-/** Proof has a path as in RFC 6962, section 2.1. */
+/** Proof contains a Merkle proof as defined in RFC 6962, section 2.1. */
 export interface Proof {
+    /** The conversation ID. */
     conv: string;
     seq?: number;
     leaf?: string;
@@ -298,80 +325,88 @@ export interface Proof {
     root: string;
     path: string[];
 }
-/** Reactors answers reactions. */
+/** Reactors lists the users who reacted to a message. It is the response to reactions. */
 export interface Reactors {
+    /** The conversation ID. */
     conv: string;
-    /** Where the next page begins. There may be one even after an empty page. */
+    /** The pagination cursor for the next page. It can be present even if this page is empty. */
     before?: string;
     who: {
         user: string;
         text: string;
     }[];
 }
-/** Receipt says how far another member has read and received. */
+/** Receipt is another member's read and delivery position (a read receipt). */
 export interface Receipt {
+    /** The user ID. */
     user: string;
+    /** The sequence number of the last entry that the user has read. */
     read?: number;
+    /** The sequence number of the last entry that the user has received. */
     delivered?: number;
 }
-/** SavedDraft is what a user is about to write. Without text and reply it was cleared. */
+/** SavedDraft is an unsent message. A draft without text and reply has been cleared. */
 export interface SavedDraft {
+    /** The conversation ID. */
     conv: string;
-    /** The first message of its thread; absent for the conversation itself. */
+    /** The root message of the draft's thread. Omitted for a draft in the main timeline. */
     thread?: number;
-    /** The limit is in bytes. */
+    /** The text of the draft. Its size limit is in bytes. */
     text?: string;
-    /** The message that it answers. */
+    /** The sequence number of the message that the draft replies to. */
     reply?: number;
-    /** Counts the changes of all drafts of the user. */
+    /** A counter that increases with every change to any of the user's drafts. */
     version: number;
     time: number;
 }
-/** Settings are what the admins of a conversation can change. */
+/** Settings are the properties of a conversation that its admins can change. */
 export interface Settings {
-    /** The name of the conversation. */
+    /** The display name of the conversation. */
     title?: string;
-    /** What the conversation is about. */
+    /** The topic or description of the conversation. */
     topic?: string;
-    /** A URL or an emoji. */
+    /** The conversation's avatar: an image URL or an emoji. */
     avatar?: string;
-    /** Whether people who are not members may read the channel. */
+    /** Whether the channel is public, so that non-members can read it. */
     open?: boolean;
-    /** How long texts are kept, in milliseconds; 0 keeps them for good. */
+    /** Message retention period in milliseconds; 0 keeps messages permanently. */
     retention_ms?: number;
-    /** How long members below admin wait between two messages, in milliseconds; 0 turns slow mode off. */
+    /** Slow mode: the minimum interval between a member's messages, in milliseconds. Admins and owners are exempt; 0 turns slow mode off. */
     slow_ms?: number;
 }
-/** Source names a message to forward. */
+/** Source identifies a message to forward. */
 export interface Source {
+    /** The conversation ID. */
     conv: string;
     seq: number;
 }
-/** Thread says where the user stands in a thread. */
+/** Thread reports whether the user follows a thread and where its unread replies begin. */
 export interface Thread {
+    /** The conversation ID. */
     conv: string;
-    /** The message that began it. */
+    /** The sequence number of the thread's root message. */
     thread: number;
     following?: boolean;
-    /** The first answer that a follower has not read. */
+    /** The sequence number of the first unread reply, if the user follows the thread. */
     unread_from?: number;
 }
-/** Welcome answers hello. */
+/** Welcome confirms that the connection is authenticated. It is the response to hello. */
 export interface Welcome {
+    /** The user ID. */
     user: string;
     device: string;
     session: string;
     node: string;
-    /** Another one than before says that the history may have gone back. */
+    /** The cluster ID. If it has changed, the cluster was restored from a backup and recent entries may be lost. */
     cluster?: string;
     version: number;
     time: number;
     expires: number;
     limits: Record<string, number>;
-    /** What a client may use that not every node and level has. */
+    /** The optional features that are available on this cluster. */
     features?: string[];
-    /** Who has to be a member of every new private conversation. */
+    /** A user who must be a member of every new end-to-end encrypted conversation. */
     private_member?: string;
-    /** If the node is gone, the client goes to another one after this time. */
+    /** If this node becomes unreachable, the client should wait this many milliseconds before it fails over. */
     return_ms?: number;
 }

@@ -1,22 +1,33 @@
 import type { Session } from "./session.js";
 /**
- * Has this browser told of messages while no page is open. Its service worker gets each notice as
- * the JSON of a push event, and shows it; docs/http.md has the fields.
+ * Manages this browser's Web Push subscription, which delivers notifications while no page is open. The service worker
+ * receives each notification as the JSON payload of a `push` event, and must display it. docs/guides/push-notifications.md
+ * lists the fields.
+ *
+ * @example
+ * ```ts
+ * const push = new Push(session, await navigator.serviceWorker.ready);
+ * button.onclick = () => push.turnOn();
+ * ```
  */
 export declare class Push {
     private readonly session;
     private readonly worker;
-    /** With `retract` the worker also gets a notice with `read` when a message that it has shown was read elsewhere. */
+    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
     private readonly options;
     constructor(session: Session, worker: ServiceWorkerRegistration, 
-    /** With `retract` the worker also gets a notice with `read` when a message that it has shown was read elsewhere. */
+    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
     options?: {
         retract?: boolean;
     });
-    /** Whether it is on. A subscription that either the browser or the service has lost is renewed. */
+    /**
+     * Returns whether push notifications are enabled. If the browser or the server has lost the subscription, it subscribes
+     * again.
+     */
     isOn(): Promise<boolean>;
-    /** Call it in the handler of a click, because the browser may ask the user. */
+    /** Enables push notifications. Call it from a click handler, because the browser may ask the user for permission. */
     turnOn(): Promise<void>;
+    /** Disables push notifications, and deletes the subscription from the server and the browser. */
     turnOff(): Promise<void>;
     private subscribe;
     private target;

@@ -4,21 +4,31 @@ const encode = (key) => btoa(String.fromCharCode(...new Uint8Array(key ?? new Ar
     .replaceAll("/", "_")
     .replaceAll("=", "");
 /**
- * Has this browser told of messages while no page is open. Its service worker gets each notice as
- * the JSON of a push event, and shows it; docs/http.md has the fields.
+ * Manages this browser's Web Push subscription, which delivers notifications while no page is open. The service worker
+ * receives each notification as the JSON payload of a `push` event, and must display it. docs/guides/push-notifications.md
+ * lists the fields.
+ *
+ * @example
+ * ```ts
+ * const push = new Push(session, await navigator.serviceWorker.ready);
+ * button.onclick = () => push.turnOn();
+ * ```
  */
 export class Push {
     session;
     worker;
     options;
     constructor(session, worker, 
-    /** With `retract` the worker also gets a notice with `read` when a message that it has shown was read elsewhere. */
+    /** With `retract`, the worker also receives a payload with `read` when a message that it has shown is read elsewhere. */
     options = {}) {
         this.session = session;
         this.worker = worker;
         this.options = options;
     }
-    /** Whether it is on. A subscription that either the browser or the service has lost is renewed. */
+    /**
+     * Returns whether push notifications are enabled. If the browser or the server has lost the subscription, it subscribes
+     * again.
+     */
     async isOn() {
         const subscription = await this.worker.pushManager.getSubscription();
         if (!subscription && globalThis.Notification?.permission !== "granted")
@@ -29,15 +39,16 @@ export class Push {
         await this.subscribe(target);
         return true;
     }
-    /** Call it in the handler of a click, because the browser may ask the user. */
+    /** Enables push notifications. Call it from a click handler, because the browser may ask the user for permission. */
     async turnOn() {
-        // First of all: Safari and Firefox do not ask once the click is over.
+        // Ask before any other await: Safari and Firefox show the prompt only during the click.
         if (globalThis.Notification?.permission === "default")
             await Notification.requestPermission?.();
         await this.subscribe(await this.target());
     }
+    /** Disables push notifications, and deletes the subscription from the server and the browser. */
     async turnOff() {
-        await this.session.http("DELETE", this.path); // first, or `isOn` would take the subscription for a lost one
+        await this.session.http("DELETE", this.path); // first, or `isOn` would treat the subscription as lost and renew it
         const subscription = await this.worker.pushManager.getSubscription();
         await subscription?.unsubscribe();
     }
@@ -46,7 +57,8 @@ export class Push {
             throw new ChatError("forbidden", "push notifications are disabled on this server");
         const manager = this.worker.pushManager;
         const old = await manager.getSubscription();
-        // The service drops an endpoint that the push service calls gone, though the browser may go on offering it.
+        // The server deletes an endpoint that the push service reports as expired, but the browser may keep
+        // returning it.
         if (old && (!endpoint || !fits(old, key)))
             await old.unsubscribe();
         else if (old && old.endpoint === endpoint && !retract === !this.options.retract)

@@ -1,15 +1,15 @@
 import { ChatError } from "./errors.js";
-/** A random pause in ms before try number `attempt`, from 0 to at most 20 s. */
+/** Returns a random exponential backoff in ms for the given attempt, at most 20 seconds. */
 export declare function jitter(attempt: number): number;
 /**
- * The pause in ms before the next connection. A message should not wait long after the nodes are back, so with one the
- * pause stays below 2 s for about a minute.
+ * Returns the delay in ms before the next connection attempt. While a message is waiting, the delay stays below 2 seconds
+ * for about a minute, so that the message is sent soon after the nodes recover.
  */
 export declare function reconnectPause(tries: number, sending: boolean): number;
-/** The pause in ms before what was refused for now is tried again, the first time with 0 refusals before it. */
+/** Returns the delay in ms before a retry after a temporary error. `refusals` is the number of earlier errors. */
 export declare function pauseAfter(error: ChatError, refusals: number): number;
-/** Calls back into the program. What it throws reaches the console, and nothing of the SDK. */
+/** Calls an application callback. An exception is rethrown in a microtask, so it is reported without disrupting the SDK. */
 export declare function tell<A extends unknown[]>(listener: ((...args: A) => void) | undefined, ...args: A): void;
-/** Codes after which an attempt may have been done all the same. */
+/** Returns whether a request that failed with this error may nevertheless have taken effect. */
 export declare function mayBeDone(error: ChatError): boolean;
 export type Timer = ReturnType<typeof setTimeout> | undefined;

@@ -1,26 +1,35 @@
 import type { Client } from "./client.js";
 import type { Outgoing } from "./message.js";
 import type { Subscription } from "./subscription.js";
-/** An entry or an ack that was kept. */
+/** The position of a cached entry or acknowledgment. */
 export interface Position {
+    /** The entry's sequence number. */
     seq: number;
+    /** The entry's time, in Unix milliseconds. */
     time: number;
 }
-/** The service was restored to an earlier state, and no longer has entries that this client has seen. */
+/** Describes the entries that a conversation lost when the server was restored from a backup. */
 export interface Rewind {
+    /** The affected conversation. */
     conv: string;
-    /** Up to here the history is as it was. Forget what follows: these numbers are given again. */
+    /** The last unchanged entry. Discard all later entries, because the server reuses their sequence numbers. */
     common: number;
-    /** The newest entry that the client knew. */
+    /** The latest entry that the client had seen. */
     seen: number;
-    /** This client's messages that were acknowledged and are gone. A `target` behind `common`, and uploaded files, may be gone, too. */
+    /**
+     * The messages from this client that were acknowledged but are now lost. Their files, and any `target` after `common`,
+     * may be lost too.
+     */
     lost: Outgoing[];
 }
 /**
- * Compares a conversation with an entry or an ack that was kept of it, after `welcome.cluster` has changed. Gives its seq if the
- * history is the same up to there, and else the last entry that is still the same, 0 for none. It goes by times: whatever a restored
- * cluster appends is later than all that the old one had. Without `exact`, the time is one by which the entry was there.
+ * Finds how much of a locally cached history survived a restore from backup. Call it when `welcome.cluster` has changed,
+ * with the last cached entry or acknowledgment. It returns that `seq` if the history is unchanged up to there. Otherwise
+ * it returns the last unchanged entry, or 0 if there is none.
+ *
+ * It compares timestamps: every entry that a restored cluster adds is later than all entries of the old cluster. If
+ * `exact` is false, `time` is only an upper bound for the entry's time.
  */
 export declare function commonSeq(client: Pick<Client, "history">, conv: string, { seq, time }: Position, exact?: boolean): Promise<number>;
-/** Lets each subscription go on or ends it, and tells what is lost. */
+/** Compares each conversation with the restored server, resumes or ends its subscription, and reports the lost entries. */
 export declare function compare(client: Client, subscriptions: Subscription[], sent: Outgoing[], told: (rewind: Rewind) => void): Promise<void>;

@@ -1,8 +1,11 @@
-const pagesMax = 100; // beyond them nothing counts as shared
+const pagesMax = 100; // beyond this, the histories are treated as having nothing in common
 /**
- * Compares a conversation with an entry or an ack that was kept of it, after `welcome.cluster` has changed. Gives its seq if the
- * history is the same up to there, and else the last entry that is still the same, 0 for none. It goes by times: whatever a restored
- * cluster appends is later than all that the old one had. Without `exact`, the time is one by which the entry was there.
+ * Finds how much of a locally cached history survived a restore from backup. Call it when `welcome.cluster` has changed,
+ * with the last cached entry or acknowledgment. It returns that `seq` if the history is unchanged up to there. Otherwise
+ * it returns the last unchanged entry, or 0 if there is none.
+ *
+ * It compares timestamps: every entry that a restored cluster adds is later than all entries of the old cluster. If
+ * `exact` is false, `time` is only an upper bound for the entry's time.
  */
 export async function commonSeq(client, conv, { seq, time }, exact = true) {
     let before = seq + 1;
@@ -14,15 +17,16 @@ export async function commonSeq(client, conv, { seq, time }, exact = true) {
         });
         const [first] = page.entries;
         if (!first)
-            return Math.min(page.head, before - 1); // what cannot be read cannot be missed
+            return Math.min(page.head, before - 1); // the user cannot read earlier entries, so their loss does not matter
         const old = page.entries.filter((entry) => entry.time <= time).at(-1);
+        // 0: both clusters ran at the same time, so timestamps prove nothing.
         if (old)
-            return exact && old.seq === seq && old.time < time ? 0 : old.seq; // 0: both clusters ran at once, so times tell nothing
+            return exact && old.seq === seq && old.time < time ? 0 : old.seq;
         before = first.seq;
     }
     return 0;
 }
-/** Lets each subscription go on or ends it, and tells what is lost. */
+/** Compares each conversation with the restored server, resumes or ends its subscription, and reports the lost entries. */
 export async function compare(client, subscriptions, sent, told) {
     const known = new Map();
     for (const { conv, next, seen } of subscriptions)
@@ -33,7 +37,7 @@ export async function compare(client, subscriptions, sent, told) {
     for (const [conv, at] of known) {
         let common;
         while (common === undefined) {
-            // A request outlasts connections, but not its time. Where the conversation may not be read, nothing is sure.
+            // Retry after a timeout. If the conversation cannot be read, assume that nothing survived.
             common = await commonSeq(client, conv, at, at.exact).catch((error) => (error.code === "timeout" ? undefined : 0));
         }
         if (client.state.phase === "closed")

@@ -1,15 +1,21 @@
 import type { Outgoing } from "./message.js";
 import type { Entry } from "./protocol.js";
-/** What a Client needs for private conversations. The class Sealed has it, in an entry point of its own. */
+/**
+ * The interface through which a `Client` encrypts and decrypts private conversations. `Sealed` from
+ * `@chatnode/client/sealed` implements it.
+ */
 export interface Sealer {
-    /** Answers a request that names a private conversation. Request and answer are clear text. */
+    /** Handles a request for a private conversation. Both the request and the response are plaintext. */
     answer(request: {
         type: string;
     } & Record<string, unknown>): Promise<unknown>;
-    /** The fields of the frame that sends a message; `stale` after the service has refused its key. */
+    /**
+     * Encrypts a message and returns the fields of its `send` request. `stale` is true if the server rejected the previous
+     * key.
+     */
     seal(message: Outgoing, stale: boolean): Promise<{
         id: string;
     }>;
-    /** Opens what a subscription has brought, when it was to go on at the seq `from`. */
+    /** Decrypts the entries from a subscription, which were expected to start at the sequence number `from`. */
     unseal(conv: string, entries: Entry[], from: number): Promise<Entry[]>;
 }

@@ -1,61 +1,84 @@
 import { Nodes } from "./nodes.js";
 import { type Storage } from "./storage.js";
+/** The credentials for signing in with a password. */
 export interface Credentials {
+    /** The user name. */
     user: string;
+    /** The user's password. */
     password: string;
-    /** What the list of the user's sessions calls this device. */
+    /** This device's name in the user's list of sessions. */
     device_name?: string;
 }
 type Address = string | Nodes;
-/** A user who is signed in with a password. All tabs that share the storage share the session. */
+/**
+ * A signed-in session, which renews its access token automatically. All tabs that use the same storage share the session.
+ * See docs/guides/authentication.md.
+ *
+ * @example
+ * ```ts
+ * const storage = new BrowserStorage();
+ * const node = location.origin;
+ * const session = (await Session.saved(node, storage)) ?? (await Session.signIn(node, { user: "ann", password }, storage));
+ * const chat = connect(node, { session, storage });
+ * ```
+ */
 export declare class Session {
     private readonly address;
     private grant;
     private readonly storage;
-    /** False when the storage has refused the session, which then lasts only as long as this object. */
+    /** False if the session could not be saved in the storage. It then lasts only as long as this object. */
     stored: boolean;
-    /** The base URL of the node where the session was opened. */
+    /** The base URL of the node that was current when the session was opened. */
     readonly node: string;
     private renewing;
     private constructor();
-    /** Signs in. The storage keeps the session for `Session.saved`. */
+    /** Signs in with a user name and password. If `storage` is given, {@link Session.saved} can resume the session later. */
     static signIn(node: Address, credentials: Credentials, storage?: Storage): Promise<Session>;
     /**
-     * Makes an account, with an invitation where the service asks for one, and signs in. `join`, the CONVERSATION/CODE of a link,
-     * serves as an invitation, and makes the user a member. `name` is what others see.
+     * Creates an account and signs in. `invitation` is an account invitation code, which some servers require.
+     * Alternatively, `join` is a conversation invitation in the form CONVERSATION/CODE, which also makes the user a member.
+     * `name` is the user's display name.
      */
     static register(node: Address, account: Credentials & {
         invitation?: string;
         join?: string;
         name?: string;
     }, storage?: Storage): Promise<Session>;
-    /** Signs in by the ticket of a link, which holds once. Some links let the user choose a new password. */
+    /** Signs in with a single-use ticket from a sign-in link. Some tickets also let the user set a new password. */
     static byTicket(node: Address, use: {
         ticket: string;
         new_password?: string;
         device_name?: string;
     }, storage?: Storage): Promise<Session>;
     private static open;
-    /** The session that the storage has from an earlier visit. */
+    /** Resumes the session that is saved in `storage`. Returns undefined if there is none. */
     static saved(node: Address, storage: Storage): Promise<Session | undefined>;
+    /** The signed-in user's ID. */
     get user(): string;
+    /** The session's device ID. */
     get device(): string;
-    /** A token that holds for a while; a new one in any case when the service refused the last. */
+    /**
+     * Returns an access token, and renews it first if it expires within a minute. Set `refused` to force a renewal after a
+     * rejection.
+     */
     token(refused?: boolean): Promise<string>;
-    /** Calls a route of the service as this user. */
+    /** Calls a route of the HTTP API as this user, and returns the parsed JSON response. */
     http<T>(method: string, path: string, body?: unknown): Promise<T>;
-    /** Ends the session in all tabs. Throws when the service could not be told; here it has ended all the same. */
+    /** Signs out in all tabs. If the server cannot be reached, it rejects, but the session is still removed from this device. */
     signOut(): Promise<void>;
     /**
-     * Exchanges the refresh token. Each can be exchanged once, and one that is much older ends the
-     * session, so another tab that was faster is looked for in the storage.
+     * Exchanges the refresh token for a new grant. A refresh token is single-use, and reusing an old one revokes the
+     * session. This therefore first checks the storage, in case another tab has already renewed it.
      */
     private renew;
-    /** The service has acted by now: a name is taken, a ticket or a token used up. So a storage that fails must not lose the grant. */
+    /**
+     * Saves the grant. A storage error must not discard it, because the server has already registered the name or consumed
+     * the ticket or token.
+     */
     private store;
     private unstore;
     private saved;
-    /** Runs work while no other tab does. Browsers have locks with HTTPS and on localhost. */
+    /** Runs `work` under a lock that is shared by all tabs. Web Locks are available only with HTTPS and on localhost. */
     private exclusively;
 }
 export {};

@@ -8,15 +8,26 @@ function call(node, method, path, request) {
     return node instanceof Nodes ? node.http(method, path, request) : http(baseURL(node), method, path, request);
 }
 const key = "session";
-const renewBefore = 60_000; // of the end of a token
-/** A user who is signed in with a password. All tabs that share the storage share the session. */
+const renewBefore = 60_000; // how long before its expiry a token is renewed, in ms
+/**
+ * A signed-in session, which renews its access token automatically. All tabs that use the same storage share the session.
+ * See docs/guides/authentication.md.
+ *
+ * @example
+ * ```ts
+ * const storage = new BrowserStorage();
+ * const node = location.origin;
+ * const session = (await Session.saved(node, storage)) ?? (await Session.signIn(node, { user: "ann", password }, storage));
+ * const chat = connect(node, { session, storage });
+ * ```
+ */
 export class Session {
     address;
     grant;
     storage;
-    /** False when the storage has refused the session, which then lasts only as long as this object. */
+    /** False if the session could not be saved in the storage. It then lasts only as long as this object. */
     stored = true;
-    /** The base URL of the node where the session was opened. */
+    /** The base URL of the node that was current when the session was opened. */
     node;
     renewing;
     constructor(address, grant, storage) {
@@ -25,18 +36,19 @@ export class Session {
         this.storage = storage;
         this.node = address instanceof Nodes ? address.current : baseURL(address);
     }
-    /** Signs in. The storage keeps the session for `Session.saved`. */
+    /** Signs in with a user name and password. If `storage` is given, {@link Session.saved} can resume the session later. */
     static signIn(node, credentials, storage) {
         return Session.open(node, "/v1/login", { body: credentials }, storage);
     }
     /**
-     * Makes an account, with an invitation where the service asks for one, and signs in. `join`, the CONVERSATION/CODE of a link,
-     * serves as an invitation, and makes the user a member. `name` is what others see.
+     * Creates an account and signs in. `invitation` is an account invitation code, which some servers require.
+     * Alternatively, `join` is a conversation invitation in the form CONVERSATION/CODE, which also makes the user a member.
+     * `name` is the user's display name.
      */
     static register(node, account, storage) {
         return Session.open(node, "/v1/register", { body: account, key: newID() }, storage);
     }
-    /** Signs in by the ticket of a link, which holds once. Some links let the user choose a new password. */
+    /** Signs in with a single-use ticket from a sign-in link. Some tickets also let the user set a new password. */
     static byTicket(node, use, storage) {
         return Session.open(node, "/v1/ticket", { body: use, key: newID() }, storage);
     }
@@ -45,18 +57,23 @@ export class Session {
         await session.store();
         return session;
     }
-    /** The session that the storage has from an earlier visit. */
+    /** Resumes the session that is saved in `storage`. Returns undefined if there is none. */
     static async saved(node, storage) {
         const grant = (await storage.get(key));
         return grant && new Session(node, grant, storage);
     }
+    /** The signed-in user's ID. */
     get user() {
         return this.grant.user;
     }
+    /** The session's device ID. */
     get device() {
         return this.grant.device;
     }
-    /** A token that holds for a while; a new one in any case when the service refused the last. */
+    /**
+     * Returns an access token, and renews it first if it expires within a minute. Set `refused` to force a renewal after a
+     * rejection.
+     */
     async token(refused = false) {
         if (refused || this.grant.expires_ms - serviceTime() < renewBefore) {
             this.renewing ??= this.exclusively(() => this.renew()).finally(() => (this.renewing = undefined));
@@ -64,19 +81,19 @@ export class Session {
         }
         return this.grant.token;
     }
-    /** Calls a route of the service as this user. */
+    /** Calls a route of the HTTP API as this user, and returns the parsed JSON response. */
     async http(method, path, body) {
         return call(this.address, method, path, { token: await this.token(), body });
     }
-    /** Ends the session in all tabs. Throws when the service could not be told; here it has ended all the same. */
+    /** Signs out in all tabs. If the server cannot be reached, it rejects, but the session is still removed from this device. */
     async signOut() {
         const { refresh_token } = await this.saved().catch(() => this.grant);
         await this.unstore();
         await call(this.address, "POST", "/v1/logout", { body: { refresh_token } });
     }
     /**
-     * Exchanges the refresh token. Each can be exchanged once, and one that is much older ends the
-     * session, so another tab that was faster is looked for in the storage.
+     * Exchanges the refresh token for a new grant. A refresh token is single-use, and reusing an old one revokes the
+     * session. This therefore first checks the storage, in case another tab has already renewed it.
      */
     async renew() {
         const used = this.grant;
@@ -105,7 +122,10 @@ export class Session {
             this.grant = newer;
         }
     }
-    /** The service has acted by now: a name is taken, a ticket or a token used up. So a storage that fails must not lose the grant. */
+    /**
+     * Saves the grant. A storage error must not discard it, because the server has already registered the name or consumed
+     * the ticket or token.
+     */
     async store() {
         try {
             await this.storage.set(key, this.grant);
@@ -113,7 +133,7 @@ export class Session {
         }
         catch {
             this.stored = false;
-            await this.unstore(); // a tab that used the old refresh token would end the session
+            await this.unstore(); // another tab would revoke the session by using the old refresh token
         }
     }
     async unstore() {
@@ -127,10 +147,10 @@ export class Session {
             throw new ChatError("unauthenticated", "the user has signed out");
         return saved;
     }
-    /** Runs work while no other tab does. Browsers have locks with HTTPS and on localhost. */
+    /** Runs `work` under a lock that is shared by all tabs. Web Locks are available only with HTTPS and on localhost. */
     async exclusively(work) {
         let running;
-        // The request is refused where the site may store nothing.
+        // The lock request fails if the browser blocks storage for the site.
         await globalThis.navigator?.locks?.request("chatnode session", () => (running = work())).catch(() => { });
         await (running ?? work());
     }

@@ -1,5 +1,5 @@
 export declare function sha256(data: Uint8Array): Uint8Array;
-/** Hashes data that comes in parts. */
+/** Computes a hash incrementally. */
 export declare class Sha256 {
     private readonly h;
     private rest;

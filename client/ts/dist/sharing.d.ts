@@ -1,14 +1,23 @@
 import type { Client } from "./client.js";
 import type { Ack, LinkPreview, Reactors } from "./protocol.js";
-/** Lists who has reacted to a message: with the emoji `text`, or in any way. Needs the feature `reactions`. */
+/**
+ * Lists the users who reacted to a message, optionally only with the emoji `text`. Requires the server feature
+ * `reactions`.
+ */
 export declare function whoReacted(client: Client, conv: string, target: number, options?: {
     text?: string;
     limit?: number;
     before?: string;
 }): Promise<Reactors>;
-/** The preview that a link would get; without a `title` it has none. Needs the feature `previews`. */
+/**
+ * Returns the link preview for a URL. The result has no `title` if no preview is available. Requires the server feature
+ * `previews`.
+ */
 export declare function previewLink(client: Client, url: string): Promise<LinkPreview>;
-/** Takes the preview of an own message away. Needs the feature `drop_preview`. */
+/** Removes the link preview from one of the user's messages. Requires the server feature `drop_preview`. */
 export declare function dropPreview(client: Client, conv: string, target: number): Promise<Ack>;
-/** The first link of a text that may have a preview, for `preview` of a message. Links in code have none. */
+/**
+ * Returns the first link in a text that is eligible for a preview, ignoring links in Markdown code. Use it for
+ * `Message.preview`.
+ */
 export declare function firstLink(text: string): string | undefined;

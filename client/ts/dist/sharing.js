@@ -1,22 +1,31 @@
 import { newID } from "./ids.js";
-/** Lists who has reacted to a message: with the emoji `text`, or in any way. Needs the feature `reactions`. */
+/**
+ * Lists the users who reacted to a message, optionally only with the emoji `text`. Requires the server feature
+ * `reactions`.
+ */
 export function whoReacted(client, conv, target, options = {}) {
     return client.request({ type: "reactions", conv, target, ...options });
 }
-/** The preview that a link would get; without a `title` it has none. Needs the feature `previews`. */
+/**
+ * Returns the link preview for a URL. The result has no `title` if no preview is available. Requires the server feature
+ * `previews`.
+ */
 export function previewLink(client, url) {
     return client.request({ type: "preview", url });
 }
-/** Takes the preview of an own message away. Needs the feature `drop_preview`. */
+/** Removes the link preview from one of the user's messages. Requires the server feature `drop_preview`. */
 export function dropPreview(client, conv, target) {
     return client.request({ type: "drop_preview", conv, id: newID(), target });
 }
-// Code is matched too, so that the links within it are passed over.
+// Also matches Markdown code, so that links inside code are skipped.
 const codeOrLink = /```.*?```|`[^`\n]*`|\bhttps?:\/\/[^\s<>"`\p{So}、。，！？）」]+/gsu;
 const webAddress = /^https?:\/\/[^/?#@:\\][^/?#@\\]*([/?#][^\\]*)?$/;
 const linkMax = 2048;
 const countOf = (text, sign) => text.split(sign).length;
-/** The first link of a text that may have a preview, for `preview` of a message. Links in code have none. */
+/**
+ * Returns the first link in a text that is eligible for a preview, ignoring links in Markdown code. Use it for
+ * `Message.preview`.
+ */
 export function firstLink(text) {
     for (let [link] of text.matchAll(codeOrLink)) {
         if (link.length > linkMax)

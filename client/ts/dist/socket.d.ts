@@ -1,6 +1,6 @@
 import { ChatError } from "./errors.js";
 import type { Frame, Welcome } from "./protocol.js";
-/** What the SDK uses of a WebSocket. The browser's class has it, and that of the package `ws`. */
+/** The subset of the standard WebSocket interface that the SDK uses. Browsers and the `ws` package both implement it. */
 export interface Socket {
     onopen: ((event: any) => void) | null;
     onmessage: ((event: any) => void) | null;
@@ -9,21 +9,22 @@ export interface Socket {
     send(data: string): void;
     close(code?: number): void;
 }
-/** Writes an object to the present connection; what the node answers goes to answer. */
+/** Sends an object on the current connection, and passes the response to `answer`. */
 export type Write = (object: {
     type: string;
 } & Record<string, unknown>, answer: (frame: Frame) => void) => void;
+/** A WebSocket constructor, for the `WebSocket` option of `connect`. */
 export type SocketClass = new (url: string, protocols?: string[]) => Socket;
 export declare const frameBytes: number;
-/** The length of text in UTF-8, where it may be above max; else an upper bound. */
+/** Returns the UTF-8 length of `text` if it could exceed `max`, and otherwise a cheap upper bound. */
 export declare function bytesOf(text: string, max: number): number;
 export interface ConnectionEvents {
     welcome(hello: Welcome): void;
     frame(frame: Frame): void;
-    /** Once, after which nothing comes. */
+    /** Called once when the connection closes. No events follow it. */
     end(error: ChatError): void;
 }
-/** One connection to a node, from the dial to its end. */
+/** One WebSocket connection to a node, from opening to closing. */
 export declare class Connection {
     private readonly events;
     private readonly socket;
@@ -33,9 +34,9 @@ export declare class Connection {
     private timer;
     private heard;
     constructor(url: string, Class: SocketClass, hello: object, events: ConnectionEvents);
-    /** Writes an object with all others of this turn. */
+    /** Queues an object. Objects that are queued in the same task are batched into one frame. */
     send(object: string): void;
-    /** Looks now whether the node still answers, as after the device slept. */
+    /** Pings the node immediately, for example after the device wakes from sleep. */
     probe(): void;
     private watch;
     private flush;

@@ -1,19 +1,19 @@
 import { ChatError, codeOfClose, errorOf } from "./errors.js";
-export const frameBytes = 512 * 1024; // of what a node takes
+export const frameBytes = 512 * 1024; // the server's frame size limit
 const frameObjects = 512;
 const welcomeWithin = 10_000;
-const pingAfter = 10_000; // of silence
+const pingAfter = 10_000; // idle time before a ping, in ms
 const pongWithin = 5_000;
 const encoder = new TextEncoder();
-/** The length of text in UTF-8, where it may be above max; else an upper bound. */
+/** Returns the UTF-8 length of `text` if it could exceed `max`, and otherwise a cheap upper bound. */
 export function bytesOf(text, max) {
     return text.length * 3 <= max ? text.length * 3 : encoder.encode(text).length;
 }
-/** One connection to a node, from the dial to its end. */
+/** One WebSocket connection to a node, from opening to closing. */
 export class Connection {
     events;
     socket;
-    queue = []; // objects for the next frames
+    queue = []; // serialized objects waiting to be written
     welcomed = false;
     over = false;
     timer;
@@ -27,13 +27,13 @@ export class Connection {
         socket.onerror = () => this.close(new ChatError("unavailable", `cannot connect to ${url}`));
         socket.onclose = ({ code, reason }) => this.close(new ChatError(codeOfClose(code), reason || "the connection was lost"));
     }
-    /** Writes an object with all others of this turn. */
+    /** Queues an object. Objects that are queued in the same task are batched into one frame. */
     send(object) {
         this.queue.push(object);
         if (this.queue.length === 1)
             queueMicrotask(() => this.flush());
     }
-    /** Looks now whether the node still answers, as after the device slept. */
+    /** Pings the node immediately, for example after the device wakes from sleep. */
     probe() {
         if (!this.welcomed || this.over)
             return;
@@ -90,7 +90,7 @@ export class Connection {
             }
         }
         catch (cause) {
-            // Listeners are called by tell, so the fault is the frame's.
+            // Application callbacks cannot throw here (see `tell`), so the frame must be malformed.
             this.close(new ChatError("unavailable", "cannot parse a frame from the server", 0, { cause }));
         }
     }
@@ -110,14 +110,14 @@ export class Connection {
     close(error) {
         if (this.over)
             return;
-        this.flush(); // read marks and a sign-out are often the last thing written
+        this.flush(); // read positions and sign-outs are often queued just before closing
         this.over = true;
         clearTimeout(this.timer);
         try {
             this.socket.close(1000);
         }
         catch {
-            // It was not open yet.
+            // The socket was not open yet.
         }
         this.events.end(error);
     }

@@ -1,17 +1,20 @@
 /**
- * Where the SDK keeps what has to outlive the page: unsent messages, sign-ins and the roots
- * of verified histories. Values are plain JSON data.
+ * A key-value store for data that must survive a restart: unsent messages, sessions and the Merkle roots of verified
+ * histories. Values are plain JSON data.
  */
 export interface Storage {
+    /** Returns the value for a key, or undefined if there is none. */
     get(key: string): Promise<unknown>;
+    /** Stores a value, replacing any earlier one. */
     set(key: string, value: unknown): Promise<void>;
+    /** Deletes a key. It is not an error if the key does not exist. */
     delete(key: string): Promise<void>;
-    /** All pairs whose key begins with prefix, by key. */
+    /** Returns all key-value pairs whose key starts with `prefix`, sorted by key. */
     list(prefix: string): Promise<[key: string, value: unknown][]>;
-    /** Deletes everything, as after a user has signed out. */
+    /** Deletes all keys, for example after the user signs out. */
     clear(): Promise<void>;
 }
-/** Keeps everything until the program ends. */
+/** A {@link Storage} that keeps its data in memory until the program exits. */
 export declare class MemoryStorage implements Storage {
     private readonly rows;
     get(key: string): Promise<unknown>;
@@ -20,7 +23,7 @@ export declare class MemoryStorage implements Storage {
     list(prefix: string): Promise<[string, unknown][]>;
     clear(): Promise<void>;
 }
-/** Keeps everything in the browser, for all tabs of this site. */
+/** A {@link Storage} that keeps its data in IndexedDB, shared by all tabs of the site. */
 export declare class BrowserStorage implements Storage {
     private readonly name;
     private readonly durability?;

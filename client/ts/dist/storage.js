@@ -1,4 +1,4 @@
-/** Keeps everything until the program ends. */
+/** A {@link Storage} that keeps its data in memory until the program exits. */
 export class MemoryStorage {
     rows = new Map();
     async get(key) {
@@ -19,12 +19,12 @@ export class MemoryStorage {
         this.rows.clear();
     }
 }
-/** Keeps everything in the browser, for all tabs of this site. */
+/** A {@link Storage} that keeps its data in IndexedDB, shared by all tabs of the site. */
 export class BrowserStorage {
     name;
     durability;
     opened;
-    turn; // of the newest writes; over when their turn is
+    turn; // the latest write transaction, reused while it is still active
     constructor(name = "chatnode", durability) {
         this.name = name;
         this.durability = durability;
@@ -35,7 +35,7 @@ export class BrowserStorage {
         return new Promise((resolve, reject) => {
             let request;
             try {
-                // What is written in one turn shares a transaction, of which each takes milliseconds.
+                // Reuse the active transaction if possible, because each transaction takes milliseconds.
                 request = work(this.turn.objectStore("rows"));
             }
             catch {
@@ -58,7 +58,7 @@ export class BrowserStorage {
                 const again = () => (this.opened = undefined);
                 db.onclose = again;
                 db.onversionchange = () => {
-                    db.close(); // another tab deletes it
+                    db.close(); // another tab is deleting the database
                     again();
                 };
                 resolve(db);

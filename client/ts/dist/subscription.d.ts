@@ -2,23 +2,37 @@ import { ChatError } from "./errors.js";
 import type { Entry, Frame, Receipt } from "./protocol.js";
 import type { Sealer } from "./sealer.js";
 import type { Write } from "./socket.js";
+/** The options of `Client.subscribe`. */
 export interface SubscribeOptions {
-    /** The first entry to deliver. When absent: only what comes from now on. */
+    /** The sequence number of the first entry to deliver. By default, only new entries are delivered. */
     from?: number;
-    /** Gets new entries in order, each once. Without it the subscription is iterated. */
+    /**
+     * Called with each batch of entries, in order and without duplicates. Without this callback, iterate over the
+     * subscription.
+     */
     entries?(entries: Entry[]): void;
-    /** The newest entries are enough: when too many come, or the reader is behind, the node leaves some out. */
+    /**
+     * Favors the latest entries over completeness. If entries arrive faster than the client receives them, the server skips
+     * some.
+     */
     live?: boolean;
-    /** Gets what a live subscription leaves out, both ends included, in order with `entries`. `history` has them. */
+    /**
+     * Called with each inclusive range that a live subscription skips, in order with `entries`. Use `Client.history` to
+     * fetch them.
+     */
     skipped?(from: number, to: number): void;
-    /** Gets how far other members have read and received: all of them first, then who has moved. */
+    /** Called with the read and delivery receipts of other members: first all of them, then only the changes. */
     marks?(marks: Receipt[]): void;
-    /** Says why the subscription ended by itself: `not_found` after the user was removed, a `Rewound` after a restore. */
+    /**
+     * Called if the subscription ends without `close`: with `not_found` if the user was removed, or with `Rewound` after a
+     * restore.
+     */
     ended?(error: ChatError): void;
 }
 /**
- * Delivers a conversation without gap, duplicate or reordering, over any number of
- * connections. `for await (const entry of subscription)` reads it at the reader's own pace.
+ * Delivers a conversation's entries without gaps, duplicates or reordering, and resumes automatically after a reconnect.
+ * Create one with `Client.subscribe`. Read it with `for await (const entry of subscription)`, which applies backpressure,
+ * or with the `entries` callback.
  */
 export declare class Subscription implements AsyncIterable<Entry> {
     readonly conv: string;
@@ -27,17 +41,24 @@ export declare class Subscription implements AsyncIterable<Entry> {
     private readonly changed;
     private readonly left;
     private readonly sealer;
-    /** The newest entry that the node told of. */
+    /** The latest sequence number that the server has reported. */
     head: number;
-    /** The next entry to be delivered; 0 until the node has said where a new one begins. */
+    /**
+     * The next sequence number that the subscription expects. Without `from`, it is 0 until the server confirms the
+     * subscription.
+     */
     next: number;
+    /** Why the subscription ended; undefined while it is active. */
     error: ChatError | undefined;
-    /** The last entry that was delivered, or without a seq the time by which all before `next` was there. */
+    /**
+     * Used by the client after a restore: the last delivered entry, or only a time by which all entries before `next`
+     * existed.
+     */
     seen: {
         seq?: number;
         time: number;
     } | undefined;
-    /** Restores of the service after which it has yet to be compared. */
+    /** Used by the client: the number of restores for which the history comparison is pending. */
     doubts: number;
     private state;
     private opening;
@@ -51,31 +72,44 @@ export declare class Subscription implements AsyncIterable<Entry> {
     private turn;
     private unopened;
     constructor(conv: string, options: SubscribeOptions, write: Write, changed: (gap: boolean) => void, left: () => void, sealer: () => Promise<Sealer>);
-    /** Whether everything that the node knows was delivered. */
+    /** Whether all entries that the server has reported have been delivered. */
     get current(): boolean;
     /** Ends the subscription. */
     close(): void;
+    /**
+     * Yields the entries. It returns when the subscription is closed, and throws if it ends with an error. Leaving the loop
+     * closes it.
+     */
     [Symbol.asyncIterator](): AsyncGenerator<Entry, void, undefined>;
-    /** Asks the node for everything from the next entry on. */
+    /** Used by the client to subscribe on the server, starting at `next`. */
     open(): void;
-    /** Takes the outcome of a comparison: the last entry that is still the same. */
+    /** Used by the client to resume or end the subscription after a restore. `common` is the last unchanged entry. */
     settle(common: number): void;
+    /** Used by the client when the connection is lost. */
     disconnected(): void;
+    /** Used by the client to deliver entries that the server pushed. */
     take(entries: Entry[], head: number): void;
-    /** Takes the node's word that it leaves entries out. Like an entry, this has to follow what came before. */
+    /**
+     * Used by the client when the server skips entries. Like an entry, the range must directly follow what was already
+     * delivered.
+     */
     skip(from: number, to: number): void;
+    /** Used by the client to deliver read receipts. */
     takeMarks(marks: Receipt[]): void;
-    /** Takes the node's word that the subscription is over. */
+    /** Used by the client when the server ends the subscription. */
     unsubscribed(frame: Frame): void;
     private opened;
-    /** Reads what a removed user may still read, up to the entry that removed him. */
+    /** Fetches the entries that a removed user may still read, up to the entry that records the removal. */
     private readRest;
     private refused;
     private hand;
-    /** Opening takes time, so in a private conversation all that the reader is told waits for what came before. */
+    /**
+     * Runs `work` in order with earlier deliveries. In a private conversation, it waits until the earlier entries are
+     * decrypted.
+     */
     private inTurn;
     private deliver;
-    /** Ends after all that has come was delivered. */
+    /** Ends the subscription after all received entries have been delivered. */
     private end;
     private stop;
     private leave;

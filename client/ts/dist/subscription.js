@@ -2,12 +2,13 @@ import { ChatError, errorOf, Rewound } from "./errors.js";
 import { serviceTime } from "./ids.js";
 import { isPrivate } from "./message.js";
 import { jitter, tell } from "./retry.js";
-const queueMax = 256; // entries kept for who iterates
-const unopenedMax = 100; // frames of a private conversation that wait to be opened
-const behindMax = 20; // what this client has seen may never come again
+const queueMax = 256; // entries buffered for the iterator
+const unopenedMax = 100; // frames of a private conversation that may wait for decryption
+const behindMax = 20; // retries after `behind`; the entries may be lost permanently
 /**
- * Delivers a conversation without gap, duplicate or reordering, over any number of
- * connections. `for await (const entry of subscription)` reads it at the reader's own pace.
+ * Delivers a conversation's entries without gaps, duplicates or reordering, and resumes automatically after a reconnect.
+ * Create one with `Client.subscribe`. Read it with `for await (const entry of subscription)`, which applies backpressure,
+ * or with the `entries` callback.
  */
 export class Subscription {
     conv;
@@ -16,25 +17,32 @@ export class Subscription {
     changed;
     left;
     sealer;
-    /** The newest entry that the node told of. */
+    /** The latest sequence number that the server has reported. */
     head = 0;
-    /** The next entry to be delivered; 0 until the node has said where a new one begins. */
+    /**
+     * The next sequence number that the subscription expects. Without `from`, it is 0 until the server confirms the
+     * subscription.
+     */
     next;
+    /** Why the subscription ended; undefined while it is active. */
     error;
-    /** The last entry that was delivered, or without a seq the time by which all before `next` was there. */
+    /**
+     * Used by the client after a restore: the last delivered entry, or only a time by which all entries before `next`
+     * existed.
+     */
     seen;
-    /** Restores of the service after which it has yet to be compared. */
+    /** Used by the client: the number of restores for which the history comparison is pending. */
     doubts = 0;
     state = "closed";
-    opening = 0; // the one that counts
-    started = false; // an entry came since
+    opening = 0; // identifies the current subscribe request
+    started = false; // an entry has arrived since that request
     refusals = 0;
     behind = 0;
-    paused = false; // the queue was full
+    paused = false; // unsubscribed because the queue is full
     queue = [];
     wake = () => { };
     timer;
-    turn = Promise.resolve(); // until all that came is opened
+    turn = Promise.resolve(); // resolves when all received entries are decrypted
     unopened = 0;
     constructor(conv, options, write, changed, left, sealer) {
         this.conv = conv;
@@ -45,7 +53,7 @@ export class Subscription {
         this.sealer = sealer;
         this.next = options.from ?? 0;
     }
-    /** Whether everything that the node knows was delivered. */
+    /** Whether all entries that the server has reported have been delivered. */
     get current() {
         return this.state === "open" && this.next > this.head && !this.unopened;
     }
@@ -53,6 +61,10 @@ export class Subscription {
     close() {
         this.stop(new ChatError("canceled", "the subscription is closed"));
     }
+    /**
+     * Yields the entries. It returns when the subscription is closed, and throws if it ends with an error. Leaving the loop
+     * closes it.
+     */
     async *[Symbol.asyncIterator]() {
         try {
             for (;;) {
@@ -78,7 +90,7 @@ export class Subscription {
             this.close();
         }
     }
-    /** Asks the node for everything from the next entry on. */
+    /** Used by the client to subscribe on the server, starting at `next`. */
     open() {
         if (this.state === "ended" || this.paused || this.doubts)
             return;
@@ -92,7 +104,7 @@ export class Subscription {
                 this.opened(frame);
         });
     }
-    /** Takes the outcome of a comparison: the last entry that is still the same. */
+    /** Used by the client to resume or end the subscription after a restore. `common` is the last unchanged entry. */
     settle(common) {
         this.doubts--;
         if (common < this.next - 1)
@@ -100,14 +112,16 @@ export class Subscription {
         else
             this.open();
     }
+    /** Used by the client when the connection is lost. */
     disconnected() {
         clearTimeout(this.timer);
         if (this.state !== "ended")
             this.state = "closed";
     }
+    /** Used by the client to deliver entries that the server pushed. */
     take(entries, head) {
         if (this.state !== "open")
-            return; // of an older opening
+            return; // the entries belong to an earlier subscribe request
         if (this.unopened > unopenedMax) {
             this.state = "closed";
             return void this.turn.then(() => this.open());
@@ -121,7 +135,8 @@ export class Subscription {
                 throw new TypeError("the server sent an entry without a valid seq");
             if (entry.seq < this.next)
                 continue;
-            // The first after an opening may be later than asked for: what is before it may not be read.
+            // The first entry after a subscribe may be later than requested, because the user may not read earlier
+            // ones.
             if (entry.seq > this.next && this.started) {
                 gap = true;
                 break;
@@ -135,7 +150,10 @@ export class Subscription {
             this.open();
         this.changed(gap);
     }
-    /** Takes the node's word that it leaves entries out. Like an entry, this has to follow what came before. */
+    /**
+     * Used by the client when the server skips entries. Like an entry, the range must directly follow what was already
+     * delivered.
+     */
     skip(from, to) {
         if (this.state !== "open" || !(to >= this.next))
             return;
@@ -151,10 +169,11 @@ export class Subscription {
         }
         this.changed(gap);
     }
+    /** Used by the client to deliver read receipts. */
     takeMarks(marks) {
         tell(this.options.marks, marks);
     }
-    /** Takes the node's word that the subscription is over. */
+    /** Used by the client when the server ends the subscription. */
     unsubscribed(frame) {
         if (this.state === "open")
             this.refused(errorOf(frame));
@@ -175,7 +194,7 @@ export class Subscription {
         else
             this.refused(error);
     }
-    /** Reads what a removed user may still read, up to the entry that removed him. */
+    /** Fetches the entries that a removed user may still read, up to the entry that records the removal. */
     readRest(why) {
         const opening = this.opening;
         this.write({ type: "history", conv: this.conv, after: this.next - 1 }, (frame) => {
@@ -190,7 +209,7 @@ export class Subscription {
                 this.next = fresh[fresh.length - 1].seq + 1;
             this.hand(fresh, from);
             if (this.paused)
-                return; // and refused again once there is room
+                return; // resumes when the queue has space, after the next subscribe is rejected
             if (more && fresh.length)
                 this.readRest(why);
             else
@@ -211,7 +230,10 @@ export class Subscription {
         this.seen = entries.at(-1);
         this.inTurn((opened) => this.deliver(opened), entries, from);
     }
-    /** Opening takes time, so in a private conversation all that the reader is told waits for what came before. */
+    /**
+     * Runs `work` in order with earlier deliveries. In a private conversation, it waits until the earlier entries are
+     * decrypted.
+     */
     inTurn(work, entries = [], from = 0) {
         if (!isPrivate(this.conv))
             return work(entries);
@@ -242,7 +264,7 @@ export class Subscription {
             this.write({ type: "unsubscribe", conv: this.conv }, () => { });
         }
     }
-    /** Ends after all that has come was delivered. */
+    /** Ends the subscription after all received entries have been delivered. */
     end(error) {
         if (this.state === "ended")
             return;

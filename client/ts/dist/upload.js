@@ -4,21 +4,24 @@ import { pauseAfter, tell } from "./retry.js";
 import { Sha256 } from "./sha256.js";
 import { canceled, pause } from "./transfer.js";
 const bodyMax = 8 << 20;
-const bodyBehindProxy = 900_000; // nginx refuses more than 1 MiB unless it is told otherwise
+const bodyBehindProxy = 900_000; // below nginx's default limit of 1 MiB
 const bodyMin = 32 << 10;
-const hashStep = 1 << 20; // small enough not to hold up a page
+const hashStep = 1 << 20; // small enough not to block the page
 const nativeHashMax = 64 << 20; // crypto.subtle needs the whole file in memory
-/** How many bytes go into one request. All uploads of a `Files` share what they learn of the way to the nodes. */
+/** Adapts the chunk size of uploads to the limits of proxies. All uploads of one `Files` object share it. */
 export class BodySize {
     bytes = bodyMax;
     limit = bodyMax;
-    /** A proxy has refused a body. Reports whether a smaller one is worth trying. */
+    /** Lowers the limit after a proxy rejected a body. Returns whether a smaller body is worth trying. */
     refused(bytes) {
         this.limit = Math.min(this.limit, bytes > bodyBehindProxy ? bodyBehindProxy : Math.max(bodyMin, bytes >> 1));
         this.bytes = Math.min(this.bytes, this.limit);
         return bytes > bodyMin;
     }
-    /** A refusal can look like a broken connection: the proxy closes it, or its answer lacks the headers for CORS. */
+    /**
+     * Halves the size after a connection error. A rejection can look like one, if the proxy closes the connection or omits
+     * the CORS headers.
+     */
     broken() {
         this.bytes = Math.max(bodyMin, this.bytes >> 1);
     }
@@ -26,7 +29,7 @@ export class BodySize {
         this.bytes = Math.min(this.limit, Math.ceil(this.bytes * 1.25));
     }
 }
-/** Decides whether a transfer tries again after an error, and waits until it should. */
+/** The retry policy of a transfer: decides whether to retry after an error, and waits for the backoff. */
 export class Patience {
     options;
     failures = 0;
@@ -68,7 +71,7 @@ async function digestOf(blob, signal) {
     }
     return hash.sum();
 }
-/** One upload, by the tus protocol. After any failure it asks a node how far the file is and goes on from there. */
+/** One resumable upload, using the tus protocol. After a failure, it requests the current offset and continues from there. */
 export class Upload {
     send;
     size;
@@ -79,7 +82,7 @@ export class Upload {
     ended = new AbortController();
     digest;
     patience;
-    state; // unknown at first and after a failure
+    state; // undefined at the start and after a failure
     reached = 0;
     begunAnew = false;
     constructor(send, size, path, blob, options) {
@@ -90,7 +93,7 @@ export class Upload {
         this.options = options;
         this.file = options.file ?? timelessID();
         this.patience = new Patience(options);
-        this.digest = digestOf(blob, this.ended.signal); // beside the upload: only the last request needs it
+        this.digest = digestOf(blob, this.ended.signal); // runs concurrently, because only the last request needs it
         this.digest.catch(() => { });
     }
     async run() {
@@ -126,12 +129,12 @@ export class Upload {
             await this.send(`${this.path}/${this.file}/preview`, { method: "PUT", headers: {}, body: await read(preview, 0, preview.size), signal });
         return { ...uploaded, sha256 };
     }
-    /** Begins the upload, or learns how far it is. */
+    /** Creates the upload, or returns its current state if it exists. */
     begin() {
         const headers = { "Idempotency-Key": this.file, "Upload-Length": String(this.blob.size) };
         return this.send(this.path, { method: "POST", headers, signal: this.options.signal }).then(json);
     }
-    /** Sends one body. Returns nothing if the next step is to ask for the offset again. */
+    /** Sends one chunk. Returns undefined if the offset must be requested again. */
     async append(offset) {
         const end = Math.min(this.blob.size, offset + this.size.bytes);
         const last = end === this.blob.size;
@@ -151,10 +154,11 @@ export class Upload {
                 return undefined;
             if (code === "unavailable" && cause)
                 this.size.broken();
-            // The node has another offset, or has dropped the upload.
+            // The server has a different offset, or has discarded the upload.
             if (code === "conflict" || code === "not_found")
                 throw new ChatError("behind", message);
-            // The node has dropped it because of the digest: bytes were damaged, or began as another file under this id.
+            // The server discarded the upload because the checksum did not match: data was corrupted, or the ID was
+            // used for another file. Restart once.
             if (code !== "invalid" || !last || this.begunAnew)
                 throw error;
             this.begunAnew = true;

@@ -1,6 +1,6 @@
 import { ChatError } from "./errors.js";
 
-/** The base URL of a node: `host:port` and `https://host/path` are taken. */
+/** Returns the HTTP base URL of a node. Accepts `host:port` and URLs such as `https://host/path`. */
 export function baseURL(node: string): string {
   try {
     const url = new URL(/^[a-z]+:\/\//i.test(node) ? node : `http://${node}`);
@@ -14,7 +14,7 @@ export function baseURL(node: string): string {
   }
 }
 
-/** The URL of a node's socket. */
+/** Returns the URL of a node's WebSocket endpoint. */
 export function socketURL(node: string): string {
   return `${baseURL(node).replace("http", "ws")}/v1/ws`;
 }

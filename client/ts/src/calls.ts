@@ -9,16 +9,16 @@ interface Call {
   request: Request;
   wired: boolean;
   refusals: number;
-  timer: Timer; // ends the wait for an answer
+  timer: Timer; // the request's timeout
   pause: Timer;
   resolve(frame: Frame): void;
   reject(error: ChatError): void;
 }
 
-const wiredMax = 60; // a node takes 64 of most kinds
+const wiredMax = 60; // the server accepts 64 concurrent requests of most types
 const callsMax = 10_000;
 
-/** Requests that are no messages: each is repeated until it has an answer, or its time is over. */
+/** Tracks the pending requests other than sends. Each is retried until it gets a response or times out. */
 export class Calls {
   private readonly calls = new Set<Call>();
   private online = false;
@@ -26,7 +26,7 @@ export class Calls {
 
   constructor(
     private readonly write: Write,
-    private readonly within: number, // ms
+    private readonly within: number, // timeout in ms
   ) {}
 
   ask(request: Request): Promise<Frame> {
@@ -58,7 +58,7 @@ export class Calls {
     for (const call of this.calls) this.drop(call, error);
   }
 
-  /** After a restore, the seq in a request may be another entry's. */
+  /** Fails the requests that refer to a sequence number, which may identify a different entry after a restore. */
   restored(): void {
     const error = new ChatError("conflict", "the server was restored from a backup: reload the conversation");
     for (const call of this.calls) if (call.request["target"] || call.request["marks"]) this.drop(call, error);
@@ -79,7 +79,7 @@ export class Calls {
     call.wired = false;
     const error = frame.type === "error" ? errorOf(frame) : undefined;
     if (!this.calls.has(call)) {
-      // Its time was over.
+      // The request has already timed out.
     } else if (!error) {
       this.drop(call);
       call.resolve(frame);

@@ -20,22 +20,31 @@ import { Subscription, type SubscribeOptions } from "./subscription.js";
 
 export type { CreateOptions, Events, HistoryOptions, Options };
 
-const subscriptionsMax = 1000; // of one connection, as a node takes
-const ackedMax = 256; // messages that are kept in case the service loses them
+const subscriptionsMax = 1000; // the server's limit per connection
+const ackedMax = 256; // acknowledged messages kept in case a restore loses them
 const tabEndsWithin = 1000;
 
-/** One session of one user. All that it sends and receives goes over one connection at a time. */
+/**
+ * A connection to a chatnode cluster for one user. The client reconnects automatically, and queues messages and requests while it is offline. Create one
+ * with `connect`.
+ *
+ * Methods that return a promise reject it with a {@link ChatError}. Some methods require a server feature; `welcome.features` lists the features that the
+ * cluster offers.
+ */
 export class Client<S extends Sealer = Sealer> {
-  /** Jumps in the numbers of entries that were seen, and closed by reading again. */
+  /** The number of gaps that subscriptions detected in their sequence numbers, and filled by resubscribing. */
   gaps = 0;
-  /** Whether every subscription and feed has all that the node knows. */
+  /** Whether the client is online and every subscription and feed has caught up with the server. */
   current = false;
-  /** Whose numbers the client has; "" while the nodes name none. A program that has kept numbers sets their cluster before the first welcome. */
+  /**
+   * The ID of the cluster that the client's sequence numbers belong to, or "" if the server reports none. An application that caches sequence numbers
+   * should store this value, and set it before the first connection so that the client detects a restore from backup.
+   */
   cluster: string | undefined;
-  /** What seals and opens private conversations, as the option `sealed` gives it. */
+  /** Returns the end-to-end encryption module from the `sealed` option, and loads it on first use. */
   readonly sealed: () => Promise<S>;
 
-  private user: string; // "" until a node has said it
+  private user: string; // "" until the options or the server provide it
   private readonly storage: Storage;
   private readonly listeners = new Map<keyof Events, Set<(event: never) => void>>();
   private readonly subscriptions = new Map<string, Subscription>();
@@ -89,22 +98,23 @@ export class Client<S extends Sealer = Sealer> {
     if (storage) globalThis.addEventListener?.("focus", this.focused);
   }
 
-  /** Another tab may have been closed: what it has left is sent here. */
+  /** When this tab gets the focus, it takes over any unsent messages from tabs that have been closed. */
   private readonly focused = (): void => {
     clearTimeout(this.adopting);
     this.adopting = setTimeout(() => this.user && void this.outgoing.load(this.user), tabEndsWithin);
   };
 
-  /** What the node of the present or last connection said. */
+  /** The handshake response of the current or most recent connection, with the user ID and the server's features and limits. */
   get welcome(): Welcome | undefined {
     return this.link.welcome;
   }
 
+  /** The current state of the connection. The `state` event reports changes. */
   get state(): State {
     return this.link.state;
   }
 
-  /** Calls listener at each event, until the function that it returns is called. */
+  /** Adds a listener for one of the {@link Events}, and returns a function that removes it. */
   on<E extends keyof Events>(event: E, listener: (event: Events[E]) => void): () => void {
     const set = this.listeners.get(event) ?? new Set();
     this.listeners.set(event, set.add(listener));
@@ -112,37 +122,53 @@ export class Client<S extends Sealer = Sealer> {
   }
 
   /**
-   * Appends a message and says where. Messages of one client to a conversation are appended in
-   * the order of the calls, each once, whatever happens to connections and nodes.
+   * Sends a message, and resolves when the server has stored it. Messages from one client to one conversation are stored exactly once and in the order of
+   * the calls, even if connections or nodes fail.
+   *
+   * @example
+   * ```ts
+   * const ack = await chat.send({ conv: "tea", text: "Hello" });
+   * await chat.send({ conv: "tea", text: "This is a reply", target: ack.seq });
+   * await chat.send({ to: "bob", text: "This is a direct message" });
+   * ```
    */
   send(message: Message): Promise<Ack> {
     try {
       this.presence.sent(conversationOf(message, this.user));
       const sent = this.outgoing.send(message);
-      this.link.leave(); // who writes does not wait
+      this.link.leave(); // a waiting message ends the failover delay
       return sent;
     } catch (error) {
       return Promise.reject(error);
     }
   }
 
-  /** What the service does not have yet, and what failed, in the order of the calls. */
+  /** Returns the unsent and failed messages in the order of the calls, optionally for one conversation only. */
   outbox(conv?: string): Outgoing[] {
     return this.outgoing.list(conv);
   }
 
-  /** Sends a failed message of the outbox again. */
+  /** Resends the failed message with the given ID from the outbox. */
   retry(id: string): void {
     this.outgoing.retry(id);
     this.link.leave();
   }
 
-  /** Takes a message out of the outbox; false when it is on its way and may be appended. */
+  /** Removes a message from the outbox. Returns false if it is not there, or if it was already transmitted and may still be stored. */
   discard(id: string): boolean {
     return this.outgoing.discard(id);
   }
 
-  /** Delivers the entries of a conversation in order, each once. */
+  /**
+   * Subscribes to a conversation. The subscription delivers each entry once and in order. A client can have only one subscription per conversation.
+   *
+   * @example
+   * ```ts
+   * for await (const entry of chat.subscribe("tea", { from: 1 })) {
+   *   if (entry.type === "message") console.log(entry.sender, entry.text);
+   * }
+   * ```
+   */
   subscribe(conv: string, options: SubscribeOptions = {}): Subscription {
     if (this.subscriptions.has(conv)) throw new ChatError("exists", `already subscribed to ${conv}: close that subscription first`);
     if (this.subscriptions.size >= subscriptionsMax) throw new ChatError("busy", `too many subscriptions (limit: ${subscriptionsMax})`);
@@ -161,7 +187,16 @@ export class Client<S extends Sealer = Sealer> {
     return subscription;
   }
 
-  /** Follows the list of the user's conversations. */
+  /**
+   * Returns the user's conversation list (the feed), and keeps it up to date until it is closed.
+   *
+   * @example
+   * ```ts
+   * const feed = chat.follow({
+   *   changed: (rows) => rows.forEach((row) => console.log(row.conv, row.unread)),
+   * });
+   * ```
+   */
   follow(options: FeedOptions = {}): Feed {
     const feed = new Feed(options, (query) => this.feed(query), () => this.look(), () => this.feeds.delete(feed));
     this.feeds.add(feed);
@@ -170,21 +205,29 @@ export class Client<S extends Sealer = Sealer> {
     return feed;
   }
 
-  /** Reads a page of the user's conversations, the newest first. */
+  /** Reads one page of the user's conversation list, most recently active first. Use {@link follow} for live updates. */
   async feed(query: { token?: string; before?: string; limit?: number; first?: number; entries?: number } = {}): Promise<FeedPage> {
     const page = await this.request<FeedPage>({ type: "feed", ...query });
-    page.pages &&= page.pages.filter(({ conv }) => !isPrivate(conv)); // a list does not wait for keys
+    page.pages &&= page.pages.filter(({ conv }) => !isPrivate(conv)); // do not delay the list to fetch decryption keys
     return page;
   }
 
-  /** Reads a page of a conversation: the newest entries, or those before, after or around a seq. */
+  /**
+   * Reads one page of a conversation's history: the latest entries, or those before, after or around a sequence number.
+   *
+   * @example
+   * ```ts
+   * const latest = await chat.history("tea", { limit: 50 });
+   * const older = await chat.history("tea", { before: latest.entries[0].seq, limit: 50 });
+   * ```
+   */
   history(conv: string, options: HistoryOptions = {}): Promise<Page> {
     return this.request({ type: "history", conv, ...options });
   }
 
   /**
-   * Checks a conversation against what this device knows of it, and what its subscription brings.
-   * `changed` is called when the state is another one.
+   * Starts verifying with Merkle proofs that a conversation's history extends what this device has seen before. New entries from the conversation's
+   * subscription are verified too. `changed` is called when the verification state changes.
    */
   verify(conv: string, changed?: () => void): History {
     if (this.histories.has(conv)) throw new ChatError("exists", `${conv} is already being verified: close that History first`);
@@ -195,125 +238,140 @@ export class Client<S extends Sealer = Sealer> {
     return history;
   }
 
+  /** Reads a conversation's settings, members and latest sequence number. */
   async info(conv: string): Promise<Info> {
     const info = await this.request<Info>({ type: "info", conv });
     this.histories.get(conv)?.claim({ size: info.head, root: info.root });
     return info;
   }
 
+  /** Requests a Merkle inclusion proof (`seq`) or consistency proof (`from_size`), and returns it without verifying it. */
   proof(conv: string, of: { seq?: number; from_size?: number; size?: number }): Promise<Proof> {
     return this.request({ type: "proof", conv, ...of });
   }
 
   /**
-   * Finds messages by words, the newest first. `text` may also have "phrases", `from:USER`, `after:DATE` and
-   * `before:DATE`. Dates are days in `zone`, such as "Europe/Berlin", by default this device's. Needs the feature `search`.
-   * With `prefix` a word may be the beginning of one, where the service has the feature `prefix`.
+   * Searches the full text of messages, most recent first. Requires the server feature `search`.
+   *
+   * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
+   * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
    */
   search(text: string, { zone, ...options }: { conv?: string; limit?: number; before?: string; zone?: string; prefix?: boolean } = {}): Promise<Found> {
     return this.find({ ...resolveDates(text, zone), ...options });
   }
 
-  /** Finds what mentions the user, the newest first. Needs the feature `search`. */
+  /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
   mentions(options: { conv?: string; limit?: number; before?: string } = {}): Promise<Found> {
     return this.find({ mentions: true, ...options });
   }
 
-  /** Says how far the user has read. Calls are gathered and written once a second, and when the page is hidden. */
+  /** Updates the user's read position in a conversation. Updates are batched, and sent once per second and when the page is hidden. */
   mark(mark: Mark): void {
     this.marks.add(mark);
   }
 
-  /** Resolves when the service has all marks so far. Wait for it before setting `marked_unread`, which a later mark ends. */
+  /**
+   * Resolves when the server has stored all read positions so far. Wait for it before you set `marked_unread`, because a later read position clears that
+   * flag.
+   */
   marksStored(): Promise<void> {
     return this.marks.stored();
   }
 
   /**
-   * Names the users whose presence is shown, of a conversation, or without one of direct conversations
-   * and those who have the user as a contact. It replaces the users named before; `presenceOf` and the event tell about them.
+   * Watches the presence of the given members of `conv`, replacing the previous list for that conversation. Without `conv`, the users must have a direct
+   * conversation with the caller, or have the caller as a contact. Read the states with {@link presenceOf}; the `presence` event reports changes.
    */
   watch(users: string[], conv?: string): void {
     this.presence.watch(users, conv);
   }
 
+  /** Returns the last known presence of a user who was passed to {@link watch}. */
   presenceOf(user: string): PresenceState {
     return this.presence.of(user);
   }
 
-  /** What others see of this device. */
+  /** Sets the presence that other users see for this device. The state is kept across reconnects. */
   setPresence(state: "online" | "idle" | "offline" | "invisible"): void {
     this.presence.set(state);
   }
 
-  /** Says that the user writes. Call it at every key. */
+  /** Sends a typing indicator. Call it on every keystroke; it sends at most one indicator every 3 seconds. */
   typing(conv: string): void {
     this.presence.typing(conv);
   }
 
+  /** Creates a group conversation or channel. It generates an ID unless `options.conv` is set. */
   create(options: CreateOptions): Promise<Ack> {
     return this.request({ type: "create", conv: `g-${randomHex(10)}`, id: newID(), ...options });
   }
 
+  /** Adds members, changes their roles, or removes them with the role `none`. */
   members(conv: string, changes: Change[]): Promise<Ack> {
     return this.request({ type: "members", conv, id: newID(), changes });
   }
 
+  /** Updates the given settings of a conversation, such as its title. Requires the admin role. */
   alter(conv: string, changes: Settings): Promise<Ack> {
     return this.request({ type: "alter", conv, id: newID(), ...changes });
   }
 
-  /** Deletes a group or channel for all its members, for ever. Takes an owner. */
+  /** Permanently deletes a group conversation or channel for all members. Requires the owner role. */
   deleteConversation(conv: string): Promise<Ack> {
     return this.request({ type: "delete", conv, id: newID() });
   }
 
-  /** Gives an own message another text, and other mentions if these are given. This and the next three need the feature `messages`. */
+  /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. Requires the server feature `messages`. */
   edit(conv: string, target: number, text: string, mentions?: string[]): Promise<Ack> {
     return this.request({ type: "edit", conv, id: newID(), target, text, ...(mentions && { mentions }) });
   }
 
-  /** Deletes the text of a message for everybody. */
+  /** Deletes a message for all members. Requires the server feature `messages`. */
   erase(conv: string, target: number): Promise<Ack> {
     return this.request({ type: "erase", conv, id: newID(), target });
   }
 
-  /** Sets the user's reaction to a message, an emoji; an empty one takes it back. */
+  /** Sets the user's emoji reaction to a message. An empty string removes it. Requires the server feature `messages`. */
   react(conv: string, target: number, emoji: string): Promise<Ack> {
     return this.request({ type: "react", conv, id: newID(), target, text: emoji });
   }
 
-  /** Puts a message among those that all see as important, or takes it away. */
+  /** Pins a message for all members, or unpins it if `pinned` is false. Requires the server feature `messages`. */
   pin(conv: string, target: number, pinned = true): Promise<Ack> {
     return this.request({ type: pinned ? "pin" : "unpin", conv, id: newID(), target });
   }
 
+  /** Creates an invitation that lets anyone with its code join the conversation. Requires the admin role. */
   invite(conv: string, options: { role?: Role; uses?: number; expires?: number; code?: string } = {}): Promise<Invitation> {
     return this.request({ type: "invite", conv, code: randomHex(16), ...options });
   }
 
+  /** Joins a conversation with an invitation code. */
   accept(conv: string, code: string): Promise<Ack> {
     return this.request({ type: "accept", conv, id: newID(), code });
   }
 
-  /** Sends any request of the protocol and gives its answer, over any number of connections. */
+  /**
+   * Sends any request of the WebSocket API and returns its response, retrying across reconnects. Requests for a private conversation are encrypted, and
+   * their responses are decrypted. See docs/reference/websocket-api.md.
+   */
   async request<T>(request: { type: string } & Record<string, unknown>): Promise<T> {
     return isPrivate(request["conv"]) ? ((await this.sealed()).answer(request) as T) : this.ask(request);
   }
 
-  /** Like `request`, but nothing is sealed or opened: the service gets and gives what stands there. */
+  /** Like {@link request}, but never encrypts the request or decrypts the response. */
   async ask<T>(request: { type: string } & Record<string, unknown>): Promise<T> {
     const { phase, error } = this.state;
     if (phase === "closed" || phase === "stopped") throw error;
     return (await this.calls.ask(request)) as T;
   }
 
-  /** Now by the service's clock, in Unix milliseconds. */
+  /** Returns the current time according to the server's clock, in Unix milliseconds. */
   now(): number {
     return serviceTime();
   }
 
-  /** Waits for a connection; throws when none can come about. */
+  /** Resolves when the client is connected. Rejects if the client is closed or has stopped after a permanent error. */
   ready(): Promise<Welcome> {
     return new Promise((resolve, reject) => {
       const look = ({ phase, error }: State) => {
@@ -327,12 +385,12 @@ export class Client<S extends Sealer = Sealer> {
     });
   }
 
-  /** Connects now, also after the client has stopped; with a connection it asks for a sign of life. */
+  /** Reconnects immediately, even after a permanent error. If the client is connected, it pings the server instead. */
   reconnect(): void {
     this.link.reconnect();
   }
 
-  /** Ends everything. What the outbox has stays in the storage. */
+  /** Closes the connection, and all subscriptions and feeds. Unsent messages remain in the storage. */
   close(): void {
     const error = new ChatError("canceled", "the client is closed");
     globalThis.removeEventListener?.("focus", this.focused);
@@ -347,7 +405,7 @@ export class Client<S extends Sealer = Sealer> {
     for (const history of [...this.histories.values()]) history.close();
   }
 
-  /** The service cannot search a private conversation, so it could only have made up a hit there. */
+  /** Runs a search and drops hits in other private conversations. The server cannot search those, so such hits must be forged. */
   private async find(query: Record<string, unknown>): Promise<Found> {
     const found = await this.request<Found>({ type: "search", ...query });
     found.hits &&= found.hits.filter(({ conv }) => !isPrivate(conv) || conv === query["conv"]);
@@ -370,7 +428,7 @@ export class Client<S extends Sealer = Sealer> {
     const was = this.cluster;
     const now = (this.cluster = welcome.cluster ?? was ?? "");
     if (isOtherCluster(was, now)) this.restored(now);
-    if (welcome.features?.includes("presence")) this.presence.connected(); // first, or a waiting mark would show an invisible user
+    if (welcome.features?.includes("presence")) this.presence.connected(); // first, or a queued read receipt would reveal an invisible user
     this.calls.connected();
     this.outgoing.connected();
     void this.outgoing.load(welcome.user);
@@ -380,7 +438,7 @@ export class Client<S extends Sealer = Sealer> {
     this.look();
   }
 
-  /** Subscriptions stay closed until their conversations are compared. */
+  /** Handles a restore from backup. Subscriptions stay closed until their histories have been compared with the server's. */
   private restored(cluster: string): void {
     this.marks.flush();
     this.calls.restored();
@@ -391,7 +449,7 @@ export class Client<S extends Sealer = Sealer> {
     const sent = this.acked.splice(0);
     import("./rewind.js").then(
       ({ compare }) => compare(this, doubted, sent, (rewind) => this.emit("rewound", rewind)),
-      () => doubted.forEach((one) => one.settle(0)), // nothing is sure
+      () => doubted.forEach((one) => one.settle(0)), // cannot compare, so assume that everything was lost
     );
     this.emit("restored", cluster);
   }

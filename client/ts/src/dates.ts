@@ -1,11 +1,12 @@
-/** Splits a query as a node does: into phrases in quotes, and what stands between spaces. */
+/** Splits a query as the server does, into quoted phrases and words. */
 const searchPart = /["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|\S+/g;
 const dated = /^(before|after):(\d{4})(?:-(\d\d)(?:-(\d\d))?)?$/i;
 const day = 86_400_000;
 
 /**
- * Replaces each date of a search by the moment at which it begins in an IANA zone, by default that of this device.
- * Older nodes know only fixed offsets. A zone that is unknown here is left to the node.
+ * Replaces each date in a search query with the timestamp of its start in an IANA time zone, by default the device's. The
+ * client does this because older nodes support only fixed offsets. A zone that this runtime does not know is passed to the
+ * server instead.
  */
 export function resolveDates(text: string, zone?: string): { text: string; zone?: string } {
   let calendar: Intl.DateTimeFormat;
@@ -23,7 +24,10 @@ export function resolveDates(text: string, zone?: string): { text: string; zone?
   return { text: text.replace(searchPart, resolve) };
 }
 
-/** Bisects for the first moment of a day, given as its midnight in UTC. Some zones skip or repeat midnight. */
+/**
+ * Finds the first instant of a day, given as its midnight in UTC. It uses a binary search because some zones skip or
+ * repeat midnight.
+ */
 function startOfDay(midnight: number, calendar: Intl.DateTimeFormat): Date {
   let [before, within] = [midnight - day, midnight + day];
   while (within - before > 1) {

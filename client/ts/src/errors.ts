@@ -1,4 +1,5 @@
-// The codes of docs/errors.md, in the order of their close codes.
+// The codes of docs/reference/errors.md, in the order of their WebSocket close codes: first the retryable ones,
+// then the permanent ones.
 const comeBack = [
   "internal", "shutting_down", "slow_reader", "busy", "rate_limited", "unavailable", "disk_full", "moved", "not_leader",
   "behind", "timeout", "canceled", "predecessor_missing", "stale_key",
@@ -9,49 +10,65 @@ const stayAway = [
   "fixed_members", "replaced", "wrong_cluster", "bad_join_token", "corrupt", "stale_login",
 ] as const;
 
-/** What went wrong, for programs. A newer service may have further codes. */
+/** A machine-readable error code; see docs/reference/errors.md. Newer servers may add codes. */
 export type Code = (typeof comeBack)[number] | (typeof stayAway)[number] | (string & {});
 
-/** Every error of this package: `code` is for programs, `message` for people. */
+/**
+ * The error type of this package. Branch on `code`; `message` is for people and may change between releases.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await chat.send({ conv: "tea", text: "Hello" });
+ * } catch (error) {
+ *   if (error instanceof ChatError && error.code === "forbidden") console.log("You cannot post here.");
+ *   else throw error;
+ * }
+ * ```
+ */
 export class ChatError extends Error {
   override readonly name = "ChatError";
 
   constructor(
+    /** The machine-readable error code. */
     readonly code: Code,
     message: string,
-    /** The shortest wait in ms before another try, as the service said. */
+    /** The minimum delay before a retry that the server requested, in milliseconds; 0 if unspecified. */
     readonly retryAfter = 0,
     options?: ErrorOptions,
   ) {
     super(message, options);
   }
 
-  /** Whether the same request may succeed later. */
+  /** Whether the error is temporary, so that the same request may succeed later. */
   get retry(): boolean {
     return !(stayAway as readonly string[]).includes(this.code);
   }
 }
 
-/** Ends a subscription whose history a restored service has lost behind the entry `common`. Subscribe again from the next one. */
+/**
+ * The error that ends a subscription when the server was restored from a backup and has lost the entries after `common`.
+ * Discard those entries, and subscribe again from `common + 1`.
+ */
 export class Rewound extends ChatError {
   constructor(readonly common: number) {
     super("conflict", "the server was restored from a backup: reload the conversation");
   }
 }
 
-/** The code whose connections a node closes with the number n. */
+/** Returns the error code for the WebSocket close code n. */
 export function codeOfClose(n: number): Code {
   return (n >= 4500 ? stayAway[n - 4500] : comeBack[n - 4000]) ?? "unavailable";
 }
 
-/** The error that a node's frame, or the body of an HTTP answer, tells of. */
+/** Converts an error frame or the body of an HTTP error response to a ChatError. */
 export function errorOf(frame: { code?: Code; message?: string; detail?: string; retry_after_ms?: number }): ChatError {
   const wait = Number(frame.retry_after_ms);
   const text = frame.message ?? frame.detail ?? "the server rejected the request";
   return new ChatError(frame.code ?? "internal", text, wait > 0 ? Math.min(wait, 30_000) : 0);
 }
 
-/** Makes a ChatError of anything that was thrown. */
+/** Returns cause if it is a ChatError, and otherwise wraps it in one. */
 export function asChatError(cause: unknown, code: Code, message: string): ChatError {
   return cause instanceof ChatError ? cause : new ChatError(code, message, 0, { cause });
 }

@@ -3,34 +3,38 @@ import { isPrivate } from "./message.js";
 import type { FeedPage, FeedRow, Frame, Page } from "./protocol.js";
 import { tell, type Timer } from "./retry.js";
 
+/** The options of `Client.follow`. */
 export interface FeedOptions {
-  /** Rows that are kept from an earlier visit, with the token of that feed. */
+  /** Rows that were cached in an earlier run. Pass them together with `token` to fetch only the changes. */
   rows?: Iterable<FeedRow>;
+  /** The sync token that was cached with `rows`; see {@link Feed.token}. */
   token?: string;
-  /** For a first screen: the newest `entries` of the `first` conversations come along. */
+  /** The number of conversations for which to prefetch entries, for an initial screen. */
   first?: number;
+  /** The number of latest entries to prefetch for each of the `first` conversations. */
   entries?: number;
-  /** Gets the rows that changed, each whole, and the pages that were asked for. */
+  /** Called with the complete rows that changed, and with any prefetched pages. */
   changed?(rows: FeedRow[], pages: Page[]): void;
-  /** Says why the list cannot be read at all. */
+  /** Called if the list cannot be read because of a permanent error. */
   failed?(error: ChatError): void;
 }
 
 const pageRows = 200;
-const rowsMax = 10_000; // that one reading adds
-const againAfter = 1000; // when some groups did not answer
+const rowsMax = 10_000; // maximum rows added by one read
+const againAfter = 1000; // retry delay after a partial response, in ms
 
-/** The conversations of the user, kept up to date until `close`. */
+/** The user's conversation list with unread counts, kept up to date until {@link close}. Create one with `Client.follow`. */
 export class Feed {
+  /** The rows of the list, by conversation ID. */
   readonly rows = new Map<string, FeedRow>();
-  /** Of the newest complete answer: what changes later is found by it. */
+  /** The sync token of the latest complete response. Cache it with the rows to fetch only the changes next time. */
   token: string;
-  /** Whether all rows were read since the connection was made, and no page of changes is still to come. */
+  /** Whether the list has been read completely on the current connection, with no pages of changes outstanding. */
   current = false;
 
   private timer: Timer;
   private reading = 0;
-  private readonly named = new Map<string, number>(); // the version of the row that last had kind, title and members
+  private readonly named = new Map<string, number>(); // by conversation, the last row version that included kind, title and members
 
   constructor(
     private readonly options: FeedOptions,
@@ -42,31 +46,33 @@ export class Feed {
     for (const row of options.rows ?? []) this.rows.set(row.conv, row);
   }
 
-  /** Messages that were not read, in all conversations that the user is in and has not hidden. */
+  /** The total number of unread messages in the conversations that the user belongs to and has not hidden. */
   get unread(): number {
     let sum = 0;
     for (const row of this.rows.values()) if (!row.hidden && !row.deleted && row.role !== "none") sum += row.unread ?? 0;
     return sum;
   }
 
+  /** Stops updating the list. */
   close(): void {
     this.disconnected();
     this.left();
   }
 
+  /** Used by the client when the connection is lost. */
   disconnected(): void {
     this.reading++;
     this.current = false;
     clearTimeout(this.timer);
   }
 
-  /** Forgets the rows of another cluster. Its token counts as none. */
+  /** Used by the client to discard the rows after a restore from backup. The restored server ignores the old token. */
   restored(): void {
     this.rows.clear();
     this.named.clear();
   }
 
-  /** Reads what has changed since the token, or everything. */
+  /** Reads the changes since the token, or the whole list if there is no token. The client calls this automatically. */
   async read(): Promise<void> {
     const reading = ++this.reading;
     const { first, entries } = this.options;
@@ -75,7 +81,7 @@ export class Feed {
     let partial = false;
     let token = since;
     let pages = (this.rows.size + rowsMax) / pageRows;
-    this.current = false; // so that the token of a push does not skip the pages that are still to come
+    this.current = false; // otherwise the token of a pushed update could skip the outstanding pages
     clearTimeout(this.timer);
     try {
       do {
@@ -105,11 +111,11 @@ export class Feed {
     this.timer = setTimeout(() => void this.read(), againAfter);
   }
 
-  /** Takes what the node tells without being asked. */
+  /** Used by the client to apply an update that the server pushed. */
   push(frame: Frame): void {
     const page = frame as unknown as FeedPage;
     this.take(page);
-    if (page.before) void this.read(); // more has changed than one frame holds
+    if (page.before) void this.read(); // the changes did not fit in one frame
     else if (this.current && page.token) this.token = page.token;
   }
 
@@ -117,21 +123,22 @@ export class Feed {
     const changed: FeedRow[] = [];
     for (const row of page.rows ?? []) {
       const old = this.rows.get(row.conv);
-      // Kind, title and members are absent where they have not changed, so a row that a push has
-      // overtaken may still be the only one with them.
+      // Rows omit kind, title and members if they are unchanged. A row that is older than a pushed one may
+      // therefore still be the only source of these fields.
       const names = row.kind && row.version >= (this.named.get(row.conv) ?? 0);
       const newest = old && old.version > row.version ? old : row;
       if (names) this.named.set(row.conv, row.version);
       else if (newest === old) continue;
       const { kind, title, member_count, avatar } = names ? row : { ...old, ...row };
-      const zero = { msg_no: 0, read: 0, read_no: 0, delivered: 0, unread: 0 }; // absent in the frame
+      const zero = { msg_no: 0, read: 0, read_no: 0, delivered: 0, unread: 0 }; // frames omit zero values
       const whole = { ...zero, ...newest, ...(kind && { kind }), ...(title && { title }), ...(member_count && { member_count }) };
       if (avatar) whole.avatar = avatar;
       else delete whole.avatar;
       this.rows.set(row.conv, whole);
       changed.push(whole);
     }
-    const pages = page.pages?.filter(({ conv }) => !isPrivate(conv)) ?? []; // nobody has opened or checked those of a push
+    // Pushed pages of private conversations are not decrypted or verified.
+    const pages = page.pages?.filter(({ conv }) => !isPrivate(conv)) ?? [];
     if (changed.length || pages.length) tell(this.options.changed, changed, pages);
   }
 }

@@ -4,13 +4,15 @@ import type { Entry, Page, Proof } from "./protocol.js";
 import { tell, type Timer } from "./retry.js";
 import type { Storage } from "./storage.js";
 
-/** The root over the first `size` entries of a conversation: equal for all who have the same history. */
+/** A Merkle root. Two devices have the same root for a given size only if they have the same history. */
 export interface Root {
+  /** The number of entries that the root covers, counted from the start of the conversation. */
   size: number;
+  /** The root hash, in hexadecimal. */
   root: string;
 }
 
-/** What the storage has of a conversation. */
+/** The stored verification state of a conversation. */
 interface Known extends Root {
   since: number;
 }
@@ -22,11 +24,11 @@ export interface HistorySource {
 }
 
 const rootsMax = 256;
-const earlyMax = 1000; // entries that come during a check
+const earlyMax = 1000; // entries buffered while a check is running
 const saveAfter = 1000;
-const againAfter = 5000; // where the service could not tell
+const againAfter = 5000; // retry delay after a temporary error, in ms
 
-// Loaded with the first check, so that a page can show messages before it has this code.
+// Loaded on first use, so that a page can show messages before it has downloaded this code.
 let hashing: typeof import("./hashing.js");
 
 async function loadHashing(): Promise<void> {
@@ -38,42 +40,47 @@ async function loadHashing(): Promise<void> {
 }
 
 /**
- * Holds a conversation against what this device has seen of it before. Nobody can change, drop
- * or insert an entry without another root.
+ * Verifies a conversation's history against the Merkle root that this device stored earlier. Any modified, removed or
+ * inserted entry changes the root and is detected. Create one with `Client.verify`.
  */
 export class History {
-  /** `broken`: this is not the history that the device knows. `unchecked`: see `error`. */
+  /**
+   * The verification state. `broken` means that the history differs from what this device saw earlier. `unchecked` means
+   * that verification could not be completed; see `error`.
+   */
   state: "checking" | "verified" | "broken" | "unchecked" = "checking";
+  /** The reason for the state `broken` or `unchecked`. */
   error: ChatError | undefined;
-  /** When the device checked the conversation for the first time, by the service's clock. */
+  /** When this device first verified the conversation, in Unix milliseconds on the server's clock. */
   since = 0;
-  /** Where it is broken: the root that was expected, and the one that the service has now. */
+  /** In the state `broken`, the root that this device expected. */
   expected: Root | undefined;
+  /** In the state `broken`, the root that the server's data has, if it is known. */
   found: Root | undefined;
 
   private tree: Tree | undefined;
   private starting = false;
   private early: Entry[] = [];
-  private readonly roots = new Map<number, string>(); // the newest of the tree
-  private readonly claims = new Map<number, string>(); // of sizes that it has not reached
-  private timer: Timer; // until it is saved
+  private readonly roots = new Map<number, string>(); // the latest roots, by size
+  private readonly claims = new Map<number, string>(); // roots that the server reported for sizes not reached yet
+  private timer: Timer; // delays saving the root
   private again: Timer;
 
   constructor(
     readonly conv: string,
     private readonly source: HistorySource,
     private readonly storage: Storage,
-    private readonly key: () => string, // the user is known once a node has answered
+    private readonly key: () => string, // a function, because the user may be unknown until the first connection
     private readonly changed: (() => void) | undefined,
     private readonly left: () => void,
   ) {}
 
-  /** The root of everything that was checked. */
+  /** The root of all entries that have been verified. */
   get root(): Root | undefined {
     return this.tree && { size: this.tree.size, root: this.tree.root() };
   }
 
-  /** Checks that entries from `history` are those of the verified history; throws `corrupt` if not. */
+  /** Verifies that entries returned by `Client.history` belong to the verified history. Throws `corrupt` if they do not. */
   async check(entries: Entry[]): Promise<void> {
     const root = this.root;
     if (!root || this.state !== "verified") throw this.error ?? new ChatError("behind", "the history has not been checked yet: try again later");
@@ -85,13 +92,14 @@ export class History {
     }
   }
 
-  /** Takes the history that the service has now for the right one. */
+  /** Discards the stored root and trusts the server's current history, for example after a confirmed restore from backup. */
   async accept(): Promise<void> {
     await this.storage.delete(this.key()).catch(() => {});
     this.reset();
     await this.start();
   }
 
+  /** Stops verifying, and saves the latest verified root. */
   close(): void {
     clearTimeout(this.timer);
     clearTimeout(this.again);
@@ -99,7 +107,7 @@ export class History {
     this.left();
   }
 
-  /** Ties the newest entry to the root that the device has kept. */
+  /** Verifies that the current history extends the stored root. The client calls this automatically. */
   async start(): Promise<void> {
     if (this.starting || this.state === "broken") return;
     clearTimeout(this.again);
@@ -108,10 +116,10 @@ export class History {
       const newest = async () => (await this.source.history(this.conv, { limit: 1 })).entries.at(-1);
       const stored = () => this.storage.get(this.key()).catch(() => undefined) as Promise<Known | undefined>;
       const key = this.key();
-      const early = stored(); // while there is no connection yet
+      const early = stored(); // read the storage while the connection is being established
       let [last] = await Promise.all([newest(), loadHashing()]);
       const known = this.root ?? (await (this.key() === key ? early : stored()));
-      // Another tab may have seen more meanwhile, and kept it.
+      // Another tab may have stored a later root in the meantime.
       if (last && known && known.size > last.seq) last = await newest();
       if (!last) throw new ChatError("not_found", "the conversation has no entries to check");
       const size = last.seq;
@@ -140,7 +148,7 @@ export class History {
     this.take(this.early.splice(0));
   }
 
-  /** Takes new entries of a subscription. */
+  /** Used by the client to add new entries from a subscription. */
   take(entries: Entry[]): void {
     if (this.starting) {
       this.early = this.early.concat(entries).slice(-earlyMax);
@@ -160,7 +168,7 @@ export class History {
     this.timer ??= setTimeout(() => this.save(), saveAfter);
   }
 
-  /** Holds a root that an ack or an info tells against the own one. */
+  /** Compares a root from an acknowledgment or from `Client.info` with the locally computed root of the same size. */
   claim({ size, root }: Root): void {
     const own = this.roots.get(size);
     if (own !== undefined && own !== root) this.broke({ size, root: own }, { size, root });
@@ -206,7 +214,7 @@ export class History {
     this.timer = undefined;
     if (this.state !== "verified") return;
     const known: Known = { ...this.root!, since: this.since };
-    this.storage.set(this.key(), known).catch(() => {}); // the next visit begins anew
+    this.storage.set(this.key(), known).catch(() => {}); // on failure, the next run verifies from an older root or none
   }
 
   private enter(state: History["state"], error?: ChatError): void {

@@ -3,16 +3,19 @@ import { heardDate } from "./ids.js";
 
 const answerWithin = 30_000;
 
+/** The options of an HTTP request. */
 export interface HttpRequest {
+  /** The bearer token. */
   token?: string;
-  /** Sent as JSON. */
+  /** The request body, which is sent as JSON. */
   body?: unknown;
-  /** Makes a request that changes something safe to repeat. */
+  /** An idempotency key, which makes it safe to retry a request that changes state. */
   key?: string;
+  /** Cancels the request. */
   signal?: AbortSignal;
 }
 
-/** Calls a route of docs/http.md or docs/accounts.md, and gives its JSON. */
+/** Calls a route of the HTTP API (docs/reference/http-api.md), and returns the parsed JSON response. */
 export async function http<T>(base: string, method: string, path: string, request: HttpRequest = {}, within = answerWithin): Promise<T> {
   const headers: Record<string, string> = {};
   if (request.token) headers["Authorization"] = `Bearer ${request.token}`;
@@ -34,7 +37,7 @@ export async function http<T>(base: string, method: string, path: string, reques
   try {
     answer = text === "" ? undefined : JSON.parse(text);
   } catch (cause) {
-    // A proxy answered, or something that is no node.
+    // The response came from a proxy or from another kind of server.
     throw new ChatError("unavailable", `unexpected response from ${base} (HTTP ${response.status}, not JSON)`, 0, { cause });
   }
   if (!response.ok) throw errorOf((answer ?? {}) as Parameters<typeof errorOf>[0]);

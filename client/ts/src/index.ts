@@ -1,4 +1,8 @@
-/** The TypeScript SDK of chatnode. README.md shows how it is used. */
+/**
+ * The TypeScript SDK for chatnode, for browsers and Node.js. Start with {@link connect}. README.md is a tutorial.
+ *
+ * @packageDocumentation
+ */
 import { Client } from "./client.js";
 import { socketURL } from "./address.js";
 import { Nodes } from "./nodes.js";
@@ -34,8 +38,20 @@ export { Subscription, type SubscribeOptions } from "./subscription.js";
 export type { Progress, TransferOptions, Uploaded, UploadOptions } from "./upload.js";
 
 /**
- * Begins to connect to the first of the nodes that answers, and returns at once: what is sent
- * and asked meanwhile waits. Any node of a cluster serves every conversation.
+ * Creates a {@link Client} and starts connecting to one of the given nodes. It returns immediately; messages and requests
+ * are queued until the connection is ready. Every node serves every conversation, so additional addresses are used for
+ * failover.
+ *
+ * @example
+ * ```ts
+ * import { connect } from "@chatnode/client";
+ *
+ * const chat = connect("http://127.0.0.1:7400", { token });
+ * await chat.create({ conv: "tea", kind: "group", title: "Tea" });
+ * const ack = await chat.send({ conv: "tea", text: "Hello" });
+ * console.log(ack.seq);
+ * chat.close();
+ * ```
  */
 export function connect<S extends Sealer = Sealer>(nodes: string | string[] | Nodes, options: Options<S>): Client<S> {
   return new Client(nodes instanceof Nodes ? nodes : [nodes].flat().map(socketURL), options);

@@ -1,4 +1,4 @@
-// The leaf of an entry, byte by byte as in docs/format.md.
+// Computes the Merkle leaf of an entry, as specified in docs/internals/formats.md.
 import { ChatError } from "./errors.js";
 import { hex } from "./ids.js";
 import { bytes } from "./merkle.js";
@@ -69,10 +69,10 @@ function bodyHash(e: Entry): Uint8Array {
   return body.sum();
 }
 
-/** The hash of an entry in its conversation's tree, where it has the index seq - 1. */
+/** Returns the leaf hash of an entry. Its index in the conversation's Merkle tree is seq - 1. */
 export function leafOf(conv: string, entry: Entry & { stored?: Entry }): string {
-  const e = (isPrivate(conv) && entry.stored) || entry; // of an opened one; elsewhere that field could only be the service's
-  // Of an erased text the hash is left, so that the history can still be verified.
+  const e = (isPrivate(conv) && entry.stored) || entry; // hash the ciphertext; in other conversations, `stored` could only be forged
+  // A deleted message keeps the hash of its body, so that the history can still be verified.
   const [type, body] = e.type === "erased" ? [e.was, bytes(e.body_hash ?? "")] : [e.type, bodyHash(e)];
   const id = e.id ? bytes(e.id.replaceAll("-", "")) : new Uint8Array(16);
   const leaf = new Writer().u8(0).str8(conv).u64(e.seq).u64(e.time).str8(e.sender).str8(e.device).raw(id);

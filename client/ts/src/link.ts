@@ -6,13 +6,16 @@ import type { Frame, Welcome } from "./protocol.js";
 import { reconnectPause, type Timer } from "./retry.js";
 import { Connection, type SocketClass } from "./socket.js";
 
-/** What the client does about its connection. */
+/** The state of a client's connection. */
 export interface State {
-  /** `stopped`: another try would end the same way, see `error`. `reconnect` tries it. */
+  /**
+   * The connection phase. `stopped` means that the client stopped retrying after the permanent error in `error`; call
+   * `Client.reconnect` to try again.
+   */
   phase: "connecting" | "online" | "stopped" | "closed";
-  /** When the phase began, by the device's clock. */
+  /** When the phase began, in Unix milliseconds on the device's clock. */
   since: number;
-  /** Why there is no connection. */
+  /** Why the client is not connected. */
   error?: ChatError;
 }
 
@@ -21,18 +24,18 @@ export interface LinkOptions {
   hello: Record<string, unknown>;
   token(refused: boolean): string | Promise<string>;
   WebSocket: SocketClass;
-  /** Whose connection this is; "" until a node has said it. */
+  /** Returns the expected user ID, or "" if it is not known yet. */
   user(): string;
-  /** Whether a message waits to be sent. */
+  /** Returns whether a message is waiting to be sent. */
   sending(): boolean;
 }
 
 export interface LinkEvents {
   connected(welcome: Welcome): void;
   disconnected(): void;
-  /** No further connection mends this. */
+  /** Called after a permanent error, which reconnecting would not fix. */
   stopped(error: ChatError): void;
-  /** The page is hidden or left: this may be the last chance to write. */
+  /** Called when the page is hidden or unloaded, which may be the last chance to send. */
   hidden(): void;
   frame(frame: Frame): void;
   state(state: State): void;
@@ -40,8 +43,8 @@ export interface LinkEvents {
 
 const finalCodes: Code[] = ["replaced", "unsupported_version", "wrong_cluster", "forbidden", "invalid"];
 const answerWithin = 60_000;
-const steadyAfter = 20_000; // a connection that broke earlier counts as a failed try
-const stayMax = 300_000; // whatever a node asks for, which is half a minute at most
+const steadyAfter = 20_000; // a connection that fails sooner counts as a failed attempt
+const stayMax = 300_000; // caps the failover delay; nodes assign at most 30 seconds
 
 interface Waiting {
   answer(frame: Frame): void;
@@ -49,28 +52,28 @@ interface Waiting {
 }
 
 /**
- * Keeps one connection to any of the nodes, and makes the next one when it breaks.
+ * Maintains one connection to any of the nodes, and reconnects when it fails.
  *
- * Thousands may lose their node at once, and would delay everybody at the others. Such a node tells
- * each client when to go elsewhere. Until then the client tries only that node again, which costs
- * no time if just the connection was broken. Browsers do not say which of the two it was.
+ * If a node with thousands of clients fails, their simultaneous failover could overload the other nodes. A busy node
+ * therefore assigns each client a failover delay. During that time the client retries only the same node, which is instant
+ * if only the connection failed. Browsers do not report whether the node or the connection failed.
  */
 export class Link {
   state: State = { phase: "connecting", since: Date.now() };
-  /** What the node of the present or last connection said. */
+  /** The handshake response of the current or most recent connection. */
   welcome: Welcome | undefined;
 
   private connection: Connection | undefined;
-  private turn = Math.floor(Math.random() * 2 ** 30); // of a fixed list of sockets
-  private node = ""; // of Nodes: the one that was tried last
+  private turn = Math.floor(Math.random() * 2 ** 30); // index into a fixed list of URLs
+  private node = ""; // the last node tried, if the addresses are a Nodes object
   private tries = 0;
-  private refusals = 0; // of the token, in a row
+  private refusals = 0; // consecutive token rejections
   private timer: Timer;
-  private stayFor = 0; // ms, as the node said last
-  private stay: Timer; // while only the node of the last connection is tried
-  private stayed = false; // the present connection came about so
+  private stayFor = 0; // the failover delay that the node last assigned, in ms
+  private stay: Timer; // set during the failover delay
+  private stayed = false; // the current connection was made during the failover delay
   private ref = 0;
-  private readonly answers = new Map<number, Waiting>(); // the oldest first
+  private readonly answers = new Map<number, Waiting>(); // pending requests by ref, oldest first
 
   constructor(
     private readonly options: LinkOptions,
@@ -80,7 +83,7 @@ export class Link {
     void this.connect();
   }
 
-  /** Writes to the present connection. Without one there is no answer: whoever waits hears of the next. */
+  /** Sends an object on the current connection. While offline it does nothing; callers resend on the `connected` event. */
   write(object: Record<string, unknown>, answer: (frame: Frame) => void): void {
     if (this.state.phase !== "online") return;
     const ref = ++this.ref;
@@ -88,7 +91,7 @@ export class Link {
     this.connection?.send(JSON.stringify({ ...object, ref }));
   }
 
-  /** Connects at once, also after a stop. */
+  /** Reconnects immediately, even after a permanent error. */
   reconnect(): void {
     if (this.state.phase === "closed") return;
     if (this.state.phase === "online") {
@@ -100,12 +103,12 @@ export class Link {
     }
   }
 
-  /** Goes to another node now, if the client only tries the one that it has lost. */
+  /** Ends the failover delay, if there is one, and connects to another node immediately. */
   leave(): void {
     if (this.stay === undefined) return;
     this.endStay();
     const open = this.connection;
-    if (this.timer === undefined && !open) return; // a token is on its way, and then the next node is taken
+    if (this.timer === undefined && !open) return; // connect is waiting for a token, and will then pick the next node
     this.connection = undefined;
     open?.close(new ChatError("canceled", "switching to another node"));
     void this.connect();
@@ -133,18 +136,18 @@ export class Link {
     globalThis.document?.[method]("visibilitychange", this.look);
   }
 
-  /** The device has a network again, or somebody looks at the page after it slept. */
+  /** Handles the device coming back online, and the page being shown or hidden. */
   private readonly look = (): void => {
     if (globalThis.document?.visibilityState === "hidden") this.events.hidden();
     else if (this.state.phase !== "stopped") this.reconnect();
   };
 
-  /** A browser may keep a page that was left, and its connection: the user would seem to look at it. */
+  /** Disconnects when the user leaves the page. Otherwise the back/forward cache could keep the user appearing online. */
   private readonly hide = (): void => {
     this.events.hidden();
     this.connection?.close(new ChatError("unavailable", "the user left the page"));
     this.endStay();
-    clearTimeout(this.timer); // until it is shown again
+    clearTimeout(this.timer); // stay offline until the page is shown again
   };
 
   private async connect(): Promise<void> {
@@ -156,7 +159,7 @@ export class Link {
       token = await this.options.token(this.refusals > 0);
     } catch (cause) {
       const error = asChatError(cause, "unavailable", "cannot get an access token");
-      if (error.code === "unauthenticated") this.refusals++; // the source has tried
+      if (error.code === "unauthenticated") this.refusals++; // the token source itself was rejected
       this.ended(error);
       return;
     }
@@ -170,7 +173,7 @@ export class Link {
         welcome: (welcome) => {
           const user = this.options.user();
           if (user && user !== welcome.user) {
-            // Nobody's texts are sent in the name of another.
+            // Never send one user's messages as another user.
             connection.close(new ChatError("invalid", `the token belongs to ${welcome.user}, not to ${user}`));
             return;
           }
@@ -197,7 +200,7 @@ export class Link {
     }
   }
 
-  /** The URL of the socket to try next. */
+  /** Returns the WebSocket URL to try next. */
   private pick(): string {
     const { urls } = this.options;
     if (!(urls instanceof Nodes)) return urls[(this.stayed ? this.turn : ++this.turn) % urls.length]!;
@@ -216,7 +219,7 @@ export class Link {
     else if (frame.ref === undefined) this.events.frame(frame);
     const [oldest] = this.answers.values();
     if (oldest && performance.now() - oldest.since > answerWithin) {
-      // It would hold up what is behind it for ever.
+      // An unanswered request would block the later ones indefinitely.
       this.connection?.close(new ChatError("unavailable", "the server did not respond in time"));
     }
   }
@@ -227,10 +230,10 @@ export class Link {
     this.stayFor = Math.min(Number(stayFor) || 0, stayMax);
   }
 
-  /** The connection has broken that there was. */
+  /** Handles the loss of an established connection, and starts the failover delay. */
   private lost(steady: boolean): void {
     if (steady) this.tries = 0;
-    // A node that is there and breaks its connections is not tried for ever.
+    // Do not keep retrying a node that is up but drops its connections.
     if (this.stayFor <= 0 || this.options.sending() || (this.stayed && !steady)) return;
     this.stay = setTimeout(() => this.leave(), this.stayFor);
   }
@@ -240,8 +243,9 @@ export class Link {
     this.connection = undefined;
     this.answers.clear();
     if (error.code === "unauthenticated") this.refusals++;
-    if (error.retryAfter > 0 || !["unavailable", "timeout"].includes(error.code)) this.endStay(); // it said so itself
-    // A token may have ended while it was on its way, so it takes two refusals.
+    // The node gave a reason, so fail over now.
+    if (error.retryAfter > 0 || !["unavailable", "timeout"].includes(error.code)) this.endStay();
+    // A token can expire in transit, so only a second rejection is permanent.
     const final = finalCodes.includes(error.code) || this.refusals > 1;
     this.enter(final ? "stopped" : "connecting", error);
     if (final) {

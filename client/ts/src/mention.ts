@@ -1,15 +1,20 @@
-// The rule for mentions. client/mention.go has the same one; client/testdata/mentions.json tests both.
+// Mention parsing. client/mention.go implements the same rules, and client/testdata/mentions.json tests both.
 
-/** A user whom a text may mention, by id or by display name. */
+/** A user who can be mentioned by ID or by display name. */
 export interface Person {
+  /** The user's ID. */
   user: string;
+  /** The user's display name. */
   name?: string;
 }
 
-/** A mention in a text: `text.slice(from, to)` begins with its @. */
+/** A mention that was found in a text. `text.slice(from, to)` is the mention, including the at sign. */
 export interface Mention {
+  /** The index at which the mention starts. */
   from: number;
+  /** The index after the mention's last character. */
   to: number;
+  /** The mentioned user's ID. */
   user: string;
 }
 
@@ -18,14 +23,15 @@ const idMax = 120;
 
 // Code and web addresses are matched only to skip them.
 const atSign = /```[^]*?```|``[^\n]+?``|`[^`\n]+`|https?:\/\/[!-_a-~]+|@/gi;
-// An id without the punctuation of the sentence: bob, staff:bob, cas@example.org, auth0|17.
+// A user ID without trailing punctuation: bob, staff:bob, cas@example.org, auth0|17.
 const bareID = /^\w+(?:(?:[.:@|+=]|-+)\w+)*/;
 // Part of a word, except in scripts that put no space between a name and the next word.
 const wordPart = /(?![\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{Lm}])[\p{L}\p{N}_]/u;
 
 /**
- * Finds the mentions in a text. Names, other capitals and unusual ids are recognized for the given people only.
- * Any other id counts too, since a client may not know all members; the service ignores those who are none.
+ * Returns the mentions in a text, ignoring code and URLs. For the given people, it also recognizes display names,
+ * different capitalization and IDs with unusual characters. Any other word that looks like a user ID is returned too,
+ * because a client may not know all members. The server ignores mentions of non-members.
  */
 export function findMentions(text: string, people: Person[] = []): Mention[] {
   const found: Mention[] = [];
@@ -40,14 +46,22 @@ export function findMentions(text: string, people: Person[] = []): Mention[] {
   return found;
 }
 
-/** The `mentions` of a message with this text: each user once, at most 50. */
+/**
+ * Returns the value of `Message.mentions` for a text: the distinct mentioned users, at most 50.
+ *
+ * @example
+ * ```ts
+ * const text = "Tea is ready, @bob";
+ * await chat.send({ conv: "tea", text, mentions: mentionedUsers(text) });
+ * ```
+ */
 export function mentionedUsers(text: string, people: Person[] = []): string[] {
   return [...new Set(findMentions(text, people).map(({ user }) => user))].slice(0, mentionsMax);
 }
 
 /**
- * The `everyone` of a message with this text: @all if it has that, else @here. A quoted line does not count. A user whose id is
- * all or here changes nothing, so nobody can take these words away by choosing a name.
+ * Returns the value of `Message.everyone` for a text. It recognizes `@all` and `@here`, prefers `@all`, and ignores quoted
+ * lines. These words keep their meaning even if a user has the ID "all" or "here".
  */
 export function mentionedEveryone(text: string, people: Person[] = []): "all" | "here" | undefined {
   const words = findMentions(text, people)
@@ -56,16 +70,17 @@ export function mentionedEveryone(text: string, people: Person[] = []): "all" | 
   return (["all", "here"] as const).find((word) => words.includes(word));
 }
 
-/** Whether a member may send a message with `everyone`. The service refuses it otherwise. */
+/** Returns whether a member may set `Message.everyone`. The server rejects the message otherwise. */
 export function mayAddressEveryone({ kind, role, member_count = 0 }: { kind?: string; role?: string; member_count?: number }): boolean {
   return role === "owner" || role === "admin" || (role === "writer" && kind === "group" && member_count <= 50);
 }
 
-/** The user whom the text after an @ names, and how much of the text that takes. */
+/** Returns the user that the text after an at sign refers to, and the length of the match. */
 function resolve(rest: string, people: Person[]): [user: string, length: number] {
   const id = bareID.exec(rest.slice(0, idMax + 2))?.[0] ?? "";
   const endsAt = (n: number) => n > 0 && n >= id.length && !wordPart.test(rest.charAt(n)) && !/^\/\w/.test(rest.slice(n, n + 2));
-  // What looks like an id is never taken for a name, or anyone could catch the mentions of another by renaming themselves.
+  // Never match a display name against text that looks like an ID. Otherwise users could rename themselves to
+  // receive another user's mentions.
   const byName = !(/^[a-z\d]/.test(id) && endsAt(id.length));
   let best = { user: "", length: 0, rank: 0 };
   for (const { user, name = "" } of people) {
@@ -73,12 +88,12 @@ function resolve(rest: string, people: Person[]): [user: string, length: number]
       const { length } = form;
       const typed = rest.slice(0, length);
       if (typed.toLowerCase() !== form.toLowerCase() || !endsAt(length)) continue;
-      // An exact id wins, then the longest match, then an id over a name. A tie mentions nobody.
+      // An exact ID wins, then the longest match, then an ID over a name. An ambiguous match mentions no one.
       const rank = (typed === user ? 1e6 : 0) + 2 * length + Number(form === user);
       if (rank > best.rank) best = { user, length, rank };
       else if (rank === best.rank && user !== best.user) best.user = "";
     }
   }
   if (best.rank || id.length > idMax || !endsAt(id.length)) return [best.user, best.length];
-  return [/^[A-Z][a-z._-]+\d*$/.test(id) ? id.toLowerCase() : id, id.length]; // phones capitalize words
+  return [/^[A-Z][a-z._-]+\d*$/.test(id) ? id.toLowerCase() : id, id.length]; // phone keyboards capitalize words
 }

@@ -2,51 +2,72 @@ import { ChatError } from "./errors.js";
 import type { Ack, Attachment, Entry, LinkPreview, Source } from "./protocol.js";
 import { bytesOf, frameBytes } from "./socket.js";
 
-/** A text for a conversation, or for a user: then the first one makes the direct conversation. */
+/** A message to send with `Client.send`. Set exactly one of `conv` and `to`. */
 export interface Message {
+  /** The conversation to send to. */
   conv?: string;
+  /** The recipient of a direct message. The first message creates the conversation. */
   to?: string;
+  /** The message text. */
   text: string;
+  /** The media type of `text`. The default is text/plain. */
   content_type?: string;
-  /** The seq of the message that this one answers. */
+  /** The sequence number of the message to reply to. */
   target?: number;
-  /** Users who are told of it. */
+  /** The users to notify, at most 50. See `mentionedUsers`. */
   mentions?: string[];
-  /** Mentions all members, or those who are connected. This and `only` need the feature `notify`. */
+  /** Mentions all members (`all`) or the connected members (`here`). Requires the server feature `notify`. */
   everyone?: "all" | "here";
-  /** With `target`: the answer shows in its thread only. */
+  /** Shows a reply only in its thread, not in the main timeline. Requires `target` and the server feature `notify`. */
   only?: "thread";
-  /** Files that belong to it, at most 10. With one the text may be empty. */
+  /** Up to 10 attached files. `text` may be empty if there is an attachment. */
   attachments?: Attachment[];
-  /** A message that the node copies, with its author; the text is then empty. Needs the feature `forward`. To the user's own id it is saved. */
+  /**
+   * A message to forward. The server copies it and records its author, and `text` must be empty. Forwarding to the user's
+   * own ID saves the message. Requires the server feature `forward`.
+   */
   forward?: Source;
-  /** A link in the text that gets a preview, such as `firstLink` finds. Needs the feature `previews`. */
+  /**
+   * A link in `text` for which the server should create a link preview; see `firstLink`. Requires the server feature
+   * `previews`.
+   */
   preview?: string;
-  /** Makes repeated calls append once, also from another program. Drawn when absent. */
+  /**
+   * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated
+   * by default.
+   */
   id?: string;
-  /** The id of an own message that has to be in the log before this one. */
+  /** The ID of an earlier message from the same user that must be stored before this one. */
   after?: string;
-  /** Whose numbers `target` and `forward` are; by default the client's `cluster`. When another one answers, such a message fails with `conflict`. */
+  /**
+   * The ID of the cluster that the sequence numbers in `target` and `forward` belong to. The default is `Client.cluster`.
+   * If the server has been restored from a backup since then, the message fails with `conflict`.
+   */
   cluster?: string;
 }
 
-/** A message on its way, as a page shows it. */
+/** A message in the outbox, with its delivery state. */
 export interface Outgoing extends Message {
+  /** The message's idempotency key. */
   id: string;
-  /** When it was written, by the service's clock. */
+  /** When the message was queued, in Unix milliseconds on the server's clock. */
   time: number;
-  /** `waiting` until the service has it. A `failed` one stays until `retry` or `discard`. */
+  /**
+   * The delivery state. If the client has a storage, a `failed` message stays in the outbox until `Client.retry` or
+   * `Client.discard`.
+   */
   state: "waiting" | "sent" | "failed";
-  /** Why it failed, or why it still waits. */
+  /** Why the message failed, or why it is still waiting. */
   error?: ChatError;
+  /** The server's acknowledgment, once the state is `sent`. */
   ack?: Ack;
 }
 
 const textBytes = 400 * 1024;
 const textRunes = 99_999;
-const frameSlack = 1024; // what a frame has besides the text
+const frameSlack = 1024; // maximum size of a send frame, excluding the text
 
-/** Refuses what no node would take, before it gets a place in the outbox. */
+/** Throws for a message that any node would reject, before it is added to the outbox. */
 export function checkMessage({ conv, to, text, attachments, forward }: Message): void {
   const refuse = (code: string, why: string): never => {
     throw new ChatError(code, why);
@@ -63,48 +84,52 @@ export function checkMessage({ conv, to, text, attachments, forward }: Message):
   }
 }
 
-/** What a message has besides its text. */
+/** The metadata of a message, as returned by {@link structureOf}. */
 export interface Structure {
+  /** The mentioned users. */
   mentions?: string[];
+  /** The attached files. */
   attachments?: Attachment[];
-  /** The message that began the thread, where the target only continues it. */
+  /** The thread's first message, if the entry's `target` is a later reply. */
   thread?: number;
+  /** Set if the message mentions all members or the connected members. */
   everyone?: "all" | "here";
-  /** Who wrote the text of a forward, and when. Where, only if the readers can read it there. */
+  /** The author and time of a forwarded message. Its location is included only if all readers can also read the original. */
   forward?: { sender: string; time: number; conv?: string; seq?: number; title?: string };
-  /** The `preview` of a note, or of a later edit, replaces it. */
+  /** The link preview. The `preview` of a note or of a later edit replaces it. */
   preview?: LinkPreview;
-  /** Of an edit that changes only the preview of a message which was never edited. */
+  /** Set on an edit that changes only the link preview of a message that was never edited. */
   as_sent?: boolean;
 }
 
+/** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */
 export function structureOf({ type, title }: Entry): Structure {
   if ((type !== "message" && type !== "edit") || !title) return {};
   try {
     return (JSON.parse(title) as Structure | null) ?? {};
   } catch {
-    return {}; // a later version writes something else there
+    return {}; // ignore metadata that this version cannot parse
   }
 }
 
-/** The message that began the thread which an entry answers in; 0 when it answers nothing. */
+/** Returns the first message of the thread that an entry replies in, or 0 if the entry is not a reply. */
 export function threadOf(entry: Entry): number {
   if (entry.type !== "message" || !entry.target) return 0;
   return structureOf(entry).thread || entry.target;
 }
 
-/** The id of the conversation that user's message goes to. */
+/** Returns the ID of the conversation that a message from `user` goes to. */
 export function conversationOf({ conv, to }: Message, user: string): string {
   return conv ?? directID(user, to ?? "");
 }
 
-/** Whether an id is that of a private conversation, which only its members can read. */
+/** Returns whether `conv` is the ID of a private (end-to-end encrypted) conversation. */
 export const isPrivate = (conv: unknown): boolean => String(conv).startsWith("d~~");
 
-/** The id of the private conversation of two users. */
+/** Returns the ID of the private (end-to-end encrypted) direct conversation between two users, given in either order. */
 export const privateID = (a: string, b: string): string => `d~${directID(a, b).slice(1)}`;
 
-/** The id of the direct conversation of two users. */
+/** Returns the ID of the unencrypted direct conversation between two users, given in either order. */
 export function directID(a: string, b: string): string {
   return a < b ? `d~${a}~${b}` : `d~${b}~${a}`;
 }

@@ -1,4 +1,5 @@
-// What file-storage.ts uses of Node.js. The rest of the SDK runs in browsers too, and must not see its types.
+// The Node.js APIs that file-storage.ts uses. The full Node.js types are not included, because the rest of the
+// SDK must also run in browsers.
 declare module "node:fs/promises" {
   interface FileHandle {
     writeFile(text: string): Promise<void>;

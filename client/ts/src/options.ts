@@ -1,4 +1,4 @@
-// What a Client takes and tells.
+// The options and events of a Client.
 import type { Client } from "./client.js";
 import type { State } from "./link.js";
 import type { Outgoing } from "./message.js";
@@ -10,68 +10,101 @@ import type { Session } from "./session.js";
 import type { SocketClass } from "./socket.js";
 import type { Storage } from "./storage.js";
 
+/** The options of `connect`. Either `session` or `token` is required. */
 export interface Options<S extends Sealer = Sealer> {
-  /** Who signed in with a password. */
+  /** A signed-in session, which supplies and renews the access token. */
   session?: Session;
-  /** Without a session: a bearer token, or a function that gives one for each connection. */
+  /**
+   * A bearer token, or a function that returns one for each connection. `refused` is true if the server rejected the
+   * previous token.
+   */
   token?: string | ((refused: boolean) => string | Promise<string>);
-  /** Whose token it is. Lets the outbox show what is stored before there is a connection. */
+  /** The ID of the token's user. With it, the outbox can load stored messages before the client is connected. */
   user?: string;
-  /** Names this program among the user's. Drawn at random when absent; null when the token fixes it. */
+  /** The device ID. By default it is generated randomly. Pass null if the token specifies the device. */
   device?: string | null;
-  /** Keeps unsent messages over a reload. Without it they end with the program. */
+  /** Persists unsent messages and verified Merkle roots across restarts. By default they are kept only in memory. */
   storage?: Storage;
-  /** For Node.js 20, which has no WebSocket: the class of the package `ws`. */
+  /** The WebSocket class. In Node.js 20, which has no global WebSocket, pass the class from the `ws` package. */
   WebSocket?: SocketClass;
-  /** After so many ms without an answer a request fails. 60,000 when absent. */
+  /** The request timeout in milliseconds. The default is 60,000. */
   requestWithin?: number;
-  /** After so many ms without an answer a message counts as not sent. A day when absent. */
+  /** How long the client tries to send a message before it fails, in milliseconds. The default is one day. */
   sendWithin?: number;
-  /** Loads what seals and opens private conversations: see `Sealed.open`. Called at the first one. Without it the client sees none. */
+  /**
+   * Loads the end-to-end encryption module; see `Sealed.open`. It is called when a private conversation is first used.
+   * Without this option, the client sees no private conversations.
+   */
   sealed?(client: Client): Promise<S>;
 }
 
+/** The events of `Client.on`, and the value that each passes to its listeners. */
 export interface Events {
+  /** The connection state changed. */
   state: State;
-  /** A message of the outbox changed, or is new in it. */
+  /** A message was added to the outbox, or its state changed. */
   outbox: Outgoing;
-  /** Every subscription and feed has all that the node knows, or not any more. */
+  /** `Client.current` changed: all subscriptions and feeds have caught up, or one has fallen behind. */
   current: boolean;
-  /** The users of whom something else is known now. */
+  /** The presence of these users changed. Read it with `Client.presenceOf`. */
   presence: string[];
+  /** The set of users who are typing in a conversation changed. */
   typing: Typing;
-  /** Another cluster answers, with this id: the service was restored. Feeds begin anew, and what was read before may be gone. */
+  /**
+   * The server was restored from a backup, and has this new cluster ID. Feeds reload, and entries that were read earlier
+   * may be lost.
+   */
   restored: string;
-  /** After that, for each conversation of which entries are gone that this client has received or sent. */
+  /** Follows `restored`, once for each conversation that lost entries that this client had sent or received. */
   rewound: Rewind;
-  /** An object of the node that is no answer, and that no method here takes. */
+  /** The server pushed a frame that the client does not handle itself. */
   frame: Frame;
 }
 
+/** The options of `Client.history`. Without `before`, `after`, `around` or `time`, it returns the latest entries. */
 export interface HistoryOptions {
+  /** Returns the entries before this sequence number. */
   before?: number;
+  /** Returns the entries after this sequence number. */
   after?: number;
+  /** Returns the entries around this sequence number. */
   around?: number;
+  /** The maximum number of entries, up to 200. */
   limit?: number;
+  /** The read consistency. By default, reads are linearizable. */
   level?: Level;
+  /** For a stale read, the sequence number that the replica must have reached. */
   min_seq?: number;
   /**
-   * `messages` applies edits and reactions, and gives them as `notes`. So do `thread`, which has only
-   * the thread that the message `target` is in, and `pinned`. With the feature `notify`, `timeline` leaves out the answers
-   * that show in their thread only, and `answers` has the newest unread one of each thread that the user follows.
+   * Selects messages instead of raw entries. Edits and reactions are then returned as `notes`.
+   *
+   *   - `messages`: all messages.
+   *   - `thread`: the thread that contains the message `target`.
+   *   - `pinned`: the pinned messages.
+   *   - `timeline`: all messages except thread-only replies. Requires the server feature `notify`.
+   *   - `answers`: the latest unread reply in each followed thread. Requires the server feature `notify`.
    */
   view?: "messages" | "timeline" | "thread" | "answers" | "pinned";
+  /** For the `thread` view, any message in the thread. */
   target?: number;
-  /** From the first entry at or after this moment on. Needs the feature `search`. */
+  /** Starts at the first entry at or after this time, in Unix milliseconds. Requires the server feature `search`. */
   time?: number;
 }
 
+/** The options of `Client.create`. */
 export interface CreateOptions {
+  /** The new conversation's ID. By default it is generated randomly. */
   conv?: string;
+  /** The idempotency key, a UUID. Generated by default. */
   id?: string;
+  /** `group` or `channel`. To create a direct conversation, send a message with `to`. */
   kind: Exclude<Kind, "direct">;
+  /** The display name. */
   title?: string;
+  /** Whether new members can read the entries from before they joined. */
   policy?: Policy;
+  /** The member limit. The default depends on `kind`. */
   members_max?: number;
+  /** The initial members other than the creator. */
   members?: Change[];
 }

@@ -9,47 +9,50 @@ import type { Write } from "./socket.js";
 import type { Storage } from "./storage.js";
 
 interface Item {
-  key: string; // in the storage; keys ascend in the order of the calls
+  key: string; // the storage key; keys ascend in the order of the calls
   message: Outgoing;
-  drawn: boolean; // the id, which may be drawn again
+  drawn: boolean; // the client generated the ID, and may replace it
   stored: boolean;
-  sealed?: { id?: string }; // of a private message: the fields of its frame, or none once its key is stale
+  sealed?: { id?: string }; // the encrypted frame fields of a private message; empty if its key is stale
   sealing?: boolean;
-  wired: boolean; // written to the present connection and not answered
-  doubt: boolean; // an earlier attempt may be appended yet
-  until: number; // by performance.now: then it counts as not sent
+  wired: boolean; // written to the current connection and awaiting a response
+  doubt: boolean; // an earlier attempt may still be stored
+  until: number; // the send deadline, from performance.now
   resolve(ack: Ack): void;
   reject(error: ChatError): void;
 }
 
-/** What the storage has of an item. */
+/** The stored form of an outbox item. */
 interface Row {
   owner: string;
   user: string;
   message: Outgoing;
 }
 
-/** The waiting messages of one conversation, in order. Unless it is stalled, the first ones are on the wire. */
+/**
+ * The unacknowledged messages of one conversation, in order. Unless the lane is stalled, the first `wired` of them are in
+ * transit.
+ */
 interface Lane {
   items: Item[];
   wired: number;
-  refusals: number; // in a row
-  stalled: boolean; // until nothing is on the wire and the pause is over
+  refusals: number; // consecutive temporary errors
+  stalled: boolean; // paused until nothing is in transit and the backoff has passed
   until: number;
   timer: Timer;
 }
 
-const unackedMax = 32; // of one conversation, as a node takes
+const unackedMax = 32; // the server's limit per conversation
 const waitingMax = 10_000;
 const prefix = "outbox/";
 
 /**
- * Sends messages in the order of the calls. Each keeps its id over all attempts, so that it
- * is appended once, and names in `after` the one before it that has no answer. After a refusal
- * for now a conversation waits for all its answers, and goes on from the first that failed.
+ * Sends messages in the order of the calls. A message keeps its ID across retries, so it is stored only once, and its
+ * `after` field references the previous unacknowledged message. After a temporary error, a conversation waits for all
+ * outstanding responses and then resumes at the first failed message.
  *
- * With a storage, a message is in there before it is sent, and stays until the service has it
- * or it is discarded. The next page takes over what a closed one has left.
+ * If there is a storage, each message is saved before it is sent, and stays there until it is acknowledged or discarded.
+ * The next page load takes over the messages that a closed page left behind.
  */
 export class Outbox {
   private lanes = new Map<string, Lane>();
@@ -64,20 +67,20 @@ export class Outbox {
     private readonly write: Write,
     private readonly changed: (message: Outgoing) => void,
     private readonly storage: Storage | undefined,
-    private readonly within: number, // ms, after which a message counts as not sent
+    private readonly within: number, // send timeout in ms
     private readonly sealer: () => Promise<Sealer>,
     private readonly cluster: () => string | undefined,
   ) {
     this.release = storage ? holdOwner(this.owner) : () => {};
   }
 
-  /** Everything that the service does not have, in the order of the calls. */
+  /** Returns the unsent and failed messages in the order of the calls. */
   list(conv?: string): Outgoing[] {
     const items = [...this.waiting(), ...this.failed].sort((a, b) => (a.key < b.key ? -1 : 1));
     return items.map((i) => i.message).filter((m) => conv === undefined || this.lane(m) === conv);
   }
 
-  /** Whether a message waits for its answer. */
+  /** Whether any message is waiting to be acknowledged. */
   get sending(): boolean {
     return this.waiting().length > 0;
   }
@@ -92,18 +95,19 @@ export class Outbox {
     Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments });
     const item = this.item(prefix + newID(), outgoing, message.id === undefined);
     const answer = new Promise<Ack>((resolve, reject) => Object.assign(item, { resolve, reject }));
-    answer.catch(() => {}); // who follows the outbox need not follow the promise
+    answer.catch(() => {}); // avoid an unhandled rejection if the caller uses outbox events instead
     this.push(item);
     this.changed(outgoing);
     this.store(item);
     return answer;
   }
 
-  /** Sends a failed message again, behind all others. */
+  /** Resends a failed message, after all messages that are already waiting. */
   retry(id: string): void {
     const item = this.takeFailed(id);
     if (!item) return;
-    // What may be in the log keeps its id; the service remembers a refusal for the other ids.
+    // A message that may have been stored keeps its ID. Any other needs a new ID, because the server remembers
+    // the rejection.
     const again = item.message.error?.code === "timeout" ? id : newID();
     const { error: _, ...message } = item.message;
     const next = this.item(prefix + newID(), { ...message, id: again, time: serviceTime(), state: "waiting" }, true);
@@ -114,7 +118,7 @@ export class Outbox {
     this.unstore(item);
   }
 
-  /** Forgets a message that failed, or that was not tried yet. Reports whether it did. */
+  /** Removes a message that has failed or has not been transmitted yet. Returns whether it did. */
   discard(id: string): boolean {
     const item = this.takeFailed(id) ?? this.waiting().find((i) => i.message.id === id && !i.wired && !i.doubt);
     if (!item) return false;
@@ -124,7 +128,7 @@ export class Outbox {
     return true;
   }
 
-  /** Takes over what is stored of the user, whose outbox this is from now on. */
+  /** Assigns the outbox to a user, and takes over that user's stored messages from closed tabs. */
   async load(user: string): Promise<void> {
     const first = this.user !== user;
     this.user = user;
@@ -152,7 +156,7 @@ export class Outbox {
     this.changed(item.message);
   }
 
-  /** After a restore, the seq of a key may be another key's. */
+  /** Discards the encrypted frames after a restore, because they refer to keys by sequence number. */
   restored(): void {
     for (const item of this.waiting()) item.sealed = undefined;
   }
@@ -175,7 +179,7 @@ export class Outbox {
     this.expire();
   }
 
-  /** Ends with an error that no further connection mends. With a storage everything stays. */
+  /** Handles a permanent connection error. It fails all messages, unless a storage keeps them for a later attempt. */
   stop(error: ChatError): void {
     this.disconnected();
     if (!this.storage) for (const item of this.waiting()) this.fail(item, error);
@@ -220,15 +224,16 @@ export class Outbox {
   }
 
   private store(item: Item): void {
-    item.message.cluster ??= this.cluster(); // load comes back to what is written before the first welcome
+    item.message.cluster ??= this.cluster(); // unknown before the first connection; load fills it in later
     const done = () => {
       item.stored = true;
       this.fill(this.lane(item.message));
     };
     if (!this.storage) return done();
-    if (!this.user) return; // load does it
+    if (!this.user) return; // load stores the message once the user is known
     const row: Row = { owner: this.owner, user: this.user, message: plain(item.message) };
-    // A storage that fails, as in a private window, costs only what a reload would need it for.
+    // Send the message even if the storage fails, as in a private window. It then only fails to survive a
+    // reload.
     this.storage.set(item.key, row).then(done, done);
   }
 
@@ -247,7 +252,8 @@ export class Outbox {
       const item = lane.items[lane.wired]!;
       if (!item.stored || item.sealing) return;
       const { time: _time, state: _state, error: _error, after, cluster, ...fields } = item.message;
-      // Its seq may be another message's now. This is checked here, since stored and retried messages come by, too.
+      // After a restore, the referenced seq may be a different message. Check here, because stored and retried
+      // messages also pass through.
       if ((fields.target || fields.forward) && isOtherCluster(cluster, this.cluster()!)) {
         this.fail(item, new ChatError("conflict", "the server was restored from a backup: reload the conversation"));
         continue;
@@ -260,7 +266,7 @@ export class Outbox {
     }
   }
 
-  /** The sealed form is not stored: the service knows a repeat by its id, whatever the text. */
+  /** Encrypts a message. The ciphertext is not stored, because the server recognizes a retry by its ID alone. */
   private async seal(item: Item): Promise<void> {
     item.sealing = true;
     try {
@@ -280,7 +286,7 @@ export class Outbox {
     if (frame.type === "ack") {
       lane.refusals = 0;
       const ack = frame as unknown as Ack;
-      const { error: _, cluster: _cluster, ...message } = item.message; // one that gets lost may be sent again as it is
+      const { error: _, cluster: _cluster, ...message } = item.message; // so that a message lost in a restore can be resent as it is
       item.message = { ...message, conv: message.conv ?? ack.conv ?? "", state: "sent", ack };
       this.remove(item);
       this.unstore(item);
@@ -295,7 +301,8 @@ export class Outbox {
   private refused(lane: Lane, item: Item, error: ChatError): void {
     const first = lane.items[0] === item;
     if (!error.retry && item.drawn && !item.doubt && (error.code === "expired" || error.code === "invalid")) {
-      // The device's clock was wrong when the id was drawn, or that of the node.
+      // The timestamp in the ID was rejected because the device's or the node's clock is wrong. Retry with an ID
+      // that has none.
       item.message = { ...item.message, id: timelessID() };
       item.drawn = false;
     } else if (!error.retry || (first && item.message.after && error.code === "predecessor_missing")) {
@@ -304,7 +311,7 @@ export class Outbox {
     }
     item.doubt ||= mayBeDone(error);
     const stale = error.code === "stale_key";
-    if (stale) for (const other of lane.items) other.sealed = {}; // those behind it have the same key
+    if (stale) for (const other of lane.items) other.sealed = {}; // the later messages use the same stale key
     const follows = stale || error.code === "predecessor_missing";
     const pause = follows && lane.refusals === 0 ? error.retryAfter : pauseAfter(error, lane.refusals);
     if (!lane.stalled) lane.refusals++;
@@ -370,7 +377,7 @@ export class Outbox {
   }
 }
 
-/** A message as data, which every storage can keep. */
+/** Converts a message to plain JSON data, which every storage can keep. */
 function plain(message: Outgoing): Outgoing {
   const { error, ...rest } = message;
   return error ? { ...rest, error: { code: error.code, message: error.message } as ChatError } : rest;

@@ -1,7 +1,6 @@
-// Several tabs of a browser share one storage. Each holds a lock for as long as it lives, so
-// that the others can tell the messages of an open tab from those that a closed one has left.
-// Browsers have locks only with HTTPS and on localhost; without them every tab takes over all.
-// That is safe, since a message is appended once.
+// Browser tabs share one storage. Each tab holds a Web Lock while it is open, so that other tabs can tell its
+// messages from those that a closed tab left behind. Web Locks are available only with HTTPS and on localhost.
+// Without them, every tab takes over all stored messages, which is safe because the server deduplicates them.
 
 const locks = (): LockManager | undefined => globalThis.navigator?.locks;
 const nameOf = (owner: string): string => `chatnode ${owner}`;
@@ -16,7 +15,7 @@ export function holdOwner(owner: string): () => void {
   return release;
 }
 
-/** Those of the owners that are not alive any more. */
+/** Returns the owners whose tabs have been closed. */
 export async function closedOwners(owners: Set<string>): Promise<Set<string>> {
   const closed = new Set<string>();
   for (const owner of owners) {

@@ -2,28 +2,31 @@ import type { Frame } from "./protocol.js";
 import type { Timer } from "./retry.js";
 import type { Write } from "./socket.js";
 
+/** A user's presence, as returned by `Client.presenceOf`. */
 export interface PresenceState {
-  /** What others see of a user. */
+  /** The user's state, or `unknown` if the client has no information. */
   state: "online" | "idle" | "offline" | "unknown";
-  /** When the user was online last, to the minute. */
+  /** When the user was last online, with a precision of one minute. */
   seen?: number;
-  /** Nothing was heard of the user's node for a while. */
+  /** The state may be out of date, because the user's node has not reported for a while. */
   stale?: boolean;
 }
 
+/** The typing indicators of one conversation. */
 export interface Typing {
+  /** The conversation's ID. */
   conv: string;
-  /** Who writes there now. */
+  /** The users who are currently typing. */
   users: string[];
 }
 
 const typingEvery = 3000;
 const typingHolds = 6000;
 
-/** Who is online and who writes, for as long as there is a connection. */
+/** Tracks presence and typing indicators. The state is discarded when the connection is lost. */
 export class Presence {
   private readonly states = new Map<string, PresenceState>();
-  private readonly watched = new Map<string, string[]>(); // users by conversation; "" for direct ones
+  private readonly watched = new Map<string, string[]>(); // watched users by conversation; "" for direct conversations
   private readonly writers = new Map<string, Map<string, Timer>>();
   private readonly pauses = new Map<string, Timer>();
   private readonly said = new Map<string, number>();
@@ -42,7 +45,8 @@ export class Presence {
   watch(users: string[], conv = ""): void {
     if (users.length) this.watched.set(conv, users);
     else this.watched.delete(conv);
-    // No changes come of users whom nobody watches, so they would stay online for ever.
+    // Forget users who are no longer watched. They get no more updates, so they would appear online
+    // indefinitely.
     const still = new Set([...this.watched.values()].flat());
     this.forget([...this.states.keys()].filter((user) => !still.has(user)));
     this.ask(conv, users);
@@ -55,7 +59,7 @@ export class Presence {
     this.write({ type: "typing", conv }, () => {});
   }
 
-  /** The user has sent, so that the next text is told of at its first key. */
+  /** Resets the throttle after the user sent a message, so that the next keystroke sends a typing indicator. */
   sent(conv: string): void {
     this.said.delete(conv);
   }
@@ -65,7 +69,7 @@ export class Presence {
     if (this.online) this.write({ type: "presence", state }, () => {});
   }
 
-  /** A message has come, so its writer writes no more. */
+  /** Clears a user's typing indicator when their message arrives. */
   wrote(conv: string, user: string): void {
     if (this.writers.get(conv)?.has(user)) this.stopped(conv, user);
   }
@@ -111,7 +115,7 @@ export class Presence {
     this.write({ type: "watch", conv: conv || undefined, users }, (frame) => {
       if (frame.type !== "presence") return;
       this.take(frame);
-      // Large conversations tell of no changes.
+      // The server does not push changes for large conversations, so poll.
       const again = Number(frame["ttl_ms"]);
       if (again > 0) this.pauses.set(conv, setTimeout(() => this.ask(conv, this.watched.get(conv) ?? []), again));
     });

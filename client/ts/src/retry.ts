@@ -1,26 +1,26 @@
 import { ChatError } from "./errors.js";
 
-/** A random pause in ms before try number `attempt`, from 0 to at most 20 s. */
+/** Returns a random exponential backoff in ms for the given attempt, at most 20 seconds. */
 export function jitter(attempt: number): number {
   return Math.random() * Math.min(20_000, 500 * 2 ** Math.min(attempt, 10));
 }
 
 /**
- * The pause in ms before the next connection. A message should not wait long after the nodes are back, so with one the
- * pause stays below 2 s for about a minute.
+ * Returns the delay in ms before the next connection attempt. While a message is waiting, the delay stays below 2 seconds
+ * for about a minute, so that the message is sent soon after the nodes recover.
  */
 export function reconnectPause(tries: number, sending: boolean): number {
   return jitter(sending && tries < 60 ? Math.min(tries, 2) : tries);
 }
 
-/** The pause in ms before what was refused for now is tried again, the first time with 0 refusals before it. */
+/** Returns the delay in ms before a retry after a temporary error. `refusals` is the number of earlier errors. */
 export function pauseAfter(error: ChatError, refusals: number): number {
-  // A limit for this user ends when the service says, and nobody else comes at that moment.
+  // A rate limit applies to this user only and ends at a known time, so it needs no jitter.
   if (error.code === "rate_limited" && error.retryAfter > 0) return error.retryAfter;
   return Math.max(error.retryAfter, jitter(refusals));
 }
 
-/** Calls back into the program. What it throws reaches the console, and nothing of the SDK. */
+/** Calls an application callback. An exception is rethrown in a microtask, so it is reported without disrupting the SDK. */
 export function tell<A extends unknown[]>(listener: ((...args: A) => void) | undefined, ...args: A): void {
   try {
     listener?.(...args);
@@ -31,7 +31,7 @@ export function tell<A extends unknown[]>(listener: ((...args: A) => void) | und
   }
 }
 
-/** Codes after which an attempt may have been done all the same. */
+/** Returns whether a request that failed with this error may nevertheless have taken effect. */
 export function mayBeDone(error: ChatError): boolean {
   return ["unavailable", "timeout", "internal", "shutting_down", "canceled"].includes(error.code);
 }

@@ -1,32 +1,41 @@
-// What a client does when another cluster answers than before. It is loaded only then.
+// Recovery after the server was restored from a backup. The client loads this module only when that happens.
 import type { Client } from "./client.js";
 import type { ChatError } from "./errors.js";
 import type { Outgoing } from "./message.js";
 import type { Subscription } from "./subscription.js";
 
-/** An entry or an ack that was kept. */
+/** The position of a cached entry or acknowledgment. */
 export interface Position {
+  /** The entry's sequence number. */
   seq: number;
+  /** The entry's time, in Unix milliseconds. */
   time: number;
 }
 
-/** The service was restored to an earlier state, and no longer has entries that this client has seen. */
+/** Describes the entries that a conversation lost when the server was restored from a backup. */
 export interface Rewind {
+  /** The affected conversation. */
   conv: string;
-  /** Up to here the history is as it was. Forget what follows: these numbers are given again. */
+  /** The last unchanged entry. Discard all later entries, because the server reuses their sequence numbers. */
   common: number;
-  /** The newest entry that the client knew. */
+  /** The latest entry that the client had seen. */
   seen: number;
-  /** This client's messages that were acknowledged and are gone. A `target` behind `common`, and uploaded files, may be gone, too. */
+  /**
+   * The messages from this client that were acknowledged but are now lost. Their files, and any `target` after `common`,
+   * may be lost too.
+   */
   lost: Outgoing[];
 }
 
-const pagesMax = 100; // beyond them nothing counts as shared
+const pagesMax = 100; // beyond this, the histories are treated as having nothing in common
 
 /**
- * Compares a conversation with an entry or an ack that was kept of it, after `welcome.cluster` has changed. Gives its seq if the
- * history is the same up to there, and else the last entry that is still the same, 0 for none. It goes by times: whatever a restored
- * cluster appends is later than all that the old one had. Without `exact`, the time is one by which the entry was there.
+ * Finds how much of a locally cached history survived a restore from backup. Call it when `welcome.cluster` has changed,
+ * with the last cached entry or acknowledgment. It returns that `seq` if the history is unchanged up to there. Otherwise
+ * it returns the last unchanged entry, or 0 if there is none.
+ *
+ * It compares timestamps: every entry that a restored cluster adds is later than all entries of the old cluster. If
+ * `exact` is false, `time` is only an upper bound for the entry's time.
  */
 export async function commonSeq(client: Pick<Client, "history">, conv: string, { seq, time }: Position, exact = true): Promise<number> {
   let before = seq + 1;
@@ -36,15 +45,16 @@ export async function commonSeq(client: Pick<Client, "history">, conv: string, {
       return { entries: [], head: 0 };
     });
     const [first] = page.entries;
-    if (!first) return Math.min(page.head, before - 1); // what cannot be read cannot be missed
+    if (!first) return Math.min(page.head, before - 1); // the user cannot read earlier entries, so their loss does not matter
     const old = page.entries.filter((entry) => entry.time <= time).at(-1);
-    if (old) return exact && old.seq === seq && old.time < time ? 0 : old.seq; // 0: both clusters ran at once, so times tell nothing
+    // 0: both clusters ran at the same time, so timestamps prove nothing.
+    if (old) return exact && old.seq === seq && old.time < time ? 0 : old.seq;
     before = first.seq;
   }
   return 0;
 }
 
-/** Lets each subscription go on or ends it, and tells what is lost. */
+/** Compares each conversation with the restored server, resumes or ends its subscription, and reports the lost entries. */
 export async function compare(client: Client, subscriptions: Subscription[], sent: Outgoing[], told: (rewind: Rewind) => void): Promise<void> {
   const known = new Map<string, Position & { exact: boolean }>();
   for (const { conv, next, seen } of subscriptions) known.set(conv, { seq: next - 1, time: seen!.time, exact: seen!.seq === next - 1 });
@@ -52,7 +62,7 @@ export async function compare(client: Client, subscriptions: Subscription[], sen
   for (const [conv, at] of known) {
     let common: number | undefined;
     while (common === undefined) {
-      // A request outlasts connections, but not its time. Where the conversation may not be read, nothing is sure.
+      // Retry after a timeout. If the conversation cannot be read, assume that nothing survived.
       common = await commonSeq(client, conv, at, at.exact).catch((error: ChatError) => (error.code === "timeout" ? undefined : 0));
     }
     if (client.state.phase === "closed") return;

@@ -5,14 +5,17 @@ import { newID, serviceTime } from "./ids.js";
 import { Nodes } from "./nodes.js";
 import { MemoryStorage, type Storage } from "./storage.js";
 
+/** The credentials for signing in with a password. */
 export interface Credentials {
+  /** The user name. */
   user: string;
+  /** The user's password. */
   password: string;
-  /** What the list of the user's sessions calls this device. */
+  /** This device's name in the user's list of sessions. */
   device_name?: string;
 }
 
-/** What the service gives for a password, and for a refresh token. */
+/** The server's response to a sign-in or a token refresh. */
 interface Grant {
   user: string;
   device: string;
@@ -28,13 +31,24 @@ function call<T>(node: Address, method: string, path: string, request: HttpReque
 }
 
 const key = "session";
-const renewBefore = 60_000; // of the end of a token
+const renewBefore = 60_000; // how long before its expiry a token is renewed, in ms
 
-/** A user who is signed in with a password. All tabs that share the storage share the session. */
+/**
+ * A signed-in session, which renews its access token automatically. All tabs that use the same storage share the session.
+ * See docs/guides/authentication.md.
+ *
+ * @example
+ * ```ts
+ * const storage = new BrowserStorage();
+ * const node = location.origin;
+ * const session = (await Session.saved(node, storage)) ?? (await Session.signIn(node, { user: "ann", password }, storage));
+ * const chat = connect(node, { session, storage });
+ * ```
+ */
 export class Session {
-  /** False when the storage has refused the session, which then lasts only as long as this object. */
+  /** False if the session could not be saved in the storage. It then lasts only as long as this object. */
   stored = true;
-  /** The base URL of the node where the session was opened. */
+  /** The base URL of the node that was current when the session was opened. */
   readonly node: string;
 
   private renewing: Promise<void> | undefined;
@@ -47,20 +61,21 @@ export class Session {
     this.node = address instanceof Nodes ? address.current : baseURL(address);
   }
 
-  /** Signs in. The storage keeps the session for `Session.saved`. */
+  /** Signs in with a user name and password. If `storage` is given, {@link Session.saved} can resume the session later. */
   static signIn(node: Address, credentials: Credentials, storage?: Storage): Promise<Session> {
     return Session.open(node, "/v1/login", { body: credentials }, storage);
   }
 
   /**
-   * Makes an account, with an invitation where the service asks for one, and signs in. `join`, the CONVERSATION/CODE of a link,
-   * serves as an invitation, and makes the user a member. `name` is what others see.
+   * Creates an account and signs in. `invitation` is an account invitation code, which some servers require.
+   * Alternatively, `join` is a conversation invitation in the form CONVERSATION/CODE, which also makes the user a member.
+   * `name` is the user's display name.
    */
   static register(node: Address, account: Credentials & { invitation?: string; join?: string; name?: string }, storage?: Storage): Promise<Session> {
     return Session.open(node, "/v1/register", { body: account, key: newID() }, storage);
   }
 
-  /** Signs in by the ticket of a link, which holds once. Some links let the user choose a new password. */
+  /** Signs in with a single-use ticket from a sign-in link. Some tickets also let the user set a new password. */
   static byTicket(node: Address, use: { ticket: string; new_password?: string; device_name?: string }, storage?: Storage): Promise<Session> {
     return Session.open(node, "/v1/ticket", { body: use, key: newID() }, storage);
   }
@@ -71,21 +86,26 @@ export class Session {
     return session;
   }
 
-  /** The session that the storage has from an earlier visit. */
+  /** Resumes the session that is saved in `storage`. Returns undefined if there is none. */
   static async saved(node: Address, storage: Storage): Promise<Session | undefined> {
     const grant = (await storage.get(key)) as Grant | undefined;
     return grant && new Session(node, grant, storage);
   }
 
+  /** The signed-in user's ID. */
   get user(): string {
     return this.grant.user;
   }
 
+  /** The session's device ID. */
   get device(): string {
     return this.grant.device;
   }
 
-  /** A token that holds for a while; a new one in any case when the service refused the last. */
+  /**
+   * Returns an access token, and renews it first if it expires within a minute. Set `refused` to force a renewal after a
+   * rejection.
+   */
   async token(refused = false): Promise<string> {
     if (refused || this.grant.expires_ms - serviceTime() < renewBefore) {
       this.renewing ??= this.exclusively(() => this.renew()).finally(() => (this.renewing = undefined));
@@ -94,12 +114,12 @@ export class Session {
     return this.grant.token;
   }
 
-  /** Calls a route of the service as this user. */
+  /** Calls a route of the HTTP API as this user, and returns the parsed JSON response. */
   async http<T>(method: string, path: string, body?: unknown): Promise<T> {
     return call<T>(this.address, method, path, { token: await this.token(), body });
   }
 
-  /** Ends the session in all tabs. Throws when the service could not be told; here it has ended all the same. */
+  /** Signs out in all tabs. If the server cannot be reached, it rejects, but the session is still removed from this device. */
   async signOut(): Promise<void> {
     const { refresh_token } = await this.saved().catch(() => this.grant);
     await this.unstore();
@@ -107,8 +127,8 @@ export class Session {
   }
 
   /**
-   * Exchanges the refresh token. Each can be exchanged once, and one that is much older ends the
-   * session, so another tab that was faster is looked for in the storage.
+   * Exchanges the refresh token for a new grant. A refresh token is single-use, and reusing an old one revokes the
+   * session. This therefore first checks the storage, in case another tab has already renewed it.
    */
   private async renew(): Promise<void> {
     const used = this.grant;
@@ -134,14 +154,17 @@ export class Session {
     }
   }
 
-  /** The service has acted by now: a name is taken, a ticket or a token used up. So a storage that fails must not lose the grant. */
+  /**
+   * Saves the grant. A storage error must not discard it, because the server has already registered the name or consumed
+   * the ticket or token.
+   */
   private async store(): Promise<void> {
     try {
       await this.storage.set(key, this.grant);
       this.stored = true;
     } catch {
       this.stored = false;
-      await this.unstore(); // a tab that used the old refresh token would end the session
+      await this.unstore(); // another tab would revoke the session by using the old refresh token
     }
   }
 
@@ -156,10 +179,10 @@ export class Session {
     return saved;
   }
 
-  /** Runs work while no other tab does. Browsers have locks with HTTPS and on localhost. */
+  /** Runs `work` under a lock that is shared by all tabs. Web Locks are available only with HTTPS and on localhost. */
   private async exclusively(work: () => Promise<void>): Promise<void> {
     let running: Promise<void> | undefined;
-    // The request is refused where the site may store nothing.
+    // The lock request fails if the browser blocks storage for the site.
     await globalThis.navigator?.locks?.request("chatnode session", () => (running = work())).catch(() => {});
     await (running ?? work());
   }

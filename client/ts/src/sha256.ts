@@ -1,5 +1,5 @@
-// SHA-256 (FIPS 180-4). crypto.subtle exists only with HTTPS and on localhost, and its promises
-// cost more than the hash of a short message.
+// SHA-256 (FIPS 180-4). crypto.subtle is available only with HTTPS and on localhost, and its promises cost more
+// than hashing a short message.
 
 const K = new Int32Array([
   0x428a2f98, 0x71374491, 0xb5c0fbcf, 0xe9b5dba5, 0x3956c25b, 0x59f111f1, 0x923f82a4, 0xab1c5ed5,
@@ -17,10 +17,10 @@ export function sha256(data: Uint8Array): Uint8Array {
   return finish(start.slice(), data, data.length);
 }
 
-/** Hashes data that comes in parts. */
+/** Computes a hash incrementally. */
 export class Sha256 {
   private readonly h = start.slice();
-  private rest = new Uint8Array(0); // less than a block
+  private rest = new Uint8Array(0); // buffered input, shorter than one block
   private length = 0;
 
   update(data: Uint8Array): void {
@@ -38,7 +38,7 @@ export class Sha256 {
   }
 }
 
-/** Adds the last data and the padding to the state h. length counts all bytes. */
+/** Hashes the remaining data and the padding into the state h. `length` is the total input length in bytes. */
 function finish(h: Int32Array, data: Uint8Array, length: number): Uint8Array {
   const blocks = new Uint8Array(Math.ceil((data.length + 9) / 64) * 64);
   blocks.set(data);

@@ -1,7 +1,7 @@
 import { ChatError, codeOfClose, errorOf } from "./errors.js";
 import type { Frame, Welcome } from "./protocol.js";
 
-/** What the SDK uses of a WebSocket. The browser's class has it, and that of the package `ws`. */
+/** The subset of the standard WebSocket interface that the SDK uses. Browsers and the `ws` package both implement it. */
 export interface Socket {
   onopen: ((event: any) => void) | null;
   onmessage: ((event: any) => void) | null;
@@ -11,20 +11,21 @@ export interface Socket {
   close(code?: number): void;
 }
 
-/** Writes an object to the present connection; what the node answers goes to answer. */
+/** Sends an object on the current connection, and passes the response to `answer`. */
 export type Write = (object: { type: string } & Record<string, unknown>, answer: (frame: Frame) => void) => void;
 
+/** A WebSocket constructor, for the `WebSocket` option of `connect`. */
 export type SocketClass = new (url: string, protocols?: string[]) => Socket;
 
-export const frameBytes = 512 * 1024; // of what a node takes
+export const frameBytes = 512 * 1024; // the server's frame size limit
 const frameObjects = 512;
 const welcomeWithin = 10_000;
-const pingAfter = 10_000; // of silence
+const pingAfter = 10_000; // idle time before a ping, in ms
 const pongWithin = 5_000;
 
 const encoder = new TextEncoder();
 
-/** The length of text in UTF-8, where it may be above max; else an upper bound. */
+/** Returns the UTF-8 length of `text` if it could exceed `max`, and otherwise a cheap upper bound. */
 export function bytesOf(text: string, max: number): number {
   return text.length * 3 <= max ? text.length * 3 : encoder.encode(text).length;
 }
@@ -32,14 +33,14 @@ export function bytesOf(text: string, max: number): number {
 export interface ConnectionEvents {
   welcome(hello: Welcome): void;
   frame(frame: Frame): void;
-  /** Once, after which nothing comes. */
+  /** Called once when the connection closes. No events follow it. */
   end(error: ChatError): void;
 }
 
-/** One connection to a node, from the dial to its end. */
+/** One WebSocket connection to a node, from opening to closing. */
 export class Connection {
   private readonly socket: Socket;
-  private queue: string[] = []; // objects for the next frames
+  private queue: string[] = []; // serialized objects waiting to be written
   private welcomed = false;
   private over = false;
   private timer: ReturnType<typeof setTimeout>;
@@ -59,13 +60,13 @@ export class Connection {
     socket.onclose = ({ code, reason }) => this.close(new ChatError(codeOfClose(code), reason || "the connection was lost"));
   }
 
-  /** Writes an object with all others of this turn. */
+  /** Queues an object. Objects that are queued in the same task are batched into one frame. */
   send(object: string): void {
     this.queue.push(object);
     if (this.queue.length === 1) queueMicrotask(() => this.flush());
   }
 
-  /** Looks now whether the node still answers, as after the device slept. */
+  /** Pings the node immediately, for example after the device wakes from sleep. */
   probe(): void {
     if (!this.welcomed || this.over) return;
     this.send('{"type":"ping"}');
@@ -113,7 +114,7 @@ export class Connection {
         this.take(frame);
       }
     } catch (cause) {
-      // Listeners are called by tell, so the fault is the frame's.
+      // Application callbacks cannot throw here (see `tell`), so the frame must be malformed.
       this.close(new ChatError("unavailable", "cannot parse a frame from the server", 0, { cause }));
     }
   }
@@ -132,13 +133,13 @@ export class Connection {
 
   close(error: ChatError): void {
     if (this.over) return;
-    this.flush(); // read marks and a sign-out are often the last thing written
+    this.flush(); // read positions and sign-outs are often queued just before closing
     this.over = true;
     clearTimeout(this.timer);
     try {
       this.socket.close(1000);
     } catch {
-      // It was not open yet.
+      // The socket was not open yet.
     }
     this.events.end(error);
   }

@@ -1,18 +1,21 @@
 /**
- * Where the SDK keeps what has to outlive the page: unsent messages, sign-ins and the roots
- * of verified histories. Values are plain JSON data.
+ * A key-value store for data that must survive a restart: unsent messages, sessions and the Merkle roots of verified
+ * histories. Values are plain JSON data.
  */
 export interface Storage {
+  /** Returns the value for a key, or undefined if there is none. */
   get(key: string): Promise<unknown>;
+  /** Stores a value, replacing any earlier one. */
   set(key: string, value: unknown): Promise<void>;
+  /** Deletes a key. It is not an error if the key does not exist. */
   delete(key: string): Promise<void>;
-  /** All pairs whose key begins with prefix, by key. */
+  /** Returns all key-value pairs whose key starts with `prefix`, sorted by key. */
   list(prefix: string): Promise<[key: string, value: unknown][]>;
-  /** Deletes everything, as after a user has signed out. */
+  /** Deletes all keys, for example after the user signs out. */
   clear(): Promise<void>;
 }
 
-/** Keeps everything until the program ends. */
+/** A {@link Storage} that keeps its data in memory until the program exits. */
 export class MemoryStorage implements Storage {
   private readonly rows = new Map<string, string>();
 
@@ -39,10 +42,10 @@ export class MemoryStorage implements Storage {
   }
 }
 
-/** Keeps everything in the browser, for all tabs of this site. */
+/** A {@link Storage} that keeps its data in IndexedDB, shared by all tabs of the site. */
 export class BrowserStorage implements Storage {
   private opened: Promise<IDBDatabase> | undefined;
-  private turn: IDBTransaction | undefined; // of the newest writes; over when their turn is
+  private turn: IDBTransaction | undefined; // the latest write transaction, reused while it is still active
 
   constructor(
     private readonly name = "chatnode",
@@ -55,7 +58,7 @@ export class BrowserStorage implements Storage {
     return new Promise((resolve, reject) => {
       let request: IDBRequest<T>;
       try {
-        // What is written in one turn shares a transaction, of which each takes milliseconds.
+        // Reuse the active transaction if possible, because each transaction takes milliseconds.
         request = work(this.turn!.objectStore("rows"));
       } catch {
         const transaction = db.transaction("rows", mode, { durability: this.durability });
@@ -77,7 +80,7 @@ export class BrowserStorage implements Storage {
         const again = () => (this.opened = undefined);
         db.onclose = again;
         db.onversionchange = () => {
-          db.close(); // another tab deletes it
+          db.close(); // another tab is deleting the database
           again();
         };
         resolve(db);

@@ -6,50 +6,71 @@ import { jitter, tell, type Timer } from "./retry.js";
 import type { Sealer } from "./sealer.js";
 import type { Write } from "./socket.js";
 
+/** The options of `Client.subscribe`. */
 export interface SubscribeOptions {
-  /** The first entry to deliver. When absent: only what comes from now on. */
+  /** The sequence number of the first entry to deliver. By default, only new entries are delivered. */
   from?: number;
-  /** Gets new entries in order, each once. Without it the subscription is iterated. */
+  /**
+   * Called with each batch of entries, in order and without duplicates. Without this callback, iterate over the
+   * subscription.
+   */
   entries?(entries: Entry[]): void;
-  /** The newest entries are enough: when too many come, or the reader is behind, the node leaves some out. */
+  /**
+   * Favors the latest entries over completeness. If entries arrive faster than the client receives them, the server skips
+   * some.
+   */
   live?: boolean;
-  /** Gets what a live subscription leaves out, both ends included, in order with `entries`. `history` has them. */
+  /**
+   * Called with each inclusive range that a live subscription skips, in order with `entries`. Use `Client.history` to
+   * fetch them.
+   */
   skipped?(from: number, to: number): void;
-  /** Gets how far other members have read and received: all of them first, then who has moved. */
+  /** Called with the read and delivery receipts of other members: first all of them, then only the changes. */
   marks?(marks: Receipt[]): void;
-  /** Says why the subscription ended by itself: `not_found` after the user was removed, a `Rewound` after a restore. */
+  /**
+   * Called if the subscription ends without `close`: with `not_found` if the user was removed, or with `Rewound` after a
+   * restore.
+   */
   ended?(error: ChatError): void;
 }
 
-const queueMax = 256; // entries kept for who iterates
-const unopenedMax = 100; // frames of a private conversation that wait to be opened
-const behindMax = 20; // what this client has seen may never come again
+const queueMax = 256; // entries buffered for the iterator
+const unopenedMax = 100; // frames of a private conversation that may wait for decryption
+const behindMax = 20; // retries after `behind`; the entries may be lost permanently
 
 /**
- * Delivers a conversation without gap, duplicate or reordering, over any number of
- * connections. `for await (const entry of subscription)` reads it at the reader's own pace.
+ * Delivers a conversation's entries without gaps, duplicates or reordering, and resumes automatically after a reconnect.
+ * Create one with `Client.subscribe`. Read it with `for await (const entry of subscription)`, which applies backpressure,
+ * or with the `entries` callback.
  */
 export class Subscription implements AsyncIterable<Entry> {
-  /** The newest entry that the node told of. */
+  /** The latest sequence number that the server has reported. */
   head = 0;
-  /** The next entry to be delivered; 0 until the node has said where a new one begins. */
+  /**
+   * The next sequence number that the subscription expects. Without `from`, it is 0 until the server confirms the
+   * subscription.
+   */
   next: number;
+  /** Why the subscription ended; undefined while it is active. */
   error: ChatError | undefined;
-  /** The last entry that was delivered, or without a seq the time by which all before `next` was there. */
+  /**
+   * Used by the client after a restore: the last delivered entry, or only a time by which all entries before `next`
+   * existed.
+   */
   seen: { seq?: number; time: number } | undefined;
-  /** Restores of the service after which it has yet to be compared. */
+  /** Used by the client: the number of restores for which the history comparison is pending. */
   doubts = 0;
 
   private state: "closed" | "opening" | "open" | "ended" = "closed";
-  private opening = 0; // the one that counts
-  private started = false; // an entry came since
+  private opening = 0; // identifies the current subscribe request
+  private started = false; // an entry has arrived since that request
   private refusals = 0;
   private behind = 0;
-  private paused = false; // the queue was full
+  private paused = false; // unsubscribed because the queue is full
   private queue: Entry[] = [];
   private wake: () => void = () => {};
   private timer: Timer;
-  private turn: Promise<unknown> = Promise.resolve(); // until all that came is opened
+  private turn: Promise<unknown> = Promise.resolve(); // resolves when all received entries are decrypted
   private unopened = 0;
 
   constructor(
@@ -63,7 +84,7 @@ export class Subscription implements AsyncIterable<Entry> {
     this.next = options.from ?? 0;
   }
 
-  /** Whether everything that the node knows was delivered. */
+  /** Whether all entries that the server has reported have been delivered. */
   get current(): boolean {
     return this.state === "open" && this.next > this.head && !this.unopened;
   }
@@ -73,6 +94,10 @@ export class Subscription implements AsyncIterable<Entry> {
     this.stop(new ChatError("canceled", "the subscription is closed"));
   }
 
+  /**
+   * Yields the entries. It returns when the subscription is closed, and throws if it ends with an error. Leaving the loop
+   * closes it.
+   */
   async *[Symbol.asyncIterator](): AsyncGenerator<Entry, void, undefined> {
     try {
       for (;;) {
@@ -95,7 +120,7 @@ export class Subscription implements AsyncIterable<Entry> {
     }
   }
 
-  /** Asks the node for everything from the next entry on. */
+  /** Used by the client to subscribe on the server, starting at `next`. */
   open(): void {
     if (this.state === "ended" || this.paused || this.doubts) return;
     clearTimeout(this.timer);
@@ -108,20 +133,22 @@ export class Subscription implements AsyncIterable<Entry> {
     });
   }
 
-  /** Takes the outcome of a comparison: the last entry that is still the same. */
+  /** Used by the client to resume or end the subscription after a restore. `common` is the last unchanged entry. */
   settle(common: number): void {
     this.doubts--;
     if (common < this.next - 1) this.end(new Rewound(common));
     else this.open();
   }
 
+  /** Used by the client when the connection is lost. */
   disconnected(): void {
     clearTimeout(this.timer);
     if (this.state !== "ended") this.state = "closed";
   }
 
+  /** Used by the client to deliver entries that the server pushed. */
   take(entries: Entry[], head: number): void {
-    if (this.state !== "open") return; // of an older opening
+    if (this.state !== "open") return; // the entries belong to an earlier subscribe request
     if (this.unopened > unopenedMax) {
       this.state = "closed";
       return void this.turn.then(() => this.open());
@@ -133,7 +160,8 @@ export class Subscription implements AsyncIterable<Entry> {
     for (const entry of entries) {
       if (!Number.isSafeInteger(entry.seq)) throw new TypeError("the server sent an entry without a valid seq");
       if (entry.seq < this.next) continue;
-      // The first after an opening may be later than asked for: what is before it may not be read.
+      // The first entry after a subscribe may be later than requested, because the user may not read earlier
+      // ones.
       if (entry.seq > this.next && this.started) {
         gap = true;
         break;
@@ -147,7 +175,10 @@ export class Subscription implements AsyncIterable<Entry> {
     this.changed(gap);
   }
 
-  /** Takes the node's word that it leaves entries out. Like an entry, this has to follow what came before. */
+  /**
+   * Used by the client when the server skips entries. Like an entry, the range must directly follow what was already
+   * delivered.
+   */
   skip(from: number, to: number): void {
     if (this.state !== "open" || !(to >= this.next)) return;
     const gap = from > this.next && this.started;
@@ -162,11 +193,12 @@ export class Subscription implements AsyncIterable<Entry> {
     this.changed(gap);
   }
 
+  /** Used by the client to deliver read receipts. */
   takeMarks(marks: Receipt[]): void {
     tell(this.options.marks, marks);
   }
 
-  /** Takes the node's word that the subscription is over. */
+  /** Used by the client when the server ends the subscription. */
   unsubscribed(frame: Frame): void {
     if (this.state === "open") this.refused(errorOf(frame));
   }
@@ -186,7 +218,7 @@ export class Subscription implements AsyncIterable<Entry> {
     else this.refused(error);
   }
 
-  /** Reads what a removed user may still read, up to the entry that removed him. */
+  /** Fetches the entries that a removed user may still read, up to the entry that records the removal. */
   private readRest(why: ChatError): void {
     const opening = this.opening;
     this.write({ type: "history", conv: this.conv, after: this.next - 1 }, (frame) => {
@@ -197,7 +229,7 @@ export class Subscription implements AsyncIterable<Entry> {
       const fresh = entries.filter((e) => e.seq >= from);
       if (fresh.length) this.next = fresh[fresh.length - 1]!.seq + 1;
       this.hand(fresh, from);
-      if (this.paused) return; // and refused again once there is room
+      if (this.paused) return; // resumes when the queue has space, after the next subscribe is rejected
       if (more && fresh.length) this.readRest(why);
       else this.end(why);
     });
@@ -216,7 +248,10 @@ export class Subscription implements AsyncIterable<Entry> {
     this.inTurn((opened) => this.deliver(opened), entries, from);
   }
 
-  /** Opening takes time, so in a private conversation all that the reader is told waits for what came before. */
+  /**
+   * Runs `work` in order with earlier deliveries. In a private conversation, it waits until the earlier entries are
+   * decrypted.
+   */
   private inTurn(work: (opened: Entry[]) => void, entries: Entry[] = [], from = 0): void {
     if (!isPrivate(this.conv)) return work(entries);
     this.unopened++;
@@ -246,7 +281,7 @@ export class Subscription implements AsyncIterable<Entry> {
     }
   }
 
-  /** Ends after all that has come was delivered. */
+  /** Ends the subscription after all received entries have been delivered. */
   private end(error: ChatError): void {
     if (this.state === "ended") return;
     this.leave();

@@ -1,19 +1,19 @@
 import { ChatError, errorOf } from "./errors.js";
 
-/** A request whose body is bytes. */
+/** An HTTP request with a binary body. */
 export interface Transfer {
   method: string;
   headers: Record<string, string>;
   body?: ArrayBuffer | undefined;
   signal?: AbortSignal | undefined;
-  /** Called with the bytes of the body that have left this device. */
+  /** Called with the number of body bytes sent so far. */
   progress?: ((sent: number) => void) | undefined;
 }
 
-const silenceMax = 45_000; // ms without a byte in either direction; a node waits 60 s
+const silenceMax = 45_000; // timeout in ms without data in either direction; the server's is 60 s
 const stepBytes = 64 << 10;
 
-/** Aborts its signal when the caller's does, or when `alive` has not been called for too long. */
+/** Returns a signal that aborts when `outer` aborts, or when `alive` has not been called for `silenceMax` ms. */
 export function watchdog(outer?: AbortSignal): { signal: AbortSignal; alive(): void; stop(): void } {
   const controller = new AbortController();
   const abort = () => controller.abort();
@@ -35,12 +35,12 @@ export function watchdog(outer?: AbortSignal): { signal: AbortSignal; alive(): v
 
 export const canceled = (cause?: unknown): ChatError => new ChatError("canceled", "the transfer was canceled", 0, { cause });
 
-/** Makes one request and returns the response if it is a success. An error has a `cause` if no node has answered. */
+/** Sends one request and returns the response if it succeeded. An error has a `cause` if it did not come from a node. */
 export async function transfer(url: string, request: Transfer): Promise<Response> {
   const dog = watchdog(request.signal);
   let ended = false;
   const progress = (sent: number) => {
-    if (ended) return; // Node.js may go on reading a body after its request has failed
+    if (ended) return; // Node.js may keep reading the body after the request has failed
     dog.alive();
     request.progress?.(sent);
   };
@@ -61,12 +61,12 @@ export async function transfer(url: string, request: Transfer): Promise<Response
 async function refusal(response: Response): Promise<ChatError> {
   const problem = await response.json().catch(() => null);
   if (problem?.code) return errorOf(problem);
-  // A proxy has answered, or the request was HEAD.
+  // The response has no error body, because it came from a proxy or the request was HEAD.
   const code = { 401: "unauthenticated", 404: "not_found", 410: "expired", 413: "too_large" }[response.status] ?? "unavailable";
   return new ChatError(code, `the request failed with HTTP status ${response.status}`, 0, { cause: response });
 }
 
-/** In browsers only XMLHttpRequest reports the progress of a body. */
+/** Sends with XMLHttpRequest, the only browser API that reports upload progress. */
 function byXHR(url: string, { method, headers, body, signal, progress }: Transfer): Promise<Response> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -81,7 +81,7 @@ function byXHR(url: string, { method, headers, body, signal, progress }: Transfe
   });
 }
 
-/** Node.js reads a stream only as fast as it can send it, which shows the progress. */
+/** Sends with fetch. Node.js reads a streamed body only as fast as it sends it, which gives the upload progress. */
 function byFetch(url: string, { method, headers, body, signal = undefined, progress }: Transfer): Promise<Response> {
   if (!body?.byteLength || "WorkerGlobalScope" in globalThis) return fetch(url, { method, headers, body, signal } as RequestInit);
   let sent = 0;
@@ -96,7 +96,7 @@ function byFetch(url: string, { method, headers, body, signal = undefined, progr
   return fetch(url, { method, headers: sized, body: new ReadableStream({ pull }), duplex: "half", signal } as RequestInit);
 }
 
-/** Waits, but not beyond the moment when the device is online again or the caller gives up. */
+/** Waits for `ms`, or until the device comes back online or the caller aborts. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const end = () => {

@@ -6,26 +6,40 @@ import { Directory } from "./directory.js";
 import { type Memory } from "./store.js";
 import { UserSecrets, type UserLog } from "./userlog.js";
 /**
- * `none`: the user has no keys, and the service allows none. `locked`: another device or the recovery code has to let this one in.
- * `replaced`: somebody has started anew as the user.
+ * The encryption state of this device.
+ *
+ *   - `starting`: the user's key log has not been read yet.
+ *   - `none`: the user has no keys, and the server does not allow creating them.
+ *   - `ready`: this device can use private conversations.
+ *   - `locked`: this device must be approved by another device or with a recovery code.
+ *   - `removed`: another device removed this one.
+ *   - `replaced`: a key reset replaced this device.
  */
 export type DeviceState = "starting" | "none" | "ready" | "locked" | "removed" | "replaced";
+/** One of the user's devices or recovery codes. */
 export interface Listed {
-    /** Another one after each renewal. */
+    /** The device's ID. It changes whenever the device renews its keys. */
     id: string;
+    /** Whether this is a device or a recovery code. */
     kind: "device" | "recovery";
-    /** Empty on a device that is not let in. */
+    /** The display name. It is encrypted, so it is empty when read on an unapproved device. */
     name: string;
-    /** When it was let in, and by which device. */
+    /** When the device was approved, in Unix milliseconds. */
     time: number;
+    /** The ID of the device that approved it. Absent for the first device. */
     by?: string;
+    /** Whether this is the current device. */
     own: boolean;
 }
-/** What the user should be told once. */
+/** A security event to show to the user once. Respond with `Sealed.dismiss` or `Sealed.disown`. */
 export interface News {
+    /** `let_in` if another device approved a new device, or `anew` if the user's keys were reset. */
     kind: "let_in" | "anew";
+    /** The new device. */
     device: Listed;
+    /** The device that approved it. */
     by?: Listed;
+    /** When the event happened, in Unix milliseconds. */
     time: number;
 }
 export declare const triesMax = 10;
@@ -40,7 +54,7 @@ export declare class Account {
     state: DeviceState;
     listed: Listed[];
     news: News[];
-    /** The pairs of this device. */
+    /** The key pairs stored on this device. */
     devices: Device[];
     readonly directory: Directory;
     readonly log: UserLog;
@@ -49,31 +63,37 @@ export declare class Account {
     private readonly describing;
     private renewTried;
     constructor(client: Client, user: string, store: Storage, memory: Memory, name: string, changed: (log: UserLog) => Promise<void>);
-    /** The pair that is in. */
+    /** The stored key pair that is active in the key log. */
     get device(): Device | undefined;
     read(): Promise<void>;
-    /** Reads the user's log, and begins it if there is none. */
+    /** Reads the user's key log, and creates the first statement if the log is empty. */
     start(): Promise<void>;
-    /** Keeps the pairs of a year, too: a service that is restored from a backup knows this device by one of them. */
+    /**
+     * Creates a key pair. It keeps a year of old pairs, because a server that is restored from a backup knows this device
+     * only by one of them.
+     */
     newDevice(): Promise<Device>;
     cardOf(device: Device): Promise<Card>;
-    /** Replaces the pair once it is 30 days old, so that a copy of it dies by itself. */
+    /** Replaces the key pair once it is 30 days old, so that a stolen copy eventually stops working. */
     renew(): Promise<void>;
-    /** Lets in the device of a card that the user has vouched for. */
+    /** Approves the device on a card that the user has confirmed. */
     letIn(card: Card): Promise<string>;
     makeRecoveryCode(): Promise<string>;
-    /** The card of a code has signed a state of the true log, so it counts in no other. */
+    /**
+     * Approves this device with a recovery code. The code's card is bound to a state of the real key log, so it is invalid
+     * in a forged one.
+     */
     recover(code: string): Promise<void>;
-    /** Takes out devices, whatever ids they have got since; with `guests` also all that they have let in. */
+    /** Removes devices, even if they have renewed their IDs. With `guests`, it also removes all devices that they approved. */
     remove(ids: string[], guests?: boolean): Promise<void>;
     startAnew(): Promise<void>;
     deny(): Promise<void>;
     dismiss({ device }: News): Promise<void>;
     signer(): Device;
-    /** Appends what `plan` makes of the newest log, and asks it again if another device was faster. */
+    /** Appends the statement that `plan` builds from the latest log, and retries if another device appends first. */
     private say;
     private compose;
-    /** Makes state, list and news follow the log. */
+    /** Updates `state`, `listed` and `news` from the key log. */
     private describe;
     private stateNow;
 }

@@ -9,7 +9,7 @@ import { boxer, queue, Secret } from "./secret.js";
 import { signStatement, userBodyBytes } from "./statement.js";
 import { loadDevices, newDevice, rowOf } from "./store.js";
 import { codesMax, UserSecrets } from "./userlog.js";
-export const triesMax = 10; // against others who make keys at the same time
+export const triesMax = 10; // retries when other devices create keys concurrently
 const renewAfter = 30 * 86_400_000;
 const renewPause = 3_600_000;
 const formerPairsMax = 12;
@@ -26,7 +26,7 @@ export class Account {
     state = "starting";
     listed = [];
     news = [];
-    /** The pairs of this device. */
+    /** The key pairs stored on this device. */
     devices = [];
     directory;
     log;
@@ -42,7 +42,8 @@ export class Account {
         this.name = name;
         this.changed = changed;
         this.directory = new Directory((of) => client.ask({ type: "keys", of }), {
-            // Another tab may have made the pair that comes. The first reading waits for the store only where that is so.
+            // Reload the stored pairs, because another tab may have created the one being added. The first read
+            // reloads only if no pair is active.
             growing: async (log) => {
                 if (log === this.log && log.number)
                     this.devices = await loadDevices(store, user);
@@ -57,14 +58,14 @@ export class Account {
         this.log = this.directory.log(user);
         this.secrets = new UserSecrets(this.log, () => this.devices);
     }
-    /** The pair that is in. */
+    /** The stored key pair that is active in the key log. */
     get device() {
         return this.devices.find(({ id }) => this.log.isIn(id));
     }
     read() {
         return this.directory.readUsers([this.user]);
     }
-    /** Reads the user's log, and begins it if there is none. */
+    /** Reads the user's key log, and creates the first statement if the log is empty. */
     async start() {
         await this.directory.readUsers([this.user], this.state === "none" ? 0 : Infinity);
         if (!this.log.number && !this.memory.differs(this.log) && this.client.welcome?.features?.includes("private")) {
@@ -74,7 +75,10 @@ export class Account {
         if (!this.log.number)
             await this.describe();
     }
-    /** Keeps the pairs of a year, too: a service that is restored from a backup knows this device by one of them. */
+    /**
+     * Creates a key pair. It keeps a year of old pairs, because a server that is restored from a backup knows this device
+     * only by one of them.
+     */
     newDevice() {
         const { log } = this;
         const went = (id) => log.cards.get(id)?.went ?? 0;
@@ -84,7 +88,7 @@ export class Account {
     cardOf(device) {
         return device.card(this.log.state(), device.kind === kindCode ? "" : this.name);
     }
-    /** Replaces the pair once it is 30 days old, so that a copy of it dies by itself. */
+    /** Replaces the key pair once it is 30 days old, so that a stolen copy eventually stops working. */
     async renew() {
         const isDue = (device) => !!device && this.client.now() - this.log.cards.get(device.id).time >= renewAfter;
         if (!isDue(this.device) || performance.now() - this.renewTried < renewPause)
@@ -96,7 +100,7 @@ export class Account {
             return signer && isDue(signer) ? { kind: "renew", signer, cards: [await this.cardOf(next)], gone: [signer.id] } : undefined;
         });
     }
-    /** Lets in the device of a card that the user has vouched for. */
+    /** Approves the device on a card that the user has confirmed. */
     async letIn(card) {
         const id = await deviceID(this.user, card);
         await this.say(async () => (this.log.isIn(id) ? undefined : { kind: "change", signer: this.signer(), cards: [card] }));
@@ -111,7 +115,10 @@ export class Account {
         });
         return code;
     }
-    /** The card of a code has signed a state of the true log, so it counts in no other. */
+    /**
+     * Approves this device with a recovery code. The code's card is bound to a state of the real key log, so it is invalid
+     * in a forged one.
+     */
     async recover(code) {
         const signer = await deviceOfCode(this.user, code);
         if (!signer)
@@ -126,7 +133,7 @@ export class Account {
             return { kind: "change", signer, cards: [await this.cardOf(device)], secrets: new UserSecrets(this.log, () => [signer]) };
         });
     }
-    /** Takes out devices, whatever ids they have got since; with `guests` also all that they have let in. */
+    /** Removes devices, even if they have renewed their IDs. With `guests`, it also removes all devices that they approved. */
     remove(ids, guests = false) {
         return this.say(async () => {
             const signer = this.signer();
@@ -164,7 +171,7 @@ export class Account {
             throw notLetIn();
         return this.device;
     }
-    /** Appends what `plan` makes of the newest log, and asks it again if another device was faster. */
+    /** Appends the statement that `plan` builds from the latest log, and retries if another device appends first. */
     say(plan) {
         return this.inTurn(async () => {
             for (let tries = 1;; tries++) {
@@ -213,7 +220,7 @@ export class Account {
         const boxes = await Promise.all(readers.map(async (card) => ({ for: await deviceID(user, card), box: await box(card.box) })));
         return { text: await signStatement(at, signer, userBodyBytes(body)), boxes };
     }
-    /** Makes state, list and news follow the log. */
+    /** Updates `state`, `listed` and `news` from the key log. */
     describe() {
         return this.describing(async () => {
             const { log } = this;
@@ -235,7 +242,8 @@ export class Account {
             };
             const state = this.stateNow();
             const own = this.device && log.cards.get(this.device.id);
-            // Also those that have gone since: a thief could let one in, read, and take it out again.
+            // Include devices that were removed again: an attacker could approve one, read messages, and then remove
+            // it.
             const guests = own ? [...newest.values()].filter((card) => firstOf(card).came > firstOf(own).came && hostOf(card) !== own) : [];
             const founder = state === "replaced" && !log.denied ? [...log.cards.values()].filter(({ came }) => came === log.at().life) : [];
             const told = new Set((guests.length || founder.length ? await this.store.list(rowOf("told", this.user)) : []).map(([key]) => key));

@@ -7,32 +7,41 @@ export declare class Audit {
     private tree;
     private readonly peaks;
     constructor(client: Client, of: Conversation);
-    /** What a writer says that he has seen. */
+    /** The size and root of the history that this device has seen, which it signs into its messages. */
     get shown(): {
         seen: number;
         root: string;
     };
-    /** Reads the entries from one seq to another, as the service has them. */
+    /** Fetches the entries in an inclusive range, without decrypting them. */
     read(from: number, to: number): Promise<Entry[]>;
-    /** Checks the answer to a request. Gives its entries with those between them that a view leaves out. Throws `corrupt`. */
+    /**
+     * Verifies a history page, and returns its entries together with those that the view omitted. Throws `corrupt` on
+     * failure.
+     */
     page({ view, before, after, around, time }: HistoryOptions, { entries, head, more, ...page }: Page): Promise<Entry[]>;
-    /** Checks the entries of a subscription, which should begin at a seq. Throws `corrupt`. */
+    /** Verifies the entries of a subscription, which should start at `from`. Throws `corrupt` on failure. */
     live(entries: Entry[], from: number): Promise<Entry[]>;
-    /** Whether a root is that of the first entries of the history that this device was shown. */
+    /** Returns whether a root is consistent with the history that this device has seen. */
     has(size: number, root: string): Promise<boolean>;
-    /** Reads what stands from one seq to another and is not among some entries. */
+    /** Fetches the entries in an inclusive range that are not in `entries`. */
     private omitted;
-    /** Entries may be missing where the user was no member, and at the beginning of what is kept. */
+    /** Checks for omitted entries. Gaps are allowed only where the user was not a member, or where entries have expired. */
     private complete;
-    /** Whether an entry removes the user. No retention hides it from him. */
+    /** Returns whether an entry removed the user. Retention never hides such an entry from that user. */
     private endsStay;
-    /** A service may say that all before a seq is gone. Right behind an entry that it has just shown, only a retention explains that. */
+    /**
+     * Returns whether the entries before `before` have plausibly expired. If the server has just returned the preceding
+     * entry, only a retention setting can explain the gap.
+     */
     private hasExpired;
     private runs;
     private run;
-    /** The leaf of an entry. Keys and members have to be the same here as in the answers to `keys`. */
+    /** Returns the leaf hash of an entry. Key and membership entries must match those in the responses to `keys`. */
     private leaf;
-    /** The peaks of the tree before an entry, the smallest first. The entry's own proof has them too, but is refused once it has expired. */
+    /**
+     * Returns the peaks of the tree before an entry, smallest first. The entry's inclusion proof also has them, but is
+     * unavailable after it expires.
+     */
     private peaksBefore;
     private proof;
     private lie;

@@ -1,15 +1,22 @@
 import { ChatError, type Code } from "../errors.js";
 export type Bytes = Uint8Array<ArrayBuffer>;
-/** Thrown by all that reads bytes. */
+/** Thrown by all parsers for invalid input. */
 export declare class Malformed extends Error {
 }
 export declare function need(holds: unknown): asserts holds;
-/** What a parser gives, or undefined for bytes that it refuses. */
+/** Returns the parser's result, or undefined if the input is malformed. */
 export declare function parsed<T>(parse: () => T): T | undefined;
-/** An error that trying again does not mend. With the code `no_keys` it names users. */
+/**
+ * A permanent error from the encryption module, which a retry would not fix. For the codes `no_keys` and `denied`, `users`
+ * lists the users concerned.
+ */
 export declare class Refusal extends ChatError {
+    /** The users that the error refers to, if any. */
     readonly users: string[];
-    constructor(code: Code, message: string, users?: string[]);
+    constructor(code: Code, message: string, 
+    /** The users that the error refers to, if any. */
+    users?: string[]);
+    /** Always false. */
     get retry(): boolean;
 }
 export declare const utf8: (text: string) => Bytes;
@@ -17,7 +24,10 @@ export declare function fromUTF8(bytes: Bytes): string;
 export declare const random: (length: number) => Bytes;
 export declare const zeros: (length: number) => Bytes;
 export declare const allZero: (bytes: Bytes) => boolean;
-/** Bytes, one byte, a string of bytes such as ASCII text, or a list of these. Only `join` copies them, which counts for a page of messages. */
+/**
+ * A byte array, one byte, a string of bytes such as ASCII text, or a list of these. Only `join` copies the data, which
+ * speeds up decrypting a page.
+ */
 export type Parts = Bytes | number | string | Parts[];
 export declare function join(...parts: Parts[]): Bytes;
 export declare function u8(n: number): Parts;
@@ -25,7 +35,7 @@ export declare const u32: (n: number) => Parts;
 export declare const u64: (n: number) => Parts;
 export declare const str8: (text?: string) => Parts;
 export declare const str32: (text?: string) => Parts;
-/** Items behind their count as a u8. */
+/** Encodes a list with a one-byte count prefix. */
 export declare const list8: (items: Parts[]) => Parts;
 export declare class Reader {
     private readonly bytes;
@@ -33,11 +43,11 @@ export declare class Reader {
     constructor(bytes: Bytes);
     get rest(): Bytes;
     take(length: number): Bytes;
-    /** The next bytes in base64url, in which they can be compared and be keys of a Map. */
+    /** Reads bytes as a base64url string, which can be compared and used as a Map key. */
     name(length: number): string;
     u8(): number;
     u32(): number;
-    /** Inexact from 2^53 on, where it is still larger than any seq or size. */
+    /** Loses precision from 2^53, but such a value is still larger than any valid seq or size. */
     u64(): number;
     str8(): string;
     str32(): string;
@@ -47,10 +57,10 @@ export declare class Reader {
     private text;
     private number;
 }
-/** Writes bits as digits of an alphabet of 2^width, the highest first. The last digit is filled up with zeros. */
+/** Encodes bytes with an alphabet of 2^width digits, most significant bit first. The last digit is padded with zero bits. */
 export declare function toDigits(bytes: Bytes, alphabet: string, width: number): string;
 export declare const encode: (bytes: Bytes) => string;
-/** Reads base64url without padding, white space or spare bits that are set. */
+/** Decodes canonical base64url. It rejects padding, white space and non-zero trailing bits. */
 export declare function decode(text: string): Bytes;
 export declare function fromHex(digits: string): Bytes;
 export declare const isUserID: (user: string) => boolean;

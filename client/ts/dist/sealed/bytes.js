@@ -1,13 +1,14 @@
-// Bytes in the notation of docs/format.md. Each value has one encoding, and reading refuses all others.
+// Binary encoding in the notation of docs/internals/formats.md. Each value has one canonical encoding, and the
+// parsers reject all others.
 import { ChatError } from "../errors.js";
-/** Thrown by all that reads bytes. */
+/** Thrown by all parsers for invalid input. */
 export class Malformed extends Error {
 }
 export function need(holds) {
     if (!holds)
         throw new Malformed();
 }
-/** What a parser gives, or undefined for bytes that it refuses. */
+/** Returns the parser's result, or undefined if the input is malformed. */
 export function parsed(parse) {
     try {
         return parse();
@@ -18,13 +19,19 @@ export function parsed(parse) {
         throw error;
     }
 }
-/** An error that trying again does not mend. With the code `no_keys` it names users. */
+/**
+ * A permanent error from the encryption module, which a retry would not fix. For the codes `no_keys` and `denied`, `users`
+ * lists the users concerned.
+ */
 export class Refusal extends ChatError {
     users;
-    constructor(code, message, users = []) {
+    constructor(code, message, 
+    /** The users that the error refers to, if any. */
+    users = []) {
         super(code, message);
         this.users = users;
     }
+    /** Always false. */
     get retry() {
         return false;
     }
@@ -76,7 +83,7 @@ function withLength(length, text) {
 }
 export const str8 = (text = "") => withLength(u8, text);
 export const str32 = (text = "") => withLength(u32, text);
-/** Items behind their count as a u8. */
+/** Encodes a list with a one-byte count prefix. */
 export const list8 = (items) => [u8(items.length), items];
 export class Reader {
     bytes;
@@ -90,7 +97,7 @@ export class Reader {
     take(length) {
         return this.bytes.subarray(this.skip(length), this.at);
     }
-    /** The next bytes in base64url, in which they can be compared and be keys of a Map. */
+    /** Reads bytes as a base64url string, which can be compared and used as a Map key. */
     name(length) {
         return encode(this.take(length));
     }
@@ -100,7 +107,7 @@ export class Reader {
     u32() {
         return this.number(4);
     }
-    /** Inexact from 2^53 on, where it is still larger than any seq or size. */
+    /** Loses precision from 2^53, but such a value is still larger than any valid seq or size. */
     u64() {
         return this.number(8);
     }
@@ -133,7 +140,7 @@ export class Reader {
         return n;
     }
 }
-/** Writes bits as digits of an alphabet of 2^width, the highest first. The last digit is filled up with zeros. */
+/** Encodes bytes with an alphabet of 2^width digits, most significant bit first. The last digit is padded with zero bits. */
 export function toDigits(bytes, alphabet, width) {
     const mask = alphabet.length - 1;
     let out = "";
@@ -148,7 +155,7 @@ export function toDigits(bytes, alphabet, width) {
 }
 const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 export const encode = (bytes) => toDigits(bytes, base64, 6);
-/** Reads base64url without padding, white space or spare bits that are set. */
+/** Decodes canonical base64url. It rejects padding, white space and non-zero trailing bits. */
 export function decode(text) {
     need(/^[\w-]*$/.test(text) && text.length % 4 !== 1);
     const spareBits = (text.length * 6) % 8;

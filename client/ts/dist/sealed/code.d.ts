@@ -1,13 +1,13 @@
 import { type Bytes } from "./bytes.js";
 import { Device } from "./device.js";
-/** What somebody has typed or pasted, as plain digits. */
+/** Normalizes a typed or pasted code: converts to uppercase, drops separators and corrects look-alike letters. */
 export declare const asTyped: (text: string) => string;
 export declare function newRecoveryCode(): Promise<string>;
-/** The device that a recovery code is; undefined for a code with a typing error. */
+/** Derives the keys of a recovery code. Returns undefined if the code was mistyped. */
 export declare function deviceOfCode(user: string, code: string): Promise<Device | undefined>;
-/** The code of a person, from the newest state of that user's log. */
+/** Returns a user's key fingerprint from the latest state of the user's key log. */
 export declare function personCode(state: string): Promise<string>;
-/** Binds a new device to its random bytes before it has seen those of the old one. */
+/** Commits a new device to its random bytes before it sees those of the approving device. */
 export declare const commitment: (card: Bytes, fromNew: Bytes) => Promise<Bytes>;
-/** What a new device shows, and its user types into an old one. */
+/** Returns the code that a new device shows, and that the user types on the approving device. */
 export declare function typedCode(card: Bytes, fromNew: Bytes, fromOld: Bytes): Promise<string>;

@@ -1,30 +1,36 @@
 import type { Attachment } from "../protocol.js";
 import { type Bytes, type Reader } from "./bytes.js";
-/** An upload that is sealed. `size` is that of the clear bytes, `sha256` that of the stored ones. */
+/** Describes one encrypted upload. */
 export interface SealedBlob {
+    /** The upload's ID. */
     file: string;
+    /** The decryption key, in base64url. */
     key: string;
+    /** The checksum of the ciphertext, in hexadecimal. */
     sha256: string;
+    /** The size of the plaintext, in bytes. */
     size: number;
 }
-/** An attachment in a private conversation. Its preview is an upload of its own. */
+/** An attachment in a private (end-to-end encrypted) conversation. */
 export interface SealedAttachment extends Attachment {
+    /** The file's decryption key, in base64url. */
     key?: string;
+    /** The preview image, which is a separate encrypted upload. */
     sealed_preview?: SealedBlob;
 }
 export interface Content {
     content_type?: string;
-    /** Of a reaction, the emoji. */
+    /** The message text, or the emoji of a reaction. */
     text: string;
     mentions?: string[];
     everyone?: string;
     attachments?: SealedAttachment[];
 }
 export type TextType = "message" | "edit" | "redact" | "react";
-/** What is wrong with the content of an entry of some type, if anything: a code and a sentence. */
+/** Validates the content for an entry type. Returns an error code and message, or undefined if it is valid. */
 export declare function faultOf(type: TextType, content: Content): [code: string, why: string] | undefined;
-/** Writes content that has no fault. */
+/** Encodes content that has passed `faultOf`. */
 export declare function contentBytes({ content_type, text, mentions, everyone, attachments }: Content): Bytes;
-/** Leaves out what is empty, as the frames of the service do. */
+/** Omits empty fields, as the server's frames do. */
 export declare function present<T extends object>(fields: T): T;
 export declare function readContent(r: Reader): Content;

@@ -1,4 +1,4 @@
-// What only members read of a message, an edit or a reaction.
+// The encrypted content of a message, edit or reaction.
 import { hex } from "../ids.js";
 import { decode, fromHex, isUserID, join, list8, need, str32, str8, u32, u64, utf8 } from "./bytes.js";
 const fits = (text = "", bytes) => text.length <= bytes && utf8(text).length <= bytes;
@@ -7,7 +7,7 @@ function isBlob({ file = "", key = "", sha256 = "", size }) {
     const isUpload = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(file) && /[^0-]/.test(file);
     return isUpload && /^[\w-]{42}[AEIMQUYcgkosw048]$/.test(key) && /^[\da-f]{64}$/.test(sha256) && isCount(size, Number.MAX_SAFE_INTEGER);
 }
-/** The rules of chat/attachment.go, which the service cannot apply here. */
+/** Applies the rules of chat/attachment.go, which the server cannot check for encrypted attachments. */
 function isAttachment(attachment) {
     const { name, type = "", alt, blur = "", wave = "", width, height, duration_ms, sealed_preview: preview } = attachment;
     const named = !!name && fits(name, 255) && !/[/\\\p{Cc}\u202a-\u202e\u2066-\u2069]/u.test(name);
@@ -15,7 +15,7 @@ function isAttachment(attachment) {
     const media = blur.length <= 64 && /^[\w+/-]*=*$/.test(blur) && /^[\w+/-]{0,64}$/.test(wave) && isCount(duration_ms, 2 ** 32 - 1);
     return isBlob(attachment) && named && described && media && (!preview || (isBlob(preview) && preview.size <= 128 << 10));
 }
-/** What is wrong with the content of an entry of some type, if anything: a code and a sentence. */
+/** Validates the content for an entry type. Returns an error code and message, or undefined if it is valid. */
 export function faultOf(type, content) {
     const { content_type, text, mentions = [], everyone = "", attachments = [] } = content;
     const onlyText = !content_type && !mentions.length && !everyone && !attachments.length;
@@ -41,11 +41,11 @@ function fileBytes(a) {
     const described = join(str8(a.name), str8(a.type), u32(a.width ?? 0), u32(a.height ?? 0), str32(a.alt));
     return join(blobBytes(a), described, str8(a.blur), str8(a.wave), u32(a.duration_ms ?? 0), list8(a.sealed_preview ? [blobBytes(a.sealed_preview)] : []));
 }
-/** Writes content that has no fault. */
+/** Encodes content that has passed `faultOf`. */
 export function contentBytes({ content_type, text, mentions = [], everyone, attachments = [] }) {
     return join(str8(content_type), str32(text), list8(mentions.map((user) => str8(user))), str8(everyone), list8(attachments.map(fileBytes)));
 }
-/** Leaves out what is empty, as the frames of the service do. */
+/** Omits empty fields, as the server's frames do. */
 export function present(fields) {
     const kept = {};
     for (const name in fields)

@@ -1,4 +1,5 @@
-// Follows the log of one private conversation, with the logs of the users that it names.
+// Tracks the key and membership entries of one private conversation, and the key logs of the users that they
+// refer to.
 import { parsed } from "./bytes.js";
 import { ConvLog, ConvSecrets } from "./convlog.js";
 import { patiently, Source } from "./directory.js";
@@ -30,12 +31,12 @@ export class Conversation {
         if (JSON.stringify(this.doubts) !== was)
             this.changed();
     }
-    /** Asks for what is new, and judges as much of it as is possible without waiting. To know the likely members saves a round trip. */
+    /** Fetches new entries and validates as many as possible without waiting. Passing the likely members saves a round trip. */
     async fetch(members = this.log.direct ?? []) {
         await this.directory.readUsers(members, Infinity, [this.source]);
         await this.advance();
     }
-    /** Judges all that stands before a seq, or at it. */
+    /** Validates all key and membership entries up to and including `seq`. */
     async upTo(seq) {
         const { source } = this;
         const pause = patiently("a member's device keys");
@@ -53,12 +54,12 @@ export class Conversation {
             throw error;
         }
     }
-    /** Judges all that there is now. */
+    /** Fetches and validates all current key and membership entries. */
     async sync() {
         await this.fetch();
         await this.upTo(this.source.head);
     }
-    /** Whether the service calls the user a member at some seq from one to another. */
+    /** Returns whether the server lists the user as a member at any point in the given range. */
     wasListed(from, to) {
         let since = 0;
         for (const { seq, type, changes } of this.source.entries) {

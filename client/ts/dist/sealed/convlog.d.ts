@@ -3,9 +3,12 @@ import { type Bytes } from "./bytes.js";
 import { Secrets, type Place, type Secret } from "./secret.js";
 import { type ConvBody, type Fault, type Statement } from "./statement.js";
 import type { UserLog, UserSecrets } from "./userlog.js";
-/** Gives the log of a user as far as it has been read. */
+/** Returns a user's key log as far as it has been read. */
 export type Logs = (user: string) => UserLog;
-/** A statement names a state that these users' logs have not reached. To skip it would split the members. */
+/**
+ * A statement pins states beyond what has been read of these users' key logs. Skipping it would make this client disagree
+ * with other members.
+ */
 export interface Missing {
     missing: string[];
 }
@@ -14,32 +17,35 @@ export interface ConvKey extends Place, Pick<ConvBody, "check" | "links"> {
     time: number;
     maker: string;
     state: string;
-    /** The reader's. */
+    /** The key, wrapped for the local user. */
     box: string | undefined;
-    /** Whether it brings somebody in. */
+    /** Whether the statement added a member. */
     brings: boolean;
 }
-/** What holds for a member from one key on. */
+/** A member's role and pinned key log state, starting at one conversation key. */
 interface Standing {
     from: number;
     role: number;
     number: number;
 }
 export declare const mayMove: (by: number, role: number) => boolean;
-/** It has two lists of members. That of the service says who is sent entries; that of the statements who gets secrets, and whose words count. */
+/**
+ * Tracks a conversation's keys and two member lists. The server's list determines who receives entries. The signed list
+ * determines who receives keys and whose messages are valid.
+ */
 export declare class ConvLog {
     readonly conv: string;
     readonly logs: Logs;
-    /** Its one or two users, if it is no group. */
+    /** The one or two participants of a direct conversation; undefined for a group. */
     readonly direct: string[] | undefined;
     seen: number;
-    /** The newest statement, whether it counts or not. */
+    /** The sequence number of the latest statement, valid or not. */
     lastKey: number;
     readonly listed: Map<string, number>;
     private creator;
     private readonly removals;
     readonly keys: ConvKey[];
-    /** In the order of their coming, with those who have left and are not written out yet. */
+    /** The signed members in the order of joining, including those whose departure no statement has recorded yet. */
     readonly members: Set<string>;
     readonly left: Set<string>;
     policy: number;
@@ -49,37 +55,43 @@ export declare class ConvLog {
     constructor(conv: string, logs: Logs);
     get number(): number;
     state(number?: number): string;
-    /** What holds for a user under the key with a seq, or now. */
+    /** Returns a user's standing under the key with the given sequence number, by default the latest key. */
     standing(user: string, key?: number): Standing;
-    /** None for who has left, too. */
+    /** Returns a user's current role, which is `none` if the user has left. */
     role(user: string): number;
     get present(): string[];
-    /** The newest key that counts below a seq. */
+    /** Returns the latest valid key before the entry `seq`. */
     keyBefore(seq: number): ConvKey | undefined;
     leftBetween(from: number, to: number): boolean;
-    /** The keys that all present members may have. */
+    /** The keys that every current member is entitled to, and that a new key may therefore link to. */
     get linkable(): ConvKey[];
-    /** The role by which a member may change things. */
+    /** Returns a member's effective role. If the conversation has no owner, the heir acts as the owner. */
     acting(user: string): number;
-    /** The role with which sender may let a member back in who has started anew; none if he may not. */
+    /** Returns the role with which `sender` may readmit `user` after a key reset, or `none` if that is not allowed. */
     roleOnReturn(sender: string, user: string): number;
-    /** Takes the next entry that makes a key or changes members, one at a time. After `Missing` it has to be added again. */
+    /**
+     * Processes the next key or membership entry. Calls must not overlap. After a `Missing` result, the entry must be added
+     * again.
+     */
     add(entry: Entry, boxes?: Box[]): Promise<Fault | Missing | undefined>;
-    /** Decides whether a statement counts as the next. What needs no user's log comes first, so that rubbish keeps nobody waiting. */
+    /**
+     * Validates a statement as the next one. Checks that need no key log come first, so that a malformed statement never
+     * makes clients wait.
+     */
     judge(sender: string, text: string): Promise<Fault | Missing | Statement<ConvBody>>;
     private judgeFirst;
     private judgeChanges;
     private mayStay;
-    /** Whether an item names a later life of a member. */
+    /** Returns whether an item readmits a member, by pinning a state after the member's key reset. */
     private letsBack;
-    /** The member of the highest role who is there longest: an owner, or else the one who acts as owner. */
+    /** Returns the longest-standing member among those with the highest role. */
     private heir;
     private list;
     private stand;
 }
-/** How many of some items, which ascend by seq, are below one. */
+/** Returns how many items are before `seq`. The items must be sorted by sequence number. */
 export declare function countBelow<T>(items: readonly T[], seq: number, seqOf: (item: T) => number): number;
-/** The secrets of a conversation, as far as those of the user open them. */
+/** The conversation keys that can be decrypted with the local user's keys. */
 export declare class ConvSecrets extends Secrets<ConvKey> {
     private readonly log;
     private readonly own;

@@ -4,22 +4,25 @@ import { Secrets, unbox } from "./secret.js";
 import { admin, fromJoin, membersMax, none, noState, owner, readConvBody, readStatement, roleNames, writer, } from "./statement.js";
 const nobody = { from: 0, role: none, number: 0 };
 export const mayMove = (by, role) => by === owner || (by === admin && role < admin);
-/** It has two lists of members. That of the service says who is sent entries; that of the statements who gets secrets, and whose words count. */
+/**
+ * Tracks a conversation's keys and two member lists. The server's list determines who receives entries. The signed list
+ * determines who receives keys and whose messages are valid.
+ */
 export class ConvLog {
     conv;
     logs;
-    /** Its one or two users, if it is no group. */
+    /** The one or two participants of a direct conversation; undefined for a group. */
     direct;
-    // What the service says.
+    // State reported by the server.
     seen = 0;
-    /** The newest statement, whether it counts or not. */
+    /** The sequence number of the latest statement, valid or not. */
     lastKey = 0;
     listed = new Map();
     creator = "";
     removals = [];
-    // What the statements that count say.
+    // State derived from valid statements.
     keys = [];
-    /** In the order of their coming, with those who have left and are not written out yet. */
+    /** The signed members in the order of joining, including those whose departure no statement has recorded yet. */
     members = new Set();
     left = new Set();
     policy = 0;
@@ -38,34 +41,34 @@ export class ConvLog {
     state(number = this.number) {
         return this.keys[number - 1]?.state ?? noState;
     }
-    /** What holds for a user under the key with a seq, or now. */
+    /** Returns a user's standing under the key with the given sequence number, by default the latest key. */
     standing(user, key = Infinity) {
         const all = this.standings.get(user) ?? [];
         return all[countBelow(all, key + 1, ({ from }) => from) - 1] ?? nobody;
     }
-    /** None for who has left, too. */
+    /** Returns a user's current role, which is `none` if the user has left. */
     role(user) {
         return this.left.has(user) ? none : this.standing(user).role;
     }
     get present() {
         return [...this.members].filter((user) => !this.left.has(user));
     }
-    /** The newest key that counts below a seq. */
+    /** Returns the latest valid key before the entry `seq`. */
     keyBefore(seq) {
         return this.keys[countBelow(this.keys, seq, (key) => key.seq) - 1];
     }
     leftBetween(from, to) {
         return (this.removals[countBelow(this.removals, from, (seq) => seq)] ?? Infinity) < to;
     }
-    /** The keys that all present members may have. */
+    /** The keys that every current member is entitled to, and that a new key may therefore link to. */
     get linkable() {
         return this.keys.slice(this.policy === fromJoin ? this.keys.map(({ brings }) => brings).lastIndexOf(true) : 0);
     }
-    /** The role by which a member may change things. */
+    /** Returns a member's effective role. If the conversation has no owner, the heir acts as the owner. */
     acting(user) {
         return this.role(user) !== owner && this.heir() === user ? owner : this.role(user);
     }
-    /** The role with which sender may let a member back in who has started anew; none if he may not. */
+    /** Returns the role with which `sender` may readmit `user` after a key reset, or `none` if that is not allowed. */
     roleOnReturn(sender, user) {
         if (sender === user)
             return none;
@@ -74,7 +77,10 @@ export class ConvLog {
         const heir = this.heir();
         return this.present.some((other) => other !== user && (other === heir || this.role(other) >= admin)) ? none : Math.min(this.role(user), writer);
     }
-    /** Takes the next entry that makes a key or changes members, one at a time. After `Missing` it has to be added again. */
+    /**
+     * Processes the next key or membership entry. Calls must not overlap. After a `Missing` result, the entry must be added
+     * again.
+     */
     async add(entry, boxes = []) {
         if (entry.type !== "key")
             return void this.list(entry);
@@ -99,7 +105,10 @@ export class ConvLog {
             this.stand(seq, item);
         return undefined;
     }
-    /** Decides whether a statement counts as the next. What needs no user's log comes first, so that rubbish keeps nobody waiting. */
+    /**
+     * Validates a statement as the next one. Checks that need no key log come first, so that a malformed statement never
+     * makes clients wait.
+     */
     async judge(sender, text) {
         const statement = parsed(() => readStatement(this.conv, sender, text, readConvBody));
         if (!statement)
@@ -121,7 +130,8 @@ export class ConvLog {
         const isOwner = this.acting(sender) === owner;
         if (!named.every((item) => this.mayStay(sender, isOwner, item)))
             return "role";
-        // A device that came later will not do here: its user could add it afterwards, and the statement would begin to count then.
+        // The device must already be active at the pinned state. Otherwise its user could add it later, and make the
+        // statement valid retroactively.
         const { number } = named.find(({ user }) => user === sender) ?? this.standing(sender);
         const signer = this.logs(sender).since(number, device);
         if (!signer || signer.came > number)
@@ -161,11 +171,11 @@ export class ConvLog {
         const allowed = this.letsBack(item) ? this.roleOnReturn(sender, item.user) : this.role(item.user);
         return allowed !== none && (item.role === allowed || isOwner);
     }
-    /** Whether an item names a later life of a member. */
+    /** Returns whether an item readmits a member, by pinning a state after the member's key reset. */
     letsBack({ user, number }) {
         return this.logs(user).at(number).life !== this.logs(user).at(this.standing(user).number).life;
     }
-    /** The member of the highest role who is there longest: an owner, or else the one who acts as owner. */
+    /** Returns the longest-standing member among those with the highest role. */
     heir() {
         let heir;
         for (const user of this.direct ? [] : this.present)
@@ -198,7 +208,7 @@ export class ConvLog {
         this.standings.set(user, [...(this.standings.get(user) ?? []), standing]);
     }
 }
-/** How many of some items, which ascend by seq, are below one. */
+/** Returns how many items are before `seq`. The items must be sorted by sequence number. */
 export function countBelow(items, seq, seqOf) {
     let [low, high] = [0, items.length];
     while (low < high) {
@@ -210,7 +220,7 @@ export function countBelow(items, seq, seqOf) {
     }
     return low;
 }
-/** The secrets of a conversation, as far as those of the user open them. */
+/** The conversation keys that can be decrypted with the local user's keys. */
 export class ConvSecrets extends Secrets {
     log;
     own;

@@ -7,7 +7,7 @@ export interface Card {
     kind: number;
     sign: Bytes;
     box: Bytes;
-    /** A state of the user's log that the device knew. */
+    /** A state of the user's key log, to which the card is bound. */
     at: string;
     proof: Bytes;
     name: Bytes;
@@ -16,12 +16,12 @@ export declare function deviceID(user: string, card: Pick<Card, "kind" | "sign" 
 export declare const cardBytes: (card: Card) => Bytes;
 export declare function readCard(r: Reader): Card;
 export declare const isProven: (user: string, card: Card) => Promise<boolean>;
-/** The name in a card that is not in the log yet, or in what `openName` has decrypted. */
+/** Decodes and sanitizes a plaintext device name. */
 export declare function nameOf(bytes: Bytes): string;
-/** Replaces the clear name of a card by the sealed one. */
+/** Returns a copy of the card with its name encrypted. */
 export declare function sealName(user: string, card: Card, secret: Secret): Promise<Card>;
 export declare function openName(id: string, card: Card, secret: Secret | undefined): Promise<string>;
-/** A device, or a recovery code, with its private keys. */
+/** The private keys of a device or recovery code. */
 export declare class Device {
     readonly user: string;
     readonly id: string;
@@ -31,6 +31,6 @@ export declare class Device {
     private constructor();
     static of(user: string, kind: number, signs: KeyPair, boxes: KeyPair): Promise<Device>;
     sign(message: Bytes): Promise<Bytes>;
-    /** Its card, with the name in clear and cut at a character. */
+    /** Returns the device's card, with the name in plaintext and truncated at a character boundary. */
     card(at: string, name: string): Promise<Card>;
 }

@@ -1,4 +1,4 @@
-// A device: its two key pairs, and the card by which a user's log knows it.
+// A device's two key pairs, and the card that represents it in the user's key log.
 import { decode, encode, fromUTF8, join, need, parsed, str8, u8, utf8, zeros } from "./bytes.js";
 import { decrypt, encrypt, isUsable, sha256, sign, verify } from "./primitives.js";
 export const kindDevice = 1;
@@ -16,18 +16,18 @@ export function readCard(r) {
     return card;
 }
 export const isProven = (user, card) => verify(card.sign, join(cardID(user, card), decode(card.at)), card.proof);
-/** The name in a card that is not in the log yet, or in what `openName` has decrypted. */
+/** Decodes and sanitizes a plaintext device name. */
 export function nameOf(bytes) {
     return (parsed(() => fromUTF8(bytes.subarray(0, nameBytes))) ?? "").replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, "");
 }
-/** Replaces the clear name of a card by the sealed one. */
+/** Returns a copy of the card with its name encrypted. */
 export async function sealName(user, card, secret) {
     return { ...card, name: await encrypt(await secret.key("name"), card.name.subarray(0, nameBytes), decode(await deviceID(user, card))) };
 }
 export async function openName(id, card, secret) {
     return nameOf((secret && (await decrypt(await secret.key("name"), card.name, decode(id)))) ?? zeros(0));
 }
-/** A device, or a recovery code, with its private keys. */
+/** The private keys of a device or recovery code. */
 export class Device {
     user;
     id;
@@ -47,7 +47,7 @@ export class Device {
     sign(message) {
         return sign(this.signs.private, message);
     }
-    /** Its card, with the name in clear and cut at a character. */
+    /** Returns the device's card, with the name in plaintext and truncated at a character boundary. */
     async card(at, name) {
         const keys = { kind: this.kind, sign: this.signs.public, box: this.boxes.public };
         const characters = [...name].slice(0, nameBytes);

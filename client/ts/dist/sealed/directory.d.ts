@@ -1,6 +1,6 @@
 import type { Box, Entry, KeyLog } from "../protocol.js";
 import { UserLog } from "./userlog.js";
-/** Asks the service, by the frame `keys` or its route. */
+/** Fetches logs with the `keys` request or the equivalent HTTP route. */
 export type ReadKeys = (of: {
     conv: string;
     after: number;
@@ -8,27 +8,30 @@ export type ReadKeys = (of: {
     logs: KeyLog[];
 }>;
 export declare const isLogged: ({ type }: Entry) => boolean;
-/** Gives what pauses between tries, and throws after a minute. A log that cannot be had is not a wrong log. */
+/**
+ * Returns a function that waits between retries, and throws `unavailable` after a minute. An unavailable log must not be
+ * treated as invalid.
+ */
 export declare function patiently(what: string): () => Promise<void>;
-/** What the service has given of one log, checked or not. */
+/** The entries that the server has returned for one log, whether validated or not. */
 export declare class Source {
     readonly conv: string;
     readonly entries: Entry[];
     readonly boxes: Map<number, Box[]>;
-    /** Up to here no entry is missing. 0 for a log that does not exist. */
+    /** The sequence number up to which no entry is missing; 0 if the log does not exist. */
     head: number;
-    /** When it was last read to its end, by performance.now; below 0 for never. */
+    /** When the log was last read to its end, from performance.now; negative if never. */
     readAt: number;
-    /** How many entries were judged. */
+    /** The number of entries that have been validated. */
     taken: number;
     readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
     constructor(conv: string);
     get last(): number;
-    /** Reports whether the answer had anything new. */
+    /** Adds a response from the server, and returns whether it had new entries. */
     add({ entries, boxes, head, more }: KeyLog): boolean;
 }
 export interface DirectoryEvents {
-    /** Before and after statements are added to a user's log. */
+    /** Called before and after statements are added to a user's key log. */
     growing?(log: UserLog): Promise<void>;
     grown?(log: UserLog): Promise<void>;
 }
@@ -37,10 +40,13 @@ export declare class Directory {
     private readonly events;
     private readonly users;
     constructor(read: ReadKeys, events?: DirectoryEvents);
-    /** The log of a user as far as it has been read. */
+    /** Returns a user's key log as far as it has been read. */
     readonly log: (user: string) => UserLog;
     source(user: string): Source;
-    /** Reads the logs of users to their ends, but for those that were read within some ms. `along` is fetched with them. */
+    /**
+     * Updates the users' key logs, except those read in the last `within` ms. The logs in `along` are fetched in the same
+     * request.
+     */
     readUsers(users: string[], within?: number, along?: Source[]): Promise<void>;
     fetch(sources: Source[]): Promise<void>;
     private fetchBatch;

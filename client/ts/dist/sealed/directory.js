@@ -1,12 +1,15 @@
-// Reads the logs of keys from the service, and follows those of users.
+// Fetches logs from the server, and keeps the users' key logs up to date.
 import { ChatError } from "../errors.js";
 import { jitter } from "../retry.js";
 import { queue } from "./secret.js";
 import { UserLog } from "./userlog.js";
-const logsMax = 200; // of one request
+const logsMax = 200; // logs per request
 const patience = 60_000;
 export const isLogged = ({ type }) => ["created", "key", "member_added", "member_removed", "role_changed"].includes(type);
-/** Gives what pauses between tries, and throws after a minute. A log that cannot be had is not a wrong log. */
+/**
+ * Returns a function that waits between retries, and throws `unavailable` after a minute. An unavailable log must not be
+ * treated as invalid.
+ */
 export function patiently(what) {
     const until = performance.now() + patience;
     let tries = 0;
@@ -16,16 +19,16 @@ export function patiently(what) {
         await new Promise((again) => setTimeout(again, jitter(Math.min(tries++, 3))));
     };
 }
-/** What the service has given of one log, checked or not. */
+/** The entries that the server has returned for one log, whether validated or not. */
 export class Source {
     conv;
     entries = [];
     boxes = new Map();
-    /** Up to here no entry is missing. 0 for a log that does not exist. */
+    /** The sequence number up to which no entry is missing; 0 if the log does not exist. */
     head = 0;
-    /** When it was last read to its end, by performance.now; below 0 for never. */
+    /** When the log was last read to its end, from performance.now; negative if never. */
     readAt = -1;
-    /** How many entries were judged. */
+    /** The number of entries that have been validated. */
     taken = 0;
     inTurn = queue();
     constructor(conv) {
@@ -34,7 +37,7 @@ export class Source {
     get last() {
         return this.entries.at(-1)?.seq ?? 0;
     }
-    /** Reports whether the answer had anything new. */
+    /** Adds a response from the server, and returns whether it had new entries. */
     add({ entries = [], boxes = [], head = 0, more }) {
         const was = this.last;
         for (const entry of entries)
@@ -57,12 +60,15 @@ export class Directory {
         this.read = read;
         this.events = events;
     }
-    /** The log of a user as far as it has been read. */
+    /** Returns a user's key log as far as it has been read. */
     log = (user) => this.of(user)[0];
     source(user) {
         return this.of(user)[1];
     }
-    /** Reads the logs of users to their ends, but for those that were read within some ms. `along` is fetched with them. */
+    /**
+     * Updates the users' key logs, except those read in the last `within` ms. The logs in `along` are fetched in the same
+     * request.
+     */
     async readUsers(users, within = 0, along = []) {
         const all = [...new Set(users)];
         const old = all.map((user) => this.source(user)).filter(({ readAt }) => readAt < 0 || performance.now() - readAt >= within);

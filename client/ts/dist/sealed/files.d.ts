@@ -1,21 +1,39 @@
 import type { Files } from "../files.js";
 import type { TransferOptions, UploadOptions } from "../upload.js";
 import type { SealedAttachment, SealedBlob } from "./content.js";
+/** The options of {@link uploadSealed}. */
 export interface SealedUploadOptions extends UploadOptions {
-    /** From `newFileKey`. With the same `key`, `file` and bytes a later program resumes the upload. */
+    /**
+     * A key from {@link newFileKey}. A later call with the same `key`, `file` and contents resumes the upload, even after a
+     * restart.
+     */
     key?: string;
 }
+/** The result of {@link uploadSealed}. Add a `name` to use it as an attachment. */
 export type SealedUpload = SealedBlob & Pick<SealedAttachment, "preview" | "sealed_preview">;
+/** Generates a random file key, for resumable uploads with {@link uploadSealed}. */
 export declare const newFileKey: () => string;
-/** How many bytes the service stores of a file. Its limit for uploads holds for these. */
+/** Returns the size of the ciphertext for a file of `size` bytes. The server's upload limit applies to this size. */
 export declare const sealedSize: (size: number) => number;
-/** Seals a file under a key that seals nothing else. */
+/** Encrypts a file. The key must not be used for any other data. */
 export declare function sealFile(blob: Blob, key: string, signal?: AbortSignal): Promise<Blob>;
-/** Opens the stored bytes of a file, however they are cut into chunks. */
+/** Decrypts a stream of ciphertext, which may be split at any positions. */
 export declare function openFile(chunks: AsyncIterable<Uint8Array>, { key, size }: Partial<SealedBlob>): AsyncGenerator<Uint8Array>;
-/** Seals and uploads a file, and its preview if it has one. With a `name` the result is an attachment. */
+/**
+ * Encrypts and uploads a file for a private conversation, and its preview image if one is given. Add a `name` to the
+ * result to use it as an attachment.
+ *
+ * @example
+ * ```ts
+ * const uploaded = await uploadSealed(files, conv, new Blob(["Green tea: 2 minutes"]));
+ * await chat.send({ conv, text: "", attachments: [{ ...uploaded, name: "recipe.txt" }] });
+ * ```
+ */
 export declare function uploadSealed(files: Files, conv: string, blob: Blob, options?: SealedUploadOptions): Promise<SealedUpload>;
-/** Yields the clear bytes of an attachment, or of its `sealed_preview`. Only when it ends without `corrupt` are they the writer's. */
+/**
+ * Streams the plaintext of an encrypted attachment, or of its `sealed_preview`. The data is proven to be the sender's only
+ * when the stream ends without a `corrupt` error.
+ */
 export declare function readSealed(files: Files, conv: string, blob: Partial<SealedBlob>, options?: TransferOptions): AsyncGenerator<Uint8Array>;
-/** Like `readSealed`, for a file that fits into memory. */
+/** Like {@link readSealed}, but returns the whole file as a Blob. The file must fit in memory. */
 export declare function downloadSealed(files: Files, conv: string, blob: Partial<SealedBlob>, options?: TransferOptions): Promise<Blob>;

@@ -1,19 +1,21 @@
-// Files that the client seals: pieces of 64 KiB under a key of their own, numbered and with the last one marked, as in age.
+// File encryption. Each file has its own key and is split into numbered 64 KiB chunks with the last one marked,
+// as in the age format.
 import { ChatError } from "../errors.js";
 import { allZero, decode, encode, join, parsed, random, u64, u8, zeros } from "./bytes.js";
 import { aesKey, gcmOpen, gcmSeal, hmac, hmacKey, sha256 } from "./primitives.js";
 const pieceBytes = 64 << 10;
 const tagBytes = 16;
-const stepBytes = 32 * pieceBytes; // of a file that are in memory at once
+const stepBytes = 32 * pieceBytes; // bytes of a file held in memory at a time
+/** Generates a random file key, for resumable uploads with {@link uploadSealed}. */
 export const newFileKey = () => encode(random(32));
-/** Zeros hide the length of a file but for its highest five bits. */
+/** Returns the padded size. Padding hides all but the five most significant bits of a file's length. */
 function padded(size) {
     const step = 2 ** Math.max(0, size.toString(2).length - 5);
     return Math.ceil(size / step) * step;
 }
 const piecesOf = (size) => Math.max(1, Math.ceil(padded(size) / pieceBytes));
 const ivOf = (piece, size) => join(zeros(3), u64(piece), u8(Number(piece === piecesOf(size) - 1)));
-/** How many bytes the service stores of a file. Its limit for uploads holds for these. */
+/** Returns the size of the ciphertext for a file of `size` bytes. The server's upload limit applies to this size. */
 export const sealedSize = (size) => padded(size) + piecesOf(size) * tagBytes;
 function keyBytes(key = "") {
     const bytes = parsed(() => decode(key));
@@ -33,10 +35,10 @@ async function* stepsOf(blob, signal) {
         yield step;
     }
 }
-/** Seals a file under a key that seals nothing else. */
+/** Encrypts a file. The key must not be used for any other data. */
 export async function sealFile(blob, key, signal) {
     const aes = await aesKey(keyBytes(key));
-    const parts = []; // which a browser may keep on its disk
+    const parts = []; // the browser may keep Blobs on disk
     let piece = 0;
     for await (const step of stepsOf(blob, signal)) {
         const seal = (_, i) => gcmSeal(aes, ivOf(piece++, blob.size), step.subarray(i * pieceBytes, (i + 1) * pieceBytes));
@@ -44,7 +46,7 @@ export async function sealFile(blob, key, signal) {
     }
     return new Blob(parts);
 }
-/** Opens the stored bytes of a file, however they are cut into chunks. */
+/** Decrypts a stream of ciphertext, which may be split at any positions. */
 export async function* openFile(chunks, { key, size = 0 }) {
     const aes = await aesKey(keyBytes(key));
     const corrupt = new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
@@ -67,14 +69,26 @@ export async function* openFile(chunks, { key, size = 0 }) {
     if (piece < piecesOf(size))
         throw corrupt;
 }
-/** A key that is given again with other bytes must not seal them, since the ivs would be the same. So the bytes go into it. */
+/**
+ * Derives the actual key from the caller's key and the file's contents. Reusing a key for different contents would repeat
+ * the IVs.
+ */
 async function keyFor(blob, key, signal) {
     let sum = join(u64(blob.size));
     for await (const step of stepsOf(blob, signal))
         sum = await sha256(sum, step);
     return encode(await hmac(await hmacKey(keyBytes(key)), sum));
 }
-/** Seals and uploads a file, and its preview if it has one. With a `name` the result is an attachment. */
+/**
+ * Encrypts and uploads a file for a private conversation, and its preview image if one is given. Add a `name` to the
+ * result to use it as an attachment.
+ *
+ * @example
+ * ```ts
+ * const uploaded = await uploadSealed(files, conv, new Blob(["Green tea: 2 minutes"]));
+ * await chat.send({ conv, text: "", attachments: [{ ...uploaded, name: "recipe.txt" }] });
+ * ```
+ */
 export async function uploadSealed(files, conv, blob, options = {}) {
     const { key: given, preview, progress, ...rest } = options;
     const key = given ? await keyFor(blob, given, rest.signal) : newFileKey();
@@ -86,15 +100,18 @@ export async function uploadSealed(files, conv, blob, options = {}) {
 function inClearBytes(progress, size) {
     return progress && ((stored) => progress({ ...stored, sent: Math.round(size * (stored.sent / sealedSize(size))), size }));
 }
-/** Yields the clear bytes of an attachment, or of its `sealed_preview`. Only when it ends without `corrupt` are they the writer's. */
+/**
+ * Streams the plaintext of an encrypted attachment, or of its `sealed_preview`. The data is proven to be the sender's only
+ * when the stream ends without a `corrupt` error.
+ */
 export function readSealed(files, conv, blob, options = {}) {
     const { file, sha256: stored, size = 0 } = blob;
     return openFile(files.read(conv, { file, sha256: stored, size: sealedSize(size) }, { ...options, progress: inClearBytes(options.progress, size) }), blob);
 }
-/** Like `readSealed`, for a file that fits into memory. */
+/** Like {@link readSealed}, but returns the whole file as a Blob. The file must fit in memory. */
 export async function downloadSealed(files, conv, blob, options) {
     const chunks = [];
     for await (const chunk of readSealed(files, conv, blob, options))
         chunks.push(chunk);
-    return new Blob(chunks, { type: "application/octet-stream" }); // with another type, or none, a browser could make a page of it
+    return new Blob(chunks, { type: "application/octet-stream" }); // with any other type, or none, a browser might render the file as a page
 }

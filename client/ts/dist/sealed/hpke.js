@@ -4,14 +4,14 @@ import { aesKey, agree, gcmOpen, gcmSeal, generate, hkdf, hmac, hmacKey, isUsabl
 const kem = /* @__PURE__ */ join("HPKE-v1", "KEM", fromHex("0020"));
 const suite = /* @__PURE__ */ join("HPKE-v1", "HPKE", fromHex("002000010002"));
 const labeled = (length, ...parts) => join(0, length, parts);
-/** Seals and opens under one `info`, whose part of the key schedule is computed once. */
+/** Encrypts and decrypts with a fixed `info` value, whose part of the key schedule is computed only once. */
 export class Hpke {
     context;
     constructor(info) {
-        // An empty salt is the same as one of zeros, and WebCrypto takes no empty key.
+        // An empty salt is equivalent to a salt of zeros, and WebCrypto rejects an empty HMAC key.
         this.context = hmacKey(zeros(32)).then(async (salt) => join(zeros(1), await hmac(salt, suite, "psk_id_hash"), await hmac(salt, suite, "info_hash", info)));
     }
-    /** Gives enc and the ciphertext behind it. */
+    /** Returns the encapsulated key followed by the ciphertext. */
     async seal(to, clear) {
         const own = await generate("X25519");
         const [key, nonce] = await this.schedule(await agree(own.private, to), own.public, to);

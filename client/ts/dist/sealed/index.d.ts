@@ -1,4 +1,9 @@
-/** Private conversations, which only their members can read. README.md shows how they are used; docs/format.md has the bytes. */
+/**
+ * End-to-end encryption for private conversations. Start with {@link Sealed}. README.md is a tutorial, and
+ * docs/internals/encryption-spec.md is the specification.
+ *
+ * @packageDocumentation
+ */
 export type { DeviceState, Listed, News } from "./account.js";
 export { Refusal } from "./bytes.js";
 export type { SealedAttachment, SealedBlob } from "./content.js";

@@ -3,42 +3,52 @@ import type { Ack, Change } from "../protocol.js";
 import { type Account } from "./account.js";
 import type { Conversation } from "./conversation.js";
 import type { Device } from "./device.js";
-/** What a key changes besides the secret. */
+/** The changes that a new key makes, in addition to replacing the secret. */
 export interface Plan {
-    /** Of members. The first key needs all of them. */
+    /** The membership changes. The first key must list all members. */
     changes?: Change[];
-    /** Somebody whom only the service has added, or who has started anew. */
+    /** A user to readmit: one whom only the server lists as a member, or who has reset their keys. */
     letIn?: string;
     title?: string | undefined;
-    /** For the first key: the other fields of the frame `create`. */
+    /** For the first key, the other fields of the `create` request. */
     create?: {
         policy?: string;
     } & Record<string, unknown>;
 }
-/** Why a key has to be made before the next text. */
+/** The reason why a new key must be created before the next message. */
 export type Need = "closed" | "unopened" | "device_gone" | "worn" | "unreached";
 export declare class Maker {
     private readonly client;
     private readonly account;
     private readonly of;
     constructor(client: Client, account: Account, of: Conversation);
-    /** The pair of this device whose texts and keys count here now. Throws why there is none. */
+    /** Returns this device's key pair that can currently sign in the conversation. Throws the reason if there is none. */
     signer(): Device;
     get mayWrite(): boolean;
-    /** Refuses logs that lack what this device has known. All must have been read to their ends. */
+    /**
+     * Throws if a log was rolled back to before a state that this device has seen. All logs must have been read to their
+     * ends.
+     */
     check(others?: string[]): void;
     due(): Promise<Need | undefined>;
-    /** Appends a key. Without a plan only if one is still due when all logs were read anew: another member may be faster. */
+    /**
+     * Creates a key. Without a plan, it does so only if one is still due after refreshing the logs, because another member
+     * may have been faster.
+     */
     make(plan?: Plan): Promise<Ack | undefined>;
     /**
-     * Whether a plain key has to come before that of a plan. Where newcomers read nothing of before, a key that brings one in links
-     * none, so what another member has spoilt in the keys before it could never be mended afterwards.
+     * Returns whether a key with an empty plan must precede the key for `plan`. Under the `from_join` policy, a key that
+     * adds a member links to no older keys. Bad wrapped keys or links from another member could then never be repaired, so
+     * the extra key repairs them first.
      */
     private cutsHistory;
     private append;
     private compose;
-    /** Whom the service will call members, each with the public key that a statement vouches for, if there is one. */
+    /**
+     * Returns the users on the server's list after the plan, each with the public key that a statement pins for them, if
+     * any.
+     */
     private readers;
-    /** What the next statement says of whom. */
+    /** Returns the member items of the next statement, by user. */
     private items;
 }

@@ -5,8 +5,8 @@ import { encode, isUserID, random, Refusal } from "./bytes.js";
 import { sha256 } from "./primitives.js";
 import { boxer, Secret } from "./secret.js";
 import { allHistory, convBodyBytes, fromJoin, noState, roleNames, signStatement, writer } from "./statement.js";
-const keyRenewal = 7 * 86_400_000; // after a member has renewed
-const textsPerKey = 2 ** 24; // far below the 2^32 that random ivs allow
+const keyRenewal = 7 * 86_400_000; // age at which a key is rotated if a member has a newer user key
+const textsPerKey = 2 ** 24; // far below the limit of 2^32 messages for random IVs
 export class Maker {
     client;
     account;
@@ -16,7 +16,7 @@ export class Maker {
         this.account = account;
         this.of = of;
     }
-    /** The pair of this device whose texts and keys count here now. Throws why there is none. */
+    /** Returns this device's key pair that can currently sign in the conversation. Throws the reason if there is none. */
     signer() {
         const { account, of: { log, user, doubts } } = this;
         if (doubts.broken) {
@@ -41,7 +41,10 @@ export class Maker {
             return false;
         }
     }
-    /** Refuses logs that lack what this device has known. All must have been read to their ends. */
+    /**
+     * Throws if a log was rolled back to before a state that this device has seen. All logs must have been read to their
+     * ends.
+     */
     check(others = []) {
         const { log } = this.of;
         for (const one of [log, ...[...log.present, ...others].map(log.logs)])
@@ -66,7 +69,10 @@ export class Maker {
             return "worn";
         return (await secrets.unreached(log.linkable, [key])).length ? "unreached" : undefined;
     }
-    /** Appends a key. Without a plan only if one is still due when all logs were read anew: another member may be faster. */
+    /**
+     * Creates a key. Without a plan, it does so only if one is still due after refreshing the logs, because another member
+     * may have been faster.
+     */
     async make(plan) {
         const { of } = this;
         const named = [...(plan?.changes ?? []).filter(({ role }) => role !== "none").map(({ user }) => user), ...(plan?.letIn ? [plan.letIn] : [])];
@@ -97,8 +103,9 @@ export class Maker {
         }
     }
     /**
-     * Whether a plain key has to come before that of a plan. Where newcomers read nothing of before, a key that brings one in links
-     * none, so what another member has spoilt in the keys before it could never be mended afterwards.
+     * Returns whether a key with an empty plan must precede the key for `plan`. Under the `from_join` policy, a key that
+     * adds a member links to no older keys. Bad wrapped keys or links from another member could then never be repaired, so
+     * the extra key repairs them first.
      */
     async cutsHistory(plan, named) {
         const { log, secrets, user } = this.of;
@@ -107,7 +114,7 @@ export class Maker {
             return false;
         if (key.maker === user && !(await secrets.unreached(log.linkable, [key])).length)
             return false;
-        await this.compose(plan); // what it refuses needs no key
+        await this.compose(plan); // throws for an invalid plan before the extra key is created
         return true;
     }
     async append(plan) {
@@ -144,7 +151,10 @@ export class Maker {
         const boxes = await Promise.all(readers.map(async ([reader, key]) => ({ for: reader, box: key && (await box(key)) })));
         return { number, state: encode(await sha256(judged.say)), seen, text, boxes };
     }
-    /** Whom the service will call members, each with the public key that a statement vouches for, if there is one. */
+    /**
+     * Returns the users on the server's list after the plan, each with the public key that a statement pins for them, if
+     * any.
+     */
     readers({ changes = [] }, items) {
         const { log } = this.of;
         const listed = new Set(log.listed.keys());
@@ -155,7 +165,7 @@ export class Maker {
             return [user, role ? log.logs(user).at(number).key.public : undefined];
         });
     }
-    /** What the next statement says of whom. */
+    /** Returns the member items of the next statement, by user. */
     items({ changes = [], letIn }) {
         const { log } = this.of;
         const items = new Map();
@@ -173,7 +183,7 @@ export class Maker {
             if (log.role(user))
                 name(user, roleNames.indexOf(role), newestThatHolds(user));
             else if (role === "none")
-                continue; // only the service knows this one
+                continue; // the user is only on the server's list
             else if (log.logs(user).denied) {
                 throw new Refusal("denied", `cannot add ${user}: their keys were reset, and one of their earlier devices disputes the reset`, [user]);
             }
@@ -181,7 +191,7 @@ export class Maker {
                 name(user, roleNames.indexOf(role), log.logs(user).number);
         }
         if (letIn) {
-            // The role of somebody whom no member has added is only the service's word.
+            // The role of a user whom no member added comes from the server and is not trusted, so cap it.
             const role = log.role(letIn) ? log.roleOnReturn(this.of.user, letIn) : Math.min(log.listed.get(letIn) ?? 0, writer);
             if (role <= 0)
                 throw new Refusal("forbidden", `you are not allowed to readmit ${letIn} to this conversation`);

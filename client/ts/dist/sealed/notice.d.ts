@@ -2,12 +2,15 @@ import type { Storage } from "../storage.js";
 import { Conversation } from "./conversation.js";
 import type { Http } from "./pair.js";
 export { BrowserDeviceStore } from "./store.js";
-/** What a notice of a private conversation has. */
+/** The payload of a push notification for a private conversation. */
 export interface SealedNotice {
+    /** The recipient's user ID. */
     user: string;
+    /** The conversation that contains the message. */
     conv: string;
+    /** The message's sequence number. */
     seq: number;
-    /** Its `seq` is that of the entry with the text, which may be an edit of the message. */
+    /** The encrypted text. Its `seq` identifies the entry that holds the text, which may be an edit of the message. */
     sealed?: {
         text: string;
         sender: string;
@@ -16,12 +19,21 @@ export interface SealedNotice {
         seq?: number;
     };
 }
-/** Keeps what opens the next notices of a conversation at once. */
+/** Caches the keys that decrypt a conversation's next notifications without a network request. */
 export declare function keepDigest(store: Storage, { conv, user, log, secrets }: Conversation): Promise<void>;
-/** Who wrote in a conversation when this device last read it. */
+/** Returns the users who could send to a conversation when this device last read it. */
 export declare function lastWriters(store: Storage, { conv, user }: Conversation): Promise<string[] | undefined>;
 /**
- * The text of a notice, if this device can open it and its sender has signed it. With a session, keys are fetched that no page of
- * this device has seen yet. Roots are not checked, and a repeat is not noticed: the conversation shows what counts.
+ * Returns the plaintext of a push notification, or undefined if this device cannot decrypt it or the signature is invalid.
+ * With a `session`, it fetches keys that this device has not cached, for up to 8 seconds. It does not check Merkle roots
+ * or detect replays; those checks run when the conversation is opened.
+ *
+ * @example
+ * ```ts
+ * self.addEventListener("push", (event) => {
+ *   const text = openNotice(new BrowserDeviceStore(), event.data.json());
+ *   event.waitUntil(text.then((body) => self.registration.showNotification("New message", { body })));
+ * });
+ * ```
  */
 export declare function openNotice(store: Storage, { user, conv, seq, sealed }: SealedNotice, session?: Http): Promise<string | undefined>;

@@ -7,8 +7,8 @@ import { loadDevices, rowOf } from "./store.js";
 import { envelopeOf, openText, openWith } from "./text.js";
 import { UserSecrets } from "./userlog.js";
 export { BrowserDeviceStore } from "./store.js";
-const fetchWithin = 8000; // a push has to show something soon
-/** Keeps what opens the next notices of a conversation at once. */
+const fetchWithin = 8000; // a service worker must show a notification promptly
+/** Caches the keys that decrypt a conversation's next notifications without a network request. */
 export async function keepDigest(store, { conv, user, log, secrets }) {
     const key = log.keys.at(-1);
     const secret = key && log.role(user) && !log.leftBetween(key.seq, Infinity) && (await secrets.of(key));
@@ -24,7 +24,7 @@ export async function keepDigest(store, { conv, user, log, secrets }) {
     const digest = { seq: key.seq, before: key.before, state: key.state, secret: encode(secret.bytes), signers };
     await store.set(rowOf("notice", user, conv), digest);
 }
-/** Who wrote in a conversation when this device last read it. */
+/** Returns the users who could send to a conversation when this device last read it. */
 export async function lastWriters(store, { conv, user }) {
     const digest = (await store.get(rowOf("notice", user, conv)).catch(() => undefined));
     return digest && Object.keys(digest.signers).map((signer) => signer.split(" ")[0]);
@@ -51,8 +51,17 @@ async function byService(store, user, conv, stored, session) {
     return typeof text === "string" ? undefined : text.content.text;
 }
 /**
- * The text of a notice, if this device can open it and its sender has signed it. With a session, keys are fetched that no page of
- * this device has seen yet. Roots are not checked, and a repeat is not noticed: the conversation shows what counts.
+ * Returns the plaintext of a push notification, or undefined if this device cannot decrypt it or the signature is invalid.
+ * With a `session`, it fetches keys that this device has not cached, for up to 8 seconds. It does not check Merkle roots
+ * or detect replays; those checks run when the conversation is opened.
+ *
+ * @example
+ * ```ts
+ * self.addEventListener("push", (event) => {
+ *   const text = openNotice(new BrowserDeviceStore(), event.data.json());
+ *   event.waitUntil(text.then((body) => self.registration.showNotification("New message", { body })));
+ * });
+ * ```
  */
 export async function openNotice(store, { user, conv, seq, sealed }, session) {
     if (!sealed)

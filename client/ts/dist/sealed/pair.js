@@ -11,7 +11,7 @@ function sized(text, length) {
         throw broken();
     return bytes;
 }
-/** Reads the setting until `look` makes something of it. */
+/** Polls the setting until `look` returns a value. */
 async function poll(session, signal, look) {
     for (const until = performance.now() + waitMax; performance.now() < until;) {
         if (signal?.aborted)
@@ -32,7 +32,7 @@ function agreeing(talk, said) {
         throw broken();
     return talk;
 }
-/** Deletes the setting, unless it is that of a later try. */
+/** Deletes the setting, unless it belongs to a later attempt. */
 async function hangUp(session, { commit }) {
     try {
         const { settings } = await session.http("GET", "/v1/settings");
@@ -40,10 +40,10 @@ async function hangUp(session, { commit }) {
             await session.http("DELETE", path);
     }
     catch {
-        // The next try replaces it.
+        // The next attempt overwrites the setting.
     }
 }
-/** The part of the new device. */
+/** Runs the new device's side of the protocol. */
 export async function askToBeLetIn(account, session, show, signal) {
     await account.read();
     account.memory.check(account.log);
@@ -61,12 +61,12 @@ export async function askToBeLetIn(account, session, show, signal) {
     }
     catch (error) {
         await hangUp(session, said);
-        await account.read(); // the old device deletes the setting after it has let this one in
+        await account.read(); // the approving device also deletes the setting on success, so check the log
         if (!account.device)
             throw error;
     }
 }
-/** The part of a device that is in. It answers one card, once. */
+/** Runs the approving device's side of the protocol. It responds to one request only. */
 export async function awaitDevice(account, session, signal) {
     account.signer();
     const { card: text, commit } = await poll(session, signal, (talk) => (talk.card && talk.commit && !talk.old ? talk : undefined));

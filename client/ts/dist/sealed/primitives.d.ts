@@ -12,22 +12,31 @@ export declare function hkdf(ikm: Bytes, salt: Bytes, info: Bytes, length?: numb
 export declare const aesKey: (key: Bytes) => Promise<CryptoKey>;
 export declare function gcmSeal(key: CryptoKey, iv: Bytes, clear: Bytes, additionalData?: Bytes): Promise<Bytes>;
 export declare function gcmOpen(key: CryptoKey, iv: Bytes, sealed: Bytes, additionalData?: Bytes): Promise<Bytes | undefined>;
-/** Gives a random iv and the ciphertext behind it. */
+/** Returns a random IV followed by the AES-GCM ciphertext. */
 export declare function encrypt(key: CryptoKey, clear: Bytes, aad: Bytes): Promise<Bytes>;
 export declare function decrypt(key: CryptoKey, sealed: Bytes, aad: Bytes): Promise<Bytes | undefined>;
-/** Whether HPKE can use an X25519 key. One that it cannot would keep everybody from making the next key. */
+/**
+ * Returns whether HPKE accepts an X25519 public key. An unusable key in a log would prevent all members from creating the
+ * next key.
+ */
 export declare const isUsable: (key: Bytes) => boolean;
-/** Ed25519 without points of small order: with such a key one signature fits every text, and browsers differ on them. */
+/**
+ * Verifies an Ed25519 signature and rejects points of small order. Such a key makes one signature valid for every message,
+ * and browsers disagree on it.
+ */
 export declare function verify(key: Bytes, message: Bytes, signature: Bytes): Promise<boolean>;
 export declare const sign: (key: CryptoKey, message: Bytes) => Promise<Bytes>;
 export declare function agree(key: CryptoKey, other: Bytes): Promise<Bytes>;
-/** A new pair whose private key no script can read. */
+/** Generates a key pair whose private key is not extractable. */
 export declare function generate(curve: Curve): Promise<KeyPair>;
-/** Whether every browser takes an Ed25519 seed. */
+/** Returns whether every browser can import an Ed25519 seed. */
 export declare const isPortable: (seed: Bytes) => boolean;
 export declare function newSeed(): Bytes;
-/** The pair of an Ed25519 seed, or of a raw X25519 key. WebCrypto takes these only within PKCS #8 (RFC 8410). */
+/** Imports an Ed25519 seed or a raw X25519 private key. WebCrypto accepts them only in PKCS #8 format (RFC 8410). */
 export declare function fromSeed(curve: Curve, seed: Bytes): Promise<KeyPair>;
-/** Whether this browser has all of the above. Without HTTPS it has none. */
+/**
+ * Returns whether the runtime supports the required algorithms. Browsers provide WebCrypto only in secure contexts
+ * (HTTPS).
+ */
 export declare function isSupported(): Promise<boolean>;
 export {};

@@ -1,6 +1,6 @@
 import type { Note } from "../protocol.js";
 import type { Conversation } from "./conversation.js";
-/** Gives all emoji that members can choose from. */
+/** Returns all emoji that members can react with. */
 export type EmojiTable = () => Promise<string[]>;
 export declare const sameEmoji: (a: string, b: string) => boolean;
 export declare class Reactions {
@@ -8,13 +8,13 @@ export declare class Reactions {
     private readonly table;
     private readonly known;
     constructor(of: Conversation, table: EmojiTable | undefined);
-    /** Whether others can find an emoji by its tag. */
+    /** Returns whether other clients can recover this emoji from its tag. */
     isKnown(emoji: string): Promise<boolean>;
     learn(target: number, tag: string, emoji: string): void;
-    /** Other keys can be opened now. */
+    /** Forgets failed lookups after new keys have become available. */
     tryAgain(): void;
-    /** The emoji of the tags of reactions to a message, "" where none fits. */
+    /** Returns the emoji for each reaction tag of a message, or "" if none matches. */
     emojiOf(target: number, tags: (string | undefined)[]): Promise<string[]>;
-    /** The reactions of a note. One emoji has another tag under each key. */
+    /** Decrypts the reactions of a note. It merges the counts, because an emoji has a different tag under each key. */
     ofNote({ seq, reactions, own }: Note): Promise<Pick<Note, "reactions" | "own">>;
 }

@@ -6,7 +6,8 @@ const common = [
     "🔥 👏 ✅ 💯 👎 😍 🤣 😊 😭 🤔 😅 🙌 💪 😀 😁 😄 😆 😉 🙂",
     "😎 🥰 😘 😡 😱 🤯 🥳 🤗 🙄 😬 😴 👌 👋 🤝 🤷 🤦 ✨ ⭐ 🚀 💔 ❌ ➕ ☕",
 ].flatMap((line) => line.split(" "));
-// A member can send a tag that nothing fits, so the search has limits. Most reactions come soon after their message, or are new.
+// The search is limited because a member can send a tag that matches nothing. It tries the oldest and newest
+// keys, which cover most reactions.
 const keysForCommon = 64;
 const keysForAll = 8;
 const tagsKept = 4096;
@@ -15,12 +16,12 @@ export const sameEmoji = (a, b) => plain(a) === plain(b);
 export class Reactions {
     of;
     table;
-    known = new Recent(tagsKept); // by target and tag; "" where nothing fits
+    known = new Recent(tagsKept); // emoji by target and tag; "" if none matches
     constructor(of, table) {
         this.of = of;
         this.table = table;
     }
-    /** Whether others can find an emoji by its tag. */
+    /** Returns whether other clients can recover this emoji from its tag. */
     async isKnown(emoji) {
         const fits = (other) => sameEmoji(emoji, other);
         return !emoji || !this.table || quick.some(fits) || common.some(fits) || (await this.table()).some(fits);
@@ -29,13 +30,13 @@ export class Reactions {
         if (tag)
             this.known.set(`${target} ${tag}`, emoji);
     }
-    /** Other keys can be opened now. */
+    /** Forgets failed lookups after new keys have become available. */
     tryAgain() {
         for (const [name, emoji] of this.known)
             if (!emoji)
                 this.known.delete(name);
     }
-    /** The emoji of the tags of reactions to a message, "" where none fits. */
+    /** Returns the emoji for each reaction tag of a message, or "" if none matches. */
     async emojiOf(target, tags) {
         const { log, secrets } = this.of;
         const open = new Set(tags.filter((tag) => !!tag && !this.known.has(`${target} ${tag}`)));
@@ -62,7 +63,7 @@ export class Reactions {
                 this.learn(target, tag, "");
         return tags.map((tag) => this.known.get(`${target} ${tag}`) ?? "");
     }
-    /** The reactions of a note. One emoji has another tag under each key. */
+    /** Decrypts the reactions of a note. It merges the counts, because an emoji has a different tag under each key. */
     async ofNote({ seq, reactions = [], own }) {
         const [mine, ...emoji] = await this.emojiOf(seq, [own, ...reactions.map(({ text }) => text)]);
         const sums = [];

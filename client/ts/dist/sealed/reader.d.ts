@@ -5,25 +5,35 @@ import type { Conversation } from "./conversation.js";
 import type { Reactions } from "./reactions.js";
 import { Recent } from "./recent.js";
 import { type Stored, type Text } from "./text.js";
-/** `locked`: this device is not let in. `no_key`: it has no key for the text, or not yet. `invalid`: the text does not count. */
+/**
+ * The reason why an entry could not be decrypted.
+ *
+ *   - `locked`: this device is not approved.
+ *   - `no_key`: this device does not have the entry's key, possibly only for now.
+ *   - `invalid`: the entry failed verification.
+ */
 export type Unreadable = "locked" | "no_key" | "invalid";
-/** An entry of a private conversation. An edit that cannot be read has the type `ignored`. */
+/** A decrypted entry of a private conversation. An edit that cannot be decrypted has the type `ignored`. */
 export interface OpenedEntry extends Entry {
-    /** As the service has it. */
+    /** The encrypted entry, as the server stores it. */
     stored?: Entry;
+    /** Set if the entry could not be decrypted or verified. */
     unreadable?: Unreadable;
-    /** Its writer had not seen so many entries before it. Absent unless they are 20, or the first is an hour older. */
+    /**
+     * The number of preceding entries that the sender had not seen. It is set only if there are at least 20, or the first of
+     * them is at least an hour older than this entry.
+     */
     late?: number;
 }
 export interface ReaderOptions {
-    /** Pages are given before their proofs are checked. */
+    /** Whether pages are returned before their Merkle proofs are verified. */
     eager: boolean;
     isLetIn(): boolean;
-    /** Something that was given reads otherwise now. */
+    /** Called when entries that were already returned may now decrypt differently. */
     reread(): void;
-    /** A text that was given before its proofs does not count. */
+    /** Called when a message that was returned before verification turns out to be invalid. */
     withdraw(): void;
-    /** Texts that were opened, of all conversations: a search asks for the same ones at each letter. */
+    /** A cache of decrypted messages for all conversations. Search as you type reads the same messages on every keystroke. */
     opened: Recent<string, {
         stored: Stored;
         text: Text;
@@ -41,24 +51,33 @@ export declare class Reader {
     private readonly firsts;
     private readonly rejected;
     constructor(of: Conversation, audit: Audit, reactions: Reactions, options: ReaderOptions);
-    /** Opens the answer to a request. Without one, as for a search, neither proofs nor reactions are looked at. */
+    /** Decrypts a history page. Without `request`, as in a search, it skips Merkle proofs and reactions. */
     page(page: Page, request?: HistoryOptions): Promise<Page>;
-    /** Opens the next entries of a subscription, which should begin at a seq. */
+    /** Decrypts the next entries of a subscription, which should start at `from`. */
     live(entries: Entry[], from: number): Promise<OpenedEntry[]>;
-    /** There are more keys: what was not opened may be now. */
+    /** Handles new keys, with which previously unreadable messages may now be decrypted. */
     tryAgain(): void;
-    /** Gives what passes an answer on. Of keys that came while it was made the caller has to hear once he has it. */
+    /**
+     * Returns a function to pass the result through. If keys arrived during decryption, it schedules `reread` for after the
+     * caller has the result.
+     */
     private watchKeys;
     private readAll;
     private read;
     private meet;
     private counts;
-    /** Waits for the proofs of entries, and holds their texts against them: each root, and that none is a repeat. */
+    /** Waits for the entries' proofs, and then checks each message's signed root and that it is not a replay. */
     private check;
-    /** Reads what stands between the newest entry that a writer had seen and his text: there the same text could stand already. */
+    /**
+     * Fetches the entries between each message and the last entry that its sender had seen. The original of a replay would
+     * be among them.
+     */
     private meetBefore;
     private shape;
-    /** Takes nothing from the service that only a member may say. */
+    /**
+     * Builds the decrypted entry. Content comes only from what the sender signed, never from fields that the server
+     * supplies.
+     */
     private entry;
     private note;
 }

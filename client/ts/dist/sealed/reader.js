@@ -4,11 +4,12 @@ import { isLogged } from "./directory.js";
 import { Recent } from "./recent.js";
 import { idOf, openText } from "./text.js";
 const entriesKept = 8192;
-const cachedMax = 4096; // characters of a text
-const lookBack = 1000; // entries that are searched for the first of two equal texts
+const cachedMax = 4096; // longest ciphertext that is cached, in characters
+const lookBack = 1000; // entries searched for the original of a replayed message
 const lateEntries = 20;
 const lateTime = 3_600_000;
-// No leaf covers a field that the service makes up, and a program may give it a meaning, as the page does with `note`.
+// Copy only these fields. The Merkle leaf does not cover fields that a malicious server invents, and an
+// application may interpret them (such as `note`).
 const outerFields = ["seq", "msg_no", "time", "sender", "device", "id", "type", "was", "target", "only", "body_hash", "salt"];
 function hasText({ type, target, text }) {
     return type === "message" || (type === "edit" && target !== 1) || (!!text && (type === "react" || type === "redact"));
@@ -18,22 +19,22 @@ export class Reader {
     audit;
     reactions;
     options;
-    misses = 0; // texts that were not opened for want of a key
-    told = 0; // how many of them there were at the last `reread`
-    arrivals = 0; // of keys
+    misses = 0; // messages that could not be decrypted because a key was missing
+    told = 0; // the value of `misses` at the last `reread`
+    arrivals = 0; // how often new keys have become available
     met = new Recent(entriesKept);
-    firsts = new Recent(entriesKept); // the lowest seq of each sender and id
-    rejected = new Recent(entriesKept); // for their roots
+    firsts = new Recent(entriesKept); // the lowest seq for each sender and message ID
+    rejected = new Recent(entriesKept); // entries whose signed Merkle root is inconsistent
     constructor(of, audit, reactions, options) {
         this.of = of;
         this.audit = audit;
         this.reactions = reactions;
         this.options = options;
     }
-    /** Opens the answer to a request. Without one, as for a search, neither proofs nor reactions are looked at. */
+    /** Decrypts a history page. Without `request`, as in a search, it skips Merkle proofs and reactions. */
     async page(page, request) {
         const { entries, notes = [] } = page;
-        const reacted = request && notes.some(({ reactions }) => reactions?.length); // under any key since
+        const reacted = request && notes.some(({ reactions }) => reactions?.length); // reactions may use any later key
         await this.of.upTo(Math.max(reacted ? page.head : 0, entries.at(-1)?.seq ?? 0, ...notes.map(({ edit = 0 }) => edit)));
         const given = this.watchKeys();
         const texts = await this.readAll(entries);
@@ -46,11 +47,11 @@ export class Reader {
         if (request && this.options.eager) {
             const shown = entries.filter((entry, i) => typeof texts[i] === "object" && this.counts(entry, texts[i]));
             const fell = () => entries.some((entry, i) => shown.includes(entry) && !this.counts(entry, texts[i]));
-            check().then(() => fell() && this.options.withdraw(), () => { }); // the doubts of the conversation tell
+            check().then(() => fell() && this.options.withdraw(), () => { }); // failures are reported through the conversation's status
         }
         return given({ ...page, entries: opened, ...(page.notes && { notes: clear }) });
     }
-    /** Opens the next entries of a subscription, which should begin at a seq. */
+    /** Decrypts the next entries of a subscription, which should start at `from`. */
     async live(entries, from) {
         const { source } = this.of;
         for (const entry of entries)
@@ -62,7 +63,7 @@ export class Reader {
         await this.check(this.audit.live(entries, from), entries, texts);
         return given(await this.shape(entries, texts));
     }
-    /** There are more keys: what was not opened may be now. */
+    /** Handles new keys, with which previously unreadable messages may now be decrypted. */
     tryAgain() {
         this.arrivals++;
         if (this.told === this.misses)
@@ -70,7 +71,10 @@ export class Reader {
         this.told = this.misses;
         this.options.reread();
     }
-    /** Gives what passes an answer on. Of keys that came while it was made the caller has to hear once he has it. */
+    /**
+     * Returns a function to pass the result through. If keys arrived during decryption, it schedules `reread` for after the
+     * caller has the result.
+     */
     watchKeys() {
         const { arrivals, misses } = this;
         return (answer) => {
@@ -130,7 +134,7 @@ export class Reader {
     counts({ seq, sender }, { id }) {
         return !this.rejected.has(seq) && !(this.firsts.get(`${sender} ${id}`) < seq);
     }
-    /** Waits for the proofs of entries, and holds their texts against them: each root, and that none is a repeat. */
+    /** Waits for the entries' proofs, and then checks each message's signed root and that it is not a replay. */
     async check(proven, entries, texts) {
         try {
             this.meet(await proven);
@@ -155,7 +159,10 @@ export class Reader {
                 throw error;
         }
     }
-    /** Reads what stands between the newest entry that a writer had seen and his text: there the same text could stand already. */
+    /**
+     * Fetches the entries between each message and the last entry that its sender had seen. The original of a replay would
+     * be among them.
+     */
     async meetBefore(texts) {
         const spans = [];
         for (const { seq, seen } of texts) {
@@ -173,7 +180,10 @@ export class Reader {
     shape(entries, texts) {
         return Promise.all(entries.map((entry, i) => this.entry(entry, typeof texts[i] === "object" && !this.counts(entry, texts[i]) ? "invalid" : texts[i])));
     }
-    /** Takes nothing from the service that only a member may say. */
+    /**
+     * Builds the decrypted entry. Content comes only from what the sender signed, never from fields that the server
+     * supplies.
+     */
     async entry(stored, read) {
         const { type, seq, time, target = 0, text: sealed = "", title } = stored;
         const entry = Object.fromEntries(Object.entries(stored).filter(([field]) => outerFields.includes(field)));
@@ -204,8 +214,9 @@ export class Reader {
         const reactions = withReactions ? await this.reactions.ofNote(note) : {};
         if (!edit || !message || message.unreadable === "invalid")
             return present({ ...rest, ...reactions });
+        // The server omitted the text because it did not fit in the page.
         if (text === undefined)
-            return present({ ...rest, ...reactions, edit, edited }); // too large for this page
+            return present({ ...rest, ...reactions, edit, edited });
         const read = await this.read({ seq: edit, type: "edit", target: note.seq, sender: message.sender, text });
         return { ...present({ ...rest, ...reactions }), ...(typeof read === "object" && { text: read.content.text, edit, edited }) };
     }

@@ -1,4 +1,4 @@
-/** A Map that forgets what was set longest ago. */
+/** A Map with a maximum size, which evicts the key that was set least recently. */
 export class Recent extends Map {
     most;
     constructor(most) {

@@ -6,19 +6,23 @@ import { Conversation, type Doubts } from "./conversation.js";
 import { type EmojiTable } from "./reactions.js";
 import { Reader, type ReaderOptions } from "./reader.js";
 import { Writer } from "./writer.js";
-/** What the signed statements say of a conversation. */
+/** The security status of a private conversation, derived from its signed statements. */
 export interface Status extends Doubts {
+    /** The signed title. */
     title: string;
-    /** Whom the service calls members, though no member has added them. They read nothing. */
+    /** Users whom the server lists as members, but whom no member has added. They cannot decrypt anything. */
     ghosts: string[];
-    /** Members who have started anew, and read nothing new until they are let back in. `denied`: an older device says that it was not they. */
+    /**
+     * Members who have reset their keys, and cannot decrypt new messages until they are readmitted. `denied` is true if one
+     * of the member's earlier devices disputes the reset.
+     */
     anew: {
         user: string;
         denied: boolean;
     }[];
-    /** This device is let in, but counts here only once another member lets its user in. */
+    /** Whether this device is approved, but has no access to this conversation until another member readmits the user. */
     outside: boolean;
-    /** Whether this user may let in one of `ghosts` or `anew`. */
+    /** Whether the user may readmit at least one of the users in `ghosts` or `anew`. */
     mayLetIn: boolean;
 }
 export interface RoomOptions extends Pick<ReaderOptions, "eager" | "opened"> {
@@ -50,15 +54,18 @@ export declare class Room {
     get status(): Status;
     answer(request: Request): Promise<unknown>;
     history(request: HistoryOptions, checked?: boolean): Promise<Page>;
-    /** The device has other keys now, or the conversation has. */
+    /** Retries decryption after the device or the conversation got new keys. */
     tryAgain(): Promise<void>;
     changed(): void;
-    /** Resolves when nothing is being stored any more. */
+    /** Stops background work, and resolves when pending writes to the storage have finished. */
     close(): Promise<void>;
-    /** Mends what another member has spoilt. If that fails, the next text tries again. */
+    /**
+     * Replaces a key that another member created with bad wrapped keys or links. If that fails, the next message tries
+     * again.
+     */
     private tend;
     private info;
-    /** One emoji has several tags, so the device picks those who have sent it. */
+    /** Lists who reacted. The filtering by emoji runs on the device, because one emoji has several tags. */
     private reactors;
 }
 export {};

@@ -7,9 +7,10 @@ import { Reactions, sameEmoji } from "./reactions.js";
 import { Reader } from "./reader.js";
 import { writer } from "./statement.js";
 import { Writer } from "./writer.js";
-// These have nothing that only members may know. All other requests are refused, also those of later versions.
+// These requests contain no confidential data and are sent as they are. Unknown request types are rejected, so
+// that they cannot leak plaintext.
 const harmless = ["proof", "pin", "unpin", "delete", "thread", "follow", "unfollow", "mark_thread", "set"];
-const tendWithin = 3000; // ms; at random, since all members could mend the same
+const tendWithin = 3000; // maximum random delay in ms, so that not all members repair the same key
 const membersReadFor = 60_000;
 const reactorPagesMax = 10;
 export class Room {
@@ -23,7 +24,7 @@ export class Room {
     reactions;
     timer;
     tending = Promise.resolve();
-    keys = 0; // how many there were at the last look
+    keys = 0; // the number of keys at the last change
     closed = false;
     constructor(client, account, conv, options) {
         this.client = client;
@@ -83,7 +84,7 @@ export class Room {
         const [page] = await Promise.all([this.client.ask({ ...request, type: "history", conv: this.conv }), fetchKeys()]);
         return this.reader.page(page, checked ? request : undefined);
     }
-    /** The device has other keys now, or the conversation has. */
+    /** Retries decryption after the device or the conversation got new keys. */
     async tryAgain() {
         await this.of.secrets.tryAgain();
         this.reactions.tryAgain();
@@ -99,17 +100,20 @@ export class Room {
             this.timer ??= setTimeout(() => this.tend(), Math.random() * tendWithin);
         this.options.emit("conversation", this.conv);
     }
-    /** Resolves when nothing is being stored any more. */
+    /** Stops background work, and resolves when pending writes to the storage have finished. */
     async close() {
         this.closed = true;
         clearTimeout(this.timer);
         await this.tending;
     }
-    /** Mends what another member has spoilt. If that fails, the next text tries again. */
+    /**
+     * Replaces a key that another member created with bad wrapped keys or links. If that fails, the next message tries
+     * again.
+     */
     tend() {
         const { of, account } = this;
         const mend = async () => {
-            // A device that lacks the user's own secret could not open the next key either.
+            // A device that cannot decrypt the user's own key could not decrypt the new conversation key either.
             const { key } = account.log.at(account.log.endOfLife(of.log.standing(of.user).number));
             if (await account.secrets.of(key))
                 await this.writer.mend(["unopened", "unreached"]);
@@ -122,10 +126,10 @@ export class Room {
     async info(request) {
         const { of } = this;
         const [info] = await Promise.all([this.client.ask(request), of.sync()]);
-        await of.directory.readUsers(of.log.present, membersReadFor); // who has started anew
+        await of.directory.readUsers(of.log.present, membersReadFor); // to detect key resets
         return { ...info, title: of.log.title || undefined };
     }
-    /** One emoji has several tags, so the device picks those who have sent it. */
+    /** Lists who reacted. The filtering by emoji runs on the device, because one emoji has several tags. */
     async reactors({ text, limit = 200, before }, target) {
         const who = [];
         await this.of.sync();

@@ -14,7 +14,21 @@ import { search } from "./search.js";
 import { forget, loadDevices, Memory, rowOf } from "./store.js";
 const textsKept = 20_000;
 const feedPagesMax = 50;
-/** Seals and opens the private conversations of a Client, and manages the user's devices. */
+/**
+ * End-to-end encryption for a `Client`. It encrypts and decrypts private conversations, and manages the user's devices.
+ * See docs/guides/end-to-end-encryption.md.
+ *
+ * @example
+ * ```ts
+ * import { connect, privateID } from "@chatnode/client";
+ * import { BrowserDeviceStore, Sealed } from "@chatnode/client/sealed";
+ *
+ * const store = new BrowserDeviceStore();
+ * const chat = connect(location.origin, { session, sealed: (chat) => Sealed.open(chat, { store, session }) });
+ * await (await chat.sealed()).start();
+ * await chat.send({ conv: privateID("ann", "bob"), text: "Only Bob can read this" });
+ * ```
+ */
 export class Sealed {
     client;
     options;
@@ -28,134 +42,181 @@ export class Sealed {
         client.on("restored", () => void this.reset());
         client.on("state", ({ phase }) => phase === "closed" && void this.reset());
     }
-    /** For the option `sealed` of a client. Fails with `unsupported_version` without HTTPS, and in an old browser. */
+    /**
+     * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS or in an
+     * outdated browser.
+     */
     static async open(client, options) {
         if (await isSupported())
             return new Sealed(client, options);
         const why = globalThis.isSecureContext === false ? "private conversations require HTTPS" : "this browser is too old for private conversations: update it";
         throw new Refusal("unsupported_version", why);
     }
+    /** The encryption state of this device. */
     get state() {
         return this.world?.account.state ?? "starting";
     }
-    /** The user's devices and recovery codes. */
+    /** The user's active devices and recovery codes. */
     get devices() {
         return this.world?.account.listed ?? [];
     }
+    /** The security events that the user has not dismissed yet. */
     get news() {
         return this.world?.account.news ?? [];
     }
+    /** Whether the user has at least one recovery code. */
     get hasRecoveryCode() {
         return this.devices.some(({ kind }) => kind === "recovery");
     }
+    /** Adds a listener for one of the {@link SealedEvents}, and returns a function that removes it. */
     on(event, listener) {
         const set = this.listeners.get(event) ?? new Set();
         this.listeners.set(event, set.add(listener));
         return () => void set.delete(listener);
     }
-    /** Reads the user's devices and follows them. Makes the first keys of a user who has none. All other methods do this by themselves. */
+    /**
+     * Loads the user's devices and subscribes to changes. If the user has no keys, it creates the first ones, so that other
+     * users can add this user to private conversations. Methods that need the keys call it automatically.
+     */
     async start() {
         await this.account();
     }
-    /** On a new device: shows a code once a device that is in waits for it, and resolves when that one has let it in. */
+    /**
+     * Requests approval of this new device. When an approved device calls {@link awaitDevice}, `code` is called with a code
+     * for the user to type there. Resolves once this device is approved.
+     */
     async askToBeLetIn({ code, signal }) {
         return askToBeLetIn(await this.account(), this.session(), (digits) => tell(code, digits), signal);
     }
-    /** On a device that is in: waits until a new one shows its code. */
+    /** On an approved device, waits up to 15 minutes until a new device calls {@link askToBeLetIn} and shows its code. */
     async awaitDevice({ signal } = {}) {
         return awaitDevice(await this.account(), this.session(), signal);
     }
-    /** Makes a recovery code, which is kept nowhere. It replaces the older one of two. */
+    /**
+     * Generates a recovery code. The code is not stored, so show it to the user. If the user already has two, it replaces
+     * the older one.
+     */
     async makeRecoveryCode() {
         return (await this.account()).makeRecoveryCode();
     }
-    /** Lets this device in by a recovery code. */
+    /** Approves this device with a recovery code. */
     async recover(code) {
         return (await this.account()).recover(code);
     }
-    /** Takes other devices out, and makes new keys for all conversations. That goes on at the next start if it is interrupted. */
+    /**
+     * Removes other devices, and rotates the keys of all private conversations. An interrupted rotation resumes at the next
+     * start.
+     */
     remove(ids, { progress } = {}) {
         return this.takeOut(ids, false, progress);
     }
+    /** Acknowledges a security event, which removes it from {@link news}. */
     async dismiss(news) {
         return (await this.account()).dismiss(news);
     }
-    /** Says "that was not me": takes out both devices and all that they have let in, or denies that the user has started anew. */
+    /**
+     * Rejects a security event that the user did not cause. For a device approval, it removes the new device, the approving
+     * device, and all devices that they approved. For a key reset, it disputes the reset.
+     */
     async disown(news, { progress } = {}) {
         if (news.kind === "anew")
             return (await this.account()).deny();
         await this.takeOut([news.device.id, ...(news.by ? [news.by.id] : [])], true, progress);
         await this.dismiss(news);
     }
-    /** For a user without any device or code. He reads a conversation again once another member lets him back in. */
+    /**
+     * Resets the user's keys and makes this the only device. It is the last resort for a user who has lost all devices and
+     * recovery codes. The user can read each conversation again only after another member readmits them.
+     */
     async startAnew() {
         return (await this.account()).startAnew();
     }
-    /** Deletes all that this device keeps of the user, also without a connection. It stays in the list until another device removes it. */
+    /**
+     * Deletes the user's keys and other encryption data from this device. It works offline. The device stays in the user's
+     * device list until another device removes it.
+     */
     async signOut(user = this.client.welcome?.user) {
         await this.reset();
         if (user)
             await forget(this.options.store, user);
     }
-    /** Takes the logs that the service has now for the true ones, after `rolled_back`. Devices and members that were removed may be in them. */
+    /**
+     * Trusts the server's current key logs after a `rolled_back` error. Call it only after the operator has confirmed a
+     * restore from backup. Devices and members that were removed since the backup have access again.
+     */
     async acceptRestore() {
         const { account } = await this.load();
         await this.reset();
         await this.options.store.delete(rowOf("states", account.user));
         await this.start();
     }
-    /** The code that two people compare. Undefined for a user without keys. */
+    /**
+     * Returns a user's key fingerprint, which two people can compare to verify the user's devices. Returns undefined if the
+     * user has no keys.
+     */
     async codeOf(user) {
         const [log] = await this.logsOf([user]);
         return log.number ? personCode(log.state()) : undefined;
     }
-    /** Those of some users who cannot be members yet. */
+    /** Returns those of the given users who have no keys, and therefore cannot join private conversations yet. */
     async withoutKeys(users) {
         return (await this.logsOf(users)).filter(({ number }) => !number).map(({ user }) => user);
     }
-    /** Creates a private group with a new id. */
+    /** Creates a private group conversation. It generates an ID unless `options.conv` is set. */
     async create(options = {}) {
         const { conv = `d~~g-${randomHex(10)}` } = options;
         if (!isPrivate(conv))
             throw new Refusal("invalid", "the ID of a private conversation must start with d~~");
         return { ...(await this.client.create({ ...options, kind: "group", conv })), conv };
     }
-    /** Undefined until something of the conversation was read. */
+    /** Returns the security status of a private conversation, or undefined if the conversation has not been read yet. */
     status(conv) {
         const room = this.world?.rooms.get(conv);
         return room?.of.source.head ? room.status : undefined;
     }
-    /** Lets in one of the `ghosts` or `anew` of a conversation's status. */
+    /**
+     * Readmits a user who is listed in `ghosts` or `anew` of the conversation's {@link status}. Confirm the person's
+     * identity first.
+     */
     async letIn(conv, user) {
         return (await this.room(conv)).writer.key({ letIn: user });
     }
-    /** Opens entries again that were kept, by their field `stored`. */
+    /** Decrypts cached entries again from their `stored` field, for example after the `reread` event. */
     async reopen(conv, entries) {
         const page = { conv, head: 0, more: false, entries: entries.map((entry) => entry.stored ?? entry) };
         return (await (await this.room(conv)).reader.page(page)).entries;
     }
-    /** Like `search` of the client, on the device: in some private conversations, or in all. */
+    /**
+     * Like `Client.search`, but runs on this device. It searches the private conversations in `convs`, or all of them by
+     * default.
+     */
     async search(text, { convs, zone, ...query } = {}) {
         return this.find(convs ?? (await this.conversations()), { ...query, text: resolveDates(text, zone).text });
     }
+    /** Used by the client to handle a request for a private conversation. */
     async answer(request) {
         const conv = String(request["conv"]);
         if (request.type === "search")
             return this.find([conv], request);
         if (request.type !== "history")
             return (await this.room(conv)).answer(request);
-        // The first page does not wait for a round trip in which the user's own log is read.
+        // Fetch the page and the user's key log concurrently, to save a round trip.
         const room = this.roomOf(await this.load(), conv);
         return (await Promise.all([room.answer(request), this.account()]))[0];
     }
+    /** Used by the client to encrypt a message. */
     async seal(message, stale) {
         const room = await this.room(message.conv);
         const frame = await room.writer.message(message, stale);
+        // The outbox retries.
         if (room !== this.world?.rooms.get(room.conv))
-            throw new ChatError("behind", "the keys are being reloaded: try again"); // the outbox asks again
+            throw new ChatError("behind", "the keys are being reloaded: try again");
         return frame;
     }
-    /** Waits for as long as the service cannot answer: a subscription leaves nothing out. */
+    /**
+     * Used by the client to decrypt a subscription's entries. It retries temporary errors indefinitely, so that no entry is
+     * skipped.
+     */
     async unseal(conv, entries, from) {
         for (let tries = 0; entries.length; tries++) {
             try {
@@ -183,7 +244,7 @@ export class Sealed {
             const { store, name = "", user: expected } = this.options;
             const read = (user) => Promise.all([Memory.load(store, user), loadDevices(store, user)]);
             const early = expected ? read(expected) : undefined;
-            early?.catch(() => { }); // it is awaited below, unless something else fails first
+            early?.catch(() => { }); // avoid an unhandled rejection; it is awaited below
             const { user, features } = this.client.welcome ?? (await this.client.ready());
             if (!features?.includes("sealed"))
                 throw new Refusal("unsupported_version", "this server does not support private conversations");
@@ -206,14 +267,14 @@ export class Sealed {
         const { account } = world;
         world.started ??= account.start().then(() => this.follow(world));
         await world.started.finally(() => world.following || (world.started = undefined));
-        account.renew().catch(() => { }); // it tries again in an hour
+        account.renew().catch(() => { }); // a failed renewal is retried after an hour
         return account;
     }
     follow(world) {
         const { account } = world;
         if (!account.log.number || world !== this.world)
             return;
-        const read = () => void account.read().catch(() => { }); // the next use reads it
+        const read = () => void account.read().catch(() => { }); // on failure, the next use reads the log
         world.following = this.client.subscribe(account.log.conv, { from: account.directory.source(account.user).last + 1, entries: read });
         const resume = async () => (await this.options.store.get(rowOf("rekey", account.user))) && this.rekey(account);
         resume().catch(() => { });
@@ -256,7 +317,7 @@ export class Sealed {
         await directory.readUsers(users);
         return users.map(directory.log);
     }
-    /** The private conversations that the user is in, the newest first. */
+    /** Returns the user's private conversations, most recently active first. */
     async conversations() {
         const all = new Set();
         let before;
@@ -290,7 +351,7 @@ export class Sealed {
         let failure;
         for (const [done, conv] of convs.entries()) {
             tell(progress, done, convs.length);
-            // Where this user cannot write, the next writer makes the key.
+            // If this user may not create a key, the next member who sends a message will.
             await (await this.room(conv)).writer.mend().catch((error) => error.retry !== false && (failure ??= error));
         }
         if (failure)

@@ -1,18 +1,24 @@
 import type { Entry, Found, Hit, Page } from "../protocol.js";
 export interface Query {
-    /** With its dates as moments, as `resolveDates` writes them. */
+    /** The search query, with its dates converted to timestamps by `resolveDates`. */
     text?: string;
+    /** Whether words also match as prefixes. */
     prefix?: boolean;
-    /** In place of a text: what mentions the user. */
+    /** Finds the messages that mention the user, instead of searching for `text`. */
     mentions?: boolean;
+    /** The maximum number of hits, up to 100. The default is 20. */
     limit?: number;
+    /** The pagination cursor from the previous page. */
     before?: string;
 }
-/** Gives the opened messages of a conversation before a seq, or the newest, with its kind and title. */
+/** Returns the decrypted messages before a sequence number, or the latest ones, with the conversation's kind and title. */
 export type ReadMessages = (conv: string, before: number | undefined, limit: number) => Promise<Page & Pick<Hit, "kind" | "title">>;
 type Marks = NonNullable<Hit["marks"]>;
-/** Gives what says where a message matches, or that it does not. */
+/** Returns a function that gives the match positions in a message, or undefined if the message does not match. */
 export declare function matcher({ text: query, prefix, mentions }: Query, user: string): (message: Entry) => Marks | undefined;
-/** Finds messages in conversations, the newest first. A page may be short: while it has `before` there is more to read. */
+/**
+ * Searches conversations, most recent messages first. A page may have few or no hits; there are more pages as long as it
+ * has `before`.
+ */
 export declare function search(read: ReadMessages, convs: string[], query: Query, user: string): Promise<Found>;
 export {};

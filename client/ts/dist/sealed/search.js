@@ -1,16 +1,17 @@
-// Search on the device, with the queries of docs/conversations.md: the service has no index of private conversations.
+// Searches private conversations on the device, because the server cannot index them. The query syntax is in
+// docs/guides/search-and-drafts.md.
 import { structureOf } from "../message.js";
 import { Refusal } from "./bytes.js";
-const readMax = 2000; // messages for one page of hits
+const readMax = 2000; // messages scanned per page of results
 const excerptMax = 200;
 const excerptBefore = 60;
-// Where words are not separated each character counts as one, so that any part of a text is a phrase.
+// In scripts without spaces, each character counts as a word, so that any substring can match as a phrase.
 const unspaced = String.raw `\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}\p{So}`;
 const word = new RegExp(String.raw `[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}]\p{M}*)+(?:[+#]+(?![\p{L}\p{N}]))?`, "gu");
 const part = /["“”„‟«»「」『』]([^"“”„‟«»「」『』]*)(.?)|\S+/g;
 const fold = (text) => text.normalize("NFKD").replace(/[\u0300-\u036f\ufe0e\ufe0f]/g, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
 const wordsOf = (text) => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one), from: index, to: index + one.length }));
-/** Gives what says where a message matches, or that it does not. */
+/** Returns a function that gives the match positions in a message, or undefined if the message does not match. */
 export function matcher({ text: query = "", prefix, mentions }, user) {
     const filters = [];
     const phrases = [];
@@ -50,7 +51,7 @@ export function matcher({ text: query = "", prefix, mentions }, user) {
         return marks.sort((a, b) => a.from - b.from || b.to - a.to).filter(({ from, to }) => from >= end && (end = to));
     };
 }
-/** The part of a text around its first mark. */
+/** Returns an excerpt of a text around its first match. */
 function excerpt(text, marks) {
     if (text.length <= excerptMax)
         return { text, marks };
@@ -73,7 +74,10 @@ function cursorsOf(convs, before) {
         throw new Refusal("invalid", "invalid before cursor: use the value from the previous page of results");
     }
 }
-/** Finds messages in conversations, the newest first. A page may be short: while it has `before` there is more to read. */
+/**
+ * Searches conversations, most recent messages first. A page may have few or no hits; there are more pages as long as it
+ * has `before`.
+ */
 export async function search(read, convs, query, user) {
     const match = matcher(query, user);
     const hits = [];

@@ -1,12 +1,12 @@
 import { type Bytes } from "./bytes.js";
 import { type KeyPair } from "./primitives.js";
-/** Where a statement stands: in which log, and behind which state. */
+/** The position of a statement: its log and the preceding state. */
 export interface Place {
     conv: string;
     before: string;
 }
 export declare const label: (use: string, { conv, before }: Place) => Bytes;
-/** A secret, with the place of the statement that made it. */
+/** A secret, bound to the position of the statement that created it. */
 export declare class Secret {
     readonly bytes: Bytes;
     readonly place: Place;
@@ -14,39 +14,42 @@ export declare class Secret {
     private readonly keys;
     private boxPair;
     constructor(bytes: Bytes, place: Place);
-    /** HKDF-Expand, of which one block is enough. */
+    /** Derives a key with HKDF-Expand. A single block of output is enough. */
     derive(use: string): Promise<Bytes>;
     key(use: "text" | "tag" | "link" | "name"): Promise<CryptoKey>;
-    /** Of a user's secret: the pair for which the secrets of conversations are sealed. */
+    /** For a user's secret, returns the key pair for which conversation secrets are wrapped. */
     pair(): Promise<KeyPair>;
     link(older: Secret): Promise<Bytes>;
     follow(link: Bytes): Promise<Bytes | undefined>;
 }
-/** Gives what seals a secret for one reader after another, in the statement at a place. */
+/** Returns a function that wraps a secret for a recipient's public key, bound to the statement at the given position. */
 export declare function boxer(at: Place, secret: Secret): (to: Bytes) => Promise<string>;
 export declare function unbox(at: Place, box: string | undefined, own: KeyPair): Promise<Bytes | undefined>;
-/** Runs work one at a time, in the order of the calls. */
+/** Returns a function that runs asynchronous tasks one at a time, in the order of the calls. */
 export declare function queue(): <T>(work: () => Promise<T>) => Promise<T>;
-/** The secrets of a log's keys that a device can have. A key is opened when it is first needed. */
+/** The secrets of a log's keys that this device can decrypt. Each key is decrypted on first use. */
 export declare abstract class Secrets<Key extends Place> {
     protected readonly keys: readonly Key[];
     private readonly known;
     private readonly reaches;
     private readonly tried;
     private readonly inTurn;
-    /** @param keys those of the log, the oldest first. The array grows with it. */
+    /** @param keys The log's keys, oldest first. The array grows as the log grows. */
     constructor(keys: readonly Key[]);
-    /** What the device's boxes have for a key. */
+    /** Returns the candidate secrets for a key, from the wrapped keys that this device can decrypt. */
     protected abstract unbox(key: Key): Promise<(Bytes | undefined)[]>;
-    /** Each link of a key, with the keys that it may lead to. */
+    /** Returns each link of a key, with the older keys that it may lead to. */
     protected abstract links(key: Key): [link: Bytes, to: Key[]][];
-    /** Whether a secret is the one that the statement has signed for. Neither a box nor a link says so. */
+    /** Returns whether a secret is the one that the statement signed. Decrypting a wrapped key or link does not prove that. */
     protected abstract fits(key: Key, secret: Secret): Promise<boolean>;
-    /** The secret of a key, from its box or through the links of later ones. */
+    /** Returns the secret of a key, from its wrapped key or through the links of later keys. */
     of(wanted: Key): Promise<Secret | undefined>;
-    /** The device has other keys now, or more boxes. */
+    /** Forgets failed attempts, after the device got new keys or new wrapped keys. */
     tryAgain(): Promise<void>;
-    /** Of some keys, the known ones that a new key has to link so that it leads to all, if it links `from` anyway. */
+    /**
+     * Returns the known keys that a new key must link to, so that all of `keys` are reachable. Keys reachable from `from`
+     * are omitted.
+     */
     unreached(keys: readonly Key[], from?: Key[]): Promise<[Key, Secret][]>;
     private tryBox;
     private open;

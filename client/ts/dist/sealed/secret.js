@@ -1,9 +1,10 @@
-// The secrets of users and conversations: what follows from one, and how a device finds them in boxes and links.
+// The secrets of users and conversations: key derivation, and recovering secrets from wrapped keys ("boxes") and
+// links.
 import { decode, encode, join, parsed, str8 } from "./bytes.js";
 import { Hpke } from "./hpke.js";
 import { aesKey, decrypt, encrypt, fromSeed, hmac, hmacKey } from "./primitives.js";
 export const label = (use, { conv, before }) => join(`chatnode ${use} 1`, str8(conv), decode(before));
-/** A secret, with the place of the statement that made it. */
+/** A secret, bound to the position of the statement that created it. */
 export class Secret {
     bytes;
     place;
@@ -15,7 +16,7 @@ export class Secret {
         this.place = place;
         this.prk = hmacKey(bytes);
     }
-    /** HKDF-Expand, of which one block is enough. */
+    /** Derives a key with HKDF-Expand. A single block of output is enough. */
     async derive(use) {
         return hmac(await this.prk, label(use, this.place), 1);
     }
@@ -24,7 +25,7 @@ export class Secret {
             this.keys.set(use, this.derive(use).then(use === "tag" ? hmacKey : aesKey));
         return this.keys.get(use);
     }
-    /** Of a user's secret: the pair for which the secrets of conversations are sealed. */
+    /** For a user's secret, returns the key pair for which conversation secrets are wrapped. */
     pair() {
         return (this.boxPair ??= this.derive("box").then((seed) => fromSeed("X25519", seed)));
     }
@@ -35,7 +36,7 @@ export class Secret {
         return decrypt(await this.key("link"), link, decode(this.place.before));
     }
 }
-/** Gives what seals a secret for one reader after another, in the statement at a place. */
+/** Returns a function that wraps a secret for a recipient's public key, bound to the statement at the given position. */
 export function boxer(at, secret) {
     const hpke = new Hpke(label("box", at));
     return async (to) => encode(await hpke.seal(to, secret.bytes));
@@ -44,7 +45,7 @@ export async function unbox(at, box, own) {
     const bytes = parsed(() => decode(box ?? ""));
     return bytes?.length === 80 ? new Hpke(label("box", at)).open(own, bytes) : undefined;
 }
-/** Runs work one at a time, in the order of the calls. */
+/** Returns a function that runs asynchronous tasks one at a time, in the order of the calls. */
 export function queue() {
     let last = Promise.resolve();
     return (work) => {
@@ -54,18 +55,18 @@ export function queue() {
     };
 }
 const linksMax = 255;
-/** The secrets of a log's keys that a device can have. A key is opened when it is first needed. */
+/** The secrets of a log's keys that this device can decrypt. Each key is decrypted on first use. */
 export class Secrets {
     keys;
     known = new Map();
-    reaches = new Map(); // by the links that hold
+    reaches = new Map(); // the older keys that each key's valid links lead to
     tried = new Set();
     inTurn = queue();
-    /** @param keys those of the log, the oldest first. The array grows with it. */
+    /** @param keys The log's keys, oldest first. The array grows as the log grows. */
     constructor(keys) {
         this.keys = keys;
     }
-    /** The secret of a key, from its box or through the links of later ones. */
+    /** Returns the secret of a key, from its wrapped key or through the links of later keys. */
     async of(wanted) {
         if (this.known.has(wanted))
             return this.known.get(wanted);
@@ -76,11 +77,14 @@ export class Secrets {
             return this.known.get(wanted);
         });
     }
-    /** The device has other keys now, or more boxes. */
+    /** Forgets failed attempts, after the device got new keys or new wrapped keys. */
     tryAgain() {
         return this.inTurn(async () => this.tried.clear());
     }
-    /** Of some keys, the known ones that a new key has to link so that it leads to all, if it links `from` anyway. */
+    /**
+     * Returns the known keys that a new key must link to, so that all of `keys` are reachable. Keys reachable from `from`
+     * are omitted.
+     */
     unreached(keys, from = []) {
         return this.inTurn(async () => {
             const reached = new Set(from);

@@ -1,16 +1,16 @@
 import { Reader, type Bytes } from "./bytes.js";
 import { type Card, type Device } from "./device.js";
 import { type Place } from "./secret.js";
-/** The first byte of statements and texts. */
+/** The format version, which is the first byte of every statement and encrypted message. */
 export declare const form = 1;
 /** The state of a log without statements. */
 export declare const noState: string;
-/** Why a statement or a text does not count. */
+/** The reason why a statement or message is invalid. */
 export type Fault = "malformed" | "before" | "role" | "device" | "signature" | "card" | "full" | "older" | "differs" | "old_key" | "repeat";
 export interface Statement<Body> extends Place {
     device: string;
     signature: Bytes;
-    /** What is signed. Its hash is the next state. */
+    /** The signed bytes. Their hash is the log's next state. */
     say: Bytes;
     body: Body;
 }
@@ -21,7 +21,7 @@ export interface UserBody {
     kind: (typeof kinds)[number];
     cards: Card[];
     gone: string[];
-    /** The next key of the user. */
+    /** The user's new key, if the statement rotates it. */
     key?: {
         public: Bytes;
         links: Bytes[];
@@ -33,7 +33,10 @@ export declare const roleNames: readonly ["none", "reader", "writer", "admin", "
 export declare const [none, writer, admin, owner]: [number, number, number, number];
 export declare const [fromJoin, allHistory]: [number, number];
 export declare const membersMax = 500;
-/** What a statement says of one member: the role, and which state of the member's own log holds. Without a role there is no state. */
+/**
+ * One member's role and pinned key log state in a statement. An item with the role `none` removes the member and has no
+ * state.
+ */
 export interface Item {
     user: string;
     role: number;
@@ -43,7 +46,7 @@ export interface Item {
 export interface ConvBody {
     check: string;
     policy: number;
-    /** Empty for the same as before. */
+    /** The new title; empty keeps the current one. */
     title: string;
     items: Item[];
     links: {

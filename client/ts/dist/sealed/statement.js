@@ -1,9 +1,9 @@
-// The bytes of the signed statements in the logs of users and of conversations.
+// The binary format of the signed statements in key logs and private conversations.
 import { decode, encode, isUserID, join, list8, need, Reader, str32, str8, u32, u64, u8, zeros } from "./bytes.js";
 import { cardBytes, readCard } from "./device.js";
 import { isUsable } from "./primitives.js";
 import { label } from "./secret.js";
-/** The first byte of statements and texts. */
+/** The format version, which is the first byte of every statement and encrypted message. */
 export const form = 1;
 /** The state of a log without statements. */
 export const noState = /* @__PURE__ */ encode(zeros(32));
@@ -47,7 +47,7 @@ export function convBodyBytes({ check, policy, title, items, links }) {
 }
 export function readConvBody(r) {
     const [check, policy, title, count] = [r.name(32), r.u8(), r.str32(), r.u32()];
-    need(count <= 2 * membersMax && (policy === fromJoin || policy === allHistory)); // all go, and as many come
+    need(count <= 2 * membersMax && (policy === fromJoin || policy === allHistory)); // enough to remove all members and add as many new ones
     const items = r.list(() => {
         const [user, role] = [r.str8(), r.u8()];
         const item = { user, role, number: role && r.u32(), state: role ? r.name(32) : noState };

@@ -1,12 +1,17 @@
-// What a device keeps: its key pairs, and the newest states of logs, which only show lies sooner.
+// The persistent state of a device: its key pairs, and the latest state of each log, which is used to detect
+// rollbacks.
 import { BrowserStorage } from "../storage.js";
 import { decode, encode, Refusal } from "./bytes.js";
 import { Device, kindDevice } from "./device.js";
 import { fromSeed, generate, newSeed } from "./primitives.js";
-/** Keeps the keys in the browser, for all tabs and the service worker of this site. Scripts can use them, but not read them. */
+/**
+ * Stores a device's encryption keys in IndexedDB, shared by all tabs and the service worker of the site. Where the browser
+ * can store them that way, the private keys are not extractable: scripts can use them but not read them.
+ */
 export class BrowserDeviceStore extends BrowserStorage {
+    /** @param name The name of the IndexedDB database. */
     constructor(name = "chatnode-device") {
-        super(name, "strict"); // the log relies on a key as soon as it is stored
+        super(name, "strict"); // a key must be durable before the key log refers to it
     }
 }
 const devicesKept = 16;
@@ -23,15 +28,15 @@ async function deviceOf(user, { signs, boxes }) {
     return Device.of(user, kindDevice, await pairOf("Ed25519", signs), await pairOf("X25519", boxes));
 }
 /**
- * The pairs that this device has had or has asked to be let in with, the newest first. The log says which of them counts, so
- * tabs need no lock: each stores a pair before it names it to the service.
+ * Returns all key pairs that this device has created, newest first. The key log determines which one is active. Tabs need
+ * no lock, because each stores a pair before sending it to the server.
  */
 export async function loadDevices(store, user) {
     const rows = (await store.list(rowOf("device", user))).map(([, row]) => row).filter((row) => !!row && isWhole(row));
     return Promise.all(rows.sort((a, b) => b.made - a.made).map((row) => deviceOf(user, row)));
 }
 const isWhole = (row) => [row.signs, row.boxes].every((pair) => typeof pair === "string" || !!pair?.private?.algorithm);
-/** Makes and stores a pair. Old ones go, unless they are `needed`. */
+/** Generates and stores a key pair. It deletes the oldest pairs beyond the limit, unless they are `needed`. */
 export async function newDevice(store, user, made, needed) {
     const keep = async (row) => {
         const device = await deviceOf(user, row);
@@ -55,7 +60,7 @@ export async function newDevice(store, user, made, needed) {
         throw Object.assign(new Refusal("no_storage", "private conversations need storage on this device: allow this app to store data"), { cause });
     }
 }
-/** The newest state that this device has known of each log. */
+/** Remembers the latest state that this device has seen of each log. */
 export class Memory {
     store;
     key;
@@ -71,12 +76,12 @@ export class Memory {
         const key = rowOf("states", user);
         return new Memory(store, key, (await store.get(key)) ?? {});
     }
-    /** Whether a log that was read to its end lacks what this device has known of it. */
+    /** Returns whether a fully read log is missing a state that this device saw earlier. */
     differs(log) {
         const known = this.states[log.conv];
         return !!known && log.state(known[0]) !== known[1];
     }
-    /** Refuses to go on with a log that differs: a removed device or member may be back in it. */
+    /** Throws `rolled_back` if the log differs, because a removed device or member could be active in it again. */
     check(log) {
         if (this.differs(log)) {
             throw new Refusal("rolled_back", `${log.conv} differs from what this device saw earlier: the server was restored from a backup or tampered with`);
@@ -90,12 +95,13 @@ export class Memory {
             this.saved = this.saved.then(() => this.save()).catch(() => { });
         this.dirty = true;
     }
-    /** Waits for what is being stored. */
+    /** Waits for pending writes to the storage. */
     async settled() {
         await this.saved;
     }
     async save() {
-        const all = (await this.store.get(this.key).finally(() => (this.dirty = false))) ?? {}; // other tabs write there too
+        // Merge with the states from other tabs.
+        const all = (await this.store.get(this.key).finally(() => (this.dirty = false))) ?? {};
         for (const [conv, known] of Object.entries(this.states))
             if (known[0] > (all[conv]?.[0] ?? 0))
                 all[conv] = known;

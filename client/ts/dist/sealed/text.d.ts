@@ -4,7 +4,7 @@ import type { ConvKey, ConvLog, ConvSecrets } from "./convlog.js";
 import type { Device } from "./device.js";
 import type { Secret } from "./secret.js";
 import { type Fault } from "./statement.js";
-/** A text as the service has it, and where. */
+/** An encrypted entry, as the server stores it. */
 export interface Stored {
     seq: number;
     type: TextType;
@@ -13,14 +13,17 @@ export interface Stored {
     text: string;
 }
 export interface Text {
-    /** In hexadecimal digits. It stays the same when the text is sealed again. */
+    /** The message ID in hexadecimal. It stays the same when the message is encrypted again. */
     id: string;
-    /** The writer was shown this Merkle root over the first `seen` entries. The reader has to hold it against his own. */
+    /**
+     * The sender saw the Merkle root `root` over the first `seen` entries. The recipient must check it against its own
+     * history.
+     */
     seen: number;
     root: string;
     content: Content;
 }
-/** What a stored text has in clear. */
+/** The unencrypted header fields of an encrypted message, and its ciphertext. */
 export interface Envelope {
     tag: string;
     key: number;
@@ -29,15 +32,19 @@ export interface Envelope {
     sealed: Bytes;
 }
 export declare function envelopeOf(type: string, text: string): Envelope | undefined;
-/** The id of a text, without the cost of decoding all of it. */
+/** Returns the ID of an encrypted message without decoding the whole message. */
 export declare function idOf(text: string): string | undefined;
-/** The service counts the reactions to a message by their tags. Taking one back has none. */
+/** Returns the tag by which the server counts a reaction. An empty emoji, which removes a reaction, has no tag. */
 export declare function tagOf(secret: Secret, target: number, emoji: string): Promise<string>;
 export declare function sealText(key: ConvKey, secret: Secret, device: Device, type: TextType, target: number, text: Text): Promise<string>;
-/** Decrypts a text under the key with a state, and verifies it. `signer` gives the public key of its device, or why there is none. */
+/**
+ * Decrypts and verifies a message with the key that has the given state. `signer` returns the signing device's public key,
+ * or an error reason.
+ */
 export declare function openWith<Why extends string>(state: string, secret: Secret, stored: Stored, envelope: Envelope, signer: () => Bytes | Why): Promise<Text | Fault | Why>;
 /**
- * Opens a text, and decides whether it counts, but for its root and for repeats. The log must have all that stands before it.
- * After `unknown_device` read the sender's log once more: if that stays, the device is not his.
+ * Decrypts and validates a message, except for its Merkle root and replays. The log must include all earlier statements.
+ * After `unknown_device`, refresh the sender's key log and try again. If the result is the same, the device does not
+ * belong to the sender.
  */
 export declare function openText(log: ConvLog, secrets: ConvSecrets, stored: Stored): Promise<Text | Fault | "no_secret" | "unknown_device">;

@@ -1,4 +1,4 @@
-// Seals and opens messages, edits, deletions and reactions. sealed/text.go does the same.
+// Encrypts and decrypts messages, edits, deletions and reactions. sealed/text.go implements the same format.
 import { hex } from "../ids.js";
 import { allZero, decode, encode, fromHex, join, need, parsed, random, Reader, str8, u64, u8, utf8, zeros } from "./bytes.js";
 import { contentBytes, faultOf, readContent } from "./content.js";
@@ -16,7 +16,7 @@ export function envelopeOf(type, text) {
         return { tag, key: Number(parts[0]), id: hex(r.take(16)), device: r.name(16), sealed: r.rest };
     });
 }
-/** The id of a text, without the cost of decoding all of it. */
+/** Returns the ID of an encrypted message without decoding the whole message. */
 export function idOf(text) {
     const start = text.lastIndexOf(".") + 1;
     return parsed(() => hex(decode(text.slice(start, start + 24)).slice(1, 17)));
@@ -24,7 +24,7 @@ export function idOf(text) {
 function headOf(state, { type, target = 0, sender }, device, id) {
     return join("chatnode text 1", decode(state), u8(typeNumbers[type]), u64(target), str8(sender), decode(device), fromHex(id));
 }
-/** The service counts the reactions to a message by their tags. Taking one back has none. */
+/** Returns the tag by which the server counts a reaction. An empty emoji, which removes a reaction, has no tag. */
 export async function tagOf(secret, target, emoji) {
     return emoji && encode((await hmac(await secret.key("tag"), u64(target), utf8(emoji.replace(/[\ufe0e\ufe0f]/g, "")))).subarray(0, 12));
 }
@@ -37,7 +37,10 @@ export async function sealText(key, secret, device, type, target, text) {
     const tag = type === "react" ? `${await tagOf(secret, target, text.content.text)}.` : "";
     return `${tag}${key.seq}.${encode(join(u8(form), fromHex(text.id), decode(device.id), sealed))}`;
 }
-/** Decrypts a text under the key with a state, and verifies it. `signer` gives the public key of its device, or why there is none. */
+/**
+ * Decrypts and verifies a message with the key that has the given state. `signer` returns the signing device's public key,
+ * or an error reason.
+ */
 export async function openWith(state, secret, stored, envelope, signer) {
     const { id, device, sealed, tag } = envelope;
     const head = headOf(state, stored, device, id);
@@ -61,8 +64,9 @@ export async function openWith(state, secret, stored, envelope, signer) {
     return (await verify(key, join(head, inner.subarray(0, 40), await sha256(read.salt, read.bytes)), read.signature)) ? read.text : "signature";
 }
 /**
- * Opens a text, and decides whether it counts, but for its root and for repeats. The log must have all that stands before it.
- * After `unknown_device` read the sender's log once more: if that stays, the device is not his.
+ * Decrypts and validates a message, except for its Merkle root and replays. The log must include all earlier statements.
+ * After `unknown_device`, refresh the sender's key log and try again. If the result is the same, the device does not
+ * belong to the sender.
  */
 export async function openText(log, secrets, stored) {
     const envelope = envelopeOf(stored.type, stored.text);

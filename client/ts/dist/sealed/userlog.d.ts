@@ -9,25 +9,28 @@ export interface UserKey extends Place {
     links: Bytes[];
     life: number;
 }
-/** A statement that counts. A life is the part of the log from `begin` or `anew` to the next `anew`. */
+/**
+ * A valid statement. A generation ("life") is the part of the log from a `begin` or `anew` statement up to the next key
+ * reset.
+ */
 interface Step extends Place {
     state: string;
-    /** The number that began it. */
+    /** The number of the statement that started this generation. */
     life: number;
-    /** The newest one. */
+    /** The user's current key. */
     key: UserKey;
-    /** The number of the newest statement that took a device out. */
+    /** The number of the latest statement that removed a device. */
     removal: number;
     boxes: Box[];
 }
-/** A card in the log. */
+/** A card that was added to the key log. */
 export interface Held extends Card {
     id: string;
     by: string;
     time: number;
     came: number;
     went?: number;
-    /** The id that the device had before any renewal. */
+    /** The device's original ID, before any renewal. */
     first: string;
 }
 export declare class UserLog {
@@ -36,23 +39,23 @@ export declare class UserLog {
     readonly steps: Step[];
     readonly keys: UserKey[];
     readonly cards: Map<string, Held>;
-    /** Somebody has started anew, and an older device says that it was not the user. */
+    /** Whether a device from before the latest key reset has disputed that reset. */
     denied: boolean;
     constructor(user: string);
-    /** How many statements count. They are numbered from 1. */
+    /** The number of valid statements. Statements are numbered from 1. */
     get number(): number;
     state(number?: number): string;
     at(number?: number): Step;
-    /** The newest number in the life of another. */
+    /** Returns the number of the last statement in the same generation as the given statement. */
     endOfLife(number: number): number;
-    /** The card of a device that is in at a number, or came later in that life. */
+    /** Returns a device's card if the device was active at the given statement or was added later in the same generation. */
     since(number: number, id: string): Held | undefined;
     isIn(id: string): boolean;
-    /** Whether a device was in when somebody started anew. */
+    /** Returns whether a device was active until a key reset replaced it. */
     isReplaced(id: string): boolean;
-    /** The devices and recovery codes that are in. */
+    /** The active devices and recovery codes. */
     get present(): Held[];
-    /** Takes the next statement, one at a time. If it does not count, says why; the log goes on without it. */
+    /** Processes the next statement. Calls must not overlap. An invalid statement is skipped, and the reason is returned. */
     add({ sender, text, time }: Entry, boxes?: Box[]): Promise<Fault | undefined>;
     judge(sender: string, text: string): Promise<Fault | (Statement<UserBody> & {
         ids: string[];
@@ -60,7 +63,7 @@ export declare class UserLog {
     private signer;
     private judgeCards;
 }
-/** The secrets of the user's own log, as far as some devices can open them. */
+/** The secrets of the user's own key log that the given devices can decrypt. */
 export declare class UserSecrets extends Secrets<UserKey> {
     readonly log: UserLog;
     private readonly devices;

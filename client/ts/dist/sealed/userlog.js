@@ -11,13 +11,13 @@ export class UserLog {
     steps = [];
     keys = [];
     cards = new Map();
-    /** Somebody has started anew, and an older device says that it was not the user. */
+    /** Whether a device from before the latest key reset has disputed that reset. */
     denied = false;
     constructor(user) {
         this.user = user;
         this.conv = `d~${user}`;
     }
-    /** How many statements count. They are numbered from 1. */
+    /** The number of valid statements. Statements are numbered from 1. */
     get number() {
         return this.steps.length;
     }
@@ -27,13 +27,13 @@ export class UserLog {
     at(number = this.number) {
         return this.steps[number - 1];
     }
-    /** The newest number in the life of another. */
+    /** Returns the number of the last statement in the same generation as the given statement. */
     endOfLife(number) {
         while (this.steps[number]?.life === this.at(number).life)
             number++;
         return number;
     }
-    /** The card of a device that is in at a number, or came later in that life. */
+    /** Returns a device's card if the device was active at the given statement or was added later in the same generation. */
     since(number, id) {
         const card = this.cards.get(id);
         return card && this.at(card.came).life === this.at(number).life && !(card.went && card.went <= number) ? card : undefined;
@@ -41,15 +41,15 @@ export class UserLog {
     isIn(id) {
         return !!this.since(this.number, id);
     }
-    /** Whether a device was in when somebody started anew. */
+    /** Returns whether a device was active until a key reset replaced it. */
     isReplaced(id) {
         return this.cards.has(id) && !this.cards.get(id).went && !this.isIn(id);
     }
-    /** The devices and recovery codes that are in. */
+    /** The active devices and recovery codes. */
     get present() {
         return [...this.cards.values()].filter(({ id }) => this.isIn(id));
     }
-    /** Takes the next statement, one at a time. If it does not count, says why; the log goes on without it. */
+    /** Processes the next statement. Calls must not overlap. An invalid statement is skipped, and the reason is returned. */
     async add({ sender, text = "", time }, boxes = []) {
         const judged = await this.judge(sender, text);
         if (typeof judged === "string")
@@ -116,7 +116,8 @@ function isWellFormed({ body: { kind, cards, gone, key }, device }) {
     const oneDevice = cards.length === 1 && cards[0].kind === kindDevice;
     switch (kind) {
         case "change":
-            // Who takes itself out would know the next secret: a thief would vanish from the list, and read on.
+            // A device must not remove itself, because it would know the next secret. An attacker could then disappear
+            // from the list and keep reading.
             return !gone.includes(device) && (!!key || (!gone.length && cards.length > 0));
         case "renew":
             return oneDevice && gone.length === 1 && gone[0] === device && !!key;
@@ -126,7 +127,7 @@ function isWellFormed({ body: { kind, cards, gone, key }, device }) {
             return oneDevice && !gone.length && key?.links.length === 0;
     }
 }
-/** The secrets of the user's own log, as far as some devices can open them. */
+/** The secrets of the user's own key log that the given devices can decrypt. */
 export class UserSecrets extends Secrets {
     log;
     devices;

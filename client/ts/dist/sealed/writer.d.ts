@@ -12,22 +12,28 @@ export declare class Writer {
     readonly maker: Maker;
     private readonly inTurn;
     constructor(client: Client, account: Account, of: Conversation, audit: Audit);
-    /** The fields of the frame `send`. */
+    /** Encrypts a message and returns the fields of its `send` request. */
     message(message: Outgoing, stale: boolean): Promise<{
         id: string;
     }>;
-    /** The mentions that the service may know. Any word behind an @ counts as a mention, and is a part of the text. */
+    /**
+     * Returns the mentions that refer to members. Any word after an at sign is parsed as a mention, so sending the others
+     * would leak plaintext.
+     */
     private membersAmong;
-    /** Sends the frame `edit`, `erase` or `react`. */
+    /** Encrypts and sends an `edit`, `erase` or `react` request. */
     change(type: "edit" | "erase" | "react", target: number, id: string, text?: string, mentions?: string[]): Promise<Ack>;
     create(options: Partial<CreateOptions>): Promise<Ack>;
     members(changes: Change[], id: string): Promise<Ack>;
     key(plan: Plan): Promise<Ack>;
-    /** Makes a key if one is due: for one of some reasons, or for any that the newest logs show. */
+    /**
+     * Creates a key if one is due for one of the given reasons. Without reasons, it refreshes the logs and accepts any
+     * reason.
+     */
     mend(reasons?: Need[]): Promise<void>;
     private found;
     private inSteps;
     private seal;
-    /** The first message makes the conversation of two. */
+    /** Creates a direct conversation for its first message. */
     private begin;
 }

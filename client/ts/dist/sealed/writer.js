@@ -6,12 +6,15 @@ import { Maker } from "./maker.js";
 import { queue } from "./secret.js";
 import { membersMax } from "./statement.js";
 import { sealText } from "./text.js";
-const contentMax = 290 << 10; // so that it has at most 400 KiB when it is sealed
-const changesMax = 100; // of one command
-const uploadsMax = 10; // of one message
-const membersReadFor = 60_000; // ms; who removes a device makes new keys himself
-const doubted = ["corrupt", "rolled_back"]; // what the service shows is not what it has shown or acknowledged
-/** Whether an error says that this device cannot write here. Its user can still leave, and take back what he wrote. */
+const contentMax = 290 << 10; // keeps the ciphertext within 400 KiB
+const changesMax = 100; // membership changes per request
+const uploadsMax = 10; // uploads per message
+const membersReadFor = 60_000; // ms to cache the members' key logs; a user who removes a device rotates the keys
+const doubted = ["corrupt", "rolled_back"]; // codes for a server that contradicts its earlier responses
+/**
+ * Returns whether an error means that this device cannot send here. The user can still leave, and delete their messages
+ * and reactions.
+ */
 function cannotWrite(error) {
     return error instanceof Refusal && ["locked", "outside", "forbidden", "not_found", ...doubted].includes(error.code);
 }
@@ -27,14 +30,15 @@ export class Writer {
         this.audit = audit;
         this.maker = new Maker(client, account, of);
     }
-    /** The fields of the frame `send`. */
+    /** Encrypts a message and returns the fields of its `send` request. */
     async message(message, stale) {
         const { conv, id, target, only, forward, content_type, text, mentions, everyone } = message;
         if (forward)
             throw new Refusal("invalid", "messages cannot be forwarded to a private conversation: send the text as a new message");
         let attachments = message.attachments ?? [];
         const uploadsOf = () => attachments.flatMap(({ file, sealed_preview }) => (sealed_preview ? [file, sealed_preview.file] : [file]));
-        // The service keeps only the uploads that a message names, so the last previews give way.
+        // The server keeps only the uploads that a message references, and limits their number. Drop previews from
+        // the end to fit.
         for (let i = attachments.length - 1; i >= 0 && uploadsOf().length > uploadsMax; i--) {
             attachments = attachments.map((one, at) => (at === i ? { ...one, sealed_preview: undefined } : one));
         }
@@ -44,11 +48,14 @@ export class Writer {
         const frame = { conv, id, text: sealed, ...present({ target, only, mentions: this.membersAmong(mentions), everyone, attachments: uploads }) };
         return frame;
     }
-    /** The mentions that the service may know. Any word behind an @ counts as a mention, and is a part of the text. */
+    /**
+     * Returns the mentions that refer to members. Any word after an at sign is parsed as a mention, so sending the others
+     * would leak plaintext.
+     */
     membersAmong(mentions) {
         return mentions?.filter((user) => this.of.log.role(user));
     }
-    /** Sends the frame `edit`, `erase` or `react`. */
+    /** Encrypts and sends an `edit`, `erase` or `react` request. */
     async change(type, target, id, text = "", mentions) {
         const takesBack = type !== "edit" && !text;
         for (let tries = 1;; tries++) {
@@ -75,7 +82,7 @@ export class Writer {
             throw new Refusal("invalid", "the list of member changes is empty");
         if (changes.some(({ role }) => role !== "none"))
             return this.inTurn(() => this.inSteps(changes));
-        // A removal waits for no key, so that nobody can stay by making keys faster.
+        // A removal needs no key, so a member cannot block it by racing with new keys.
         const remove = (id, at) => this.client.ask({ type: "members", conv, id, changes: changes.slice(at, at + changesMax) });
         let ack = await remove(id, 0);
         for (let at = changesMax; at < changes.length; at += changesMax)
@@ -84,9 +91,10 @@ export class Writer {
             return ack;
         await this.mend().catch((error) => {
             if (!cannotWrite(error) || doubted.includes(error.code))
-                throw error; // else the next writer makes the key
+                throw error; // otherwise the next member who sends rotates the key
         });
-        // By the log that `mend` has read: a removal that the service shows only after that has got no key.
+        // Check the log that `mend` has just read. If the server shows the removal only later, the key was not
+        // rotated for it.
         if (changes.some((change) => this.of.log.role(change.user))) {
             throw new Refusal("corrupt", "the server acknowledged the removal, but still lists the member: treat the member as not removed");
         }
@@ -95,7 +103,10 @@ export class Writer {
     async key(plan) {
         return (await this.inTurn(() => this.maker.make(plan)));
     }
-    /** Makes a key if one is due: for one of some reasons, or for any that the newest logs show. */
+    /**
+     * Creates a key if one is due for one of the given reasons. Without reasons, it refreshes the logs and accepts any
+     * reason.
+     */
     mend(reasons) {
         return this.inTurn(async () => {
             if (reasons && !reasons.includes((await this.maker.due())))
@@ -117,7 +128,8 @@ export class Writer {
         const [first, later] = [others.slice(0, changesMax), others.slice(changesMax)];
         await directory.readUsers(later.map((member) => member.user));
         const keyless = later.map((member) => member.user).filter((one) => !directory.log(one).number);
-        const changes = [{ user, role: "owner" }, ...first, ...later.filter((member) => keyless.includes(member.user))]; // these make it fail now
+        // Include users without keys, so that creation fails up front.
+        const changes = [{ user, role: "owner" }, ...first, ...later.filter((member) => keyless.includes(member.user))];
         const ack = await this.maker.make({ changes, title, create: { kind: "group", ...options, title, members: first } });
         if (later.length)
             await this.inSteps(later);
@@ -160,7 +172,7 @@ export class Writer {
             }
         });
     }
-    /** The first message makes the conversation of two. */
+    /** Creates a direct conversation for its first message. */
     async begin(type) {
         if (type !== "message" || !this.of.log.direct)
             throw new Refusal("not_found", "the conversation does not exist, or you are not a member");

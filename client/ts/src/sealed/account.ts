@@ -1,4 +1,5 @@
-// This device among the user's: which of its pairs counts, and the statements that it makes in the user's log.
+// Manages this device within the user's key log: selects its active key pair, and creates the statements that it
+// signs.
 import type { Client } from "../client.js";
 import { ChatError } from "../errors.js";
 import { newID } from "../ids.js";
@@ -14,41 +15,55 @@ import { loadDevices, newDevice, rowOf, type Memory } from "./store.js";
 import { codesMax, UserSecrets, type Held, type UserLog } from "./userlog.js";
 
 /**
- * `none`: the user has no keys, and the service allows none. `locked`: another device or the recovery code has to let this one in.
- * `replaced`: somebody has started anew as the user.
+ * The encryption state of this device.
+ *
+ *   - `starting`: the user's key log has not been read yet.
+ *   - `none`: the user has no keys, and the server does not allow creating them.
+ *   - `ready`: this device can use private conversations.
+ *   - `locked`: this device must be approved by another device or with a recovery code.
+ *   - `removed`: another device removed this one.
+ *   - `replaced`: a key reset replaced this device.
  */
 export type DeviceState = "starting" | "none" | "ready" | "locked" | "removed" | "replaced";
 
+/** One of the user's devices or recovery codes. */
 export interface Listed {
-  /** Another one after each renewal. */
+  /** The device's ID. It changes whenever the device renews its keys. */
   id: string;
+  /** Whether this is a device or a recovery code. */
   kind: "device" | "recovery";
-  /** Empty on a device that is not let in. */
+  /** The display name. It is encrypted, so it is empty when read on an unapproved device. */
   name: string;
-  /** When it was let in, and by which device. */
+  /** When the device was approved, in Unix milliseconds. */
   time: number;
+  /** The ID of the device that approved it. Absent for the first device. */
   by?: string;
+  /** Whether this is the current device. */
   own: boolean;
 }
 
-/** What the user should be told once. */
+/** A security event to show to the user once. Respond with `Sealed.dismiss` or `Sealed.disown`. */
 export interface News {
+  /** `let_in` if another device approved a new device, or `anew` if the user's keys were reset. */
   kind: "let_in" | "anew";
+  /** The new device. */
   device: Listed;
+  /** The device that approved it. */
   by?: Listed;
+  /** When the event happened, in Unix milliseconds. */
   time: number;
 }
 
-/** What a statement is to say. Cards have their names in clear. */
+/** The contents of a statement to create. The names on the cards are not encrypted yet. */
 interface Plan extends Pick<UserBody, "kind"> {
   signer: Device;
   cards?: Card[];
   gone?: string[];
-  /** Of a signer that is not this device. */
+  /** The secrets available to the signer, if the signer is not this device. */
   secrets?: UserSecrets;
 }
 
-export const triesMax = 10; // against others who make keys at the same time
+export const triesMax = 10; // retries when other devices create keys concurrently
 const renewAfter = 30 * 86_400_000;
 const renewPause = 3_600_000;
 const formerPairsMax = 12;
@@ -61,7 +76,7 @@ export class Account {
   state: DeviceState = "starting";
   listed: Listed[] = [];
   news: News[] = [];
-  /** The pairs of this device. */
+  /** The key pairs stored on this device. */
   devices: Device[] = [];
   readonly directory: Directory;
   readonly log: UserLog;
@@ -80,7 +95,8 @@ export class Account {
     private readonly changed: (log: UserLog) => Promise<void>,
   ) {
     this.directory = new Directory((of) => client.ask({ type: "keys", of }), {
-      // Another tab may have made the pair that comes. The first reading waits for the store only where that is so.
+      // Reload the stored pairs, because another tab may have created the one being added. The first read
+      // reloads only if no pair is active.
       growing: async (log) => {
         if (log === this.log && log.number) this.devices = await loadDevices(store, user);
       },
@@ -94,7 +110,7 @@ export class Account {
     this.secrets = new UserSecrets(this.log, () => this.devices);
   }
 
-  /** The pair that is in. */
+  /** The stored key pair that is active in the key log. */
   get device(): Device | undefined {
     return this.devices.find(({ id }) => this.log.isIn(id));
   }
@@ -103,7 +119,7 @@ export class Account {
     return this.directory.readUsers([this.user]);
   }
 
-  /** Reads the user's log, and begins it if there is none. */
+  /** Reads the user's key log, and creates the first statement if the log is empty. */
   async start(): Promise<void> {
     await this.directory.readUsers([this.user], this.state === "none" ? 0 : Infinity);
     if (!this.log.number && !this.memory.differs(this.log) && this.client.welcome?.features?.includes("private")) {
@@ -113,7 +129,10 @@ export class Account {
     if (!this.log.number) await this.describe();
   }
 
-  /** Keeps the pairs of a year, too: a service that is restored from a backup knows this device by one of them. */
+  /**
+   * Creates a key pair. It keeps a year of old pairs, because a server that is restored from a backup knows this device
+   * only by one of them.
+   */
   newDevice(): Promise<Device> {
     const { log } = this;
     const went = (id: string) => log.cards.get(id)?.went ?? 0;
@@ -125,7 +144,7 @@ export class Account {
     return device.card(this.log.state(), device.kind === kindCode ? "" : this.name);
   }
 
-  /** Replaces the pair once it is 30 days old, so that a copy of it dies by itself. */
+  /** Replaces the key pair once it is 30 days old, so that a stolen copy eventually stops working. */
   async renew(): Promise<void> {
     const isDue = (device?: Device) => !!device && this.client.now() - this.log.cards.get(device.id)!.time >= renewAfter;
     if (!isDue(this.device) || performance.now() - this.renewTried < renewPause) return;
@@ -137,7 +156,7 @@ export class Account {
     });
   }
 
-  /** Lets in the device of a card that the user has vouched for. */
+  /** Approves the device on a card that the user has confirmed. */
   async letIn(card: Card): Promise<string> {
     const id = await deviceID(this.user, card);
     await this.say(async () => (this.log.isIn(id) ? undefined : { kind: "change", signer: this.signer(), cards: [card] }));
@@ -154,7 +173,10 @@ export class Account {
     return code;
   }
 
-  /** The card of a code has signed a state of the true log, so it counts in no other. */
+  /**
+   * Approves this device with a recovery code. The code's card is bound to a state of the real key log, so it is invalid
+   * in a forged one.
+   */
   async recover(code: string): Promise<void> {
     const signer = await deviceOfCode(this.user, code);
     if (!signer) throw new Refusal("invalid", "invalid recovery code: check it for typing errors");
@@ -167,7 +189,7 @@ export class Account {
     });
   }
 
-  /** Takes out devices, whatever ids they have got since; with `guests` also all that they have let in. */
+  /** Removes devices, even if they have renewed their IDs. With `guests`, it also removes all devices that they approved. */
   remove(ids: string[], guests = false): Promise<void> {
     return this.say(async () => {
       const signer = this.signer();
@@ -204,7 +226,7 @@ export class Account {
     return this.device;
   }
 
-  /** Appends what `plan` makes of the newest log, and asks it again if another device was faster. */
+  /** Appends the statement that `plan` builds from the latest log, and retries if another device appends first. */
   private say(plan: () => Promise<Plan | undefined>): Promise<void> {
     return this.inTurn(async () => {
       for (let tries = 1; ; tries++) {
@@ -247,7 +269,7 @@ export class Account {
     return { text: await signStatement(at, signer, userBodyBytes(body)), boxes };
   }
 
-  /** Makes state, list and news follow the log. */
+  /** Updates `state`, `listed` and `news` from the key log. */
   private describe(): Promise<void> {
     return this.describing(async () => {
       const { log } = this;
@@ -269,7 +291,8 @@ export class Account {
       };
       const state = this.stateNow();
       const own = this.device && log.cards.get(this.device.id)!;
-      // Also those that have gone since: a thief could let one in, read, and take it out again.
+      // Include devices that were removed again: an attacker could approve one, read messages, and then remove
+      // it.
       const guests = own ? [...newest.values()].filter((card) => firstOf(card).came > firstOf(own).came && hostOf(card) !== own) : [];
       const founder = state === "replaced" && !log.denied ? [...log.cards.values()].filter(({ came }) => came === log.at().life) : [];
       const told = new Set((guests.length || founder.length ? await this.store.list(rowOf("told", this.user)) : []).map(([key]) => key));

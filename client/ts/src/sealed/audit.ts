@@ -1,4 +1,5 @@
-// Holds all that a reader is shown of a conversation against one Merkle tree, and the roots that writers have signed against it too.
+// Verifies that all entries shown of a conversation, and the roots that senders signed, belong to one Merkle
+// tree.
 import type { Client, HistoryOptions } from "../client.js";
 import type { ChatError } from "../errors.js";
 import { leafOf } from "../leaf.js";
@@ -11,25 +12,25 @@ import { isLogged } from "./directory.js";
 import { Recent } from "./recent.js";
 
 const rootsMax = 256;
-const fillMax = 2000; // entries that are read to see what a view has left out
+const fillMax = 2000; // maximum entries fetched to check what a view omitted
 const pageMax = 200;
-const gapsMax = 4; // of a page, that are read one by one
+const gapsMax = 4; // a page with more gaps than this is filled with one request
 
 export class Audit {
   private tree: Tree | undefined;
-  private readonly peaks = new Recent<number, string[]>(rootsMax); // by size; a root is computed when it is asked for
+  private readonly peaks = new Recent<number, string[]>(rootsMax); // by tree size; roots are computed on demand
 
   constructor(
     private readonly client: Client,
     private readonly of: Conversation,
   ) {}
 
-  /** What a writer says that he has seen. */
+  /** The size and root of the history that this device has seen, which it signs into its messages. */
   get shown(): { seen: number; root: string } {
     return { seen: this.tree?.size ?? 0, root: this.tree?.root() ?? "" };
   }
 
-  /** Reads the entries from one seq to another, as the service has them. */
+  /** Fetches the entries in an inclusive range, without decrypting them. */
   async read(from: number, to: number): Promise<Entry[]> {
     const all: Entry[] = [];
     for (let after = from - 1; after < to; ) {
@@ -41,7 +42,10 @@ export class Audit {
     return all;
   }
 
-  /** Checks the answer to a request. Gives its entries with those between them that a view leaves out. Throws `corrupt`. */
+  /**
+   * Verifies a history page, and returns its entries together with those that the view omitted. Throws `corrupt` on
+   * failure.
+   */
   async page({ view, before, after, around, time }: HistoryOptions, { entries, head, more, ...page }: Page): Promise<Entry[]> {
     const [from, to] = [page.from ?? entries[0]?.seq, page.to ?? entries.at(-1)?.seq];
     if (!from || !to || to - from > fillMax || (view && view !== "messages" && view !== "timeline")) return this.runs(entries);
@@ -53,13 +57,13 @@ export class Audit {
     return this.runs(whole);
   }
 
-  /** Checks the entries of a subscription, which should begin at a seq. Throws `corrupt`. */
+  /** Verifies the entries of a subscription, which should start at `from`. Throws `corrupt` on failure. */
   async live(entries: Entry[], from: number): Promise<Entry[]> {
     await this.complete(entries, from, entries.at(-1)!.seq);
     return this.runs(entries);
   }
 
-  /** Whether a root is that of the first entries of the history that this device was shown. */
+  /** Returns whether a root is consistent with the history that this device has seen. */
   async has(size: number, root: string): Promise<boolean> {
     const peaks = this.peaks.get(size);
     if (peaks) return new Tree(size, peaks).root() === root;
@@ -69,7 +73,7 @@ export class Audit {
     return isPrefix(old.size, now.size, old.root, now.root, path);
   }
 
-  /** Reads what stands from one seq to another and is not among some entries. */
+  /** Fetches the entries in an inclusive range that are not in `entries`. */
   private async omitted(entries: Entry[], from: number, to: number): Promise<Entry[]> {
     const given = new Set(entries.map(({ seq }) => seq));
     const gaps: [from: number, to: number][] = [];
@@ -82,7 +86,7 @@ export class Audit {
     return (await Promise.all(spans.map((span) => this.read(...span)))).flat().filter(({ seq }) => !given.has(seq));
   }
 
-  /** Entries may be missing where the user was no member, and at the beginning of what is kept. */
+  /** Checks for omitted entries. Gaps are allowed only where the user was not a member, or where entries have expired. */
   private async complete(entries: Entry[], from: number, to: number): Promise<void> {
     const { of } = this;
     if (of.source.head < to) await of.fetch();
@@ -93,21 +97,24 @@ export class Audit {
     }
   }
 
-  /** Whether an entry removes the user. No retention hides it from him. */
+  /** Returns whether an entry removed the user. Retention never hides such an entry from that user. */
   private endsStay({ type, changes }: Entry): boolean {
     return type === "member_removed" && !!changes?.some(({ user }) => user === this.of.user);
   }
 
-  /** A service may say that all before a seq is gone. Right behind an entry that it has just shown, only a retention explains that. */
+  /**
+   * Returns whether the entries before `before` have plausibly expired. If the server has just returned the preceding
+   * entry, only a retention setting can explain the gap.
+   */
   private async hasExpired(from: number, before: number): Promise<boolean> {
     const { conv } = this.of;
     const [older] = (await this.client.ask<Page>({ type: "history", conv, before, limit: 1 })).entries;
     if (older && !(this.endsStay(older) && older.seq < from)) return false;
     if (!this.peaks.has(from - 1)) return true;
-    // A former member is not told the settings.
+    // A former member cannot read the settings.
     const info = await this.client.ask<Info>({ type: "info", conv }).catch((error: ChatError) => (error.code === "not_found" ? null : Promise.reject(error)));
     if (!info || info.retention_ms) return true;
-    const later = await this.read(before, before + fillMax); // one that was ended since has left an entry, which members see
+    const later = await this.read(before, before + fillMax); // a retention that was turned off since has left a visible entry
     return later.length > fillMax || later.some(({ type, target, text }) => type === "edit" && target === 1 && text?.includes('"retention_ms"'));
   }
 
@@ -119,7 +126,7 @@ export class Audit {
       if (entry.seq > previous + 1) runs.push([]);
       runs.at(-1)!.push(entry);
     }
-    if (runs.length) await this.run(runs.pop()!); // the others then need not make the tree grow
+    if (runs.length) await this.run(runs.pop()!); // verify the last run first, so that the others need not extend the tree
     await Promise.all(runs.map((run) => this.run(run)));
     return entries;
   }
@@ -134,7 +141,7 @@ export class Audit {
       if (first + i > tree.size) tree.append(leaf);
       return [...tree.peaks];
     });
-    // The tree may grow while a proof is on its way.
+    // The tree may grow while a proof is being fetched.
     for (let tied = base; this.tree && tied !== this.tree && !(tied && tied.size >= tree.size); ) {
       tied = this.tree;
       if (!(await this.has(tree.size, tree.root()))) this.lie();
@@ -143,21 +150,25 @@ export class Audit {
     peaks.forEach((some, i) => this.peaks.set(first + i, some));
   }
 
-  /** The leaf of an entry. Keys and members have to be the same here as in the answers to `keys`. */
+  /** Returns the leaf hash of an entry. Key and membership entries must match those in the responses to `keys`. */
   private leaf(entry: Entry): string {
     const { conv, source } = this.of;
-    const hash = (one: Entry) => leafOf(conv, { ...one, stored: undefined }); // by that field a service could have another entry hashed
+    // Ignore `stored`, which a malicious server could set to substitute another entry.
+    const hash = (one: Entry) => leafOf(conv, { ...one, stored: undefined });
     const leaf = hash(entry);
     const next = source.entries[countBelow(source.entries, entry.seq, ({ seq }) => seq)];
     if (next?.seq === entry.seq ? hash(next) !== leaf : isLogged(entry)) this.lie();
     return leaf;
   }
 
-  /** The peaks of the tree before an entry, the smallest first. The entry's own proof has them too, but is refused once it has expired. */
+  /**
+   * Returns the peaks of the tree before an entry, smallest first. The entry's inclusion proof also has them, but is
+   * unavailable after it expires.
+   */
   private async peaksBefore(seq: number): Promise<string[]> {
     if (seq === 1) return [];
     const { path, from_root = "" } = await this.proof({ from_size: seq - 1, size: seq });
-    return path.length > 1 ? path.filter((_, i) => i !== 1) : [from_root]; // the second is the entry's leaf
+    return path.length > 1 ? path.filter((_, i) => i !== 1) : [from_root]; // the second hash is the entry's own leaf
   }
 
   private proof(of: object): Promise<Proof> {

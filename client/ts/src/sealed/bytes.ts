@@ -1,16 +1,17 @@
-// Bytes in the notation of docs/format.md. Each value has one encoding, and reading refuses all others.
+// Binary encoding in the notation of docs/internals/formats.md. Each value has one canonical encoding, and the
+// parsers reject all others.
 import { ChatError, type Code } from "../errors.js";
 
 export type Bytes = Uint8Array<ArrayBuffer>;
 
-/** Thrown by all that reads bytes. */
+/** Thrown by all parsers for invalid input. */
 export class Malformed extends Error {}
 
 export function need(holds: unknown): asserts holds {
   if (!holds) throw new Malformed();
 }
 
-/** What a parser gives, or undefined for bytes that it refuses. */
+/** Returns the parser's result, or undefined if the input is malformed. */
 export function parsed<T>(parse: () => T): T | undefined {
   try {
     return parse();
@@ -20,16 +21,21 @@ export function parsed<T>(parse: () => T): T | undefined {
   }
 }
 
-/** An error that trying again does not mend. With the code `no_keys` it names users. */
+/**
+ * A permanent error from the encryption module, which a retry would not fix. For the codes `no_keys` and `denied`, `users`
+ * lists the users concerned.
+ */
 export class Refusal extends ChatError {
   constructor(
     code: Code,
     message: string,
+    /** The users that the error refers to, if any. */
     readonly users: string[] = [],
   ) {
     super(code, message);
   }
 
+  /** Always false. */
   override get retry(): boolean {
     return false;
   }
@@ -52,7 +58,10 @@ export const random = (length: number): Bytes => crypto.getRandomValues(new Uint
 export const zeros = (length: number): Bytes => new Uint8Array(length);
 export const allZero = (bytes: Bytes): boolean => bytes.every((byte) => byte === 0);
 
-/** Bytes, one byte, a string of bytes such as ASCII text, or a list of these. Only `join` copies them, which counts for a page of messages. */
+/**
+ * A byte array, one byte, a string of bytes such as ASCII text, or a list of these. Only `join` copies the data, which
+ * speeds up decrypting a page.
+ */
 export type Parts = Bytes | number | string | Parts[];
 
 function put(parts: Parts, out: Bytes | undefined, at: number): number {
@@ -88,7 +97,7 @@ function withLength(length: (n: number) => Parts, text: string): Parts {
 export const str8 = (text = ""): Parts => withLength(u8, text);
 export const str32 = (text = ""): Parts => withLength(u32, text);
 
-/** Items behind their count as a u8. */
+/** Encodes a list with a one-byte count prefix. */
 export const list8 = (items: Parts[]): Parts => [u8(items.length), items];
 
 export class Reader {
@@ -104,7 +113,7 @@ export class Reader {
     return this.bytes.subarray(this.skip(length), this.at);
   }
 
-  /** The next bytes in base64url, in which they can be compared and be keys of a Map. */
+  /** Reads bytes as a base64url string, which can be compared and used as a Map key. */
   name(length: number): string {
     return encode(this.take(length));
   }
@@ -117,7 +126,7 @@ export class Reader {
     return this.number(4);
   }
 
-  /** Inexact from 2^53 on, where it is still larger than any seq or size. */
+  /** Loses precision from 2^53, but such a value is still larger than any valid seq or size. */
   u64(): number {
     return this.number(8);
   }
@@ -156,7 +165,7 @@ export class Reader {
   }
 }
 
-/** Writes bits as digits of an alphabet of 2^width, the highest first. The last digit is filled up with zeros. */
+/** Encodes bytes with an alphabet of 2^width digits, most significant bit first. The last digit is padded with zero bits. */
 export function toDigits(bytes: Bytes, alphabet: string, width: number): string {
   const mask = alphabet.length - 1;
   let out = "";
@@ -173,7 +182,7 @@ const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_
 
 export const encode = (bytes: Bytes): string => toDigits(bytes, base64, 6);
 
-/** Reads base64url without padding, white space or spare bits that are set. */
+/** Decodes canonical base64url. It rejects padding, white space and non-zero trailing bits. */
 export function decode(text: string): Bytes {
   need(/^[\w-]*$/.test(text) && text.length % 4 !== 1);
   const spareBits = (text.length * 6) % 8;
@@ -181,7 +190,7 @@ export function decode(text: string): Bytes {
   return (Uint8Array as Newer).fromBase64?.(text, { alphabet: "base64url" }) ?? join(atob(text.replaceAll("-", "+").replaceAll("_", "/")));
 }
 
-/** What browsers have since 2025. It is several times as quick. */
+/** A native decoder that browsers have had since 2025. It is several times faster than the fallback. */
 interface Newer {
   fromBase64?(text: string, options: { alphabet: string }): Bytes;
 }

@@ -1,4 +1,4 @@
-// The codes that people read and type, in Crockford's base32.
+// Recovery codes, approval codes and key fingerprints, in Crockford's base32.
 import { decode, join, random, toDigits, utf8, type Bytes } from "./bytes.js";
 import { Device, kindCode } from "./device.js";
 import { fromSeed, hkdf, isPortable, sha256 } from "./primitives.js";
@@ -7,7 +7,7 @@ const alphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 const digits = (bytes: Bytes, count: number): string => toDigits(bytes, alphabet, 5).slice(0, count);
 
-/** What somebody has typed or pasted, as plain digits. */
+/** Normalizes a typed or pasted code: converts to uppercase, drops separators and corrects look-alike letters. */
 export const asTyped = (text: string): string => text.toUpperCase().replace(/[\s\u0085-]/g, "").replaceAll("O", "0").replace(/[IL]/g, "1");
 
 const keyOf = (seed: Bytes, use: "sign" | "box"): Promise<Bytes> => hkdf(seed, utf8("chatnode recovery 1"), utf8(use));
@@ -21,7 +21,7 @@ export async function newRecoveryCode(): Promise<string> {
   return isPortable(await keyOf(seed, "sign")) ? recoveryCode(seed) : newRecoveryCode();
 }
 
-/** The device that a recovery code is; undefined for a code with a typing error. */
+/** Derives the keys of a recovery code. Returns undefined if the code was mistyped. */
 export async function deviceOfCode(user: string, code: string): Promise<Device | undefined> {
   const typed = asTyped(code);
   if (typed.length !== 28) return undefined;
@@ -31,15 +31,15 @@ export async function deviceOfCode(user: string, code: string): Promise<Device |
   return Device.of(user, kindCode, await fromSeed("Ed25519", await keyOf(seed, "sign")), await fromSeed("X25519", await keyOf(seed, "box")));
 }
 
-/** The code of a person, from the newest state of that user's log. */
+/** Returns a user's key fingerprint from the latest state of the user's key log. */
 export async function personCode(state: string): Promise<string> {
   return digits(await sha256("chatnode person 1", decode(state)), 20).match(/.{5}/g)!.join(" ");
 }
 
-/** Binds a new device to its random bytes before it has seen those of the old one. */
+/** Commits a new device to its random bytes before it sees those of the approving device. */
 export const commitment = (card: Bytes, fromNew: Bytes): Promise<Bytes> => sha256("chatnode pair 1", card, fromNew);
 
-/** What a new device shows, and its user types into an old one. */
+/** Returns the code that a new device shows, and that the user types on the approving device. */
 export async function typedCode(card: Bytes, fromNew: Bytes, fromOld: Bytes): Promise<string> {
   return digits(await sha256("chatnode code 1", card, fromNew, fromOld), 6);
 }

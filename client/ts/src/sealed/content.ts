@@ -1,25 +1,31 @@
-// What only members read of a message, an edit or a reaction.
+// The encrypted content of a message, edit or reaction.
 import { hex } from "../ids.js";
 import type { Attachment } from "../protocol.js";
 import { decode, fromHex, isUserID, join, list8, need, str32, str8, u32, u64, utf8, type Bytes, type Reader } from "./bytes.js";
 
-/** An upload that is sealed. `size` is that of the clear bytes, `sha256` that of the stored ones. */
+/** Describes one encrypted upload. */
 export interface SealedBlob {
+  /** The upload's ID. */
   file: string;
+  /** The decryption key, in base64url. */
   key: string;
+  /** The checksum of the ciphertext, in hexadecimal. */
   sha256: string;
+  /** The size of the plaintext, in bytes. */
   size: number;
 }
 
-/** An attachment in a private conversation. Its preview is an upload of its own. */
+/** An attachment in a private (end-to-end encrypted) conversation. */
 export interface SealedAttachment extends Attachment {
+  /** The file's decryption key, in base64url. */
   key?: string;
+  /** The preview image, which is a separate encrypted upload. */
   sealed_preview?: SealedBlob;
 }
 
 export interface Content {
   content_type?: string;
-  /** Of a reaction, the emoji. */
+  /** The message text, or the emoji of a reaction. */
   text: string;
   mentions?: string[];
   everyone?: string;
@@ -36,7 +42,7 @@ function isBlob({ file = "", key = "", sha256 = "", size }: Partial<SealedBlob>)
   return isUpload && /^[\w-]{42}[AEIMQUYcgkosw048]$/.test(key) && /^[\da-f]{64}$/.test(sha256) && isCount(size, Number.MAX_SAFE_INTEGER);
 }
 
-/** The rules of chat/attachment.go, which the service cannot apply here. */
+/** Applies the rules of chat/attachment.go, which the server cannot check for encrypted attachments. */
 function isAttachment(attachment: SealedAttachment): boolean {
   const { name, type = "", alt, blur = "", wave = "", width, height, duration_ms, sealed_preview: preview } = attachment;
   const named = !!name && fits(name, 255) && !/[/\\\p{Cc}\u202a-\u202e\u2066-\u2069]/u.test(name);
@@ -45,7 +51,7 @@ function isAttachment(attachment: SealedAttachment): boolean {
   return isBlob(attachment) && named && described && media && (!preview || (isBlob(preview) && preview.size <= 128 << 10));
 }
 
-/** What is wrong with the content of an entry of some type, if anything: a code and a sentence. */
+/** Validates the content for an entry type. Returns an error code and message, or undefined if it is valid. */
 export function faultOf(type: TextType, content: Content): [code: string, why: string] | undefined {
   const { content_type, text, mentions = [], everyone = "", attachments = [] } = content;
   const onlyText = !content_type && !mentions.length && !everyone && !attachments.length;
@@ -74,12 +80,12 @@ function fileBytes(a: SealedAttachment): Bytes {
   return join(blobBytes(a), described, str8(a.blur), str8(a.wave), u32(a.duration_ms ?? 0), list8(a.sealed_preview ? [blobBytes(a.sealed_preview)] : []));
 }
 
-/** Writes content that has no fault. */
+/** Encodes content that has passed `faultOf`. */
 export function contentBytes({ content_type, text, mentions = [], everyone, attachments = [] }: Content): Bytes {
   return join(str8(content_type), str32(text), list8(mentions.map((user) => str8(user))), str8(everyone), list8(attachments.map(fileBytes)));
 }
 
-/** Leaves out what is empty, as the frames of the service do. */
+/** Omits empty fields, as the server's frames do. */
 export function present<T extends object>(fields: T): T {
   const kept = {} as T;
   for (const name in fields) if (Array.isArray(fields[name]) ? fields[name].length : fields[name]) kept[name] = fields[name];

@@ -1,19 +1,23 @@
-// Follows the log of one private conversation, with the logs of the users that it names.
+// Tracks the key and membership entries of one private conversation, and the key logs of the users that they
+// refer to.
 import { parsed } from "./bytes.js";
 import { ConvLog, ConvSecrets } from "./convlog.js";
 import { patiently, Source, type Directory } from "./directory.js";
 import { readConvBody, readStatement } from "./statement.js";
 import type { UserSecrets } from "./userlog.js";
 
-/** What has gone wrong in a conversation. */
+/** Problems that were detected while verifying a conversation. */
 export interface Doubts {
-  /** The service has not given a log for a minute, and the client goes on asking. */
+  /** The server has not returned a required key log for a minute. The client keeps retrying. */
   waiting?: boolean;
-  /** That user and this device are shown different things, since that time. One of the user and the service lies. */
+  /**
+   * Since the given time, `user` and this device have seen different histories. Either that user or the server is
+   * dishonest.
+   */
   split?: { user: string; since: number };
-  /** The service has left something out, or has contradicted itself. This device writes nothing here. */
+  /** The server omitted entries or contradicted itself. This device no longer sends to the conversation. */
   broken?: boolean;
-  /** The service has refused proofs. */
+  /** The server rejected requests for Merkle proofs, so some entries are not verified. */
   unchecked?: boolean;
 }
 
@@ -44,13 +48,13 @@ export class Conversation {
     if (JSON.stringify(this.doubts) !== was) this.changed();
   }
 
-  /** Asks for what is new, and judges as much of it as is possible without waiting. To know the likely members saves a round trip. */
+  /** Fetches new entries and validates as many as possible without waiting. Passing the likely members saves a round trip. */
   async fetch(members = this.log.direct ?? []): Promise<void> {
     await this.directory.readUsers(members, Infinity, [this.source]);
     await this.advance();
   }
 
-  /** Judges all that stands before a seq, or at it. */
+  /** Validates all key and membership entries up to and including `seq`. */
   async upTo(seq: number): Promise<void> {
     const { source } = this;
     const pause = patiently("a member's device keys");
@@ -66,13 +70,13 @@ export class Conversation {
     }
   }
 
-  /** Judges all that there is now. */
+  /** Fetches and validates all current key and membership entries. */
   async sync(): Promise<void> {
     await this.fetch();
     await this.upTo(this.source.head);
   }
 
-  /** Whether the service calls the user a member at some seq from one to another. */
+  /** Returns whether the server lists the user as a member at any point in the given range. */
   wasListed(from: number, to: number): boolean {
     let since = 0;
     for (const { seq, type, changes } of this.source.entries) {

@@ -1,4 +1,5 @@
-// What counts in a private conversation. sealed/conv.go and convrules.go have the same rules.
+// The validation rules for statements in a private conversation. sealed/conv.go and sealed/convrules.go
+// implement the same rules.
 import type { Box, Entry } from "../protocol.js";
 import { encode, parsed, type Bytes } from "./bytes.js";
 import { sha256, verify } from "./primitives.js";
@@ -8,10 +9,13 @@ import {
 } from "./statement.js";
 import type { UserLog, UserSecrets } from "./userlog.js";
 
-/** Gives the log of a user as far as it has been read. */
+/** Returns a user's key log as far as it has been read. */
 export type Logs = (user: string) => UserLog;
 
-/** A statement names a state that these users' logs have not reached. To skip it would split the members. */
+/**
+ * A statement pins states beyond what has been read of these users' key logs. Skipping it would make this client disagree
+ * with other members.
+ */
 export interface Missing {
   missing: string[];
 }
@@ -21,13 +25,13 @@ export interface ConvKey extends Place, Pick<ConvBody, "check" | "links"> {
   time: number;
   maker: string;
   state: string;
-  /** The reader's. */
+  /** The key, wrapped for the local user. */
   box: string | undefined;
-  /** Whether it brings somebody in. */
+  /** Whether the statement added a member. */
   brings: boolean;
 }
 
-/** What holds for a member from one key on. */
+/** A member's role and pinned key log state, starting at one conversation key. */
 interface Standing {
   from: number;
   role: number;
@@ -38,22 +42,25 @@ const nobody: Standing = { from: 0, role: none, number: 0 };
 
 export const mayMove = (by: number, role: number): boolean => by === owner || (by === admin && role < admin);
 
-/** It has two lists of members. That of the service says who is sent entries; that of the statements who gets secrets, and whose words count. */
+/**
+ * Tracks a conversation's keys and two member lists. The server's list determines who receives entries. The signed list
+ * determines who receives keys and whose messages are valid.
+ */
 export class ConvLog {
-  /** Its one or two users, if it is no group. */
+  /** The one or two participants of a direct conversation; undefined for a group. */
   readonly direct: string[] | undefined;
 
-  // What the service says.
+  // State reported by the server.
   seen = 0;
-  /** The newest statement, whether it counts or not. */
+  /** The sequence number of the latest statement, valid or not. */
   lastKey = 0;
   readonly listed = new Map<string, number>();
   private creator = "";
   private readonly removals: number[] = [];
 
-  // What the statements that count say.
+  // State derived from valid statements.
   readonly keys: ConvKey[] = [];
-  /** In the order of their coming, with those who have left and are not written out yet. */
+  /** The signed members in the order of joining, including those whose departure no statement has recorded yet. */
   readonly members = new Set<string>();
   readonly left = new Set<string>();
   policy = 0;
@@ -77,13 +84,13 @@ export class ConvLog {
     return this.keys[number - 1]?.state ?? noState;
   }
 
-  /** What holds for a user under the key with a seq, or now. */
+  /** Returns a user's standing under the key with the given sequence number, by default the latest key. */
   standing(user: string, key = Infinity): Standing {
     const all = this.standings.get(user) ?? [];
     return all[countBelow(all, key + 1, ({ from }) => from) - 1] ?? nobody;
   }
 
-  /** None for who has left, too. */
+  /** Returns a user's current role, which is `none` if the user has left. */
   role(user: string): number {
     return this.left.has(user) ? none : this.standing(user).role;
   }
@@ -92,7 +99,7 @@ export class ConvLog {
     return [...this.members].filter((user) => !this.left.has(user));
   }
 
-  /** The newest key that counts below a seq. */
+  /** Returns the latest valid key before the entry `seq`. */
   keyBefore(seq: number): ConvKey | undefined {
     return this.keys[countBelow(this.keys, seq, (key) => key.seq) - 1];
   }
@@ -101,17 +108,17 @@ export class ConvLog {
     return (this.removals[countBelow(this.removals, from, (seq) => seq)] ?? Infinity) < to;
   }
 
-  /** The keys that all present members may have. */
+  /** The keys that every current member is entitled to, and that a new key may therefore link to. */
   get linkable(): ConvKey[] {
     return this.keys.slice(this.policy === fromJoin ? this.keys.map(({ brings }) => brings).lastIndexOf(true) : 0);
   }
 
-  /** The role by which a member may change things. */
+  /** Returns a member's effective role. If the conversation has no owner, the heir acts as the owner. */
   acting(user: string): number {
     return this.role(user) !== owner && this.heir() === user ? owner : this.role(user);
   }
 
-  /** The role with which sender may let a member back in who has started anew; none if he may not. */
+  /** Returns the role with which `sender` may readmit `user` after a key reset, or `none` if that is not allowed. */
   roleOnReturn(sender: string, user: string): number {
     if (sender === user) return none;
     if (this.acting(sender) >= admin) return this.role(user);
@@ -119,7 +126,10 @@ export class ConvLog {
     return this.present.some((other) => other !== user && (other === heir || this.role(other) >= admin)) ? none : Math.min(this.role(user), writer);
   }
 
-  /** Takes the next entry that makes a key or changes members, one at a time. After `Missing` it has to be added again. */
+  /**
+   * Processes the next key or membership entry. Calls must not overlap. After a `Missing` result, the entry must be added
+   * again.
+   */
   async add(entry: Entry, boxes: Box[] = []): Promise<Fault | Missing | undefined> {
     if (entry.type !== "key") return void this.list(entry);
     const { seq, time, sender, text = "" } = entry;
@@ -142,7 +152,10 @@ export class ConvLog {
     return undefined;
   }
 
-  /** Decides whether a statement counts as the next. What needs no user's log comes first, so that rubbish keeps nobody waiting. */
+  /**
+   * Validates a statement as the next one. Checks that need no key log come first, so that a malformed statement never
+   * makes clients wait.
+   */
   async judge(sender: string, text: string): Promise<Fault | Missing | Statement<ConvBody>> {
     const statement = parsed(() => readStatement(this.conv, sender, text, readConvBody));
     if (!statement) return "malformed";
@@ -157,7 +170,8 @@ export class ConvLog {
     if (named.some(({ user, number, state }) => this.logs(user).state(number) !== state)) return "differs";
     const isOwner = this.acting(sender) === owner;
     if (!named.every((item) => this.mayStay(sender, isOwner, item))) return "role";
-    // A device that came later will not do here: its user could add it afterwards, and the statement would begin to count then.
+    // The device must already be active at the pinned state. Otherwise its user could add it later, and make the
+    // statement valid retroactively.
     const { number } = named.find(({ user }) => user === sender) ?? this.standing(sender);
     const signer = this.logs(sender).since(number, device);
     if (!signer || signer.came > number) return "device";
@@ -194,12 +208,12 @@ export class ConvLog {
     return allowed !== none && (item.role === allowed || isOwner);
   }
 
-  /** Whether an item names a later life of a member. */
+  /** Returns whether an item readmits a member, by pinning a state after the member's key reset. */
   private letsBack({ user, number }: Item): boolean {
     return this.logs(user).at(number).life !== this.logs(user).at(this.standing(user).number).life;
   }
 
-  /** The member of the highest role who is there longest: an owner, or else the one who acts as owner. */
+  /** Returns the longest-standing member among those with the highest role. */
   private heir(): string | undefined {
     let heir: string | undefined;
     for (const user of this.direct ? [] : this.present) if (!heir || this.role(user) > this.role(heir)) heir = user;
@@ -229,7 +243,7 @@ export class ConvLog {
   }
 }
 
-/** How many of some items, which ascend by seq, are below one. */
+/** Returns how many items are before `seq`. The items must be sorted by sequence number. */
 export function countBelow<T>(items: readonly T[], seq: number, seqOf: (item: T) => number): number {
   let [low, high] = [0, items.length];
   while (low < high) {
@@ -240,7 +254,7 @@ export function countBelow<T>(items: readonly T[], seq: number, seqOf: (item: T)
   return low;
 }
 
-/** The secrets of a conversation, as far as those of the user open them. */
+/** The conversation keys that can be decrypted with the local user's keys. */
 export class ConvSecrets extends Secrets<ConvKey> {
   constructor(
     private readonly log: ConvLog,

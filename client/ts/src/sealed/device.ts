@@ -1,4 +1,4 @@
-// A device: its two key pairs, and the card by which a user's log knows it.
+// A device's two key pairs, and the card that represents it in the user's key log.
 import { decode, encode, fromUTF8, join, need, parsed, str8, u8, utf8, zeros, type Bytes, type Reader } from "./bytes.js";
 import { decrypt, encrypt, isUsable, sha256, sign, verify, type KeyPair } from "./primitives.js";
 import type { Secret } from "./secret.js";
@@ -12,7 +12,7 @@ export interface Card {
   kind: number;
   sign: Bytes;
   box: Bytes;
-  /** A state of the user's log that the device knew. */
+  /** A state of the user's key log, to which the card is bound. */
   at: string;
   proof: Bytes;
   name: Bytes;
@@ -34,12 +34,12 @@ export function readCard(r: Reader): Card {
 
 export const isProven = (user: string, card: Card): Promise<boolean> => verify(card.sign, join(cardID(user, card), decode(card.at)), card.proof);
 
-/** The name in a card that is not in the log yet, or in what `openName` has decrypted. */
+/** Decodes and sanitizes a plaintext device name. */
 export function nameOf(bytes: Bytes): string {
   return (parsed(() => fromUTF8(bytes.subarray(0, nameBytes))) ?? "").replace(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, "");
 }
 
-/** Replaces the clear name of a card by the sealed one. */
+/** Returns a copy of the card with its name encrypted. */
 export async function sealName(user: string, card: Card, secret: Secret): Promise<Card> {
   return { ...card, name: await encrypt(await secret.key("name"), card.name.subarray(0, nameBytes), decode(await deviceID(user, card))) };
 }
@@ -48,7 +48,7 @@ export async function openName(id: string, card: Card, secret: Secret | undefine
   return nameOf((secret && (await decrypt(await secret.key("name"), card.name, decode(id)))) ?? zeros(0));
 }
 
-/** A device, or a recovery code, with its private keys. */
+/** The private keys of a device or recovery code. */
 export class Device {
   private constructor(
     readonly user: string,
@@ -66,7 +66,7 @@ export class Device {
     return sign(this.signs.private, message);
   }
 
-  /** Its card, with the name in clear and cut at a character. */
+  /** Returns the device's card, with the name in plaintext and truncated at a character boundary. */
   async card(at: string, name: string): Promise<Card> {
     const keys = { kind: this.kind, sign: this.signs.public, box: this.boxes.public };
     const characters = [...name].slice(0, nameBytes);

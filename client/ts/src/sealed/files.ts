@@ -1,4 +1,5 @@
-// Files that the client seals: pieces of 64 KiB under a key of their own, numbered and with the last one marked, as in age.
+// File encryption. Each file has its own key and is split into numbered 64 KiB chunks with the last one marked,
+// as in the age format.
 import { ChatError } from "../errors.js";
 import type { Files } from "../files.js";
 import type { TransferOptions, UploadOptions } from "../upload.js";
@@ -8,18 +9,24 @@ import { aesKey, gcmOpen, gcmSeal, hmac, hmacKey, sha256 } from "./primitives.js
 
 const pieceBytes = 64 << 10;
 const tagBytes = 16;
-const stepBytes = 32 * pieceBytes; // of a file that are in memory at once
+const stepBytes = 32 * pieceBytes; // bytes of a file held in memory at a time
 
+/** The options of {@link uploadSealed}. */
 export interface SealedUploadOptions extends UploadOptions {
-  /** From `newFileKey`. With the same `key`, `file` and bytes a later program resumes the upload. */
+  /**
+   * A key from {@link newFileKey}. A later call with the same `key`, `file` and contents resumes the upload, even after a
+   * restart.
+   */
   key?: string;
 }
 
+/** The result of {@link uploadSealed}. Add a `name` to use it as an attachment. */
 export type SealedUpload = SealedBlob & Pick<SealedAttachment, "preview" | "sealed_preview">;
 
+/** Generates a random file key, for resumable uploads with {@link uploadSealed}. */
 export const newFileKey = (): string => encode(random(32));
 
-/** Zeros hide the length of a file but for its highest five bits. */
+/** Returns the padded size. Padding hides all but the five most significant bits of a file's length. */
 function padded(size: number): number {
   const step = 2 ** Math.max(0, size.toString(2).length - 5);
   return Math.ceil(size / step) * step;
@@ -28,7 +35,7 @@ function padded(size: number): number {
 const piecesOf = (size: number): number => Math.max(1, Math.ceil(padded(size) / pieceBytes));
 const ivOf = (piece: number, size: number): Bytes => join(zeros(3), u64(piece), u8(Number(piece === piecesOf(size) - 1)));
 
-/** How many bytes the service stores of a file. Its limit for uploads holds for these. */
+/** Returns the size of the ciphertext for a file of `size` bytes. The server's upload limit applies to this size. */
 export const sealedSize = (size: number): number => padded(size) + piecesOf(size) * tagBytes;
 
 function keyBytes(key = ""): Bytes {
@@ -49,10 +56,10 @@ async function* stepsOf(blob: Blob, signal?: AbortSignal): AsyncGenerator<Bytes>
   }
 }
 
-/** Seals a file under a key that seals nothing else. */
+/** Encrypts a file. The key must not be used for any other data. */
 export async function sealFile(blob: Blob, key: string, signal?: AbortSignal): Promise<Blob> {
   const aes = await aesKey(keyBytes(key));
-  const parts: Blob[] = []; // which a browser may keep on its disk
+  const parts: Blob[] = []; // the browser may keep Blobs on disk
   let piece = 0;
   for await (const step of stepsOf(blob, signal)) {
     const seal = (_: unknown, i: number) => gcmSeal(aes, ivOf(piece++, blob.size), step.subarray(i * pieceBytes, (i + 1) * pieceBytes));
@@ -61,7 +68,7 @@ export async function sealFile(blob: Blob, key: string, signal?: AbortSignal): P
   return new Blob(parts);
 }
 
-/** Opens the stored bytes of a file, however they are cut into chunks. */
+/** Decrypts a stream of ciphertext, which may be split at any positions. */
 export async function* openFile(chunks: AsyncIterable<Uint8Array>, { key, size = 0 }: Partial<SealedBlob>): AsyncGenerator<Uint8Array> {
   const aes = await aesKey(keyBytes(key));
   const corrupt = new ChatError("corrupt", "the downloaded file does not match its checksum: download it again");
@@ -82,14 +89,26 @@ export async function* openFile(chunks: AsyncIterable<Uint8Array>, { key, size =
   if (piece < piecesOf(size)) throw corrupt;
 }
 
-/** A key that is given again with other bytes must not seal them, since the ivs would be the same. So the bytes go into it. */
+/**
+ * Derives the actual key from the caller's key and the file's contents. Reusing a key for different contents would repeat
+ * the IVs.
+ */
 async function keyFor(blob: Blob, key: string, signal?: AbortSignal): Promise<string> {
   let sum = join(u64(blob.size));
   for await (const step of stepsOf(blob, signal)) sum = await sha256(sum, step);
   return encode(await hmac(await hmacKey(keyBytes(key)), sum));
 }
 
-/** Seals and uploads a file, and its preview if it has one. With a `name` the result is an attachment. */
+/**
+ * Encrypts and uploads a file for a private conversation, and its preview image if one is given. Add a `name` to the
+ * result to use it as an attachment.
+ *
+ * @example
+ * ```ts
+ * const uploaded = await uploadSealed(files, conv, new Blob(["Green tea: 2 minutes"]));
+ * await chat.send({ conv, text: "", attachments: [{ ...uploaded, name: "recipe.txt" }] });
+ * ```
+ */
 export async function uploadSealed(files: Files, conv: string, blob: Blob, options: SealedUploadOptions = {}): Promise<SealedUpload> {
   const { key: given, preview, progress, ...rest } = options;
   const key = given ? await keyFor(blob, given, rest.signal) : newFileKey();
@@ -103,15 +122,18 @@ function inClearBytes(progress: TransferOptions["progress"], size: number): Tran
   return progress && ((stored) => progress({ ...stored, sent: Math.round(size * (stored.sent / sealedSize(size))), size }));
 }
 
-/** Yields the clear bytes of an attachment, or of its `sealed_preview`. Only when it ends without `corrupt` are they the writer's. */
+/**
+ * Streams the plaintext of an encrypted attachment, or of its `sealed_preview`. The data is proven to be the sender's only
+ * when the stream ends without a `corrupt` error.
+ */
 export function readSealed(files: Files, conv: string, blob: Partial<SealedBlob>, options: TransferOptions = {}): AsyncGenerator<Uint8Array> {
   const { file, sha256: stored, size = 0 } = blob;
   return openFile(files.read(conv, { file, sha256: stored, size: sealedSize(size) }, { ...options, progress: inClearBytes(options.progress, size) }), blob);
 }
 
-/** Like `readSealed`, for a file that fits into memory. */
+/** Like {@link readSealed}, but returns the whole file as a Blob. The file must fit in memory. */
 export async function downloadSealed(files: Files, conv: string, blob: Partial<SealedBlob>, options?: TransferOptions): Promise<Blob> {
   const chunks: BlobPart[] = [];
   for await (const chunk of readSealed(files, conv, blob, options)) chunks.push(chunk as BlobPart);
-  return new Blob(chunks, { type: "application/octet-stream" }); // with another type, or none, a browser could make a page of it
+  return new Blob(chunks, { type: "application/octet-stream" }); // with any other type, or none, a browser might render the file as a page
 }

@@ -1,4 +1,5 @@
-// Makes the keys of a conversation. sealed/convkeys.go decides alike when one is due, and what it says.
+// Creates conversation keys. sealed/convkeys.go implements the same rules for when a key is due and what its
+// statement contains.
 import type { Client } from "../client.js";
 import { ChatError } from "../errors.js";
 import { newID } from "../ids.js";
@@ -11,22 +12,22 @@ import { sha256 } from "./primitives.js";
 import { boxer, Secret } from "./secret.js";
 import { allHistory, convBodyBytes, fromJoin, noState, roleNames, signStatement, writer, type Item } from "./statement.js";
 
-/** What a key changes besides the secret. */
+/** The changes that a new key makes, in addition to replacing the secret. */
 export interface Plan {
-  /** Of members. The first key needs all of them. */
+  /** The membership changes. The first key must list all members. */
   changes?: Change[];
-  /** Somebody whom only the service has added, or who has started anew. */
+  /** A user to readmit: one whom only the server lists as a member, or who has reset their keys. */
   letIn?: string;
   title?: string | undefined;
-  /** For the first key: the other fields of the frame `create`. */
+  /** For the first key, the other fields of the `create` request. */
   create?: { policy?: string } & Record<string, unknown>;
 }
 
-/** Why a key has to be made before the next text. */
+/** The reason why a new key must be created before the next message. */
 export type Need = "closed" | "unopened" | "device_gone" | "worn" | "unreached";
 
-const keyRenewal = 7 * 86_400_000; // after a member has renewed
-const textsPerKey = 2 ** 24; // far below the 2^32 that random ivs allow
+const keyRenewal = 7 * 86_400_000; // age at which a key is rotated if a member has a newer user key
+const textsPerKey = 2 ** 24; // far below the limit of 2^32 messages for random IVs
 
 export class Maker {
   constructor(
@@ -35,7 +36,7 @@ export class Maker {
     private readonly of: Conversation,
   ) {}
 
-  /** The pair of this device whose texts and keys count here now. Throws why there is none. */
+  /** Returns this device's key pair that can currently sign in the conversation. Throws the reason if there is none. */
   signer(): Device {
     const { account, of: { log, user, doubts } } = this;
     if (doubts.broken) {
@@ -57,7 +58,10 @@ export class Maker {
     }
   }
 
-  /** Refuses logs that lack what this device has known. All must have been read to their ends. */
+  /**
+   * Throws if a log was rolled back to before a state that this device has seen. All logs must have been read to their
+   * ends.
+   */
   check(others: string[] = []): void {
     const { log } = this.of;
     for (const one of [log, ...[...log.present, ...others].map(log.logs)]) this.account.memory.check(one);
@@ -79,7 +83,10 @@ export class Maker {
     return (await secrets.unreached(log.linkable, [key])).length ? "unreached" : undefined;
   }
 
-  /** Appends a key. Without a plan only if one is still due when all logs were read anew: another member may be faster. */
+  /**
+   * Creates a key. Without a plan, it does so only if one is still due after refreshing the logs, because another member
+   * may have been faster.
+   */
   async make(plan?: Plan): Promise<Ack | undefined> {
     const { of } = this;
     const named = [...(plan?.changes ?? []).filter(({ role }) => role !== "none").map(({ user }) => user), ...(plan?.letIn ? [plan.letIn] : [])];
@@ -103,15 +110,16 @@ export class Maker {
   }
 
   /**
-   * Whether a plain key has to come before that of a plan. Where newcomers read nothing of before, a key that brings one in links
-   * none, so what another member has spoilt in the keys before it could never be mended afterwards.
+   * Returns whether a key with an empty plan must precede the key for `plan`. Under the `from_join` policy, a key that
+   * adds a member links to no older keys. Bad wrapped keys or links from another member could then never be repaired, so
+   * the extra key repairs them first.
    */
   private async cutsHistory(plan: Plan, named: string[]): Promise<boolean> {
     const { log, secrets, user } = this.of;
     const key = log.keys.at(-1);
     if (!key || log.policy !== fromJoin || named.every((other) => log.role(other))) return false;
     if (key.maker === user && !(await secrets.unreached(log.linkable, [key])).length) return false;
-    await this.compose(plan); // what it refuses needs no key
+    await this.compose(plan); // throws for an invalid plan before the extra key is created
     return true;
   }
 
@@ -147,7 +155,10 @@ export class Maker {
     return { number, state: encode(await sha256(judged.say)), seen, text, boxes };
   }
 
-  /** Whom the service will call members, each with the public key that a statement vouches for, if there is one. */
+  /**
+   * Returns the users on the server's list after the plan, each with the public key that a statement pins for them, if
+   * any.
+   */
   private readers({ changes = [] }: Plan, items: Map<string, Item>) {
     const { log } = this.of;
     const listed = new Set(log.listed.keys());
@@ -158,7 +169,7 @@ export class Maker {
     });
   }
 
-  /** What the next statement says of whom. */
+  /** Returns the member items of the next statement, by user. */
   private items({ changes = [], letIn }: Plan): Map<string, Item> {
     const { log } = this.of;
     const items = new Map<string, Item>();
@@ -171,13 +182,13 @@ export class Maker {
     for (const { user, role } of changes) {
       if (!roleNames.includes(role)) throw new Refusal("invalid", "invalid member role: use reader, writer, admin, owner or none");
       if (log.role(user)) name(user, roleNames.indexOf(role), newestThatHolds(user));
-      else if (role === "none") continue; // only the service knows this one
+      else if (role === "none") continue; // the user is only on the server's list
       else if (log.logs(user).denied) {
         throw new Refusal("denied", `cannot add ${user}: their keys were reset, and one of their earlier devices disputes the reset`, [user]);
       } else name(user, roleNames.indexOf(role), log.logs(user).number);
     }
     if (letIn) {
-      // The role of somebody whom no member has added is only the service's word.
+      // The role of a user whom no member added comes from the server and is not trusted, so cap it.
       const role = log.role(letIn) ? log.roleOnReturn(this.of.user, letIn) : Math.min(log.listed.get(letIn) ?? 0, writer);
       if (role <= 0) throw new Refusal("forbidden", `you are not allowed to readmit ${letIn} to this conversation`);
       name(letIn, role, log.logs(letIn).number);

@@ -1,4 +1,4 @@
-// Opens the text of a push notice, as in a service worker: without a Client.
+// Decrypts the text of a push notification without a Client, for use in a service worker.
 import type { Storage } from "../storage.js";
 import { decode, encode } from "./bytes.js";
 import { Conversation } from "./conversation.js";
@@ -12,16 +12,19 @@ import { UserSecrets } from "./userlog.js";
 
 export { BrowserDeviceStore } from "./store.js";
 
-/** What a notice of a private conversation has. */
+/** The payload of a push notification for a private conversation. */
 export interface SealedNotice {
+  /** The recipient's user ID. */
   user: string;
+  /** The conversation that contains the message. */
   conv: string;
+  /** The message's sequence number. */
   seq: number;
-  /** Its `seq` is that of the entry with the text, which may be an edit of the message. */
+  /** The encrypted text. Its `seq` identifies the entry that holds the text, which may be an edit of the message. */
   sealed?: { text: string; sender: string; type?: string; target?: number; seq?: number };
 }
 
-/** The newest key of a conversation, and who may write under it: by user and device, the public key. */
+/** A conversation's latest key, and the public signing keys that are valid under it, by user and device. */
 interface Digest {
   seq: number;
   before: string;
@@ -30,9 +33,9 @@ interface Digest {
   signers: Record<string, string>;
 }
 
-const fetchWithin = 8000; // a push has to show something soon
+const fetchWithin = 8000; // a service worker must show a notification promptly
 
-/** Keeps what opens the next notices of a conversation at once. */
+/** Caches the keys that decrypt a conversation's next notifications without a network request. */
 export async function keepDigest(store: Storage, { conv, user, log, secrets }: Conversation): Promise<void> {
   const key = log.keys.at(-1);
   const secret = key && log.role(user) && !log.leftBetween(key.seq, Infinity) && (await secrets.of(key));
@@ -46,7 +49,7 @@ export async function keepDigest(store: Storage, { conv, user, log, secrets }: C
   await store.set(rowOf("notice", user, conv), digest);
 }
 
-/** Who wrote in a conversation when this device last read it. */
+/** Returns the users who could send to a conversation when this device last read it. */
 export async function lastWriters(store: Storage, { conv, user }: Conversation): Promise<string[] | undefined> {
   const digest = (await store.get(rowOf("notice", user, conv)).catch(() => undefined)) as Digest | undefined;
   return digest && Object.keys(digest.signers).map((signer) => signer.split(" ")[0]!);
@@ -74,8 +77,17 @@ async function byService(store: Storage, user: string, conv: string, stored: Sto
 }
 
 /**
- * The text of a notice, if this device can open it and its sender has signed it. With a session, keys are fetched that no page of
- * this device has seen yet. Roots are not checked, and a repeat is not noticed: the conversation shows what counts.
+ * Returns the plaintext of a push notification, or undefined if this device cannot decrypt it or the signature is invalid.
+ * With a `session`, it fetches keys that this device has not cached, for up to 8 seconds. It does not check Merkle roots
+ * or detect replays; those checks run when the conversation is opened.
+ *
+ * @example
+ * ```ts
+ * self.addEventListener("push", (event) => {
+ *   const text = openNotice(new BrowserDeviceStore(), event.data.json());
+ *   event.waitUntil(text.then((body) => self.registration.showNotification("New message", { body })));
+ * });
+ * ```
  */
 export async function openNotice(store: Storage, { user, conv, seq, sealed }: SealedNotice, session?: Http): Promise<string | undefined> {
   if (!sealed) return undefined;

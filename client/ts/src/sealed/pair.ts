@@ -1,5 +1,6 @@
-// Lets a device in by a short code. The two talk through the setting `pair`, which the service may change at will: each side is
-// bound to its random bytes before it sees the other's, so the service has one guess for each try that people make.
+// Device approval with a short code. The two devices communicate through the user setting `pair`, which a
+// malicious server can modify. Each side commits to its random bytes before it sees the other's, so the server
+// gets only one guess per attempt.
 import type { ChatError } from "../errors.js";
 import type { Session } from "../session.js";
 import type { Account } from "./account.js";
@@ -9,10 +10,14 @@ import { cardBytes, kindDevice, nameOf, readCard } from "./device.js";
 
 export type Http = Pick<Session, "http">;
 
-/** A device that waits to be let in. Its name is the service's word until the code was right. */
+/** A new device that is waiting for approval. */
 export interface Guest {
+  /** The name that the device reports. It is not authenticated until {@link letIn} succeeds. */
   name: string;
-  /** Takes one try. Fails with `wrong_code`. */
+  /**
+   * Approves the device if `typed` matches the code that it shows, and otherwise rejects with `wrong_code`. Only one
+   * attempt is allowed.
+   */
   letIn(typed: string): Promise<{ id: string; name: string }>;
 }
 
@@ -35,7 +40,7 @@ function sized(text: unknown, length: number): Bytes {
   return bytes;
 }
 
-/** Reads the setting until `look` makes something of it. */
+/** Polls the setting until `look` returns a value. */
 async function poll<T>(session: Http, signal: AbortSignal | undefined, look: (talk: Talk) => T | undefined | Promise<T | undefined>): Promise<T> {
   for (const until = performance.now() + waitMax; performance.now() < until; ) {
     if (signal?.aborted) throw new Refusal("canceled", "waiting for the other device was canceled");
@@ -54,17 +59,17 @@ function agreeing(talk: Talk, said: Talk): Talk {
   return talk;
 }
 
-/** Deletes the setting, unless it is that of a later try. */
+/** Deletes the setting, unless it belongs to a later attempt. */
 async function hangUp(session: Http, { commit }: Talk): Promise<void> {
   try {
     const { settings } = await session.http<{ settings: { pair?: Talk } }>("GET", "/v1/settings");
     if (settings.pair?.commit === commit) await session.http("DELETE", path);
   } catch {
-    // The next try replaces it.
+    // The next attempt overwrites the setting.
   }
 }
 
-/** The part of the new device. */
+/** Runs the new device's side of the protocol. */
 export async function askToBeLetIn(account: Account, session: Http, show: (code: string) => void, signal?: AbortSignal): Promise<void> {
   await account.read();
   account.memory.check(account.log);
@@ -80,12 +85,12 @@ export async function askToBeLetIn(account: Account, session: Http, show: (code:
     await poll(session, signal, (talk) => agreeing(talk, said) && account.device);
   } catch (error) {
     await hangUp(session, said);
-    await account.read(); // the old device deletes the setting after it has let this one in
+    await account.read(); // the approving device also deletes the setting on success, so check the log
     if (!account.device) throw error;
   }
 }
 
-/** The part of a device that is in. It answers one card, once. */
+/** Runs the approving device's side of the protocol. It responds to one request only. */
 export async function awaitDevice(account: Account, session: Http, signal?: AbortSignal): Promise<Guest> {
   account.signer();
   const { card: text, commit } = await poll(session, signal, (talk) => (talk.card && talk.commit && !talk.old ? talk : undefined));

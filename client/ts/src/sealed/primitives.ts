@@ -1,4 +1,4 @@
-// The algorithms, all from WebCrypto.
+// Cryptographic primitives, all provided by WebCrypto.
 import { hex } from "../ids.js";
 import { decode, fromHex, join, random, zeros, type Bytes, type Parts } from "./bytes.js";
 
@@ -32,7 +32,7 @@ export function gcmOpen(key: CryptoKey, iv: Bytes, sealed: Bytes, additionalData
   return bytesOf(crypto.subtle.decrypt({ name: "AES-GCM", iv, additionalData }, key, sealed)).catch(() => undefined);
 }
 
-/** Gives a random iv and the ciphertext behind it. */
+/** Returns a random IV followed by the AES-GCM ciphertext. */
 export async function encrypt(key: CryptoKey, clear: Bytes, aad: Bytes): Promise<Bytes> {
   const iv = random(12);
   return join(iv, await gcmSeal(key, iv, clear, aad));
@@ -51,17 +51,23 @@ const small = {
 const groupOrder = "1000000000000000000000000000000014def9dea2f79cd65812631a5cf5d3ed";
 
 function isSmall(curve: Curve, point: Bytes): boolean {
-  if (![0x00, 0x7f, 0x05, 0x7a, 0x57].includes(point[31]! & 0x7f)) return false; // most end otherwise
+  if (![0x00, 0x7f, 0x05, 0x7a, 0x57].includes(point[31]! & 0x7f)) return false; // fast path: the last byte rules out most points
   const digits = hex(point.slice(0, 32).map((byte, i) => (i === 31 ? byte & 0x7f : byte)));
   return smallOnBoth.includes(digits) || small[curve].includes(digits);
 }
 
-/** Whether HPKE can use an X25519 key. One that it cannot would keep everybody from making the next key. */
+/**
+ * Returns whether HPKE accepts an X25519 public key. An unusable key in a log would prevent all members from creating the
+ * next key.
+ */
 export const isUsable = (key: Bytes): boolean => !isSmall("X25519", key);
 
 const verifiers = new WeakMap<Bytes, Promise<CryptoKey>>();
 
-/** Ed25519 without points of small order: with such a key one signature fits every text, and browsers differ on them. */
+/**
+ * Verifies an Ed25519 signature and rejects points of small order. Such a key makes one signature valid for every message,
+ * and browsers disagree on it.
+ */
 export async function verify(key: Bytes, message: Bytes, signature: Bytes): Promise<boolean> {
   if (isSmall("Ed25519", key) || isSmall("Ed25519", signature)) return false;
   if (signature[63]! >= 0x10 && hex(signature.slice(32).reverse()) >= groupOrder) return false;
@@ -78,10 +84,11 @@ export async function agree(key: CryptoKey, other: Bytes): Promise<Bytes> {
 
 const usages = (curve: Curve): KeyUsage[] => (curve === "Ed25519" ? ["sign"] : ["deriveBits"]);
 
-// WebKitGTK loses the first byte of a key where it is zero, and then refuses the key (its bug 307095). So keys are drawn again.
+// WebKitGTK drops a leading zero byte of a key and then rejects the key (WebKit bug 307095), so key generation
+// is retried.
 const drawsMax = 8;
 
-/** A new pair whose private key no script can read. */
+/** Generates a key pair whose private key is not extractable. */
 export async function generate(curve: Curve): Promise<KeyPair> {
   for (let draws = 1; ; draws++) {
     try {
@@ -93,7 +100,7 @@ export async function generate(curve: Curve): Promise<KeyPair> {
   }
 }
 
-/** Whether every browser takes an Ed25519 seed. */
+/** Returns whether every browser can import an Ed25519 seed. */
 export const isPortable = (seed: Bytes): boolean => seed[0] !== 0;
 
 export function newSeed(): Bytes {
@@ -101,17 +108,20 @@ export function newSeed(): Bytes {
   return isPortable(seed) ? seed : newSeed();
 }
 
-/** The pair of an Ed25519 seed, or of a raw X25519 key. WebCrypto takes these only within PKCS #8 (RFC 8410). */
+/** Imports an Ed25519 seed or a raw X25519 private key. WebCrypto accepts them only in PKCS #8 format (RFC 8410). */
 export async function fromSeed(curve: Curve, seed: Bytes): Promise<KeyPair> {
   const signs = curve === "Ed25519";
   const wrapped = join(fromHex(`302e020100300506032b65${signs ? "70" : "6e"}04220420`), seed);
-  if (!signs) wrapped[16]! |= 1; // X25519 ignores this bit, and with it the first byte is never zero
+  if (!signs) wrapped[16]! |= 1; // X25519 ignores this bit, and setting it avoids a leading zero byte
   const key = await crypto.subtle.importKey("pkcs8", wrapped, curve, signs, usages(curve));
   const basePoint = join(Uint8Array.of(9), zeros(31));
   return { private: key, public: signs ? decode((await crypto.subtle.exportKey("jwk", key)).x!) : await agree(key, basePoint) };
 }
 
-/** Whether this browser has all of the above. Without HTTPS it has none. */
+/**
+ * Returns whether the runtime supports the required algorithms. Browsers provide WebCrypto only in secure contexts
+ * (HTTPS).
+ */
 export async function isSupported(): Promise<boolean> {
   try {
     await Promise.all((["Ed25519", "X25519"] as const).map(generate));

@@ -1,11 +1,11 @@
-// The service counts reactions by tags that it cannot read. A member finds the emoji of a tag by trying.
+// The server counts encrypted reactions by opaque tags. A member finds the emoji for a tag by trying candidates.
 import type { Note } from "../protocol.js";
 import type { Conversation } from "./conversation.js";
 import { countBelow } from "./convlog.js";
 import { Recent } from "./recent.js";
 import { tagOf } from "./text.js";
 
-/** Gives all emoji that members can choose from. */
+/** Returns all emoji that members can react with. */
 export type EmojiTable = () => Promise<string[]>;
 
 const quick = "👍 ❤️ 😂 😮 😢 🙏 🎉 👀".split(" ");
@@ -14,7 +14,8 @@ const common = [
   "😎 🥰 😘 😡 😱 🤯 🥳 🤗 🙄 😬 😴 👌 👋 🤝 🤷 🤦 ✨ ⭐ 🚀 💔 ❌ ➕ ☕",
 ].flatMap((line) => line.split(" "));
 
-// A member can send a tag that nothing fits, so the search has limits. Most reactions come soon after their message, or are new.
+// The search is limited because a member can send a tag that matches nothing. It tries the oldest and newest
+// keys, which cover most reactions.
 const keysForCommon = 64;
 const keysForAll = 8;
 const tagsKept = 4096;
@@ -24,14 +25,14 @@ const plain = (emoji: string): string => emoji.replace(/[\ufe0e\ufe0f]/g, "");
 export const sameEmoji = (a: string, b: string): boolean => plain(a) === plain(b);
 
 export class Reactions {
-  private readonly known = new Recent<string, string>(tagsKept); // by target and tag; "" where nothing fits
+  private readonly known = new Recent<string, string>(tagsKept); // emoji by target and tag; "" if none matches
 
   constructor(
     private readonly of: Conversation,
     private readonly table: EmojiTable | undefined,
   ) {}
 
-  /** Whether others can find an emoji by its tag. */
+  /** Returns whether other clients can recover this emoji from its tag. */
   async isKnown(emoji: string): Promise<boolean> {
     const fits = (other: string) => sameEmoji(emoji, other);
     return !emoji || !this.table || quick.some(fits) || common.some(fits) || (await this.table()).some(fits);
@@ -41,12 +42,12 @@ export class Reactions {
     if (tag) this.known.set(`${target} ${tag}`, emoji);
   }
 
-  /** Other keys can be opened now. */
+  /** Forgets failed lookups after new keys have become available. */
   tryAgain(): void {
     for (const [name, emoji] of this.known) if (!emoji) this.known.delete(name);
   }
 
-  /** The emoji of the tags of reactions to a message, "" where none fits. */
+  /** Returns the emoji for each reaction tag of a message, or "" if none matches. */
   async emojiOf(target: number, tags: (string | undefined)[]): Promise<string[]> {
     const { log, secrets } = this.of;
     const open = new Set(tags.filter((tag): tag is string => !!tag && !this.known.has(`${target} ${tag}`)));
@@ -70,7 +71,7 @@ export class Reactions {
     return tags.map((tag) => this.known.get(`${target} ${tag}`) ?? "");
   }
 
-  /** The reactions of a note. One emoji has another tag under each key. */
+  /** Decrypts the reactions of a note. It merges the counts, because an emoji has a different tag under each key. */
   async ofNote({ seq, reactions = [], own }: Note): Promise<Pick<Note, "reactions" | "own">> {
     const [mine, ...emoji] = await this.emojiOf(seq, [own, ...reactions.map(({ text }) => text)]);
     const sums: { text: string; count: number }[] = [];

@@ -1,4 +1,4 @@
-// Turns the entries and notes of a private conversation into clear ones.
+// Decrypts and verifies the entries and notes of a private conversation.
 import type { HistoryOptions } from "../client.js";
 import type { ChatError } from "../errors.js";
 import { structureOf } from "../message.js";
@@ -11,38 +11,49 @@ import type { Reactions } from "./reactions.js";
 import { Recent } from "./recent.js";
 import { idOf, openText, type Stored, type Text } from "./text.js";
 
-/** `locked`: this device is not let in. `no_key`: it has no key for the text, or not yet. `invalid`: the text does not count. */
+/**
+ * The reason why an entry could not be decrypted.
+ *
+ *   - `locked`: this device is not approved.
+ *   - `no_key`: this device does not have the entry's key, possibly only for now.
+ *   - `invalid`: the entry failed verification.
+ */
 export type Unreadable = "locked" | "no_key" | "invalid";
 
-/** An entry of a private conversation. An edit that cannot be read has the type `ignored`. */
+/** A decrypted entry of a private conversation. An edit that cannot be decrypted has the type `ignored`. */
 export interface OpenedEntry extends Entry {
-  /** As the service has it. */
+  /** The encrypted entry, as the server stores it. */
   stored?: Entry;
+  /** Set if the entry could not be decrypted or verified. */
   unreadable?: Unreadable;
-  /** Its writer had not seen so many entries before it. Absent unless they are 20, or the first is an hour older. */
+  /**
+   * The number of preceding entries that the sender had not seen. It is set only if there are at least 20, or the first of
+   * them is at least an hour older than this entry.
+   */
   late?: number;
 }
 
 export interface ReaderOptions {
-  /** Pages are given before their proofs are checked. */
+  /** Whether pages are returned before their Merkle proofs are verified. */
   eager: boolean;
   isLetIn(): boolean;
-  /** Something that was given reads otherwise now. */
+  /** Called when entries that were already returned may now decrypt differently. */
   reread(): void;
-  /** A text that was given before its proofs does not count. */
+  /** Called when a message that was returned before verification turns out to be invalid. */
   withdraw(): void;
-  /** Texts that were opened, of all conversations: a search asks for the same ones at each letter. */
+  /** A cache of decrypted messages for all conversations. Search as you type reads the same messages on every keystroke. */
   opened: Recent<string, { stored: Stored; text: Text }>;
 }
 
 type Read = Text | Unreadable | undefined;
 
 const entriesKept = 8192;
-const cachedMax = 4096; // characters of a text
-const lookBack = 1000; // entries that are searched for the first of two equal texts
+const cachedMax = 4096; // longest ciphertext that is cached, in characters
+const lookBack = 1000; // entries searched for the original of a replayed message
 const lateEntries = 20;
 const lateTime = 3_600_000;
-// No leaf covers a field that the service makes up, and a program may give it a meaning, as the page does with `note`.
+// Copy only these fields. The Merkle leaf does not cover fields that a malicious server invents, and an
+// application may interpret them (such as `note`).
 const outerFields = ["seq", "msg_no", "time", "sender", "device", "id", "type", "was", "target", "only", "body_hash", "salt"];
 
 function hasText({ type, target, text }: Entry): boolean {
@@ -50,13 +61,13 @@ function hasText({ type, target, text }: Entry): boolean {
 }
 
 export class Reader {
-  private misses = 0; // texts that were not opened for want of a key
-  private told = 0; // how many of them there were at the last `reread`
-  private arrivals = 0; // of keys
+  private misses = 0; // messages that could not be decrypted because a key was missing
+  private told = 0; // the value of `misses` at the last `reread`
+  private arrivals = 0; // how often new keys have become available
 
   private readonly met = new Recent<number, { sender: string; time: number }>(entriesKept);
-  private readonly firsts = new Recent<string, number>(entriesKept); // the lowest seq of each sender and id
-  private readonly rejected = new Recent<number, true>(entriesKept); // for their roots
+  private readonly firsts = new Recent<string, number>(entriesKept); // the lowest seq for each sender and message ID
+  private readonly rejected = new Recent<number, true>(entriesKept); // entries whose signed Merkle root is inconsistent
 
   constructor(
     private readonly of: Conversation,
@@ -65,10 +76,10 @@ export class Reader {
     private readonly options: ReaderOptions,
   ) {}
 
-  /** Opens the answer to a request. Without one, as for a search, neither proofs nor reactions are looked at. */
+  /** Decrypts a history page. Without `request`, as in a search, it skips Merkle proofs and reactions. */
   async page(page: Page, request?: HistoryOptions): Promise<Page> {
     const { entries, notes = [] } = page;
-    const reacted = request && notes.some(({ reactions }) => reactions?.length); // under any key since
+    const reacted = request && notes.some(({ reactions }) => reactions?.length); // reactions may use any later key
     await this.of.upTo(Math.max(reacted ? page.head : 0, entries.at(-1)?.seq ?? 0, ...notes.map(({ edit = 0 }) => edit)));
     const given = this.watchKeys();
     const texts = await this.readAll(entries);
@@ -80,12 +91,12 @@ export class Reader {
     if (request && this.options.eager) {
       const shown = entries.filter((entry, i) => typeof texts[i] === "object" && this.counts(entry, texts[i]));
       const fell = () => entries.some((entry, i) => shown.includes(entry) && !this.counts(entry, texts[i] as Text));
-      check().then(() => fell() && this.options.withdraw(), () => {}); // the doubts of the conversation tell
+      check().then(() => fell() && this.options.withdraw(), () => {}); // failures are reported through the conversation's status
     }
     return given({ ...page, entries: opened, ...(page.notes && { notes: clear }) });
   }
 
-  /** Opens the next entries of a subscription, which should begin at a seq. */
+  /** Decrypts the next entries of a subscription, which should start at `from`. */
   async live(entries: Entry[], from: number): Promise<OpenedEntry[]> {
     const { source } = this.of;
     for (const entry of entries) if (entry.seq === source.head + 1 && !isLogged(entry)) source.head++;
@@ -96,7 +107,7 @@ export class Reader {
     return given(await this.shape(entries, texts));
   }
 
-  /** There are more keys: what was not opened may be now. */
+  /** Handles new keys, with which previously unreadable messages may now be decrypted. */
   tryAgain(): void {
     this.arrivals++;
     if (this.told === this.misses) return;
@@ -104,7 +115,10 @@ export class Reader {
     this.options.reread();
   }
 
-  /** Gives what passes an answer on. Of keys that came while it was made the caller has to hear once he has it. */
+  /**
+   * Returns a function to pass the result through. If keys arrived during decryption, it schedules `reread` for after the
+   * caller has the result.
+   */
   private watchKeys(): <T>(answer: T) => T {
     const { arrivals, misses } = this;
     return (answer) => {
@@ -159,7 +173,7 @@ export class Reader {
     return !this.rejected.has(seq) && !(this.firsts.get(`${sender} ${id}`)! < seq);
   }
 
-  /** Waits for the proofs of entries, and holds their texts against them: each root, and that none is a repeat. */
+  /** Waits for the entries' proofs, and then checks each message's signed root and that it is not a replay. */
   private async check(proven: Promise<Entry[]>, entries: Entry[], texts: Read[]): Promise<void> {
     try {
       this.meet(await proven);
@@ -180,7 +194,10 @@ export class Reader {
     }
   }
 
-  /** Reads what stands between the newest entry that a writer had seen and his text: there the same text could stand already. */
+  /**
+   * Fetches the entries between each message and the last entry that its sender had seen. The original of a replay would
+   * be among them.
+   */
   private async meetBefore(texts: { seq: number; seen: number }[]): Promise<void> {
     const spans: [from: number, to: number][] = [];
     for (const { seq, seen } of texts) {
@@ -196,7 +213,10 @@ export class Reader {
     return Promise.all(entries.map((entry, i) => this.entry(entry, typeof texts[i] === "object" && !this.counts(entry, texts[i]) ? "invalid" : texts[i])));
   }
 
-  /** Takes nothing from the service that only a member may say. */
+  /**
+   * Builds the decrypted entry. Content comes only from what the sender signed, never from fields that the server
+   * supplies.
+   */
   private async entry(stored: Entry, read: Read): Promise<OpenedEntry> {
     const { type, seq, time, target = 0, text: sealed = "", title } = stored;
     const entry = Object.fromEntries(Object.entries(stored).filter(([field]) => outerFields.includes(field))) as Entry;
@@ -222,7 +242,8 @@ export class Reader {
     const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, ...rest } = note;
     const reactions = withReactions ? await this.reactions.ofNote(note) : {};
     if (!edit || !message || message.unreadable === "invalid") return present({ ...rest, ...reactions });
-    if (text === undefined) return present({ ...rest, ...reactions, edit, edited }); // too large for this page
+    // The server omitted the text because it did not fit in the page.
+    if (text === undefined) return present({ ...rest, ...reactions, edit, edited });
     const read = await this.read({ seq: edit, type: "edit", target: note.seq, sender: message.sender, text });
     return { ...present({ ...rest, ...reactions }), ...(typeof read === "object" && { text: read.content.text, edit, edited }) };
   }

@@ -1,4 +1,5 @@
-// One private conversation of a Client: its parts, the requests that it answers, and what it does unasked.
+// One private conversation of a Client. It handles the conversation's requests and repairs its keys in the
+// background.
 import type { Client, CreateOptions, HistoryOptions } from "../client.js";
 import type { Change, Info, Page, Reactors } from "../protocol.js";
 import type { Timer } from "../retry.js";
@@ -14,16 +15,20 @@ import { Reader, type ReaderOptions } from "./reader.js";
 import { writer } from "./statement.js";
 import { Writer } from "./writer.js";
 
-/** What the signed statements say of a conversation. */
+/** The security status of a private conversation, derived from its signed statements. */
 export interface Status extends Doubts {
+  /** The signed title. */
   title: string;
-  /** Whom the service calls members, though no member has added them. They read nothing. */
+  /** Users whom the server lists as members, but whom no member has added. They cannot decrypt anything. */
   ghosts: string[];
-  /** Members who have started anew, and read nothing new until they are let back in. `denied`: an older device says that it was not they. */
+  /**
+   * Members who have reset their keys, and cannot decrypt new messages until they are readmitted. `denied` is true if one
+   * of the member's earlier devices disputes the reset.
+   */
   anew: { user: string; denied: boolean }[];
-  /** This device is let in, but counts here only once another member lets its user in. */
+  /** Whether this device is approved, but has no access to this conversation until another member readmits the user. */
   outside: boolean;
-  /** Whether this user may let in one of `ghosts` or `anew`. */
+  /** Whether the user may readmit at least one of the users in `ghosts` or `anew`. */
   mayLetIn: boolean;
 }
 
@@ -35,9 +40,10 @@ export interface RoomOptions extends Pick<ReaderOptions, "eager" | "opened"> {
 
 type Request = { type: string; id?: string; target?: number; text?: string; mentions?: string[] } & Record<string, unknown>;
 
-// These have nothing that only members may know. All other requests are refused, also those of later versions.
+// These requests contain no confidential data and are sent as they are. Unknown request types are rejected, so
+// that they cannot leak plaintext.
 const harmless = ["proof", "pin", "unpin", "delete", "thread", "follow", "unfollow", "mark_thread", "set"];
-const tendWithin = 3000; // ms; at random, since all members could mend the same
+const tendWithin = 3000; // maximum random delay in ms, so that not all members repair the same key
 const membersReadFor = 60_000;
 const reactorPagesMax = 10;
 
@@ -49,7 +55,7 @@ export class Room {
   private readonly reactions: Reactions;
   private timer: Timer;
   private tending: Promise<unknown> = Promise.resolve();
-  private keys = 0; // how many there were at the last look
+  private keys = 0; // the number of keys at the last change
   private closed = false;
 
   constructor(
@@ -113,7 +119,7 @@ export class Room {
     return this.reader.page(page, checked ? request : undefined);
   }
 
-  /** The device has other keys now, or the conversation has. */
+  /** Retries decryption after the device or the conversation got new keys. */
   async tryAgain(): Promise<void> {
     await this.of.secrets.tryAgain();
     this.reactions.tryAgain();
@@ -129,18 +135,21 @@ export class Room {
     this.options.emit("conversation", this.conv);
   }
 
-  /** Resolves when nothing is being stored any more. */
+  /** Stops background work, and resolves when pending writes to the storage have finished. */
   async close(): Promise<void> {
     this.closed = true;
     clearTimeout(this.timer);
     await this.tending;
   }
 
-  /** Mends what another member has spoilt. If that fails, the next text tries again. */
+  /**
+   * Replaces a key that another member created with bad wrapped keys or links. If that fails, the next message tries
+   * again.
+   */
   private tend(): void {
     const { of, account } = this;
     const mend = async () => {
-      // A device that lacks the user's own secret could not open the next key either.
+      // A device that cannot decrypt the user's own key could not decrypt the new conversation key either.
       const { key } = account.log.at(account.log.endOfLife(of.log.standing(of.user).number));
       if (await account.secrets.of(key)) await this.writer.mend(["unopened", "unreached"]);
     };
@@ -152,11 +161,11 @@ export class Room {
   private async info(request: Request): Promise<Info> {
     const { of } = this;
     const [info] = await Promise.all([this.client.ask<Info>(request), of.sync()]);
-    await of.directory.readUsers(of.log.present, membersReadFor); // who has started anew
+    await of.directory.readUsers(of.log.present, membersReadFor); // to detect key resets
     return { ...info, title: of.log.title || undefined };
   }
 
-  /** One emoji has several tags, so the device picks those who have sent it. */
+  /** Lists who reacted. The filtering by emoji runs on the device, because one emoji has several tags. */
   private async reactors({ text, limit = 200, before }: { text?: string; limit?: number; before?: string }, target: number): Promise<Reactors> {
     const who: Reactors["who"] = [];
     await this.of.sync();

@@ -21,35 +21,53 @@ import { search, type Query } from "./search.js";
 import { forget, loadDevices, Memory, rowOf } from "./store.js";
 import type { UserLog } from "./userlog.js";
 
+/** The options of {@link Sealed.open}. */
 export interface SealedOptions {
-  /** Keeps the keys of this device: a `BrowserDeviceStore`, or in Node.js a `FileStorage`. One for each service. */
+  /**
+   * Stores this device's keys: a `BrowserDeviceStore`, or a `FileStorage` in Node.js. Use a separate store for each
+   * cluster.
+   */
   store: Storage;
-  /** Whose device this is. With it the store is read while the connection is being made, and a welcome for another user is refused. */
+  /**
+   * The expected user ID. If set, the store is read while the client connects, and a connection as another user is
+   * rejected.
+   */
   user?: string;
-  /** What the user's list of devices calls this one, in at most 32 bytes. */
+  /** This device's name in the user's device list, at most 32 bytes. */
   name?: string;
-  /** For letting a device in by a code: a `Session`, or anything with its method `http`. */
+  /** A `Session`, or any object with its `http` method. Required for approving devices with a code. */
   session?: Http;
-  /** Without it the notes of a page have only the 50 most common reactions. */
+  /**
+   * Returns all emoji that users can react with. Without it, the notes of a history page include only about 50 common
+   * emoji.
+   */
   emoji?: EmojiTable;
-  /** `history` answers before the Merkle proofs of a page are checked. A lie then comes as the events `conversation` and `withdrawn`. */
+  /**
+   * Makes `history` return a page before its Merkle proofs are verified. Tampering is then reported by the `conversation`
+   * and `withdrawn` events.
+   */
   eager?: boolean;
 }
 
+/** The events of {@link Sealed.on}, and the value that each passes to its listeners. */
 export interface SealedEvents {
   /** `state`, `devices` or `news` may have changed. */
   device: undefined;
-  /** The `status` of this conversation may have changed. */
+  /** The {@link Sealed.status} of the conversation with this ID may have changed. */
   conversation: string;
-  /** Entries of this conversation that were given may read otherwise now: read them again. */
+  /** Entries of this conversation that were unreadable may be readable now. Read them again. */
   reread: string;
-  /** A text of this conversation that `eager` has given is forged or a repeat: drop what was read, and read it again. */
+  /**
+   * A message of this conversation that was returned because of `eager` is forged or replayed. Discard the entries and
+   * read them again.
+   */
   withdrawn: string;
 }
 
+/** Reports in how many of the user's private conversations the key has been rotated. */
 export type RekeyProgress = (done: number, all: number) => void;
 
-/** All that is known of the service. It is read anew after a restore. */
+/** All state derived from the server. It is discarded and reloaded after a restore from backup. */
 interface World {
   account: Account;
   rooms: Map<string, Room>;
@@ -60,7 +78,21 @@ interface World {
 const textsKept = 20_000;
 const feedPagesMax = 50;
 
-/** Seals and opens the private conversations of a Client, and manages the user's devices. */
+/**
+ * End-to-end encryption for a `Client`. It encrypts and decrypts private conversations, and manages the user's devices.
+ * See docs/guides/end-to-end-encryption.md.
+ *
+ * @example
+ * ```ts
+ * import { connect, privateID } from "@chatnode/client";
+ * import { BrowserDeviceStore, Sealed } from "@chatnode/client/sealed";
+ *
+ * const store = new BrowserDeviceStore();
+ * const chat = connect(location.origin, { session, sealed: (chat) => Sealed.open(chat, { store, session }) });
+ * await (await chat.sealed()).start();
+ * await chat.send({ conv: privateID("ann", "bob"), text: "Only Bob can read this" });
+ * ```
+ */
 export class Sealed implements Sealer {
   private world: World | undefined;
   private loading: Promise<World> | undefined;
@@ -75,89 +107,121 @@ export class Sealed implements Sealer {
     client.on("state", ({ phase }) => phase === "closed" && void this.reset());
   }
 
-  /** For the option `sealed` of a client. Fails with `unsupported_version` without HTTPS, and in an old browser. */
+  /**
+   * Creates the module for a client's `sealed` option. Rejects with `unsupported_version` on a page without HTTPS or in an
+   * outdated browser.
+   */
   static async open(client: Client, options: SealedOptions): Promise<Sealed> {
     if (await isSupported()) return new Sealed(client, options);
     const why = globalThis.isSecureContext === false ? "private conversations require HTTPS" : "this browser is too old for private conversations: update it";
     throw new Refusal("unsupported_version", why);
   }
 
+  /** The encryption state of this device. */
   get state(): DeviceState {
     return this.world?.account.state ?? "starting";
   }
 
-  /** The user's devices and recovery codes. */
+  /** The user's active devices and recovery codes. */
   get devices(): Listed[] {
     return this.world?.account.listed ?? [];
   }
 
+  /** The security events that the user has not dismissed yet. */
   get news(): News[] {
     return this.world?.account.news ?? [];
   }
 
+  /** Whether the user has at least one recovery code. */
   get hasRecoveryCode(): boolean {
     return this.devices.some(({ kind }) => kind === "recovery");
   }
 
+  /** Adds a listener for one of the {@link SealedEvents}, and returns a function that removes it. */
   on<E extends keyof SealedEvents>(event: E, listener: (event: SealedEvents[E]) => void): () => void {
     const set = this.listeners.get(event) ?? new Set();
     this.listeners.set(event, set.add(listener));
     return () => void set.delete(listener);
   }
 
-  /** Reads the user's devices and follows them. Makes the first keys of a user who has none. All other methods do this by themselves. */
+  /**
+   * Loads the user's devices and subscribes to changes. If the user has no keys, it creates the first ones, so that other
+   * users can add this user to private conversations. Methods that need the keys call it automatically.
+   */
   async start(): Promise<void> {
     await this.account();
   }
 
-  /** On a new device: shows a code once a device that is in waits for it, and resolves when that one has let it in. */
+  /**
+   * Requests approval of this new device. When an approved device calls {@link awaitDevice}, `code` is called with a code
+   * for the user to type there. Resolves once this device is approved.
+   */
   async askToBeLetIn({ code, signal }: { code(code: string): void; signal?: AbortSignal }): Promise<void> {
     return askToBeLetIn(await this.account(), this.session(), (digits) => tell(code, digits), signal);
   }
 
-  /** On a device that is in: waits until a new one shows its code. */
+  /** On an approved device, waits up to 15 minutes until a new device calls {@link askToBeLetIn} and shows its code. */
   async awaitDevice({ signal }: { signal?: AbortSignal } = {}): Promise<Guest> {
     return awaitDevice(await this.account(), this.session(), signal);
   }
 
-  /** Makes a recovery code, which is kept nowhere. It replaces the older one of two. */
+  /**
+   * Generates a recovery code. The code is not stored, so show it to the user. If the user already has two, it replaces
+   * the older one.
+   */
   async makeRecoveryCode(): Promise<string> {
     return (await this.account()).makeRecoveryCode();
   }
 
-  /** Lets this device in by a recovery code. */
+  /** Approves this device with a recovery code. */
   async recover(code: string): Promise<void> {
     return (await this.account()).recover(code);
   }
 
-  /** Takes other devices out, and makes new keys for all conversations. That goes on at the next start if it is interrupted. */
+  /**
+   * Removes other devices, and rotates the keys of all private conversations. An interrupted rotation resumes at the next
+   * start.
+   */
   remove(ids: string[], { progress }: { progress?: RekeyProgress } = {}): Promise<void> {
     return this.takeOut(ids, false, progress);
   }
 
+  /** Acknowledges a security event, which removes it from {@link news}. */
   async dismiss(news: News): Promise<void> {
     return (await this.account()).dismiss(news);
   }
 
-  /** Says "that was not me": takes out both devices and all that they have let in, or denies that the user has started anew. */
+  /**
+   * Rejects a security event that the user did not cause. For a device approval, it removes the new device, the approving
+   * device, and all devices that they approved. For a key reset, it disputes the reset.
+   */
   async disown(news: News, { progress }: { progress?: RekeyProgress } = {}): Promise<void> {
     if (news.kind === "anew") return (await this.account()).deny();
     await this.takeOut([news.device.id, ...(news.by ? [news.by.id] : [])], true, progress);
     await this.dismiss(news);
   }
 
-  /** For a user without any device or code. He reads a conversation again once another member lets him back in. */
+  /**
+   * Resets the user's keys and makes this the only device. It is the last resort for a user who has lost all devices and
+   * recovery codes. The user can read each conversation again only after another member readmits them.
+   */
   async startAnew(): Promise<void> {
     return (await this.account()).startAnew();
   }
 
-  /** Deletes all that this device keeps of the user, also without a connection. It stays in the list until another device removes it. */
+  /**
+   * Deletes the user's keys and other encryption data from this device. It works offline. The device stays in the user's
+   * device list until another device removes it.
+   */
   async signOut(user = this.client.welcome?.user): Promise<void> {
     await this.reset();
     if (user) await forget(this.options.store, user);
   }
 
-  /** Takes the logs that the service has now for the true ones, after `rolled_back`. Devices and members that were removed may be in them. */
+  /**
+   * Trusts the server's current key logs after a `rolled_back` error. Call it only after the operator has confirmed a
+   * restore from backup. Devices and members that were removed since the backup have access again.
+   */
   async acceptRestore(): Promise<void> {
     const { account } = await this.load();
     await this.reset();
@@ -165,63 +229,78 @@ export class Sealed implements Sealer {
     await this.start();
   }
 
-  /** The code that two people compare. Undefined for a user without keys. */
+  /**
+   * Returns a user's key fingerprint, which two people can compare to verify the user's devices. Returns undefined if the
+   * user has no keys.
+   */
   async codeOf(user: string): Promise<string | undefined> {
     const [log] = await this.logsOf([user]);
     return log!.number ? personCode(log!.state()) : undefined;
   }
 
-  /** Those of some users who cannot be members yet. */
+  /** Returns those of the given users who have no keys, and therefore cannot join private conversations yet. */
   async withoutKeys(users: string[]): Promise<string[]> {
     return (await this.logsOf(users)).filter(({ number }) => !number).map(({ user }) => user);
   }
 
-  /** Creates a private group with a new id. */
+  /** Creates a private group conversation. It generates an ID unless `options.conv` is set. */
   async create(options: Partial<CreateOptions> = {}): Promise<Ack & { conv: string }> {
     const { conv = `d~~g-${randomHex(10)}` } = options;
     if (!isPrivate(conv)) throw new Refusal("invalid", "the ID of a private conversation must start with d~~");
     return { ...(await this.client.create({ ...options, kind: "group", conv })), conv };
   }
 
-  /** Undefined until something of the conversation was read. */
+  /** Returns the security status of a private conversation, or undefined if the conversation has not been read yet. */
   status(conv: string): Status | undefined {
     const room = this.world?.rooms.get(conv);
     return room?.of.source.head ? room.status : undefined;
   }
 
-  /** Lets in one of the `ghosts` or `anew` of a conversation's status. */
+  /**
+   * Readmits a user who is listed in `ghosts` or `anew` of the conversation's {@link status}. Confirm the person's
+   * identity first.
+   */
   async letIn(conv: string, user: string): Promise<Ack> {
     return (await this.room(conv)).writer.key({ letIn: user });
   }
 
-  /** Opens entries again that were kept, by their field `stored`. */
+  /** Decrypts cached entries again from their `stored` field, for example after the `reread` event. */
   async reopen(conv: string, entries: OpenedEntry[]): Promise<OpenedEntry[]> {
     const page = { conv, head: 0, more: false, entries: entries.map((entry) => entry.stored ?? entry) };
     return (await (await this.room(conv)).reader.page(page)).entries;
   }
 
-  /** Like `search` of the client, on the device: in some private conversations, or in all. */
+  /**
+   * Like `Client.search`, but runs on this device. It searches the private conversations in `convs`, or all of them by
+   * default.
+   */
   async search(text: string, { convs, zone, ...query }: Query & { convs?: string[]; zone?: string } = {}): Promise<Found> {
     return this.find(convs ?? (await this.conversations()), { ...query, text: resolveDates(text, zone).text });
   }
 
+  /** Used by the client to handle a request for a private conversation. */
   async answer(request: { type: string } & Record<string, unknown>): Promise<unknown> {
     const conv = String(request["conv"]);
     if (request.type === "search") return this.find([conv], request as Query);
     if (request.type !== "history") return (await this.room(conv)).answer(request);
-    // The first page does not wait for a round trip in which the user's own log is read.
+    // Fetch the page and the user's key log concurrently, to save a round trip.
     const room = this.roomOf(await this.load(), conv);
     return (await Promise.all([room.answer(request), this.account()]))[0];
   }
 
+  /** Used by the client to encrypt a message. */
   async seal(message: Outgoing, stale: boolean): Promise<{ id: string }> {
     const room = await this.room(message.conv!);
     const frame = await room.writer.message(message, stale);
-    if (room !== this.world?.rooms.get(room.conv)) throw new ChatError("behind", "the keys are being reloaded: try again"); // the outbox asks again
+    // The outbox retries.
+    if (room !== this.world?.rooms.get(room.conv)) throw new ChatError("behind", "the keys are being reloaded: try again");
     return frame;
   }
 
-  /** Waits for as long as the service cannot answer: a subscription leaves nothing out. */
+  /**
+   * Used by the client to decrypt a subscription's entries. It retries temporary errors indefinitely, so that no entry is
+   * skipped.
+   */
   async unseal(conv: string, entries: Entry[], from: number): Promise<Entry[]> {
     for (let tries = 0; entries.length; tries++) {
       try {
@@ -248,7 +327,7 @@ export class Sealed implements Sealer {
       const { store, name = "", user: expected } = this.options;
       const read = (user: string) => Promise.all([Memory.load(store, user), loadDevices(store, user)]);
       const early = expected ? read(expected) : undefined;
-      early?.catch(() => {}); // it is awaited below, unless something else fails first
+      early?.catch(() => {}); // avoid an unhandled rejection; it is awaited below
       const { user, features } = this.client.welcome ?? (await this.client.ready());
       if (!features?.includes("sealed")) throw new Refusal("unsupported_version", "this server does not support private conversations");
       if (expected && user !== expected) throw new Refusal("invalid", `the token belongs to ${user}, not to ${expected}`);
@@ -269,14 +348,14 @@ export class Sealed implements Sealer {
     const { account } = world;
     world.started ??= account.start().then(() => this.follow(world));
     await world.started.finally(() => world.following || (world.started = undefined));
-    account.renew().catch(() => {}); // it tries again in an hour
+    account.renew().catch(() => {}); // a failed renewal is retried after an hour
     return account;
   }
 
   private follow(world: World): void {
     const { account } = world;
     if (!account.log.number || world !== this.world) return;
-    const read = () => void account.read().catch(() => {}); // the next use reads it
+    const read = () => void account.read().catch(() => {}); // on failure, the next use reads the log
     world.following = this.client.subscribe(account.log.conv, { from: account.directory.source(account.user).last + 1, entries: read });
     const resume = async () => (await this.options.store.get(rowOf("rekey", account.user))) && this.rekey(account);
     resume().catch(() => {});
@@ -318,7 +397,7 @@ export class Sealed implements Sealer {
     return users.map(directory.log);
   }
 
-  /** The private conversations that the user is in, the newest first. */
+  /** Returns the user's private conversations, most recently active first. */
   private async conversations(): Promise<string[]> {
     const all = new Set<string>();
     let before: string | undefined;
@@ -352,7 +431,7 @@ export class Sealed implements Sealer {
     let failure: unknown;
     for (const [done, conv] of convs.entries()) {
       tell(progress, done, convs.length);
-      // Where this user cannot write, the next writer makes the key.
+      // If this user may not create a key, the next member who sends a message will.
       await (await this.room(conv)).writer.mend().catch((error: ChatError) => error.retry !== false && (failure ??= error));
     }
     if (failure) throw failure;

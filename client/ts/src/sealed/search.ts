@@ -1,19 +1,23 @@
-// Search on the device, with the queries of docs/conversations.md: the service has no index of private conversations.
+// Searches private conversations on the device, because the server cannot index them. The query syntax is in
+// docs/guides/search-and-drafts.md.
 import { structureOf } from "../message.js";
 import type { Entry, Found, Hit, Page } from "../protocol.js";
 import { Refusal } from "./bytes.js";
 
 export interface Query {
-  /** With its dates as moments, as `resolveDates` writes them. */
+  /** The search query, with its dates converted to timestamps by `resolveDates`. */
   text?: string;
+  /** Whether words also match as prefixes. */
   prefix?: boolean;
-  /** In place of a text: what mentions the user. */
+  /** Finds the messages that mention the user, instead of searching for `text`. */
   mentions?: boolean;
+  /** The maximum number of hits, up to 100. The default is 20. */
   limit?: number;
+  /** The pagination cursor from the previous page. */
   before?: string;
 }
 
-/** Gives the opened messages of a conversation before a seq, or the newest, with its kind and title. */
+/** Returns the decrypted messages before a sequence number, or the latest ones, with the conversation's kind and title. */
 export type ReadMessages = (conv: string, before: number | undefined, limit: number) => Promise<Page & Pick<Hit, "kind" | "title">>;
 
 interface Word {
@@ -24,11 +28,11 @@ interface Word {
 
 type Marks = NonNullable<Hit["marks"]>;
 
-const readMax = 2000; // messages for one page of hits
+const readMax = 2000; // messages scanned per page of results
 const excerptMax = 200;
 const excerptBefore = 60;
 
-// Where words are not separated each character counts as one, so that any part of a text is a phrase.
+// In scripts without spaces, each character counts as a word, so that any substring can match as a phrase.
 const unspaced = String.raw`\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}\p{So}`;
 const word = new RegExp(String.raw`[${unspaced}]\p{M}*|(?:(?![${unspaced}])[\p{L}\p{N}]\p{M}*)+(?:[+#]+(?![\p{L}\p{N}]))?`, "gu");
 const part = /["“”„‟«»「」『』]([^"“”„‟«»「」『』]*)(.?)|\S+/g;
@@ -36,7 +40,7 @@ const part = /["“”„‟«»「」『』]([^"“”„‟«»「」『』]*)
 const fold = (text: string): string => text.normalize("NFKD").replace(/[\u0300-\u036f\ufe0e\ufe0f]/g, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
 const wordsOf = (text: string): Word[] => [...text.matchAll(word)].map(({ 0: one, index }) => ({ folded: fold(one), from: index, to: index + one.length }));
 
-/** Gives what says where a message matches, or that it does not. */
+/** Returns a function that gives the match positions in a message, or undefined if the message does not match. */
 export function matcher({ text: query = "", prefix, mentions }: Query, user: string): (message: Entry) => Marks | undefined {
   const filters: ((message: Entry) => boolean)[] = [];
   const phrases: { words: string[]; begins: boolean }[] = [];
@@ -69,7 +73,7 @@ export function matcher({ text: query = "", prefix, mentions }: Query, user: str
   };
 }
 
-/** The part of a text around its first mark. */
+/** Returns an excerpt of a text around its first match. */
 function excerpt(text: string, marks: Marks): { text: string; marks: Marks } {
   if (text.length <= excerptMax) return { text, marks };
   const atCharacter = (at: number) => at - Number(/[\udc00-\udfff]/.test(text.charAt(at)));
@@ -82,13 +86,13 @@ function excerpt(text: string, marks: Marks): { text: string; marks: Marks } {
   };
 }
 
-/** Where the search stands in one conversation. */
+/** The position of a search in one conversation. */
 interface Cursor extends Pick<Hit, "conv" | "kind" | "title"> {
-  /** All from here on was looked at. */
+  /** All messages from this sequence number on have been examined. */
   before?: number | undefined;
-  /** Read and not looked at yet, the oldest first. */
+  /** Messages that were fetched but not examined yet, oldest first. */
   ahead: Entry[];
-  /** Where the next page is; 0 at the beginning of the conversation. */
+  /** The cursor for the next history page; 0 at the start of the conversation. */
   next?: number | undefined;
 }
 
@@ -102,7 +106,10 @@ function cursorsOf(convs: string[], before: string | undefined): Cursor[] {
   }
 }
 
-/** Finds messages in conversations, the newest first. A page may be short: while it has `before` there is more to read. */
+/**
+ * Searches conversations, most recent messages first. A page may have few or no hits; there are more pages as long as it
+ * has `before`.
+ */
 export async function search(read: ReadMessages, convs: string[], query: Query, user: string): Promise<Found> {
   const match = matcher(query, user);
   const hits: Hit[] = [];

@@ -1,9 +1,10 @@
-// The secrets of users and conversations: what follows from one, and how a device finds them in boxes and links.
+// The secrets of users and conversations: key derivation, and recovering secrets from wrapped keys ("boxes") and
+// links.
 import { decode, encode, join, parsed, str8, type Bytes } from "./bytes.js";
 import { Hpke } from "./hpke.js";
 import { aesKey, decrypt, encrypt, fromSeed, hmac, hmacKey, type KeyPair } from "./primitives.js";
 
-/** Where a statement stands: in which log, and behind which state. */
+/** The position of a statement: its log and the preceding state. */
 export interface Place {
   conv: string;
   before: string;
@@ -11,7 +12,7 @@ export interface Place {
 
 export const label = (use: string, { conv, before }: Place): Bytes => join(`chatnode ${use} 1`, str8(conv), decode(before));
 
-/** A secret, with the place of the statement that made it. */
+/** A secret, bound to the position of the statement that created it. */
 export class Secret {
   private readonly prk: Promise<CryptoKey>;
   private readonly keys = new Map<string, Promise<CryptoKey>>();
@@ -24,7 +25,7 @@ export class Secret {
     this.prk = hmacKey(bytes);
   }
 
-  /** HKDF-Expand, of which one block is enough. */
+  /** Derives a key with HKDF-Expand. A single block of output is enough. */
   async derive(use: string): Promise<Bytes> {
     return hmac(await this.prk, label(use, this.place), 1);
   }
@@ -34,7 +35,7 @@ export class Secret {
     return this.keys.get(use)!;
   }
 
-  /** Of a user's secret: the pair for which the secrets of conversations are sealed. */
+  /** For a user's secret, returns the key pair for which conversation secrets are wrapped. */
   pair(): Promise<KeyPair> {
     return (this.boxPair ??= this.derive("box").then((seed) => fromSeed("X25519", seed)));
   }
@@ -48,7 +49,7 @@ export class Secret {
   }
 }
 
-/** Gives what seals a secret for one reader after another, in the statement at a place. */
+/** Returns a function that wraps a secret for a recipient's public key, bound to the statement at the given position. */
 export function boxer(at: Place, secret: Secret): (to: Bytes) => Promise<string> {
   const hpke = new Hpke(label("box", at));
   return async (to) => encode(await hpke.seal(to, secret.bytes));
@@ -59,7 +60,7 @@ export async function unbox(at: Place, box: string | undefined, own: KeyPair): P
   return bytes?.length === 80 ? new Hpke(label("box", at)).open(own, bytes) : undefined;
 }
 
-/** Runs work one at a time, in the order of the calls. */
+/** Returns a function that runs asynchronous tasks one at a time, in the order of the calls. */
 export function queue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
@@ -71,24 +72,24 @@ export function queue(): <T>(work: () => Promise<T>) => Promise<T> {
 
 const linksMax = 255;
 
-/** The secrets of a log's keys that a device can have. A key is opened when it is first needed. */
+/** The secrets of a log's keys that this device can decrypt. Each key is decrypted on first use. */
 export abstract class Secrets<Key extends Place> {
   private readonly known = new Map<Key, Secret>();
-  private readonly reaches = new Map<Key, Key[]>(); // by the links that hold
+  private readonly reaches = new Map<Key, Key[]>(); // the older keys that each key's valid links lead to
   private readonly tried = new Set<Key>();
   private readonly inTurn = queue();
 
-  /** @param keys those of the log, the oldest first. The array grows with it. */
+  /** @param keys The log's keys, oldest first. The array grows as the log grows. */
   constructor(protected readonly keys: readonly Key[]) {}
 
-  /** What the device's boxes have for a key. */
+  /** Returns the candidate secrets for a key, from the wrapped keys that this device can decrypt. */
   protected abstract unbox(key: Key): Promise<(Bytes | undefined)[]>;
-  /** Each link of a key, with the keys that it may lead to. */
+  /** Returns each link of a key, with the older keys that it may lead to. */
   protected abstract links(key: Key): [link: Bytes, to: Key[]][];
-  /** Whether a secret is the one that the statement has signed for. Neither a box nor a link says so. */
+  /** Returns whether a secret is the one that the statement signed. Decrypting a wrapped key or link does not prove that. */
   protected abstract fits(key: Key, secret: Secret): Promise<boolean>;
 
-  /** The secret of a key, from its box or through the links of later ones. */
+  /** Returns the secret of a key, from its wrapped key or through the links of later keys. */
   async of(wanted: Key): Promise<Secret | undefined> {
     if (this.known.has(wanted)) return this.known.get(wanted);
     return this.inTurn(async () => {
@@ -98,12 +99,15 @@ export abstract class Secrets<Key extends Place> {
     });
   }
 
-  /** The device has other keys now, or more boxes. */
+  /** Forgets failed attempts, after the device got new keys or new wrapped keys. */
   tryAgain(): Promise<void> {
     return this.inTurn(async () => this.tried.clear());
   }
 
-  /** Of some keys, the known ones that a new key has to link so that it leads to all, if it links `from` anyway. */
+  /**
+   * Returns the known keys that a new key must link to, so that all of `keys` are reachable. Keys reachable from `from`
+   * are omitted.
+   */
   unreached(keys: readonly Key[], from: Key[] = []): Promise<[Key, Secret][]> {
     return this.inTurn(async () => {
       const reached = new Set(from);

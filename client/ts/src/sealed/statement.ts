@@ -1,21 +1,21 @@
-// The bytes of the signed statements in the logs of users and of conversations.
+// The binary format of the signed statements in key logs and private conversations.
 import { decode, encode, isUserID, join, list8, need, Reader, str32, str8, u32, u64, u8, zeros, type Bytes } from "./bytes.js";
 import { cardBytes, readCard, type Card, type Device } from "./device.js";
 import { isUsable } from "./primitives.js";
 import { label, type Place } from "./secret.js";
 
-/** The first byte of statements and texts. */
+/** The format version, which is the first byte of every statement and encrypted message. */
 export const form = 1;
 /** The state of a log without statements. */
 export const noState: string = /* @__PURE__ */ encode(zeros(32));
 
-/** Why a statement or a text does not count. */
+/** The reason why a statement or message is invalid. */
 export type Fault = "malformed" | "before" | "role" | "device" | "signature" | "card" | "full" | "older" | "differs" | "old_key" | "repeat";
 
 export interface Statement<Body> extends Place {
   device: string;
   signature: Bytes;
-  /** What is signed. Its hash is the next state. */
+  /** The signed bytes. Their hash is the log's next state. */
   say: Bytes;
   body: Body;
 }
@@ -43,7 +43,7 @@ export interface UserBody {
   kind: (typeof kinds)[number];
   cards: Card[];
   gone: string[];
-  /** The next key of the user. */
+  /** The user's new key, if the statement rotates it. */
   key?: { public: Bytes; links: Bytes[] } | undefined;
 }
 
@@ -69,7 +69,10 @@ export const [none, writer, admin, owner] = [0, 2, 3, 4];
 export const [fromJoin, allHistory] = [1, 2];
 export const membersMax = 500;
 
-/** What a statement says of one member: the role, and which state of the member's own log holds. Without a role there is no state. */
+/**
+ * One member's role and pinned key log state in a statement. An item with the role `none` removes the member and has no
+ * state.
+ */
 export interface Item {
   user: string;
   role: number;
@@ -80,7 +83,7 @@ export interface Item {
 export interface ConvBody {
   check: string;
   policy: number;
-  /** Empty for the same as before. */
+  /** The new title; empty keeps the current one. */
   title: string;
   items: Item[];
   links: { key: number; link: Bytes }[];
@@ -93,7 +96,7 @@ export function convBodyBytes({ check, policy, title, items, links }: ConvBody):
 
 export function readConvBody(r: Reader): ConvBody {
   const [check, policy, title, count] = [r.name(32), r.u8(), r.str32(), r.u32()];
-  need(count <= 2 * membersMax && (policy === fromJoin || policy === allHistory)); // all go, and as many come
+  need(count <= 2 * membersMax && (policy === fromJoin || policy === allHistory)); // enough to remove all members and add as many new ones
   const items = r.list(() => {
     const [user, role] = [r.str8(), r.u8()];
     const item = { user, role, number: role && r.u32(), state: role ? r.name(32) : noState };

@@ -1,17 +1,22 @@
-// What a device keeps: its key pairs, and the newest states of logs, which only show lies sooner.
+// The persistent state of a device: its key pairs, and the latest state of each log, which is used to detect
+// rollbacks.
 import { BrowserStorage, type Storage } from "../storage.js";
 import { decode, encode, Refusal } from "./bytes.js";
 import { Device, kindDevice } from "./device.js";
 import { fromSeed, generate, newSeed, type KeyPair } from "./primitives.js";
 
-/** Keeps the keys in the browser, for all tabs and the service worker of this site. Scripts can use them, but not read them. */
+/**
+ * Stores a device's encryption keys in IndexedDB, shared by all tabs and the service worker of the site. Where the browser
+ * can store them that way, the private keys are not extractable: scripts can use them but not read them.
+ */
 export class BrowserDeviceStore extends BrowserStorage {
+  /** @param name The name of the IndexedDB database. */
   constructor(name = "chatnode-device") {
-    super(name, "strict"); // the log relies on a key as soon as it is stored
+    super(name, "strict"); // a key must be durable before the key log refers to it
   }
 }
 
-/** A pair is a seed where the storage cannot hold a CryptoKey. */
+/** A stored device. A key pair is stored as a seed if the storage cannot hold a CryptoKey. */
 interface Row {
   made: number;
   signs: KeyPair | string;
@@ -34,8 +39,8 @@ async function deviceOf(user: string, { signs, boxes }: Row): Promise<Device> {
 }
 
 /**
- * The pairs that this device has had or has asked to be let in with, the newest first. The log says which of them counts, so
- * tabs need no lock: each stores a pair before it names it to the service.
+ * Returns all key pairs that this device has created, newest first. The key log determines which one is active. Tabs need
+ * no lock, because each stores a pair before sending it to the server.
  */
 export async function loadDevices(store: Storage, user: string): Promise<Device[]> {
   const rows = (await store.list(rowOf("device", user))).map(([, row]) => row as Row | null).filter((row): row is Row => !!row && isWhole(row));
@@ -44,7 +49,7 @@ export async function loadDevices(store: Storage, user: string): Promise<Device[
 
 const isWhole = (row: Row): boolean => [row.signs, row.boxes].every((pair) => typeof pair === "string" || !!pair?.private?.algorithm);
 
-/** Makes and stores a pair. Old ones go, unless they are `needed`. */
+/** Generates and stores a key pair. It deletes the oldest pairs beyond the limit, unless they are `needed`. */
 export async function newDevice(store: Storage, user: string, made: number, needed: (id: string) => boolean): Promise<Device> {
   const keep = async (row: Row) => {
     const device = await deviceOf(user, row);
@@ -74,7 +79,7 @@ interface Log {
 
 type States = Record<string, [number: number, state: string]>;
 
-/** The newest state that this device has known of each log. */
+/** Remembers the latest state that this device has seen of each log. */
 export class Memory {
   private dirty = false;
   private saved: Promise<unknown> = Promise.resolve();
@@ -90,13 +95,13 @@ export class Memory {
     return new Memory(store, key, ((await store.get(key)) as States | undefined) ?? {});
   }
 
-  /** Whether a log that was read to its end lacks what this device has known of it. */
+  /** Returns whether a fully read log is missing a state that this device saw earlier. */
   differs(log: Log): boolean {
     const known = this.states[log.conv];
     return !!known && log.state(known[0]) !== known[1];
   }
 
-  /** Refuses to go on with a log that differs: a removed device or member may be back in it. */
+  /** Throws `rolled_back` if the log differs, because a removed device or member could be active in it again. */
   check(log: Log): void {
     if (this.differs(log)) {
       throw new Refusal("rolled_back", `${log.conv} differs from what this device saw earlier: the server was restored from a backup or tampered with`);
@@ -110,13 +115,14 @@ export class Memory {
     this.dirty = true;
   }
 
-  /** Waits for what is being stored. */
+  /** Waits for pending writes to the storage. */
   async settled(): Promise<void> {
     await this.saved;
   }
 
   private async save(): Promise<void> {
-    const all = ((await this.store.get(this.key).finally(() => (this.dirty = false))) as States | undefined) ?? {}; // other tabs write there too
+    // Merge with the states from other tabs.
+    const all = ((await this.store.get(this.key).finally(() => (this.dirty = false))) as States | undefined) ?? {};
     for (const [conv, known] of Object.entries(this.states)) if (known[0] > (all[conv]?.[0] ?? 0)) all[conv] = known;
     await this.store.set(this.key, Object.fromEntries(Object.entries(all).slice(-statesKept)));
   }

@@ -1,4 +1,4 @@
-// Seals and opens messages, edits, deletions and reactions. sealed/text.go does the same.
+// Encrypts and decrypts messages, edits, deletions and reactions. sealed/text.go implements the same format.
 import { hex } from "../ids.js";
 import { allZero, decode, encode, fromHex, join, need, parsed, random, Reader, str8, u64, u8, utf8, zeros, type Bytes } from "./bytes.js";
 import { contentBytes, faultOf, readContent, type Content, type TextType } from "./content.js";
@@ -11,7 +11,7 @@ import { form, writer, type Fault } from "./statement.js";
 const padTo = 64;
 const typeNumbers = { message: 2, edit: 6, redact: 7, react: 8 };
 
-/** A text as the service has it, and where. */
+/** An encrypted entry, as the server stores it. */
 export interface Stored {
   seq: number;
   type: TextType;
@@ -21,15 +21,18 @@ export interface Stored {
 }
 
 export interface Text {
-  /** In hexadecimal digits. It stays the same when the text is sealed again. */
+  /** The message ID in hexadecimal. It stays the same when the message is encrypted again. */
   id: string;
-  /** The writer was shown this Merkle root over the first `seen` entries. The reader has to hold it against his own. */
+  /**
+   * The sender saw the Merkle root `root` over the first `seen` entries. The recipient must check it against its own
+   * history.
+   */
   seen: number;
   root: string;
   content: Content;
 }
 
-/** What a stored text has in clear. */
+/** The unencrypted header fields of an encrypted message, and its ciphertext. */
 export interface Envelope {
   tag: string;
   key: number;
@@ -49,7 +52,7 @@ export function envelopeOf(type: string, text: string): Envelope | undefined {
   });
 }
 
-/** The id of a text, without the cost of decoding all of it. */
+/** Returns the ID of an encrypted message without decoding the whole message. */
 export function idOf(text: string): string | undefined {
   const start = text.lastIndexOf(".") + 1;
   return parsed(() => hex(decode(text.slice(start, start + 24)).slice(1, 17)));
@@ -59,7 +62,7 @@ function headOf(state: string, { type, target = 0, sender }: Omit<Stored, "seq" 
   return join("chatnode text 1", decode(state), u8(typeNumbers[type]), u64(target), str8(sender), decode(device), fromHex(id));
 }
 
-/** The service counts the reactions to a message by their tags. Taking one back has none. */
+/** Returns the tag by which the server counts a reaction. An empty emoji, which removes a reaction, has no tag. */
 export async function tagOf(secret: Secret, target: number, emoji: string): Promise<string> {
   return emoji && encode((await hmac(await secret.key("tag"), u64(target), utf8(emoji.replace(/[\ufe0e\ufe0f]/g, "")))).subarray(0, 12));
 }
@@ -74,7 +77,10 @@ export async function sealText(key: ConvKey, secret: Secret, device: Device, typ
   return `${tag}${key.seq}.${encode(join(u8(form), fromHex(text.id), decode(device.id), sealed))}`;
 }
 
-/** Decrypts a text under the key with a state, and verifies it. `signer` gives the public key of its device, or why there is none. */
+/**
+ * Decrypts and verifies a message with the key that has the given state. `signer` returns the signing device's public key,
+ * or an error reason.
+ */
 export async function openWith<Why extends string>(
   state: string, secret: Secret, stored: Stored, envelope: Envelope, signer: () => Bytes | Why,
 ): Promise<Text | Fault | Why> {
@@ -98,8 +104,9 @@ export async function openWith<Why extends string>(
 }
 
 /**
- * Opens a text, and decides whether it counts, but for its root and for repeats. The log must have all that stands before it.
- * After `unknown_device` read the sender's log once more: if that stays, the device is not his.
+ * Decrypts and validates a message, except for its Merkle root and replays. The log must include all earlier statements.
+ * After `unknown_device`, refresh the sender's key log and try again. If the result is the same, the device does not
+ * belong to the sender.
  */
 export async function openText(log: ConvLog, secrets: ConvSecrets, stored: Stored): Promise<Text | Fault | "no_secret" | "unknown_device"> {
   const envelope = envelopeOf(stored.type, stored.text);

@@ -1,4 +1,4 @@
-// What counts in the log of a user's devices and keys. sealed/userlog.go has the same rules.
+// The validation rules for a user's key log. sealed/userlog.go implements the same rules.
 import type { Box, Entry } from "../protocol.js";
 import { encode, parsed, type Bytes } from "./bytes.js";
 import { deviceID, isProven, kindCode, kindDevice, type Card, type Device } from "./device.js";
@@ -15,26 +15,29 @@ export interface UserKey extends Place {
   life: number;
 }
 
-/** A statement that counts. A life is the part of the log from `begin` or `anew` to the next `anew`. */
+/**
+ * A valid statement. A generation ("life") is the part of the log from a `begin` or `anew` statement up to the next key
+ * reset.
+ */
 interface Step extends Place {
   state: string;
-  /** The number that began it. */
+  /** The number of the statement that started this generation. */
   life: number;
-  /** The newest one. */
+  /** The user's current key. */
   key: UserKey;
-  /** The number of the newest statement that took a device out. */
+  /** The number of the latest statement that removed a device. */
   removal: number;
   boxes: Box[];
 }
 
-/** A card in the log. */
+/** A card that was added to the key log. */
 export interface Held extends Card {
   id: string;
   by: string;
   time: number;
   came: number;
   went?: number;
-  /** The id that the device had before any renewal. */
+  /** The device's original ID, before any renewal. */
   first: string;
 }
 
@@ -43,14 +46,14 @@ export class UserLog {
   readonly steps: Step[] = [];
   readonly keys: UserKey[] = [];
   readonly cards = new Map<string, Held>();
-  /** Somebody has started anew, and an older device says that it was not the user. */
+  /** Whether a device from before the latest key reset has disputed that reset. */
   denied = false;
 
   constructor(readonly user: string) {
     this.conv = `d~${user}`;
   }
 
-  /** How many statements count. They are numbered from 1. */
+  /** The number of valid statements. Statements are numbered from 1. */
   get number(): number {
     return this.steps.length;
   }
@@ -63,13 +66,13 @@ export class UserLog {
     return this.steps[number - 1]!;
   }
 
-  /** The newest number in the life of another. */
+  /** Returns the number of the last statement in the same generation as the given statement. */
   endOfLife(number: number): number {
     while (this.steps[number]?.life === this.at(number).life) number++;
     return number;
   }
 
-  /** The card of a device that is in at a number, or came later in that life. */
+  /** Returns a device's card if the device was active at the given statement or was added later in the same generation. */
   since(number: number, id: string): Held | undefined {
     const card = this.cards.get(id);
     return card && this.at(card.came).life === this.at(number).life && !(card.went && card.went <= number) ? card : undefined;
@@ -79,17 +82,17 @@ export class UserLog {
     return !!this.since(this.number, id);
   }
 
-  /** Whether a device was in when somebody started anew. */
+  /** Returns whether a device was active until a key reset replaced it. */
   isReplaced(id: string): boolean {
     return this.cards.has(id) && !this.cards.get(id)!.went && !this.isIn(id);
   }
 
-  /** The devices and recovery codes that are in. */
+  /** The active devices and recovery codes. */
   get present(): Held[] {
     return [...this.cards.values()].filter(({ id }) => this.isIn(id));
   }
 
-  /** Takes the next statement, one at a time. If it does not count, says why; the log goes on without it. */
+  /** Processes the next statement. Calls must not overlap. An invalid statement is skipped, and the reason is returned. */
   async add({ sender, text = "", time }: Entry, boxes: Box[] = []): Promise<Fault | undefined> {
     const judged = await this.judge(sender, text);
     if (typeof judged === "string") return judged;
@@ -150,7 +153,8 @@ function isWellFormed({ body: { kind, cards, gone, key }, device }: Statement<Us
   const oneDevice = cards.length === 1 && cards[0]!.kind === kindDevice;
   switch (kind) {
     case "change":
-      // Who takes itself out would know the next secret: a thief would vanish from the list, and read on.
+      // A device must not remove itself, because it would know the next secret. An attacker could then disappear
+      // from the list and keep reading.
       return !gone.includes(device) && (!!key || (!gone.length && cards.length > 0));
     case "renew":
       return oneDevice && gone.length === 1 && gone[0] === device && !!key;
@@ -161,7 +165,7 @@ function isWellFormed({ body: { kind, cards, gone, key }, device }: Statement<Us
   }
 }
 
-/** The secrets of the user's own log, as far as some devices can open them. */
+/** The secrets of the user's own key log that the given devices can decrypt. */
 export class UserSecrets extends Secrets<UserKey> {
   constructor(
     readonly log: UserLog,
