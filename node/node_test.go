@@ -53,8 +53,12 @@ func TestValidateNamesEveryFault(t *testing.T) {
 		{"listen.client: 0.0.0.0:1 is reachable", func(c *Config) { c.Listen.Client = "0.0.0.0:1" }},
 		{"listen.peer: :1 is reachable", func(c *Config) { c.Listen.Peer, c.TLS.PeerAuto = ":1", false }},
 		{"tls.peer_life", func(c *Config) { c.TLS.PeerLife = time.Second }},
-		{"listen.peer: 127.0.0.1:7400 is listen.client, too", func(c *Config) { c.Listen.Client, c.Listen.Peer = "127.0.0.1:7400", "127.0.0.1:7400" }},
-		{"listen.debug: 127.0.0.1:7401 is listen.peer", func(c *Config) { c.Listen.Peer, c.Listen.Debug = "127.0.0.1:7401", "127.0.0.1:7401" }},
+		{"listen.peer: 127.0.0.1:7400 is also used by listen.client", func(c *Config) {
+			c.Listen.Client, c.Listen.Peer = "127.0.0.1:7400", "127.0.0.1:7400"
+		}},
+		{"listen.debug: 127.0.0.1:7401 is also used by listen.peer", func(c *Config) {
+			c.Listen.Peer, c.Listen.Debug = "127.0.0.1:7401", "127.0.0.1:7401"
+		}},
 		{"listen.debug", func(c *Config) { c.Listen.Debug = "10.0.0.1:1"; c.Insecure = true }},
 		{"advertise.peer", func(c *Config) { c.Advertise.Peer = "example.org:0" }},
 		{"advertise.client", func(c *Config) { c.Advertise.Client = strings.Repeat("a", 255) + ":1" }},

@@ -29,12 +29,15 @@ func tooLarge(format string, limits ...any) error {
 	return chat.E("decode", chat.TooLarge, fmt.Sprintf(format, limits...), nil)
 }
 
-// IDRule describes the IDs that [chat.ValidID] accepts, for use in error messages.
-const IDRule = "1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +"
+// IDRule describes the IDs that [chat.ValidID] accepts: their length, and the characters that they may contain.
+const IDRule = "1 to 64 of A-Z a-z 0-9 - _ . : @ ~ +"
+
+// idCharacters is the wording of [IDRule] in error messages. IDRule itself is a released constant, so its value cannot change.
+const idCharacters = "1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +"
 
 // Check implements [Request] for those that need no more than a conversation.
 func (h *Header) Check() error {
-	return require(chat.ValidConvID(h.Conv), "conv must be a conversation ID of "+IDRule)
+	return require(chat.ValidConvID(h.Conv), "conv must be a conversation ID of "+idCharacters)
 }
 
 // checkChange validates the header of a request that appends an entry to a conversation.
@@ -69,7 +72,7 @@ func (v *HelloRequest) Check() error {
 		return chat.E("hello", chat.Unauthenticated, fmt.Sprintf("the token must be at most %d bytes long", TokenBytesMax), nil)
 	}
 	if v.Device != "" && !chat.ValidID(string(v.Device)) {
-		return invalid("device must be a device ID of " + IDRule)
+		return invalid("device must be a device ID of " + idCharacters)
 	}
 	if !v.given.has(fVersion) {
 		v.Version = Version
@@ -104,7 +107,7 @@ func (v *CreateRequest) Check() error {
 		return nil
 	}
 	if !chat.ValidID(string(v.Conv)) || v.To != "" {
-		return invalid("a group or channel requires conv (" + IDRule + ") and does not accept to")
+		return invalid("a group or channel requires conv (" + idCharacters + ") and does not accept to")
 	}
 	for _, c := range v.Members {
 		if !chat.ValidUserID(string(c.User)) || c.Role == chat.NoRole {
@@ -124,7 +127,7 @@ func (v *SendRequest) Check() error {
 	case v.To != "" && !chat.ValidUserID(string(v.To)):
 		return invalid("to must be a user ID of " + chat.UserIDRule)
 	case v.Conv != "" && !chat.ValidConvID(v.Conv):
-		return invalid("conv must be a conversation ID of " + IDRule)
+		return invalid("conv must be a conversation ID of " + idCharacters)
 	case !v.given.has(fText) && len(v.Attachments) == 0 && !v.Forwards():
 		return invalid("the text field is required")
 	case v.given.has(fAfter) && v.After.IsZero():
@@ -306,7 +309,7 @@ func (v *DeleteRequest) Check() error { return v.checkChange() }
 // Check implements [Request].
 func (v *WatchRequest) Check() error {
 	if v.Conv != "" && !chat.ValidConvID(v.Conv) {
-		return invalid("conv must be a conversation ID (" + IDRule + "), or be omitted for direct conversations")
+		return invalid("conv must be a conversation ID (" + idCharacters + "), or be omitted for direct conversations")
 	}
 	if v.Users == nil && !v.given.has(fUsers) {
 		return invalid("the users field is required; list the users to watch, or send an empty list to stop watching")
@@ -327,7 +330,7 @@ func (v *PresenceRequest) Check() error {
 // Check implements [Request].
 func (v *SearchRequest) Check() error {
 	return cmp.Or(
-		require(v.Conv == "" || chat.ValidConvID(v.Conv), "conv must be a conversation ID of "+IDRule),
+		require(v.Conv == "" || chat.ValidConvID(v.Conv), "conv must be a conversation ID of "+idCharacters),
 		require((v.Text == "") == v.Mentioned, "specify exactly one of text and mentions"),
 		atMost("limit", v.Limit, HitsMax),
 		v.checkPlace(v.Place),

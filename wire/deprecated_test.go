@@ -27,7 +27,8 @@ func TestDeprecatedNames(t *testing.T) {
 	}
 	var f wire.Frames
 	f.Commit(append(f.Begin(), "{}"...))
-	if f.Reset(nil); f.Count() != 0 || f.Len() != 0 {
+	f.Reset(nil)
+	if f.Count() != 0 || f.Len() != 0 {
 		t.Errorf("Reset left %q", f.Bytes())
 	}
 }

@@ -95,7 +95,7 @@ func TestDocumentedFrames(t *testing.T) {
 			same(t, text, wire.AppendBody(nil, &rep))
 		case "http problem":
 			same(t, text, wire.AppendProblem(nil, &wire.Problem{
-				Status: 503, Code: chat.Busy, Detail: "the group's queue is full", RequestID: "5f0c9a52d1e07b34", RetryAfterMS: 50,
+				Status: 503, Code: chat.Busy, Detail: "too many writes are queued for the Raft group: try again later", RequestID: "5f0c9a52d1e07b34", RetryAfterMS: 50,
 			}))
 		default:
 			t.Errorf("a sample of kind %q", kind)

@@ -78,7 +78,8 @@ func (a *app) writeCheck(r datadir.Report) error {
 		fmt.Fprintf(a.stdout, "\nuploaded files and previews: %d sound, %d missing, %d damaged\n", f.Sound, f.Missing, len(f.Damaged))
 	}
 	if len(r.Files.Damaged) > 0 {
-		fmt.Fprintf(a.stdout, "Move these corrupt files out of the directory. The node will then download them from other replicas:\n  %s\n", strings.Join(r.Files.Damaged, "\n  "))
+		fmt.Fprintf(a.stdout, "Move these corrupt files out of the directory. The node will then download them from other replicas:\n  %s\n",
+			strings.Join(r.Files.Damaged, "\n  "))
 	}
 	if r.Fault != "" {
 		fmt.Fprintln(a.stdout, "\n"+r.Fault)

@@ -48,7 +48,10 @@ func TestClientCommands(t *testing.T) {
 		{name: "send creates", user: "ann", args: []string{"send", "room", "hello", "--create", "--member", "bob"}, stdout: []string{"2\n"}},
 		{name: "send lines", user: "bob", stdin: "one\n\ntwo שלום\n", args: []string{"send", "room"}, stdout: []string{"3\n", "4\n"}},
 		{name: "send to a user", user: "ann", args: []string{"send", "--to", "bob", "only you"}, stdout: []string{"2\n"}},
-		{name: "send to a mistyped name", user: "ann", args: []string{"send", "--to", "bbo", "hi"}, stdout: []string{"2\n"}, stderr: "no user named bbo has signed in"},
+		{
+			name: "send to a mistyped name", user: "ann", args: []string{"send", "--to", "bbo", "hi"},
+			stdout: []string{"2\n"}, stderr: "no user named bbo has signed in",
+		},
 		{name: "tail", user: "ann", args: []string{"tail", "room", "-n", "2"}, stdout: []string{"bob: one", "bob: two שלום"}},
 		{name: "tail from", user: "ann", args: []string{"tail", "room", "--from", "1", "--json"}, stdout: []string{`{"seq":1,`, `"type":"created"`, `{"seq":4,`}},
 		{

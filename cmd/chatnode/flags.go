@@ -29,7 +29,7 @@ var nodeOnly = regexp.MustCompile(`^(storage|raft|search)\.|^cluster\.(groups|re
 // frontendFlags declares the flags that front-ends share with nodes.
 func frontendFlags(fs *pflag.FlagSet, def node.Config) {
 	config.Declare(fs, def, func(key string) bool { return !nodeOnly.MatchString(key) })
-	fs.Lookup("origins").Usage += ", such as https://example.org or capacitor://localhost (* = any origin)"
+	fs.Lookup("origins").Usage += " or capacitor://localhost (* = any origin)"
 	fs.String("config", "",
 		"configuration file (default: the first that exists of ./chatnode.yaml, ~/.config/chatnode/chatnode.yaml, /etc/chatnode/chatnode.yaml)")
 }

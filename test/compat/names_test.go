@@ -37,13 +37,15 @@ func TestReleasedNames(t *testing.T) {
 			}
 			current := matches(flagLine, fmt.Sprint(help))
 			for _, option := range matches(flagLine, command(t, released, name, "--help")) {
-				if compared++; !slices.Contains(current, option) && !isHiddenFlag(t, name, option, current) {
+				compared++
+				if !slices.Contains(current, option) && !isHiddenFlag(t, name, option, current) {
 					t.Errorf("%s --%s was removed or has a different type", name, option)
 				}
 			}
 		}
 		for _, metric := range metricNames(t, old.binary) {
-			if compared++; !slices.Contains(currentMetrics, metric) {
+			compared++
+			if !slices.Contains(currentMetrics, metric) {
 				t.Errorf("the metric %s was removed or has a different type", metric)
 			}
 		}

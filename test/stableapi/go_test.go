@@ -117,7 +117,8 @@ func typeString(typ types.Type) string {
 		text += "[" + p.String() + " " + typeString(p.Constraint()) + "]"
 	}
 	params := list(f.Params())
-	if last := len(params) - 1; f.Variadic() {
+	if f.Variadic() {
+		last := len(params) - 1
 		params[last] = "..." + strings.TrimPrefix(params[last], "[]")
 	}
 	text += "(" + strings.Join(params, ", ") + ")"

@@ -73,7 +73,8 @@ func tokenize(text string) []string {
 	})
 }
 
-var spacing = strings.NewReplacer(" ( ", "(", "( ", "(", " )", ")", " ,", ",", " ;", ";", " ? :", "?:", " :", ":", " < ", "<", " >", ">", " [ ]", "[]", " . ", ".")
+var spacing = strings.NewReplacer(" ( ", "(", "( ", "(", " )", ")", " ,", ",", " ;", ";", " ? :", "?:", " :", ":",
+	" < ", "<", " >", ">", " [ ]", "[]", " . ", ".")
 
 // format joins tokens into readable text.
 func format(tokens []string) string { return spacing.Replace(strings.Join(tokens, " ")) }
@@ -184,7 +185,8 @@ func (s *sdk) file(name string) *declarationFile {
 			body := find(tokens, "{") + 1
 			end = body + find(tokens[body:], "}")
 		}
-		switch statement := tokens[:end]; tokens[0] {
+		statement := tokens[:end]
+		switch tokens[0] {
 		case "{", "*":
 			s.link(name, statement, exported)
 		case "class", "interface", "type", "function", "const":
