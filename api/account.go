@@ -57,7 +57,8 @@ func (d device) of(c *call) account.Device {
 	return account.Device{ID: d.Device, Name: d.Name, Address: c.network()}
 }
 
-// network returns the client's IP address or network, by which sign-in attempts are throttled.
+// network returns the client's IP address or network. Sign-in attempts are throttled separately for each such
+// address.
 func (c *call) network() string { return ratelimit.Network(ratelimit.Host(c.Request())) }
 
 // grant is the response to a successful sign-in.
@@ -148,7 +149,8 @@ func (s *Server) refresh(c *call, body refreshToken) error {
 	return c.ok(grant(g), err)
 }
 
-// logout revokes the session of the refresh token in the body, or otherwise the session of the bearer token.
+// logout revokes the session of the refresh token in the body, or the session of the bearer token if the body has no
+// refresh token.
 func (s *Server) logout(c *call) error {
 	var body refreshToken
 	if c.Request().ContentLength != 0 {

@@ -24,8 +24,8 @@ func (s *Server) companyRoutes() {
 	s.echo.POST(of+"/logout", s.steps((*call).readPath, s.logoutByProvider))
 }
 
-// atProvider runs a call that may wait for an identity provider. It releases the work slot, so that a slow provider does not
-// block other requests.
+// atProvider runs a call that may wait for an identity provider. It releases the request's work slot (its share of the
+// concurrency limit), so that a slow provider does not block other requests.
 func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {
 	c.secret = true
 	err = c.waiting("long-running requests", func() (err error) {

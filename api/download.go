@@ -29,7 +29,7 @@ func (f *fileAPI) find(c *call, preview bool) (ref gateway.Ref, found *gateway.F
 }
 
 // setFileHeaders sets the response headers that make an untrusted file safe to serve. A browser never executes the file, and
-// displays it only if package sniff allows its type inline. Any other file is served as a download.
+// displays it inline only if package sniff considers its type safe. Any other file is served as a download.
 func setFileHeaders(c *call, mediaType, tag string) {
 	h, disposition, policy := c.Response().Header(), "inline", "same-origin"
 	if !sniff.Inline(mediaType) {
@@ -92,7 +92,8 @@ func (f *fileAPI) preview(c *call) error {
 	})
 }
 
-// sending runs fn, which writes a file to the client, in a download slot instead of a work slot.
+// sending runs fn, which writes a file to the client. While fn runs, the request counts against the limit on
+// concurrent downloads instead of the general limit on concurrent requests.
 func (f *fileAPI) sending(c *call, fn func() error) error {
 	select {
 	case f.downloads <- struct{}{}:
@@ -104,8 +105,8 @@ func (f *fileAPI) sending(c *call, fn func() error) error {
 	return fn()
 }
 
-// download serves the content of a file. It does not use [http.ServeContent], which sends the status before it reads. The
-// content may be on another node, and a failure to fetch it should produce an error response.
+// download serves the content of a file. It does not use [http.ServeContent], which sends the status before it reads any
+// content. The content may be on another node, and a failure to fetch it should produce an error response.
 func (f *fileAPI) download(c *call) error {
 	if err := f.checkName(c); err != nil {
 		return err
@@ -150,7 +151,7 @@ func (f *fileAPI) download(c *call) error {
 	})
 }
 
-// stepBytes is how much of a download a client must read within [stallWait].
+// stepBytes is the number of bytes of a download that a client must read within [stallWait].
 const stepBytes = 256 << 10
 
 // send copies a file to the underlying ResponseWriter, which supports sendfile, unlike echo's wrapper. If the copy stops early,

@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// drain tracks whether the server is draining, in which case long polls may not wait.
+// drain tracks whether the server is draining, that is, moving its clients to other nodes. Long polls are rejected
+// during that time.
 type drain struct {
 	mu     sync.Mutex // guards the following fields
 	on     bool
@@ -18,7 +19,7 @@ type drain struct {
 }
 
 // Drain rejects current and future long polls with shutting_down, so that their clients move to another node. Each client is
-// told to retry after a random delay within spread. Other requests are still served.
+// told to retry after a random delay of at most the duration `spread`. Other requests are still served.
 func (s *Server) Drain(spread time.Duration) {
 	d := &s.drain
 	d.mu.Lock()
@@ -46,7 +47,7 @@ func (s *Server) draining() <-chan struct{} {
 	return s.drain.begun
 }
 
-// drained returns the error that sends the client of a long poll to another node.
+// drained returns the error that tells the client of a long poll to retry on another node.
 func (s *Server) drained() error {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()

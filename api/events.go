@@ -37,7 +37,8 @@ func (s *Server) events(c *call) error {
 	if q.Has("after") {
 		subscribe.From = q.seq("after", 0) + 1
 	}
-	if last := c.Request().Header.Get("Last-Event-ID"); last != "" { // overrides after, because a reconnecting browser repeats the original URL
+	// The header overrides the after parameter, because a reconnecting browser repeats the original URL.
+	if last := c.Request().Header.Get("Last-Event-ID"); last != "" {
 		seq, err := strconv.ParseUint(last, 10, 64)
 		if err != nil || seq >= wire.RefMax {
 			q.fault("Last-Event-ID", "the ID of an event from this stream")
@@ -126,7 +127,7 @@ func (t *stream) fill(on *session.Session, begun bool) (ended bool, err error) {
 	return false, nil
 }
 
-// add appends one event to the buffer. Its ID is the position from which a reconnecting client resumes.
+// add appends one event to the buffer. The event's ID is the position from which a reconnecting client resumes.
 func (t *stream) add(r *wire.Reply) {
 	id := chat.Seq(0)
 	retry := time.Duration(0)

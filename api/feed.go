@@ -18,7 +18,8 @@ import (
 // feedPause is the minimum interval between two reads of the conversation list during a long poll.
 const feedPause = 100 * time.Millisecond
 
-// feed returns the caller's conversation list. With wait, it blocks until a conversation has changed since the sync token.
+// feed returns the caller's conversation list. If the request has the wait parameter, feed blocks until a conversation has
+// changed since the sync token.
 func (s *Server) feed(c *call) error {
 	q := &c.query
 	req := &wire.FeedRequest{

@@ -36,7 +36,8 @@ type fileAPI struct {
 
 const downloadsLeast = 16
 
-// stallWait is how long a file transfer may make no progress. There is no limit on its total duration.
+// stallWait is how long a file transfer may go without progress. There is no limit on the total duration of a
+// transfer.
 const stallWait = time.Minute
 
 func (s *Server) fileRoutes() {
@@ -224,8 +225,8 @@ func refuseWith(c echo.Context, status int, detail string) error {
 	return c.Blob(status, wire.ProblemContentType, wire.AppendProblem(nil, &p))
 }
 
-// interrupted returns a function that returns an error once the node starts to drain. Transfers can be resumed elsewhere, and
-// would otherwise delay the shutdown.
+// interrupted returns a function that returns an error once the node starts to drain. That error stops a file transfer, which
+// would otherwise delay the shutdown. The client can resume the transfer on another node.
 func (s *Server) interrupted() func() error {
 	begun := s.draining()
 	select {

@@ -24,7 +24,7 @@ type inviter struct {
 // offer is the description of an invitation that anyone with its code can see.
 type offer struct {
 	Conv chat.ConvID `json:"conv"`
-	// State is "open", "full" or "ended". An ended invitation may have been revoked, so it shows only the inviter.
+	// State is "open", "full" or "ended". An ended invitation may have been revoked, so only its inviter is shown.
 	State string   `json:"state"`
 	By    *inviter `json:"by,omitempty"`
 

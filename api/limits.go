@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// answerBytesFree is the size up to which a response is written without a transfer slot. The socket buffers about this much
-// without waiting for the client.
+// answerBytesFree is the size of the largest response that does not count against the limit on concurrent transfers. The
+// socket buffers about this much without waiting for the client.
 const answerBytesFree = 64 << 10
 
 // limitWriting sets a write deadline, which aborts a response that the client does not read. Each request on a connection gets
@@ -63,7 +63,8 @@ func (s *Server) limitGuesses(next echo.HandlerFunc) echo.HandlerFunc {
 // refusalWait is the deadline for a connection that is being rejected because of the connection limit.
 const refusalWait = 2 * time.Second
 
-// acquireSlot acquires a work slot, or returns a busy error if none is free.
+// acquireSlot acquires a work slot, which is one unit of the limit on concurrent requests. It returns a busy error if
+// no slot is free.
 func (c *call) acquireSlot() error {
 	select {
 	case c.s.slots <- struct{}{}:
@@ -82,8 +83,8 @@ func (c *call) releaseSlot() {
 	}
 }
 
-// transfer runs fn, which waits for the client, in a transfer slot instead of a work slot. Slow clients thus delay only other
-// transfers (invariant H5).
+// transfer runs fn, which waits for the client. While fn runs, the request counts against the limit on concurrent transfers
+// instead of the general limit on concurrent requests. Slow clients thus delay only other transfers (invariant H5).
 func (c *call) transfer(fn func()) error {
 	c.releaseSlot()
 	select {
@@ -96,8 +97,8 @@ func (c *call) transfer(fn func()) error {
 	return nil
 }
 
-// waiting runs a long poll or an event stream in a waiter slot instead of a work slot. It first returns any error in the query
-// parameters.
+// waiting runs a long poll or an event stream. Such requests have their own concurrency limit, and do not count against the
+// general one. If the query parameters are invalid, waiting returns that error instead.
 func (c *call) waiting(what string, wait func() error) error {
 	if c.query.err != nil {
 		return c.query.err

@@ -25,7 +25,7 @@ type profile struct {
 // profileTextMax is the maximum length of the about text and the avatar URL.
 const profileTextMax = 500
 
-// profile returns the profile of the user in the URL path, or otherwise the caller's.
+// profile returns the profile of the user in the URL path. If the path has no user, it returns the caller's profile.
 func (s *Server) profile(c *call) error {
 	u := cmp.Or(chat.UserID(c.name), c.who.User)
 	b, err := s.deps.Accounts.Profile(c.ctx(), u)

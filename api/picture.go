@@ -61,7 +61,8 @@ func (s *Server) userPicture(c *call) error {
 	return c.picture(func(ctx context.Context) ([]byte, error) { return s.deps.Accounts.Picture(ctx, chat.UserID(c.name)) })
 }
 
-// picture responds with the current avatar image. It may be cached indefinitely only if the URL specifies the current version.
+// picture responds with the current avatar image. The response may be cached indefinitely only if the URL specifies the
+// current version.
 func (c *call) picture(read func(context.Context) ([]byte, error)) error {
 	picture, err := timed(c, read)
 	if err != nil {
@@ -175,8 +176,8 @@ func (s *Server) setOwnPicture(c *call) error {
 	return c.ok(avatarAnswer{p.Avatar}, err)
 }
 
-// checkAvatar returns the avatar to store with a new profile. If the client sends the path of the user's uploaded image, in any
-// version, the current avatar is kept.
+// checkAvatar returns the avatar to store with a new profile. If the client sends the path of any version of the user's
+// uploaded image, the current avatar is kept.
 func (s *Server) checkAvatar(c *call, avatar string) (string, error) {
 	if strings.HasPrefix(avatar, c.ownPicturePath()) {
 		p, err := s.ownProfile(c)

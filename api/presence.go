@@ -35,8 +35,9 @@ func (s *Server) presence(c *call) error {
 	return c.reply(&wire.Reply{Type: wire.PresenceType, Conv: conv, Presence: wire.PresenceBody{Users: found}}, err)
 }
 
-// checkSetting validates the value of a setting that the server interprets. Other settings belong to clients. That includes
-// notify and findable, because applications written for release 0.2.0 may store anything under those names.
+// checkSetting validates the value of a setting that the server interprets. All other settings belong to clients and are
+// not validated. The settings "notify" and "findable" are not validated either, because applications written for release
+// 0.2.0 may store anything under those names.
 func checkSetting(name string, value []byte) error {
 	if name != presence.Setting {
 		return nil

@@ -32,7 +32,7 @@ func (s *Server) setPushTarget(c *call, t push.Target) error {
 	if key == "" {
 		return chat.E("push", chat.Forbidden, "push notifications and webhooks are disabled on this server; an operator can enable them with push.enabled", nil)
 	}
-	if t.Notices { // a node of an older release would post every entry instead
+	if t.Notices { // a node of an older release would post every entry to the webhook, instead of only notifications
 		if err := session.NeedLevel3(s.deps.Backend.Level(), "push"); err != nil {
 			return err
 		}

@@ -149,7 +149,7 @@ func (f *fileAPI) create(c *call) (err error) {
 	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
 			from, err := sourceOf(header, ref.User)
-			mayRead := session.Authorize(&c.who, auth.Read, nil) // otherwise a send-only API key could read files by copying them
+			mayRead := session.Authorize(&c.who, auth.Read, nil) // without this check, a send-only API key could read files by copying them
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" must not have a body")); err != nil {
 				return gateway.Progress{}, err
 			}

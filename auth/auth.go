@@ -9,8 +9,8 @@
 //
 // Invariants:
 //
-//	A1  Every invalid token is rejected with the same message, and the reason is only in the wrapped cause. The
-//	    exception is a correctly signed token whose user ID is invalid.
+//	A1  Every invalid token is rejected with the same message, and only the wrapped cause gives the reason. The exception is
+//	    a correctly signed token whose user ID is invalid.
 //	A2  Each key verifies one algorithm, for one issuer and its audience. A JWT without an expiry time is rejected.
 //	A3  A verified token is cached at most until it expires, and the cache is bounded. When many clients reconnect, each
 //	    token is therefore verified only once.
@@ -33,7 +33,7 @@ import (
 const (
 	TokenBytesMax  = 8 << 10
 	SecretBytesMin = 16
-	SecretBytesNew = 32               // the minimum for a new cluster: the size of the hash (RFC 7518, section 3.2)
+	SecretBytesNew = 32               // the minimum secret length for a new cluster, which equals the hash size (RFC 7518, section 3.2)
 	Leeway         = 30 * time.Second // the clock skew that is tolerated when a token's times are checked
 )
 
@@ -66,8 +66,8 @@ type Verifier struct {
 	// Live, if set, returns an error if the token's session was revoked or its user was disabled or deleted. It is called every
 	// time a token is used, even on a cache hit. Set it before the first call to Verify.
 	Live func(Principal) error
-	// Kept, if set, reports whether the cluster has a record of an API key whose signature matches no current secret. Set it before
-	// the first call to Verify.
+	// Kept, if set, is called for an API key whose signature matches no current secret. It reports whether the cluster has a record
+	// of that key. Set it before the first call to Verify.
 	Kept func(key string) (bool, error)
 
 	refused, stray obs.Rarely
@@ -79,8 +79,8 @@ type generation struct {
 	cache  cache
 }
 
-// NewVerifier returns a Verifier that checks tokens with s and reads the time from now. The reasons for rejections are logged
-// to log, which may be nil.
+// NewVerifier returns a Verifier that checks tokens with the scheme s and gets the current time from the function `now`. The
+// reasons for rejections are written to the logger `log`, which may be nil.
 func NewVerifier(s Scheme, now func() time.Time, log *slog.Logger) *Verifier {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -141,13 +141,15 @@ func (v *Verifier) alive(p Principal) error {
 	return v.Live(p)
 }
 
-// Holds reports whether the token is still valid at the time now. It allows [Leeway] for a clock that is ahead of the issuer's.
+// Holds reports whether the token is still valid at the given time. It accepts the token for [Leeway] after its expiry, in case
+// the local clock is ahead of the issuer's clock.
 func (p Principal) Holds(now time.Time) bool { return now.Before(p.Expires.Add(Leeway)) }
 
-// On returns the device ID for a connection that requested the device asked. If asked is "", it returns the token's device.
+// On returns the device ID to use for a connection. The parameter `asked` is the device ID that the client requested. If
+// `asked` is "", On returns the token's device.
 //
-// A token that is bound to a device cannot be used for another device, unless it belongs to a session. Several connections,
-// such as browser tabs, can share one session under different device IDs.
+// A token that is bound to a device cannot be used for another device, unless the token belongs to a session. Several
+// connections, such as browser tabs, can share one session under different device IDs.
 func (p Principal) On(asked chat.DeviceID) (chat.DeviceID, error) {
 	switch {
 	case asked == "":

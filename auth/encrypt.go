@@ -12,8 +12,8 @@ import (
 // only 2³² messages.
 const saltBytes = 24
 
-// Encrypt encrypts and authenticates plain with AES-256-GCM, under a key derived from the secret. The result can be decrypted
-// only with the same purpose, which prevents its reuse in another context.
+// Encrypt encrypts and authenticates the given plaintext with AES-256-GCM, under a key derived from the secret. The result
+// can be decrypted only with the same purpose, which prevents its reuse in another context.
 func (s *HS256) Encrypt(purpose string, plain []byte) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails

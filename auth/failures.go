@@ -9,19 +9,22 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// allowance defines how many failures cause no delay, and the maximum to which the delay doubles with each further failure.
+// allowance defines how many failures are allowed without a delay, and the maximum delay. The delay doubles with each
+// further failure until it reaches that maximum.
 type allowance struct {
 	free    int
 	waitMax time.Duration
 }
 
-// Limits on password guessing. An attacker at one IP address is delayed longer than the user name is, and so cannot lock the
-// user out. Behind a proxy that is not configured as trusted, all clients share one address. The delay per address is therefore
-// short, and any successful sign-in resets it.
+// Limits on password guessing. The maximum delay for a user name at one IP address is longer than the maximum delay for that
+// name across all addresses. An attacker at one address therefore cannot lock the user out. Behind a proxy that is not
+// configured as trusted, all clients share one address. The delay per address is therefore short, and any successful sign-in
+// resets it.
 var (
 	ofNameAtAddress = allowance{5, 5 * time.Minute}
-	ofName          = allowance{20, time.Minute} // counts failures from all addresses at which the user has not signed in before
-	ofAddress       = allowance{20, 30 * time.Second}
+	// ofName counts a name's failures across IP addresses, except addresses from which the user has signed in before.
+	ofName    = allowance{20, time.Minute}
+	ofAddress = allowance{20, 30 * time.Second}
 )
 
 const (
@@ -35,7 +38,7 @@ const (
 type Failures struct {
 	mu     sync.Mutex // guards the following fields
 	counts generations[failures]
-	known  generations[time.Time] // the last successful sign-in per name and address; failures cannot evict these entries
+	known  generations[time.Time] // the last successful sign-in for each pair of user name and IP address; failures cannot evict these entries
 }
 
 type failures struct {
@@ -53,8 +56,8 @@ const (
 	Right
 )
 
-// Begin registers a sign-in attempt for a user name from an IP address. It returns a [chat.RateLimited] error while either of
-// them is throttled. Otherwise the caller must call done with the outcome.
+// Begin registers a sign-in attempt for a user name from an IP address. It returns a [chat.RateLimited] error while the name
+// or the address is throttled. Otherwise the caller must call the returned function `done` with the outcome.
 func (f *Failures) Begin(now time.Time, name, address string) (done func(Outcome), err error) {
 	wait := f.AddressWait(now, address)
 	if wait == 0 {
@@ -69,7 +72,7 @@ func (f *Failures) Begin(now time.Time, name, address string) (done func(Outcome
 	}, nil
 }
 
-// Slowed returns the [chat.RateLimited] error for an attempt that must be delayed by wait.
+// Slowed returns the [chat.RateLimited] error for an attempt that must be delayed by the given duration.
 func Slowed(wait time.Duration) error {
 	e := chat.E("sign in", chat.RateLimited, fmt.Sprintf(
 		"too many failed sign-in attempts (the limit is %d per user name or %d per IP address); try again in %v",

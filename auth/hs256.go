@@ -22,8 +22,8 @@ type HS256 struct {
 }
 
 // NewHS256 returns a scheme that signs with secret, which is the content of a secret file or environment variable; see [Key].
-// If audience is not "", tokens must list it in their aud claim. Tokens signed with one of the accepted secrets are also valid,
-// which allows secret rotation. Each secret must have at least [SecretBytesMin] bytes.
+// If audience is not "", tokens must list it in their aud claim. Tokens signed with one of the additional secrets in `accepted`
+// are also valid, which allows secret rotation. Each secret must have at least [SecretBytesMin] bytes.
 func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error) {
 	s := &HS256{key: Key(secret), audience: audience}
 	for _, secret := range append([][]byte{secret}, accepted...) {
@@ -81,8 +81,8 @@ func (s *HS256) Verify(token string, now time.Time) (Principal, error) {
 	return p, err
 }
 
-// Mint returns a signed JWT for p that is valid from now for the duration ttl. It rejects only values that Verify would reject,
-// and does not check that the user exists.
+// Mint returns a signed JWT for the principal p. The token is valid for the duration ttl, starting at the time `now`. It
+// rejects only values that Verify would reject, and does not check that the user exists.
 func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, error) {
 	if !chat.ValidUserID(string(p.User)) {
 		return "", chat.E("mint", chat.Invalid, "the user id must be "+chat.UserIDRule, errUser)
@@ -115,7 +115,8 @@ func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, err
 // Prove returns an HMAC of text. It proves to a peer that the sender has the same secret and audience.
 func (s *HS256) Prove(text []byte) []byte { return s.proof(s.key, text) }
 
-// Proves reports whether proof is the result of [HS256.Prove] for text, with the signing secret or any accepted secret.
+// Proves reports whether proof is the HMAC that [HS256.Prove] returns for text. It tries the signing secret and every
+// accepted secret.
 func (s *HS256) Proves(text, proof []byte) bool {
 	return slices.ContainsFunc(s.keys.Keys, func(key jwt.VerificationKey) bool {
 		return hmac.Equal(s.proof(key.([]byte), text), proof)

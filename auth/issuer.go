@@ -12,7 +12,8 @@ import (
 )
 
 // Issuer is the [Scheme] for JWTs that are signed by one external identity provider. Its tokens never grant administrator
-// rights and are never bound to a device, because other services may use those claims with a different meaning.
+// rights and are never bound to a device, because other services may use the corresponding claims with a different
+// meaning.
 type Issuer struct {
 	Name     string   // the expected value of the iss claim
 	Audience []string // the aud claim must contain one of these values

@@ -17,8 +17,8 @@ const (
 	keyRandomBytes = 16
 )
 
-// NewKey returns a new API key for a bot. The key ends with random bytes, so that it cannot be reconstructed from a leaked
-// secret. Nodes of release 0.2.0 ignore those bytes.
+// NewKey returns a new API key for a bot. The key ends with random bytes, so that an attacker cannot reconstruct the key
+// from a leaked token secret. Nodes of release 0.2.0 ignore those bytes.
 func (s *HS256) NewKey(cluster string, t SessionToken) string {
 	random := make([]byte, keyRandomBytes)
 	_, _ = rand.Read(random) // never fails
@@ -34,8 +34,8 @@ func (s *HS256) ReleasedKeys(cluster string, t SessionToken) (all []string) {
 	return all
 }
 
-// KeyDigest returns the hash of an API key that the cluster stores. The hash covers the cluster ID, so a cluster that was
-// restored from a backup accepts no old keys. That cluster cannot know which keys were revoked after the backup.
+// KeyDigest returns the hash under which the cluster records an API key. The hash covers the cluster ID, so a cluster
+// that was restored from a backup accepts no old keys. That cluster cannot know which keys were revoked after the backup.
 func KeyDigest(cluster, key string) string {
 	sum := sha256.Sum256([]byte(cluster + "\x00" + key))
 	return hex.EncodeToString(sum[:])

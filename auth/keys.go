@@ -49,8 +49,8 @@ func (s KeySet) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 }
 
 // ReadKey parses the content of an issuer's key file: a shared secret for HS256, and otherwise a public key or certificate in
-// PEM format. For a secret, the result has one key for each way to read the file, such as with or without surrounding
-// whitespace.
+// PEM format. A secret file can be interpreted in several ways, such as with or without surrounding whitespace. The result
+// has one key for each interpretation.
 func ReadKey(algorithm, id string, content []byte) (KeySet, error) {
 	if algorithm == "HS256" {
 		var set KeySet
@@ -113,7 +113,8 @@ func algorithmOf(key any) (string, error) {
 	return "", errors.New("unsupported key type; use an Ed25519, P-256 or RSA key")
 }
 
-// parseKeySet parses a JSON Web Key Set (JWKS). It skips keys that are not for signatures, unsupported keys and shared secrets.
+// parseKeySet parses a JSON Web Key Set (JWKS). It skips shared secrets, keys of unsupported types, and keys that are not meant
+// for signatures.
 func parseKeySet(b []byte) (KeySet, error) {
 	var document struct {
 		Keys []json.RawMessage `json:"keys"`

@@ -26,7 +26,7 @@ const (
 	redirectsMax     = 3
 	fetchWait        = 5 * time.Second  // the timeout for the discovery document and the key set together
 	refreshEvery     = 5 * time.Minute  // bounds how long a withdrawn key is still accepted
-	askEvery         = 10 * time.Second // the minimum interval between fetches after an unknown key or a failure
+	askEvery         = 10 * time.Second // the minimum time until the next fetch, after a fetch that failed or was triggered by an unknown key
 	waitersMax       = 64               // the number of requests that may wait for a fetch
 )
 
@@ -52,9 +52,10 @@ type Published struct {
 }
 
 // NewPublished returns a key source for the JWKS at url. If url is "", it finds the JWKS through the issuer's OpenID Connect
-// discovery document. If plain is true, HTTP without TLS is allowed for hosts other than loopback.
+// discovery document. If `plain` is true, HTTP without TLS is allowed for hosts other than loopback.
 //
-// forget is called whenever the keys change, and must not call methods of the Published. The caller must start [Published.Run].
+// The function `forget` is called whenever the keys change, and must not call methods of the Published. The caller must start
+// [Published.Run].
 func NewPublished(issuer, url string, plain bool, forget func(), log *slog.Logger) *Published {
 	p := &Published{
 		issuer: issuer, url: url, plain: plain, forget: forget, log: log,
@@ -75,7 +76,7 @@ func NewPublished(issuer, url string, plain bool, forget func(), log *slog.Logge
 const headerBytesMax = 32 << 10
 
 // CheckURL returns an error unless s is a URL from which keys can be fetched safely. The URL must use https, unless its host is
-// loopback or plain is true.
+// loopback or the parameter `plain` is true.
 func CheckURL(s string, plain bool) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Host == "" || u.User != nil {
@@ -89,8 +90,8 @@ func CheckURL(s string, plain bool) error {
 	return nil
 }
 
-// Find implements [Keys]. If the key is unknown, Find fetches the key set again, unless that was done recently. The error has
-// the code [chat.Unavailable] if the key is unknown and the key set could not be fetched.
+// Find implements [Keys]. If the key is unknown, Find fetches the key set again, unless the set was fetched recently. The
+// error has the code [chat.Unavailable] if the key is unknown and the key set could not be fetched.
 func (p *Published) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -109,7 +110,8 @@ func (p *Published) Find(algorithm, id string) ([]jwt.VerificationKey, error) {
 	return found, nil
 }
 
-// Doubt allows the next [Published.Find] of an unknown key to fetch the key set, even if it was fetched recently.
+// Doubt lifts the rate limit on fetches once: the next time that [Published.Find] does not know a key, it fetches the
+// key set even if the set was fetched recently.
 func (p *Published) Doubt() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -160,7 +162,7 @@ func (p *Published) refresh(ctx context.Context) time.Duration {
 	changed := err == nil && sum != p.sum
 	if changed {
 		p.keys, p.sum = keys, sum
-		p.forget() // under the lock, so that no token of a withdrawn key is accepted once the new keys are visible
+		p.forget() // called under the lock, so that tokens signed with a withdrawn key are rejected as soon as the new keys are visible
 	} else { // keeps unauthenticated callers from triggering unlimited fetches
 		p.next = time.Now().Add(askEvery)
 	}

@@ -10,7 +10,7 @@ import (
 // claim, as in "admin:operate admin:backup".
 type Roles uint8
 
-// The operator roles. Each includes RoleRead, and none allows granting roles.
+// The operator roles. Every role includes RoleRead. No role allows its holder to grant roles.
 const (
 	RoleRead    Roles = 1 << iota // may view the cluster status, the logs and the list of users
 	RoleOperate                   // may transfer leadership, drain and remove nodes, and finalize upgrades
@@ -57,7 +57,8 @@ func (r Roles) Scope() string {
 	return rolePrefix + strings.Join(r.Names(), " "+rolePrefix)
 }
 
-// rolesOf parses the scope claim. A list that contains any other word is meant for another service, and grants no role.
+// rolesOf parses the scope claim. A claim that contains anything other than role names is meant for another service,
+// and grants no role.
 func rolesOf(scope string) Roles {
 	words := strings.Fields(scope)
 	if slices.ContainsFunc(words, func(w string) bool { return !strings.HasPrefix(w, rolePrefix) }) {

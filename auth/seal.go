@@ -13,8 +13,8 @@ import (
 // sealBytes is the length to which the HMAC of a signed token is truncated.
 const sealBytes = 16
 
-// Seal returns a signed token that contains body. The body is not encrypted. The token begins with the prefix kind, and is
-// valid only for the given purpose.
+// Seal returns a signed token that contains body. The body is not encrypted. The token begins with the prefix given in
+// `kind`, and is valid only for the given purpose.
 func (s *HS256) Seal(kind, purpose string, body []byte) string {
 	return seal(s.key, kind, purpose, body)
 }
@@ -43,8 +43,8 @@ func (s *HS256) Derive(purpose string, body []byte) string {
 	return base64.RawURLEncoding.EncodeToString(mac(s.key, kindDerived, purpose, body))
 }
 
-// Seeds derives keys for the given purpose, one from each accepted secret. The first is derived from the signing secret, and is
-// the same on all nodes.
+// Seeds derives keys for the given purpose, one from each accepted secret. The first key is derived from the signing secret,
+// and is the same on all nodes.
 func (s *HS256) Seeds(purpose string) (all [][]byte) {
 	for _, key := range s.keys.Keys {
 		all = append(all, s.proof(key.([]byte), []byte("seed\x00"+purpose)))
@@ -78,8 +78,8 @@ type SessionToken struct {
 	Scopes     uint64 // the [Scopes] of an API key
 }
 
-// SealSession returns t as a signed token. Only the given cluster accepts it. A cluster that was restored from a backup has a
-// different ID.
+// SealSession returns t as a signed token. Only the cluster with the given ID accepts the token. A cluster that was restored
+// from a backup has a different ID.
 func (s *HS256) SealSession(cluster string, t SessionToken) string {
 	return s.Seal(kindOf(t.Generation == 0), cluster, t.encode())
 }

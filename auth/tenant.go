@@ -16,7 +16,8 @@ func TenantPattern(issuer string) (pattern string, ok bool) {
 	return "", false
 }
 
-// Discovers reports whether named, the issuer in a discovery document, matches the configured issuer.
+// Discovers reports whether the issuer name in a discovery document (the parameter `named`) matches the configured
+// issuer.
 func Discovers(configured, named string) bool {
 	pattern, ok := TenantPattern(configured)
 	return named == configured || ok && named == pattern

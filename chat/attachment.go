@@ -28,8 +28,8 @@ type Attachment struct {
 	DurationMS uint64 `json:"duration_ms,omitempty"` // duration of a video or audio file, in milliseconds
 	Wave       string `json:"wave,omitempty"`        // waveform of a voice message: each base64 digit is a volume from 0 to 63
 
-	// Sealed holds the decryption keys of a file in a private (end-to-end encrypted) conversation. The client
-	// sets it and transmits it only inside the encrypted message.
+	// Sealed holds the decryption keys of a file in a private (end-to-end encrypted) conversation. The client sets this
+	// field and transmits it only inside the encrypted message.
 	Sealed *SealedFile `json:"-"`
 }
 

@@ -15,7 +15,7 @@ const (
 	TooLarge          Code = "too_large"           // a size limit was exceeded
 	InvalidUTF8       Code = "invalid_utf8"        // a string is not valid UTF-8
 	UnknownType       Code = "unknown_type"        // the type of a frame, command or entry is unknown
-	UnsupportedVer    Code = "unsupported_version" // a protocol version this node does not speak
+	UnsupportedVer    Code = "unsupported_version" // this node does not support the requested protocol version
 	Unauthenticated   Code = "unauthenticated"     // the token is missing, invalid or expired
 	Forbidden         Code = "forbidden"           // the caller's role does not allow the request
 	NotFound          Code = "not_found"           // the resource does not exist, or the caller is not a member
@@ -34,13 +34,13 @@ const (
 	// Errors caused by the state of the cluster or the connection.
 	Busy        Code = "busy"         // a queue is full; retry after retry_after
 	RateLimited Code = "rate_limited" // the caller exceeded a rate limit; retry after retry_after
-	Unavailable Code = "unavailable"  // no quorum in time; the write may have succeeded, so retry with the same ID
-	DiskFull    Code = "disk_full"    // free disk space is below the reserve; reads still work
+	Unavailable Code = "unavailable"  // no quorum responded in time; the write may have succeeded, so retry with the same ID
+	DiskFull    Code = "disk_full"    // free disk space is below the configured minimum, so writes are rejected; reads still work
 	Moved       Code = "moved"        // another node now leads the Raft group
 	NotLeader   Code = "not_leader"   // this node does not lead the Raft group, and the leader is unknown
 	Behind      Code = "behind"       // this replica has not yet reached min_seq
 	ShuttingDn  Code = "shutting_down"
-	SlowReader  Code = "slow_reader" // the client read too slowly; resume from the last sequence number
+	SlowReader  Code = "slow_reader" // the client read too slowly; resume after the last sequence number received
 	Replaced    Code = "replaced"    // a newer connection of the same session replaced this one
 	WrongClust  Code = "wrong_cluster"
 	BadToken    Code = "bad_join_token" // the cluster join token is invalid

@@ -6,8 +6,9 @@ import "time"
 // never reused.
 type EntryType uint8
 
-// Entry types. An Edit, Redact or React entry applies to the message whose sequence number is in Entry.Target.
-// An Edit whose Target is 1 changes the conversation's settings or pinned messages instead.
+// Entry types. An Edit, Redact or React entry applies to the message whose sequence number is in Entry.Target. An
+// Edit whose Target is 1 (the entry that created the conversation) changes the conversation's settings or pinned
+// messages instead.
 const (
 	Created       EntryType = 1 // the conversation was created; always sequence number 1
 	Message       EntryType = 2 // a chat message
@@ -16,7 +17,7 @@ const (
 	RoleChanged   EntryType = 5 // the roles of members changed
 	Edit          EntryType = 6 // a message was edited; Body.Text is the new text
 	Redact        EntryType = 7 // a message was deleted, along with the text of its edits
-	React         EntryType = 8 // a reaction; Body.Text is the new emoji, and Body.Title is the one it replaces
+	React         EntryType = 8 // a reaction; Body.Text is the new emoji, and Body.Title is the user's previous emoji
 	Key           EntryType = 9 // a change of encryption keys; Body.Text is a signed statement (see package sealed)
 )
 
@@ -47,7 +48,7 @@ type HistoryPolicy uint8
 
 // History policies.
 const (
-	FromJoin   HistoryPolicy = 1 // members can read from the entry that added them (the default)
+	FromJoin   HistoryPolicy = 1 // members can read the history starting at the entry that added them (the default)
 	AllHistory HistoryPolicy = 2 // members can read the whole history
 )
 
@@ -76,8 +77,8 @@ func (e *Entry) Erased() bool { return e.BodyHash != Hash{} }
 // Hash is a SHA-256 hash.
 type Hash = [32]byte
 
-// Salt is a random value that the Raft leader adds to each entry. It is hashed together with the body, so that
-// the hash that remains after a deletion does not reveal the text.
+// Salt is a random value that the Raft leader adds to each entry. The salt is hashed together with the body. The hash
+// remains after a message is deleted, and the salt keeps that hash from revealing the text.
 type Salt [16]byte
 
 // Entry is one record in a conversation's log, as it is returned to clients.
@@ -89,7 +90,7 @@ type Entry struct {
 	Sender   UserID    // the user who created the entry
 	Device   DeviceID  // the sender's device
 	ClientID ClientID  // the sender's idempotency key
-	Capitals Capitals  `json:"-"` // the digits of ClientID that the sender wrote in uppercase
+	Capitals Capitals  `json:"-"` // records which hexadecimal digits of ClientID the sender wrote in uppercase
 	Type     EntryType // the kind of event
 	Target   Seq       // the entry that this one replies to or changes; 0 if none
 	Salt     Salt      // random value that is hashed with Body
@@ -97,7 +98,7 @@ type Entry struct {
 	BodyHash Hash      // salted hash of a deleted body; zero if the body is present
 
 	// ThreadOnly is true for a reply that appears only in its thread, not in the main timeline. The metadata in
-	// Body.Title has the same flag, but is lost when the message is deleted.
+	// Body.Title has the same flag, but that metadata is lost when the message is deleted.
 	ThreadOnly bool `json:",omitempty"`
 
 	// Opened is set by the client when it decrypts an entry of a private conversation. Body then holds the
@@ -127,22 +128,24 @@ type Member struct {
 // Limits on messages and conversations. All replicas must enforce the same limits or their states would diverge,
 // so a limit can change only with a new feature level. See docs/reference/limits.md.
 const (
-	TextRunesMax      = 99_999             // Unicode code points per message
-	TextBytesMax      = 400 << 10          // bytes per message
-	ContentTypeMax    = 64                 // bytes in a content type
-	DirectMembers     = 2                  // members of a direct conversation
-	GroupMembersMax   = 500                // highest member limit of a group conversation
-	GroupMembersSoft  = 100                // default member limit of a new group conversation
-	ChannelMembersMax = 10_000             // highest member limit of a channel
-	MembersPerCommand = 100                // membership changes per request
-	MentionsMax       = 50                 // mentioned users per message
-	InfoMembersMax    = 500                // members listed in [Info]
-	RejoinsMax        = 64                 // times that a user can be added to one conversation, below feature level 3
-	MembershipsKept   = 4096               // membership periods kept per user and conversation; beyond this, the shortest becomes unreadable
+	TextRunesMax      = 99_999    // Unicode code points per message
+	TextBytesMax      = 400 << 10 // bytes per message
+	ContentTypeMax    = 64        // bytes in a content type
+	DirectMembers     = 2         // members of a direct conversation
+	GroupMembersMax   = 500       // highest member limit of a group conversation
+	GroupMembersSoft  = 100       // default member limit of a new group conversation
+	ChannelMembersMax = 10_000    // highest member limit of a channel
+	MembersPerCommand = 100       // membership changes per request
+	MentionsMax       = 50        // mentioned users per message
+	InfoMembersMax    = 500       // members listed in [Info]
+	RejoinsMax        = 64        // how often a user can be added to one conversation; applies only below feature level 3
+	// MembershipsKept is the number of membership periods kept for each user in a conversation; beyond this limit, the user loses access
+	// to the entries of the shortest period.
+	MembershipsKept   = 4096
 	EditsKept         = 256                // edits kept per message; beyond this, the text of an old edit is deleted
 	PageEntriesMax    = 200                // entries per history page
 	PageBytesMax      = 1 << 20            // bytes per history page
 	ClientIDMemory    = 7 * 24 * time.Hour // deduplication window for client IDs, measured by entry timestamps
 	ClientIDFutureMax = 24 * time.Hour     // how far the timestamp in a client ID may be in the future
-	UnackedPerConvMax = 32                 // unacknowledged messages per device and conversation
+	UnackedPerConvMax = 32                 // unacknowledged messages that one device may have in one conversation
 )

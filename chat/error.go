@@ -15,8 +15,8 @@ type Error struct {
 	RetryAfter time.Duration // how long to wait before retrying; 0 if unspecified
 	Err        error         // the underlying cause; logged, but never sent to clients
 
-	// NoEffect is true if the operation definitely had no effect and never will, even though Code alone would
-	// leave that uncertain. See [MayBeDone].
+	// NoEffect is true if the operation definitely had no effect and never will, even if Code alone does not guarantee
+	// that. See [MayBeDone].
 	NoEffect bool
 
 	plain bool // format the error for users instead of for logs

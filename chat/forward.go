@@ -5,8 +5,8 @@ type Origin struct {
 	Sender UserID `json:"sender"` // the original author, even if the message was forwarded several times
 	TimeMS int64  `json:"time"`   // time of the original message, in Unix milliseconds
 
-	// Conv, Seq and Title identify the forwarded message. They are set only if everyone who can read the copy
-	// can also read that message.
+	// Conv, Seq and Title identify the original message. They are set only if everyone who can read the forwarded copy
+	// can also read the original.
 	Conv  ConvID `json:"conv,omitempty"`
 	Seq   Seq    `json:"seq,omitempty"`   // sequence number of the message in Conv
 	Title string `json:"title,omitempty"` // title of Conv when the message was forwarded

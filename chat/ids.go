@@ -57,9 +57,10 @@ func idByte(b byte) bool {
 	return false
 }
 
-// ClientID is an idempotency key: a UUID that the client assigns to a message so that the server stores the
-// message only once, however often it is retried. Prefer version 7 UUIDs. Their timestamp lets the server reject
-// an ID that is older than the deduplication window ([ClientIDMemory]) instead of storing a duplicate.
+// ClientID is an idempotency key: a UUID that the client assigns to a message so that the server stores the message
+// only once, however often it is retried. Prefer version 7 UUIDs. They contain a timestamp, so the server can tell
+// when an ID is older than the deduplication window ([ClientIDMemory]). The server rejects such an ID instead of
+// risking a duplicate.
 type ClientID [16]byte
 
 // IsZero reports whether id is the zero value, which means that no ID is set.
@@ -104,7 +105,8 @@ func CapitalsOf(text string) (c Capitals) {
 	return c
 }
 
-// Restore converts the canonical form of a UUID in text back to the sender's spelling, in place.
+// Restore changes text, a UUID in canonical lowercase form, back to the capitalization that the sender used. It
+// modifies text in place.
 func (c Capitals) Restore(text []byte) {
 	for i := 0; c != 0 && i < len(text); i++ {
 		if text[i] == '-' {
@@ -162,7 +164,7 @@ func DirectID(a, b UserID) ConvID {
 	return ConvID(directPrefix + string(a) + directSeparator + string(b))
 }
 
-// DirectPeer returns the other participant if conv is one of self's direct conversations, encrypted or not.
+// DirectPeer returns the other participant if conv is a direct conversation (encrypted or not) of the user `self`.
 // Otherwise it returns "".
 func DirectPeer(conv ConvID, self UserID) UserID {
 	if IsPrivate(conv) {

@@ -84,9 +84,9 @@ func (l *Leaf) Append(dst []byte) []byte {
 	return append(dst, l.Body[:]...)
 }
 
-// LeafHash returns the hash of e as a leaf of its conversation's Merkle tree, in which e has the index Seq-1. A
-// client can check this hash against an inclusion proof to verify that it received the same entry as everyone
-// who has the same root. The hash does not cover MsgNo.
+// LeafHash returns the hash of e as a leaf of its conversation's Merkle tree. The index of that leaf is Seq-1. A
+// client can check the hash against an inclusion proof. If the check succeeds, every client with the same root has
+// the same entry. The hash does not cover MsgNo.
 func LeafHash(e *Entry) Hash {
 	var room [512]byte
 	body := e.BodyHash

@@ -28,7 +28,8 @@ var (
 		{'\t', '\r'}, {' ', ' '}, {0x85, 0x85}, {0xa0, 0xa0}, {0x115f, 0x1160}, {0x1680, 0x1680}, {0x2000, 0x200a}, {0x2028, 0x2029},
 		{0x202f, 0x202f}, {0x205f, 0x205f}, {0x2800, 0x2800}, {0x3000, 0x3000}, {0x3164, 0x3164}, {0xffa0, 0xffa0}, {0x1d159, 0x1d159},
 	}
-	// Control characters, and Unicode's default-ignorable ones, which include all that change the direction of text.
+	// Control characters and Unicode's default-ignorable characters. They include every character that changes the
+	// direction of text.
 	invisibleRunes = runeRanges{
 		{0, 0x1f}, {0x7f, 0x9f}, {0xad, 0xad}, {0x34f, 0x34f}, {0x61c, 0x61c}, {0x17b4, 0x17b5}, {0x180b, 0x180f}, {0x200b, 0x200f},
 		{0x202a, 0x202e}, {0x2060, 0x206f}, {0xfe00, 0xfe0f}, {0xfeff, 0xfeff}, {0xfff0, 0xfffc}, {0x1bca0, 0x1bca3},
@@ -51,7 +52,7 @@ var (
 func CleanName(name string) string {
 	var out []rune
 	last, accents := ' ', 0
-	in := []rune(name + " ") // the space gives the last character a successor
+	in := []rune(name + " ") // the appended space ensures that another character follows the last one
 	for i := 0; i < len(in)-1; i++ {
 		r := in[i]
 		keep := true
@@ -96,7 +97,7 @@ func shapesText(before, r, after rune) bool {
 	switch {
 	case r == joiner && pictureRunes.has(after):
 		return pictureRunes.has(before) || before == asEmoji || brahmicRunes.has(before)
-	case r == joiner, r == nonJoiner: // Persian needs them within words, Malayalam at the end too
+	case r == joiner, r == nonJoiner: // Persian needs these joiners within words, and Malayalam also needs them at the end of a word
 		return cursiveRunes.has(before) && cursiveRunes.has(after) || brahmicRunes.has(before)
 	case r == asText, r == asEmoji:
 		return pictureRunes.has(before) || after == keycap && strings.ContainsRune("0123456789#*", before)
@@ -108,8 +109,8 @@ func shapesText(before, r, after rune) bool {
 	return false
 }
 
-// flagTags returns the tag characters at the start of rest that turn the black flag r into a regional flag, such
-// as the flag of Wales.
+// flagTags returns the Unicode tag characters at the start of `rest` if they turn the black flag emoji r into a
+// regional flag, such as the flag of Wales.
 func flagTags(r rune, rest []rune) []rune {
 	const blackFlag, tagZero, tagZ, tagEnd, tagsMax = 0x1f3f4, 0xe0030, 0xe007a, 0xe007f, 7
 	for n, tag := range rest {

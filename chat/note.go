@@ -41,8 +41,8 @@ type Reaction struct {
 	Count uint64 // number of users who chose the emoji
 }
 
-// Apply updates the note with a later entry, which must be an edit, deletion or reaction that targets the
-// message, or a reply in its thread. self is the user whose reaction is tracked in Own.
+// Apply updates the note with a later entry. That entry must be an edit of the message, its deletion, a reaction to
+// it, or a reply in its thread. The parameter `self` is the user whose reaction is tracked in Own.
 func (n *Note) Apply(e *Entry, self UserID) {
 	if e.Opened != nil && e.Opened.Err != nil && (e.Type == Edit || e.Type == React) {
 		return
@@ -68,7 +68,8 @@ func (n *Note) Apply(e *Entry, self UserID) {
 	}
 }
 
-// AddReplier returns a copy of list with user moved or added to the front, truncated to [RepliersMax] users.
+// AddReplier returns a copy of the list in which the given user comes first. The copy is truncated to [RepliersMax]
+// users.
 func AddReplier(list []UserID, user UserID) []UserID {
 	others := slices.DeleteFunc(slices.Clone(list), func(u UserID) bool { return u == user })
 	return append([]UserID{user}, others[:min(len(others), RepliersMax-1)]...)
@@ -86,8 +87,8 @@ func SameReaction(a, b string) bool {
 	return strings.Map(bare, a) == strings.Map(bare, b)
 }
 
-// ReplaceReaction returns a copy of the reaction counts in list after one user changed their reaction from was
-// to text. An empty string means no reaction.
+// ReplaceReaction returns a copy of the reaction counts in list after one user changed their reaction from the emoji
+// `was` to the emoji `text`. An empty string means no reaction.
 func ReplaceReaction(list []Reaction, was, text string) []Reaction {
 	list = slices.Clone(list)
 	at := func(text string) int {

@@ -31,10 +31,10 @@ func ParseNotify(s string) (Notify, bool) {
 }
 
 // In returns the effective preference in a conversation of the given kind. n is the user's preference for that
-// conversation, and groups is the value of the user's [NotifySetting].
+// conversation, and `groups` is the value of the user's [NotifySetting].
 //
-// If n is [NotifyDefault], a direct conversation notifies for every message, a group conversation follows
-// groups, and a channel notifies at most for mentions.
+// If n is [NotifyDefault], the kind decides. In a direct conversation, the user is notified of every message. In a
+// group conversation, the preference `groups` applies. In a channel, the user is notified of mentions at most.
 func (n Notify) In(kind Kind, groups Notify) Notify {
 	switch {
 	case n != NotifyDefault:
@@ -60,8 +60,8 @@ const (
 // Valid reports whether e is empty, [EveryoneAll] or [EveryoneHere].
 func (e Everyone) Valid() bool { return e == "" || e == EveryoneAll || e == EveryoneHere }
 
-// EveryoneMembersMax is the size of the largest group conversation in which a [Writer] may use @all or @here.
-// All replicas must enforce the same value.
+// EveryoneMembersMax limits the use of @all and @here: a [Writer] may use them only in a group conversation with at
+// most this many members. All replicas must enforce the same value.
 const EveryoneMembersMax = 50
 
 // MayAddressEveryone reports whether a member with the given role may use @all or @here in a conversation of the

@@ -3,7 +3,7 @@ package chat
 // Opened holds the result of decrypting an entry of a private (end-to-end encrypted) conversation. The plaintext
 // itself is in the entry's Body.
 type Opened struct {
-	Stored    Body      // the encrypted body, as the server stores it and the Merkle leaf covers it
+	Stored    Body      // the encrypted body as the server stores it; the Merkle leaf hash is computed from this body
 	Structure Structure // the metadata, with the mentions and attachments that the sender signed
 	Seen      Seq       // the latest entry that the sender had read; 0 if none
 	Err       error     // why decryption or verification failed; if set, the entry has no text

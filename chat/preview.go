@@ -11,7 +11,7 @@ type LinkPreview struct {
 	URL   string `json:"url,omitempty"`   // the link, exactly as it appears in the message
 	Title string `json:"title,omitempty"` // the page's title
 	Text  string `json:"text,omitempty"`  // the page's description
-	Site  string `json:"site,omitempty"`  // the site's self-declared name; also show the host of URL
+	Site  string `json:"site,omitempty"`  // the name that the site declares for itself; clients should also show the host of URL
 }
 
 // Maximum lengths of the fields of a [LinkPreview]: the URL in bytes, and the other fields in Unicode code
@@ -41,8 +41,8 @@ func plainLine(s string, runesMax int) bool {
 	return utf8.ValidString(s) && utf8.RuneCountInString(s) <= runesMax && !strings.ContainsFunc(s, hidden)
 }
 
-// HasLink reports whether text contains link as a complete URL, not merely as the prefix of a longer one. All
-// replicas must agree on the result.
+// HasLink reports whether text contains the given link as a complete URL, not merely as the prefix of a longer one.
+// All replicas must agree on the result.
 func HasLink(text, link string) bool {
 	for link != "" {
 		_, rest, found := strings.Cut(text, link)

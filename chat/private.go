@@ -13,9 +13,9 @@ const privatePrefix = directPrefix + directSeparator
 // Limits for private (end-to-end encrypted) conversations. All replicas must enforce the same values.
 const (
 	StatementBytesMax     = 128 << 10 // maximum size of the statement in a [Key] entry
-	UserStatementBytesMax = 16 << 10  // maximum size of a statement in a user's key log
+	UserStatementBytesMax = 16 << 10  // maximum size of a statement in a user's key log (see [KeyLogID])
 	BoxBytesMax           = 2048      // maximum size of a wrapped key ([Box])
-	UserBoxesMax          = 34        // wrapped keys per key log statement: 32 devices and 2 recovery codes
+	UserBoxesMax          = 34        // maximum wrapped keys in one statement of a user's key log: 32 for devices and 2 for recovery codes
 	SealedActBytesMax     = 1 << 10   // maximum size of an encrypted reaction or deletion
 	ReactionTagBytes      = 16        // length of a reaction tag; see [CutReaction]
 )
@@ -43,7 +43,8 @@ func IsPrivateGroup(conv ConvID) bool {
 // devices and encryption keys.
 func KeyLogID(user UserID) ConvID { return directPrefix + ConvID(user) }
 
-// KeyLogUser returns the user who owns the key log conv. It returns "" if conv is not a key log.
+// KeyLogUser returns the owner of the key log whose ID is conv (see [KeyLogID]). It returns "" if conv is not the ID
+// of a key log.
 func KeyLogUser(conv ConvID) UserID {
 	if user, ok := strings.CutPrefix(string(conv), directPrefix); ok && ValidUserID(user) {
 		return UserID(user)
@@ -53,7 +54,7 @@ func KeyLogUser(conv ConvID) UserID {
 
 // Box is a wrapped key: a secret that is encrypted for one recipient.
 type Box struct {
-	Seq Seq    // sequence number of the [Key] entry that it belongs to; 0 in a request
+	Seq Seq    // sequence number of the [Key] entry that the wrapped key belongs to; 0 in a request
 	For string // the recipient: a user ID in a conversation, or a device ID in a key log
 	Box string // the encrypted secret in base64url; empty if the member gets no key
 }
@@ -72,8 +73,8 @@ func IsBase64URL[T ~string | ~[]byte](text T) bool {
 // one. The IDs and the signature in a real ciphertext are longer than this.
 const sealedDigitsMin = 128
 
-// SealedUnder returns the sequence number of the [Key] entry whose key encrypted text. It returns 0 if text does
-// not have the format of an encrypted message.
+// SealedUnder returns the sequence number of the [Key] entry that introduced the key with which `text` was encrypted.
+// It returns 0 if text does not have the format of an encrypted message.
 func SealedUnder[T ~string | ~[]byte](text T) Seq {
 	const seqDigitsMax = 16
 	number, _, found := strings.Cut(string(text[:min(len(text), seqDigitsMax+1)]), ".")
@@ -87,8 +88,8 @@ func SealedUnder[T ~string | ~[]byte](text T) Seq {
 	return Seq(seq)
 }
 
-// CutReaction splits an encrypted reaction into its tag and its ciphertext. The tag is an opaque value that lets
-// the server count equal reactions without learning the emoji. It is empty if the entry removes a reaction. Both
+// CutReaction splits an encrypted reaction into its tag and its ciphertext. The tag is an opaque value that lets the
+// server count equal reactions without learning the emoji. The tag is empty if the entry removes a reaction. Both
 // results are empty if text is not an encrypted reaction.
 func CutReaction(text string) (tag, sealed string) {
 	tag, sealed, _ = strings.Cut(text, ".")
@@ -102,8 +103,9 @@ func CutReaction(text string) (tag, sealed string) {
 // log.
 func HasKeys(conv ConvID) bool { return IsPrivate(conv) || KeyLogUser(conv) != "" }
 
-// CountedReaction returns the value by which the server groups a [React] entry with the given text: the
-// reaction's tag in a private conversation, and the text itself otherwise.
+// CountedReaction returns the value by which the server groups and counts reactions, given the text of a [React]
+// entry. In a private conversation, that value is the reaction's tag (see [CutReaction]). In other conversations, it
+// is the text itself.
 func CountedReaction(conv ConvID, text string) string {
 	if IsPrivate(conv) {
 		text, _ = CutReaction(text)

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// Settings holds the properties of a conversation that its admins can change. Each field is described by an
-// element of [SettingFields], from which commands, entries, frames and schemas are built.
+// Settings holds the properties of a conversation that its admins can change. Each field is described by an element
+// of [SettingFields]. Commands, entries, frames and schemas are built from those descriptions.
 type Settings struct {
 	Title       string `json:"title"`        // display name
 	Topic       string `json:"topic"`        // topic or description
@@ -55,7 +55,7 @@ const (
 type Setting struct {
 	Name     string              // the field's name in JSON
 	Flag     AlterFields         // the flag that selects the field in an update
-	Min, Max uint64              // range of a number, or of a string's length in code points; zero is always allowed
+	Min, Max uint64              // allowed range of a number, or of a string's length in code points; zero is always allowed
 	Rule     string              // the error message for a value that is out of range
 	Doc      string              // the description in generated API schemas
 	In       func(*Settings) any // returns a pointer to the field: *string, *bool, *int64 or *uint64
@@ -101,7 +101,7 @@ func SettingNames() string {
 // SlowMode returns the minimum interval between two messages of a member. Admins and owners are exempt.
 func (s Settings) SlowMode() time.Duration { return time.Duration(s.SlowMS) * time.Millisecond }
 
-// Update copies the selected fields of from into s.
+// Update copies the selected fields from the settings `from` into s.
 func (s *Settings) Update(fields AlterFields, from *Settings) {
 	for _, f := range SettingFields {
 		if fields&f.Flag == 0 {
@@ -126,8 +126,8 @@ func assign[T any](to *T, from any) {
 	}
 }
 
-// Check validates the settings. It returns [OK] if they are valid. If several settings are out of range, it
-// returns the error code and message for the last one.
+// Check validates the settings. It returns [OK] if they are valid. If several settings are out of range, it returns
+// the error code and message for the last of those settings.
 func (s *Settings) Check() (code Code, rule string) {
 	for _, f := range slices.Backward(SettingFields[:]) {
 		n, beyond := uint64(0), Invalid

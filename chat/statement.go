@@ -2,16 +2,16 @@ package chat
 
 import "encoding/base64"
 
-// Purpose classifies a statement in a user's key log, so that the server can apply the right rate limit and
-// sign-in requirement. The server does not verify the statement's signature; only clients do.
+// Purpose classifies a statement in a user's key log (see [KeyLogID]), so that the server can apply the right rate
+// limit and sign-in requirement. The server does not verify the statement's signature; only clients do.
 type Purpose uint8
 
-// Statement purposes. All except Routine are urgent and have a separate rate limit, because a user needs them to
-// lock out an attacker.
+// Statement purposes. Statements with any purpose other than Routine are urgent. They have a separate rate limit,
+// because a user needs them to lock out an attacker.
 const (
 	Routine   Purpose = 1 // adds a device, or renews or rotates keys
 	Denial    Purpose = 2 // disputes a key reset
-	TakingOut Purpose = 3 // removes a device other than the signer
+	TakingOut Purpose = 3 // removes a device other than the one that signs the statement
 	StartAnew Purpose = 4 // resets the user's keys
 )
 

@@ -2,8 +2,8 @@ package chat
 
 import "encoding/json"
 
-// Structure is the metadata of a message, such as its mentions and attachments. It is stored as a JSON object in
-// the entry's Body.Title, so the Merkle leaf covers it.
+// Structure is the metadata of a message, such as its mentions and attachments. It is stored as a JSON object in the
+// entry's Body.Title, so it is included in the entry's Merkle leaf hash.
 type Structure struct {
 	Mentions    []UserID     `json:"mentions"`    // the mentioned users
 	Attachments []Attachment `json:"attachments"` // the attached files
@@ -27,8 +27,8 @@ func (e *Entry) Structure() (s Structure) {
 	return s
 }
 
-// Thread returns the sequence number of the first message of the thread that e replies in. It returns 0 if e is
-// not a reply.
+// Thread returns the sequence number of the first message in the thread to which the reply e belongs. It returns 0 if
+// e is not a reply.
 func (e *Entry) Thread() Seq {
 	if e.Type != Message || e.Target == 0 {
 		return 0

@@ -45,8 +45,8 @@ type Account struct {
 	Password  string   // optional; used to sign in, and to sign in again if the session expires
 	Grant     Grant    // optional session to resume; only Refresh is required
 	Name      string   // device name to show in the user's list of sessions
-	// Keep, if not nil, is called with each new grant before it is used. It should store the grant, replacing
-	// the previous one.
+	// Keep, if not nil, is called with each new grant before the grant is used. The function should store the grant,
+	// replacing the previous one.
 	Keep func(Grant) error
 	HTTP *http.Client // nil means http.DefaultClient
 
@@ -54,9 +54,8 @@ type Account struct {
 	unkept bool       // Keep has not stored Grant yet
 }
 
-// Token returns the session's access token. It signs in or refreshes the token first if necessary. If the
-// session has expired or was revoked and there is no valid password, the error has the code
-// [chat.Unauthenticated].
+// Token returns the session's access token. If necessary, it first signs in or refreshes the token. If the session
+// has expired or was revoked and there is no valid password, the error has the code [chat.Unauthenticated].
 func (a *Account) Token(ctx context.Context) (string, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

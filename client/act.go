@@ -58,8 +58,8 @@ func (c *Client) Unpin(ctx context.Context, conv chat.ConvID, message chat.Seq) 
 	return c.act(ctx, &wire.UnpinRequest{Header: in(conv), Target: message})
 }
 
-// actOn sends the request that wrap builds from the text of t. In a private conversation, it encrypts the text
-// first.
+// actOn sends the request that the function `wrap` builds from the text of t. In a private conversation, it encrypts
+// the text first.
 func (c *Client) actOn(ctx context.Context, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request) (chat.Ack, error) {
 	if chat.IsPrivate(conv) {
 		return c.actPrivate(ctx, wrap("").Type().String(), conv, t, wrap)

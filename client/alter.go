@@ -65,8 +65,8 @@ func ChangesOf(e *chat.Entry) (ch Changes, ok bool) {
 	return ch, ok
 }
 
-// PinOf returns the message that an entry pinned or unpinned, and which of the two it did. It returns 0 for any
-// other entry.
+// PinOf returns the sequence number of the message that an entry pinned or unpinned, and whether the message was
+// pinned. It returns 0 for any other entry.
 func PinOf(e *chat.Entry) (message chat.Seq, pinned bool) {
 	var ch struct{ Pin, Unpin chat.Seq }
 	if e.Type != chat.Edit || e.Target != 1 || json.Unmarshal([]byte(e.Body.Text), &ch) != nil {
@@ -93,7 +93,7 @@ func (c *Client) TransferOwnership(ctx context.Context, conv chat.ConvID, to cha
 // Invitation lets anyone who knows its code join a conversation.
 type Invitation struct {
 	Conv    chat.ConvID // the conversation to join
-	Code    string      // the secret code; empty generates a random one
+	Code    string      // the secret invitation code; if empty, a random code is generated
 	Role    chat.Role   // role of new members: reader or writer; 0 means writer
 	Uses    int         // how many users can join with it; 0 means 100
 	Expires time.Time   // expiry time; zero means 7 days from now

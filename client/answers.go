@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// completeAcks completes the sends whose acks arrived in the current frame. It writes further messages before it
-// runs the callbacks, so that the node is not left idle.
+// completeAcks completes the sends whose acks arrived in the current frame. It sends further queued messages before
+// it runs the callbacks, so that the node is not left idle.
 func (c *Client) completeAcks(cn *conn) {
 	if len(cn.acks) == 0 {
 		return
@@ -45,8 +45,8 @@ func (c *Client) completeAcks(cn *conn) {
 	c.mu.Unlock()
 }
 
-// corkObjects is the number of sends that are buffered while the callbacks of one frame run, so that messages
-// sent by those callbacks share a frame.
+// corkObjects is the number of outgoing messages that are buffered while the callbacks for one incoming frame run.
+// Buffering lets the messages that those callbacks send share one frame.
 const corkObjects = 32
 
 // resume continues sending to a conversation after one of its sends got a response.
@@ -95,8 +95,8 @@ func (c *Client) onError(r *wire.Reply) {
 	}
 	never := !wire.FaultOf(err.Code).Retry && !c.ids.rename(o, err.Code) // no attempt of this send can succeed
 	var told finished
-	// Fail now if the rate limit outlasts the deadline. Without a retry delay that is unknown, so let the
-	// deadline expire.
+	// Fail now if the rate limit lasts beyond the deadline. If the server gave no retry delay, the end of the rate limit
+	// is unknown, so wait for the deadline.
 	late := err.Code == chat.RateLimited && err.RetryAfter > 0 && time.Now().Add(err.RetryAfter).After(o.deadline)
 	if never || late || reportAtOnce(o, err.Code) {
 		told = finished{done: o.done, err: o.refusal(err, never)}
@@ -112,7 +112,7 @@ func (c *Client) onError(r *wire.Reply) {
 	told.run()
 }
 
-// repeat schedules o, and all later sends to its conversation, to be sent again after a backoff.
+// repeat schedules the message o, and all later messages to the same conversation, to be sent again after a backoff.
 func (c *Client) repeat(o *pending, err *chat.Error) {
 	l := o.conv
 	c.stats.Refused++
@@ -138,8 +138,8 @@ func retryable(code chat.Code) bool {
 	return code != chat.DiskFull && code != chat.StaleKey && wire.FaultOf(code).Retry
 }
 
-// armExpiry starts the send timeout timer if the send that was just added is the only one that a caller is
-// waiting for.
+// armExpiry starts the timer for send timeouts. It does so only if no caller is waiting for any send other than the
+// one just added.
 func (c *Client) armExpiry(now time.Time) {
 	if c.expiry == nil {
 		c.expiry = time.AfterFunc(c.cfg.SendTimeout, c.expire)

@@ -87,8 +87,8 @@ func (c *Client) Connected() bool {
 // disconnect.
 //
 // An address is HOST:PORT, an http or https URL (see [BaseURL]), or the ws or wss URL of the WebSocket endpoint.
-// Every node serves every conversation, so additional addresses are used for failover. Start cfg from
-// [DefaultConfig].
+// Every node serves every conversation, so additional addresses are used for failover. To build cfg, start with
+// [DefaultConfig] and change the fields that you need.
 func Dial(ctx context.Context, addresses []string, tokens TokenSource, cfg Config) (*Client, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fault("dial", chat.Invalid, "invalid client configuration: "+strings.ReplaceAll(err.Error(), "\n", "; "), nil)

@@ -26,8 +26,8 @@ func (c *clock) set(ms int64, at time.Time) {
 
 func (c *clock) now(at time.Time) int64 { return c.ms + at.Sub(c.at).Milliseconds() }
 
-// newestClock is the latest server time that any client in this process has received. NewID has no client and
-// uses it, because its callers may also have a wrong clock.
+// newestClock is the latest server time that any client in this process has received. NewID uses this time because it
+// has no client to ask, and the local clock may be wrong.
 var newestClock atomic.Pointer[clock]
 
 // deviceClock returns the local time, for use until a node has reported its time.

@@ -9,9 +9,10 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// comeback staggers failover after a connection drops unexpectedly. The client first retries the same node,
-// which is instant if only the connection failed. If the node is down, thousands of clients have lost it at once
-// and could overload the others, so each client fails over only after the delay that the node assigned to it.
+// comeback staggers failover after a connection drops unexpectedly. The client first retries the same node, which is
+// instant if only the connection failed. If the node is down, thousands of clients have lost their connections at the
+// same time and could overload the other nodes. Each client therefore fails over only after a delay that the node
+// assigned earlier.
 type comeback struct {
 	address string
 	away    context.Context // done when the client should fail over
@@ -21,8 +22,8 @@ type comeback struct {
 // comeBackMaxMS caps the failover delay. Nodes assign at most 30 seconds.
 const comeBackMaxMS = 300_000
 
-// comeBack starts the failover delay after the connection to address failed with err. It returns nil if the
-// client should fail over immediately: the node gave a reason for closing, it assigned no delay, or a message is
+// comeBack starts the failover delay after the connection to address failed with err. It returns nil if the client
+// should fail over immediately: the node gave a reason for closing, the node assigned no delay, or a message is
 // waiting to be sent.
 func (c *Client) comeBack(ctx context.Context, address string, err error) *comeback {
 	c.mu.Lock()

@@ -16,8 +16,8 @@ import (
 // TokenSource returns a bearer token. The client calls it before every connection attempt and for HTTP requests,
 // possibly concurrently, so it can return a renewed token.
 //
-// If it fails, the client calls it again later. The client stops after two consecutive failures if their code is
-// [chat.Unauthenticated] or [chat.Forbidden], or if [Dial] has not connected yet.
+// If the TokenSource fails, the client calls it again later. Two consecutive failures stop the client in two cases:
+// if their code is [chat.Unauthenticated] or [chat.Forbidden], or if [Dial] has not connected yet.
 type TokenSource func(ctx context.Context) (string, error)
 
 // StaticToken returns a [TokenSource] that always returns token, such as an API key.
@@ -27,10 +27,10 @@ func StaticToken(token string) TokenSource {
 
 // Config configures a [Client]. The zero value is not valid; start from [DefaultConfig].
 //
-// By default, the client follows the failover delay that the server assigns. If you change BackoffMin or
-// BackoffMax, it ignores that delay and uses only your backoff.
+// By default, the client waits for a delay that the server assigns before it fails over to another node. If you
+// change BackoffMin or BackoffMax, the client ignores that delay and uses only your backoff.
 type Config struct {
-	Device chat.DeviceID // the device ID; empty generates a random one
+	Device chat.DeviceID // the device ID; if empty, a random ID is generated
 	// DeviceFromToken omits the random device ID from the handshake. Set it if the token specifies the device.
 	DeviceFromToken bool
 	Agent           string      // User-Agent that identifies the application in the server's log
@@ -38,16 +38,16 @@ type Config struct {
 	// InOrder makes the client try the addresses in the given order. By default it starts at a random address,
 	// which spreads clients across the nodes.
 	InOrder bool
-	// Discover makes the client request the list of available front-ends after a connection fails. It tries them
-	// before the addresses that were passed to [Dial].
+	// Discover makes the client request the list of available front-ends after a connection fails. The client tries
+	// those front-ends before the addresses that were passed to [Dial].
 	Discover bool
 	// NetDial opens TCP connections to nodes. If it is nil, the client uses a default dialer and the proxy
 	// environment variables, as net/http does.
 	NetDial func(ctx context.Context, network, address string) (net.Conn, error)
 	Logger  *slog.Logger // nil disables logging
-	// OnRewound, if not nil, is called after the server was restored from a backup, once for each conversation
-	// that lost entries that this client had sent or received. Setting it makes the client keep up to
-	// InFlightMax acknowledged messages, so that it can report them in [RewoundError.Lost].
+	// OnRewound, if not nil, is called after the server was restored from a backup. It is called once for each
+	// conversation in which entries were lost, if this client had sent or received those entries. When OnRewound is set,
+	// the client keeps up to InFlightMax acknowledged messages in order to report them in [RewoundError.Lost].
 	OnRewound func(*RewoundError)
 
 	// Keys stores this device's encryption keys. Set it to use private (end-to-end encrypted) conversations.
@@ -61,16 +61,18 @@ type Config struct {
 	ReadBytesMax      int64         // largest frame accepted from the server
 	SubscriptionMax   int           // maximum number of open subscriptions
 	SubscriptionQueue int           // entries buffered per subscription for Subscription.Next
-	SubscriptionBytes int           // maximum total text size of those entries; one entry always fits
+	SubscriptionBytes int           // maximum total text size of a subscription's buffered entries; a single entry may exceed it
 	RequestsMax       int           // maximum requests in transit; more are queued (the server accepts 64)
-	DialTimeout       time.Duration // timeout for connecting and the handshake; grows up to a minute after timeouts
+	DialTimeout       time.Duration // timeout for connecting and for the handshake; doubles after each timeout, up to one minute
 	SendTimeout       time.Duration // a message fails if it is not acknowledged within this time
 	AnswerTimeout     time.Duration // reconnect if the node leaves a message unacknowledged this long; 0 means 30 s
 	PingInterval      time.Duration // idle time after which the client sends a ping
 	PongTimeout       time.Duration // reconnect if a ping gets no response within this time
-	BackoffMin        time.Duration // the first retry delay is random, up to this value
-	BackoffMax        time.Duration // the delay doubles up to this value, and resets once a connection lasts this long
-	BufferBytes       int           // size of the WebSocket read and write buffers
+	BackoffMin        time.Duration // upper bound of the first retry delay, which is random
+	// BackoffMax is the upper bound of the retry delay, which doubles after each failure; the delay resets once a connection has
+	// lasted this long.
+	BackoffMax  time.Duration
+	BufferBytes int // size of the WebSocket read and write buffers
 }
 
 // DefaultConfig returns settings that suit both interactive clients and bulk senders.

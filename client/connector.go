@@ -18,7 +18,7 @@ const dialPatienceMax = time.Minute
 //
 //	dialing → connected → disconnected → backingOff → dialing
 //
-// A failed dial skips connected, and only disconnected can end the machine.
+// After a failed dial, the state "connected" is skipped. The machine can stop only in the state "disconnected".
 type connector struct {
 	c      *Client
 	places *places
@@ -28,7 +28,7 @@ type connector struct {
 	attempt  int           // consecutive failures; the exponent of the backoff
 	refusals int           // token rejections since the last successful handshake
 	patience time.Duration // the timeout of the next dial
-	back     *comeback     // set while the client tries its last node again
+	back     *comeback     // set while the client retries the node that it was last connected to
 	lastErr  error         // why there is no connection
 }
 
@@ -55,7 +55,7 @@ func (r *connector) dialing(ctx context.Context) state {
 		return r.connected(cn, address)
 	}
 	if mono.Since(began) >= r.patience {
-		// A node queues handshakes when thousands arrive at once, and timing out loses the position in that
+		// A node queues handshakes when thousands arrive at once, and a client that times out loses its position in that
 		// queue.
 		r.patience = min(2*r.patience, max(r.c.cfg.DialTimeout, dialPatienceMax))
 	}
@@ -138,8 +138,8 @@ func (c *Client) longestPause() time.Duration {
 	return sendingPauseMax
 }
 
-// errNoToken marks a token source failure that does not mean the user is unauthorized, such as a network error.
-// Such failures stop the client only before its first connection.
+// errNoToken marks a failure of the token source, such as a network error, that does not mean that the user is
+// unauthorized. Such failures stop the client only before its first connection.
 var errNoToken = errors.New("no token is available")
 
 func tokenError(err error) error {

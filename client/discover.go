@@ -21,9 +21,9 @@ const (
 // places holds the WebSocket URLs that the client can connect to.
 type places struct {
 	given []string
-	next  int      // index of the next address in given
-	named []string // discovered addresses that have not been tried yet; used before given
-	heard []string // the last discovery result; queried if the given addresses no longer respond
+	next  int      // index of the next address to try in the field `given`
+	named []string // discovered addresses that have not been tried yet; they are tried before the configured addresses
+	heard []string // the last discovery result; these front-ends are queried if the configured addresses no longer respond
 }
 
 func newPlaces(given []string, inOrder bool) *places {
@@ -68,7 +68,8 @@ func (c *Client) discover(ctx context.Context, p *places) {
 	}
 }
 
-// askFrontends fetches the front-ends' WebSocket URLs from the URL at. It returns nil on any error.
+// askFrontends fetches the WebSocket URLs of the front-ends from the given discovery URL. It returns nil on any
+// error.
 func askFrontends(ctx context.Context, way http.RoundTripper, at string) (named []string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at, nil)
 	if err != nil {

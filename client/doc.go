@@ -51,19 +51,19 @@
 // # Guarantees
 //
 //   - K1: A message keeps its client ID across retries, so it is stored at most once.
-//   - K2: Messages from one Client to one conversation are stored in the order of the calls. Each message
-//     references the previous unacknowledged one in its `after` field, and a temporary error pauses all later
-//     messages. If a send fails but the message may still be stored, the client keeps retrying it until the
+//   - K2: Messages from one Client to one conversation are stored in the order of the calls. Each message references
+//     the previous unacknowledged one in its `after` field, and a temporary error pauses all later messages. If a
+//     send fails but the server might still store the message, the client keeps retrying the message until the
 //     outcome is known, so that no later message overtakes it.
-//   - K3: A subscription delivers entries without gaps, duplicates or reordering. If its buffer is full, it
-//     fetches the remaining entries later. If the user is removed from the conversation, it ends after the entry
-//     that records the removal.
+//   - K3: A subscription delivers entries without gaps, duplicates or reordering. If its buffer is full, the
+//     subscription fetches the remaining entries later. If the user is removed from the conversation, the
+//     subscription ends after the entry that records the removal.
 //   - K4: The callback of every accepted send runs exactly once, even if the client is closed.
 //   - K5: All queues are limited in length and in bytes. Send blocks while the outbox is full.
 //   - K6: Close waits until all of the client's goroutines have exited.
-//   - K7: After the server is restored from a backup, a subscription continues only if the history is unchanged
-//     up to its position. Otherwise it ends with a [RewoundError]. Pending operations that refer to an entry by
-//     sequence number, such as replies, fail with the code [chat.Conflict].
+//   - K7: After the server is restored from a backup, a subscription continues only if the history is unchanged up to
+//     the subscription's position. Otherwise the subscription ends with a [RewoundError]. Pending operations that
+//     refer to an entry by sequence number, such as replies, fail with the code [chat.Conflict].
 //   - K8: The client never sends a private conversation's messages, files, drafts or search terms in plaintext,
 //     whatever the server responds.
 package client

@@ -23,8 +23,8 @@ type Download struct {
 	Attachment chat.Attachment // the attachment, as it appears in the message
 	To         io.Writer       // receives the file's contents
 
-	// Have optionally supplies the first part of the file from an interrupted download. To then receives only
-	// the remaining bytes.
+	// Have optionally supplies the first part of the file from an interrupted download. The writer in the field To then
+	// receives only the remaining bytes.
 	Have io.Reader
 
 	// Progress, if not nil, is called with the total number of bytes received so far.
@@ -157,8 +157,8 @@ func (c *Client) FilePreview(ctx context.Context, conv chat.ConvID, a chat.Attac
 	return picture, err
 }
 
-// FileLink returns a signed URL that downloads an attachment without a token, for use in a browser or media
-// player. The URL is valid until expires, and only while the caller may read the file. Encrypted attachments
+// FileLink returns a signed URL that downloads an attachment without a token, for use in a browser or media player.
+// The URL is valid until the returned expiry time, and only while the caller may read the file. Encrypted attachments
 // have no such URL.
 func (c *Client) FileLink(ctx context.Context, conv chat.ConvID, a chat.Attachment) (address string, expires time.Time, err error) {
 	if err := checkKept("link", conv, a); err != nil {

@@ -12,7 +12,7 @@ import (
 // no text and no reply target has been cleared.
 type Draft = wire.SavedDraft
 
-// Drafts returns the user's drafts that changed after the version since, oldest change first. Pass 0 to get all
+// Drafts returns the user's drafts that changed after the version `since`, oldest change first. Pass 0 to get all
 // drafts. The result includes cleared drafts. It requires the server feature "drafts".
 func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err error) {
 	for {
@@ -29,8 +29,8 @@ func (c *Client) Drafts(ctx context.Context, since uint64) (all []Draft, err err
 	}
 }
 
-// SaveDraft stores a draft and returns it with its new version. d.Version must be the version that it replaces,
-// or 0 for a new draft. If another device has changed the draft since then, the error has the code
+// SaveDraft stores a draft and returns it with its new version. d.Version must be the version of the draft being
+// replaced, or 0 for a new draft. If another device has changed the draft since then, the error has the code
 // [chat.Conflict].
 func (c *Client) SaveDraft(ctx context.Context, d Draft) (Draft, error) {
 	if chat.IsPrivate(d.Conv) {

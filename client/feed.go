@@ -17,8 +17,9 @@ type FeedQuery struct {
 	Before string // pagination cursor from the previous page
 	Limit  int    // maximum rows, up to [wire.FeedRowsMax]; 0 uses the server's default
 
-	// Conversations and Entries prefetch messages for an initial screen: the result includes the latest Entries
-	// entries of the first Conversations conversations.
+	// Conversations and Entries prefetch messages for an application's first screen. Conversations is the number of
+	// conversations to prefetch, counted from the top of the list. Entries is the number of latest entries to return for
+	// each of them.
 	Conversations, Entries int
 }
 
@@ -64,14 +65,14 @@ func (c *Client) onFeed(f *wire.Feed) {
 		w.lost = w.lost || f.Before != "" || len(w.rows)+len(f.Rows) > feedRowsKept
 		for _, r := range f.Rows {
 			old := w.rows[r.Conv]
-			if r.Kind == 0 { // the update omits unchanged fields, so keep those of the buffered row
+			if r.Kind == 0 { // the update omits unchanged fields, so keep their values from the buffered row
 				r.Kind, r.Title, r.Members, r.Avatar = old.Kind, old.Title, old.Members, old.Avatar
 			}
 			if !w.lost && r.Version >= old.Version {
 				w.rows[r.Conv] = r
 			}
 		}
-		if f.Token != "" && !w.lost { // after a loss, the new token would skip the missed updates
+		if f.Token != "" && !w.lost { // if updates were missed, the new sync token would skip them
 			w.token = f.Token
 		}
 		wake(w.wake)
@@ -87,12 +88,12 @@ func (c *Client) feedsLost() {
 }
 
 // WatchFeed yields the user's conversation list and then its changes, until ctx is done or the caller stops
-// iterating. A row replaces the earlier row of the same conversation unless its Version is lower. If a row's
-// Kind is 0, its title and members are unchanged.
+// iterating. A row replaces the earlier row of the same conversation unless the new row has a lower Version. If a
+// row's Kind is 0, the conversation's title and members are unchanged.
 //
-// Without q.Token, the first result is one page; use [Client.Feed] to read further pages. Changes are always
-// complete. They may span several results, of which only the last has a Token. If the server is restored from a
-// backup, the iterator ends with a [RewoundError].
+// Without q.Token, the first result is one page; use [Client.Feed] to read further pages. No change is ever omitted.
+// A set of changes may span several results, and only the last of those results has a Token. If the server is
+// restored from a backup, the iterator ends with a [RewoundError].
 func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed, error] {
 	return func(yield func(wire.Feed, error) bool) {
 		w := &feedWatch{rows: make(map[chat.ConvID]wire.FeedRow), wake: make(chan struct{}, 1)}
@@ -115,8 +116,8 @@ func (c *Client) WatchFeed(ctx context.Context, q FeedQuery) iter.Seq2[wire.Feed
 	}
 }
 
-// unlessRewound wraps yield so that the watch ends before it delivers rows from a restored cluster, whose
-// versions are not comparable with the old ones.
+// unlessRewound wraps the function `yield` so that the watch ends if the cluster was restored from a backup. Row
+// versions from after a restore cannot be compared with earlier versions.
 func (c *Client) unlessRewound(w *feedWatch, yield func(wire.Feed, error) bool) func(wire.Feed, error) bool {
 	return func(f wire.Feed, err error) bool {
 		c.mu.Lock()
@@ -137,7 +138,7 @@ func (c *Client) catchUp(ctx context.Context, q FeedQuery, yield func(wire.Feed,
 		f, err := c.Feed(ctx, q)
 		if q.Before == "" {
 			token = f.Token
-		} else if f.Partial { // the first page's token covers rows that are missing here
+		} else if f.Partial { // the first page's sync token would skip the rows that were not fetched
 			token = q.Token
 		}
 		partial = partial || f.Partial

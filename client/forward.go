@@ -16,8 +16,8 @@ func (c *Client) Save(ctx context.Context, conv chat.ConvID, message chat.Seq) (
 	return c.Send(ctx, Message{To: c.Welcome().User, Forward: wire.Source{Conv: conv, Seq: message}})
 }
 
-// Reactors yields the users who reacted to a message with emoji, ordered by user ID. An empty emoji matches all
-// reactions. It requires the server feature "reactions".
+// Reactors yields the users who reacted to a message with the given emoji, ordered by user ID. An empty emoji matches
+// all reactions. It requires the server feature "reactions".
 func (c *Client) Reactors(ctx context.Context, conv chat.ConvID, message chat.Seq, emoji string) iter.Seq2[chat.Reactor, error] {
 	return func(yield func(chat.Reactor, error) bool) {
 		for place := ""; ; {
@@ -45,8 +45,8 @@ func (c *Client) Reactors(ctx context.Context, conv chat.ConvID, message chat.Se
 	}
 }
 
-// Preview returns the link preview that a message containing link would get, or the zero value if none is
-// available. It requires the server feature "previews".
+// Preview returns the link preview that the server would generate for the given link, or the zero value if no preview
+// is available. It requires the server feature "previews".
 func (c *Client) Preview(ctx context.Context, link string) (chat.LinkPreview, error) {
 	r, err := c.do(ctx, &wire.PreviewRequest{URL: link})
 	return r.Preview, err

@@ -24,7 +24,7 @@ const (
 // Hooked is the payload of a webhook request: a batch of new entries from one of the user's conversations.
 type Hooked struct {
 	Conv    chat.ConvID  // the conversation that contains the entries
-	Entries []chat.Entry // in ascending order; the first ones may be redeliveries
+	Entries []chat.Entry // the entries in ascending order; the first ones may have been delivered before
 	Head    chat.Seq     // the conversation's latest sequence number
 	More    bool         // more entries will follow in the next request
 }
@@ -56,7 +56,7 @@ type Notice struct {
 	Text   string      `json:"text"`   // the message text to display
 	TimeMS int64       `json:"time"`   // time of the message, in Unix milliseconds
 	Unread uint64      `json:"unread"` // unread count of the conversation
-	Badge  uint64      `json:"badge"`  // app badge count: unread messages that may notify, in all conversations
+	Badge  uint64      `json:"badge"`  // app badge count: the number of unread messages, in all conversations, that can trigger a notification
 	Read   bool        `json:"read"`   // the user has read up to Seq, so dismiss the earlier notifications
 }
 

@@ -13,7 +13,8 @@ import (
 )
 
 // KeyStore persists a device's state for private (end-to-end encrypted) conversations: its private keys, and the
-// latest key log states that it has seen. Anyone who can read the store can decrypt the user's conversations.
+// latest state that it has seen of each key log (a signed record of device, member and key changes). Anyone who can
+// read the store can decrypt the user's conversations.
 //
 // A store belongs to one user on one cluster, and can be shared by several clients. Names consist of lowercase
 // letters, digits, "-" and ".". [KeyDir] and [KeysInMemory] provide implementations.

@@ -5,16 +5,16 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// SubscribeLive is like [Client.Subscribe], but favors the latest entries over completeness. If entries arrive
-// faster than the client can receive them, the server skips some. A jump in Seq shows where; use
+// SubscribeLive is like [Client.Subscribe], but favors the latest entries over completeness. If entries arrive faster
+// than the client can receive them, the server skips some. A jump in Seq shows where entries were skipped; use
 // [Client.History] to fetch the skipped entries.
 func (c *Client) SubscribeLive(conv chat.ConvID, from chat.Seq) (*Subscription, error) {
 	return c.subscribe(&Subscription{conv: conv, next: from, live: true})
 }
 
-// SubscribeLiveFunc is like [Client.SubscribeLive], but delivers the entries to handler, as
-// [Client.SubscribeFunc] does. If skipped is not nil, it is called with each inclusive range of skipped entries,
-// in order with the calls to handler.
+// SubscribeLiveFunc is like [Client.SubscribeLive], but delivers the entries to handler, as [Client.SubscribeFunc]
+// does. If the function `skipped` is not nil, it is called with each inclusive range of skipped entries. The calls to
+// both functions are made in sequence number order.
 func (c *Client) SubscribeLiveFunc(conv chat.ConvID, from chat.Seq, handler func([]chat.Entry), skipped func(from, to chat.Seq)) (*Subscription, error) {
 	return c.subscribe(&Subscription{conv: conv, next: from, live: true, handler: handler, skipped: skipped})
 }

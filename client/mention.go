@@ -43,7 +43,7 @@ func FindMentions(text string, people ...Person) []Mention {
 	for _, at := range atSign.FindAllStringIndex(text, -1) {
 		from := at[0]
 		before, _ := utf8.DecodeLastRuneInString(text[:from])
-		inPath := before == '/' && end != from-1 // but not @ann/@bob
+		inPath := before == '/' && end != from-1 // an @ inside a path is not a mention, except in a list such as @ann/@bob
 		if text[from] != '@' || from < end || inPath || before == '@' || wordPart(before) {
 			continue
 		}
@@ -85,7 +85,8 @@ func MentionedEveryone(text string, people ...Person) (everyone chat.Everyone) {
 	return everyone
 }
 
-// resolveMention returns the user that the text after an @ refers to, and the length of the match in bytes.
+// resolveMention finds the user to whom the text after an @ refers. It returns that user and the length of the match
+// in bytes.
 func resolveMention(rest string, people []Person) (user chat.UserID, length int) {
 	id := bareID.FindString(rest[:min(len(rest), chat.UserIDBytesMax+2)])
 	endsAt := func(n int) bool {
@@ -123,7 +124,8 @@ func resolveMention(rest string, people []Person) (user chat.UserID, length int)
 	return chat.UserID(id), len(id)
 }
 
-// mentionRank orders matches: an exact id wins, then the longest match, then an id over a name.
+// mentionRank ranks the matches for a mention. An exact user ID ranks first, followed by the longest match. If the
+// lengths are equal, a user ID ranks above a display name.
 func mentionRank(typed, form string, user chat.UserID) int {
 	rank := 2 * len(typed)
 	if typed == string(user) {

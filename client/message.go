@@ -31,12 +31,12 @@ type Message struct {
 	// attachment.
 	Attachments []chat.Attachment
 
-	// Forward identifies a message to forward instead of sending Text. The server copies it and records its
-	// author. It requires the server feature "forward".
+	// Forward identifies a message to forward instead of sending Text. The server copies that message and records its
+	// author. Forwarding requires the server feature "forward".
 	Forward wire.Source
 
-	// Preview is a link in Text for which the server should create a link preview; see [FirstLink]. It requires
-	// the server feature "previews".
+	// Preview is a link in Text for which the server should create a link preview; see [FirstLink]. Link previews
+	// require the server feature "previews".
 	Preview string
 
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes
@@ -44,8 +44,8 @@ type Message struct {
 	ID    chat.ClientID
 	drawn bool // the client generated ID, and may replace it
 
-	// After is the ID of an earlier message from the same user that must be stored before this one. Use it to
-	// keep messages in order across restarts. Within one Client, messages are ordered automatically.
+	// After is the ID of an earlier message from the same user. The server stores this message only after that one. Use
+	// the field to keep messages in order across restarts. Within one Client, messages are ordered automatically.
 	After chat.ClientID
 
 	// NoWait makes the send fail immediately with the code [chat.Busy], instead of blocking, if the outbox is
@@ -147,9 +147,9 @@ func (c *Client) Send(ctx context.Context, m Message) (chat.Ack, error) {
 	}
 }
 
-// SendAsync adds m to the outbox and returns without waiting for the server. It blocks only while the outbox is
-// full. If it returns nil, done is called exactly once with the result; otherwise done is never called. done
-// must follow the rules for callbacks in the package documentation.
+// SendAsync adds m to the outbox and returns without waiting for the server. It blocks only while the outbox is full.
+// If it returns nil, the callback `done` is called exactly once with the result. Otherwise the callback is never
+// called. The callback must follow the rules for callbacks in the package documentation.
 func (c *Client) SendAsync(ctx context.Context, m Message, done func(chat.Ack, error)) error {
 	_, err := c.enqueue(ctx, &m, done)
 	return err

@@ -24,8 +24,8 @@ type Profile struct {
 	Name   string      `json:"name"`   // display name
 	About  string      `json:"about"`  // the user's self-description
 	Avatar string      `json:"avatar"` // avatar image or emoji
-	// Address is the user's email address from the identity provider. It is set only if the user ID is opaque
-	// and all users may find this user.
+	// Address is the user's email address from the identity provider. It is set only if the user ID looks
+	// machine-generated (see [chat.OpaqueID]) and every user is allowed to find this user in a search.
 	Address string `json:"address"`
 }
 
@@ -120,7 +120,8 @@ type Common struct {
 	MemberCount int         `json:"member_count"` // total number of members
 }
 
-// InCommon returns up to 50 group conversations and channels that the caller shares with user, smallest first.
+// InCommon returns up to 50 group conversations and channels that the caller shares with the given user. Those with
+// the fewest members come first.
 func (c *Client) InCommon(ctx context.Context, user chat.UserID) ([]Common, error) {
 	var answer struct{ Conversations []Common }
 	err := c.getPeople(ctx, "conversations in common", "/v1/users/"+url.PathEscape(string(user))+"/conversations", &answer)

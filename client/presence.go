@@ -14,7 +14,7 @@ import (
 // Presence is an update from [Client.WatchPresence].
 type Presence struct {
 	Users  []wire.Presence // the new presence states; each replaces the user's previous state
-	Typing []chat.UserID   // users who are typing; show each for [TypingLife] or until their message arrives
+	Typing []chat.UserID   // users who are typing; show each indicator for [TypingLife], or until that user's message arrives
 }
 
 // Timing of typing indicators.
@@ -37,8 +37,8 @@ type screen struct {
 // done or the caller stops iterating. If the client is subscribed to conv, it also yields typing indicators.
 // Users whose presence the caller may not see are omitted.
 //
-// If conv is empty, the users must have a direct conversation with the caller, or have the caller as a contact.
-// The server keeps only the latest list of users for each conversation.
+// If conv is empty, each watched user must have a direct conversation with the caller, or have the caller as a
+// contact. A new call for the same conversation replaces the list of watched users on the server.
 func (c *Client) WatchPresence(ctx context.Context, conv chat.ConvID, users ...chat.UserID) iter.Seq2[Presence, error] {
 	return func(yield func(Presence, error) bool) {
 		s := &screen{
@@ -94,7 +94,7 @@ func (c *Client) watchScreen(ctx context.Context, s *screen, again <-chan time.T
 	}
 }
 
-// lookAway removes a watch. It also cancels the watch on the node, unless another one exists for the same
+// lookAway removes a watch. It also cancels the watch on the node, unless this client has another watch for the same
 // conversation.
 func (c *Client) lookAway(s *screen) {
 	c.mu.Lock()
@@ -152,7 +152,7 @@ func (c *Client) SetPresence(ctx context.Context, state wire.PresenceState) erro
 // sayState resends the presence state on a new connection. The caller must hold c.mu.
 func (c *Client) sayState() {
 	if c.state != wire.StateUnknown {
-		waiting := c.callWait // send the state first: a read receipt before "invisible" would reveal the user
+		waiting := c.callWait // send the presence state first: a read receipt sent before the state "invisible" would reveal that the user is online
 		c.callWait = nil
 		c.startCall(&call{op: "presence", once: true, req: &wire.PresenceRequest{State: c.state}})
 		c.callWait = append(c.callWait, waiting...)

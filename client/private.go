@@ -26,14 +26,15 @@ var (
 	ErrRolledBack = errors.New("the server was restored from a backup, or its data was tampered with; ask the operator")
 )
 
-// Limits on the cached state of private conversations. When one is reached, the client discards the keyring and
+// Limits on the cached state of private conversations. When a limit is reached, the client discards the keyring and
 // rebuilds it.
 const (
 	roomsMax = 4096
 	usersMax = 100_000
 )
 
-// refreshAfter is how long a sender relies on its cached copies of the members' key logs.
+// refreshAfter is how long a sender relies on its cached copies of the members' key logs (the signed records of their
+// devices and keys).
 const refreshAfter = 5 * time.Minute
 
 // keyring is the client's cache of encryption state. It is derived from the key logs and the key store, so it
@@ -47,8 +48,8 @@ type keyring struct {
 	cluster string
 	turn    chan struct{} // capacity 1; held while prepare updates the user's own key log
 
-	// mu guards the fields below and all rooms. The key store may be accessed while it is held, but never the
-	// network.
+	// mu guards the fields below and the state of every conversation (type room). Code that holds mu may access the key
+	// store, but must never use the network.
 	mu      sync.Mutex
 	spoilt  error          // set when a log was rolled back; the keyring must no longer be used
 	device  *sealed.Device // this device's signing keys; nil until it is approved
@@ -64,13 +65,13 @@ type room struct {
 	id   chat.ConvID
 	keys *sealed.Conv
 
-	through chat.Seq  // keys includes all key and membership entries up to this one
+	through chat.Seq  // the field `keys` includes all key and membership entries up to this sequence number
 	fresh   time.Time // when the members' key logs were last read
 	mending bool
 	roots   roots
 	senders map[chat.Seq]chat.UserID // senders of recent messages, for checking edits
 	emoji   map[reactionTag]string
-	differs map[chat.UserID]bool // users who saw a different history
+	differs map[chat.UserID]bool // users who saw a different history than this device did
 	own     map[chat.ClientID]ownChange
 }
 
@@ -105,7 +106,7 @@ func (k *keyring) usable() bool {
 	return k.spoilt == nil && len(k.rooms) < roomsMax && len(k.users) < usersMax
 }
 
-// locked runs do while holding k.mu, unless the keyring is no longer usable.
+// locked calls the function `do` while holding k.mu, unless the keyring is no longer usable.
 func (k *keyring) locked(do func() error) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -151,12 +152,12 @@ func (c *Client) room(ctx context.Context, op string, conv chat.ConvID) (*room, 
 	return k.rooms[conv], nil
 }
 
-// opens reports whether the client decrypts the entries of conv. Without a key store, it returns them still
+// opens reports whether the client decrypts the entries of conv. Without a key store, the client returns them still
 // encrypted.
 func (c *Client) opens(conv chat.ConvID) bool { return c.cfg.Keys != nil && chat.IsPrivate(conv) }
 
-// backgroundLocked runs work in a goroutine whose context is canceled when the client stops. If the client has
-// already stopped, it returns the reason instead. The caller must hold c.mu.
+// backgroundLocked runs the function `work` in a goroutine whose context is canceled when the client stops. If the
+// client has already stopped, backgroundLocked returns the reason for the stop instead. The caller must hold c.mu.
 func (c *Client) backgroundLocked(work func(context.Context)) error {
 	if c.failed == nil {
 		c.working.Go(func() {

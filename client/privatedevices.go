@@ -37,7 +37,7 @@ func (d *Devices) prepared(ctx context.Context, op string) (*keyring, error) {
 	return k, k.prepare(ctx, true)
 }
 
-// Status returns the state of the user's devices. If the user has no devices yet, it registers this one as the
+// Status returns the state of the user's devices. If the user has no devices yet, Status registers this device as the
 // first. Other users cannot add the user to a private conversation until then.
 func (d *Devices) Status(ctx context.Context) (s DeviceStatus, err error) {
 	k, err := d.prepared(ctx, "devices")
@@ -55,7 +55,8 @@ func (d *Devices) Status(ctx context.Context) (s DeviceStatus, err error) {
 	return s, err
 }
 
-// change appends a statement, signed by this device, that adds and removes the devices that what returns.
+// change appends a statement, signed by this device, to the user's key log. The function `what` returns the devices
+// that the statement adds and removes.
 func (k *keyring) change(ctx context.Context, op string, what func(*sealed.UserLog) ([]sealed.Card, []sealed.DeviceID, error)) error {
 	return k.tell(ctx, op, func(own *sealed.UserLog, _ drawDevice) (sealed.Proposal, error) {
 		if k.device == nil || !own.In(k.device.ID()) {
@@ -115,9 +116,9 @@ func (d *Devices) Recover(ctx context.Context, code string) error {
 	})
 }
 
-// Remove revokes other devices or recovery codes, and then rotates the keys of the user's private conversations,
-// most recently active first. If progress is not nil, it is called after each conversation. After a failure,
-// call Remove again to finish the rotation; ids may then be empty.
+// Remove revokes other devices or recovery codes, and then rotates the keys of the user's private conversations, most
+// recently active first. If the function `progress` is not nil, it is called after each conversation. After a
+// failure, call Remove again to finish the rotation; ids may then be empty.
 func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress func(done, all int)) error {
 	const op = "remove device"
 	k, err := d.prepared(ctx, op)
@@ -142,7 +143,7 @@ func (d *Devices) Remove(ctx context.Context, ids []sealed.DeviceID, progress fu
 	}
 	convs, err := d.c.privateConversations(ctx)
 	for i, conv := range convs {
-		// If this user may not create a key, the next member who sends a message will.
+		// If this user is not allowed to create a key, the next member who sends a message creates it.
 		if _, failed := d.c.writable(ctx, op, conv, true); chat.CodeOf(failed) != chat.Forbidden && chat.CodeOf(failed) != chat.NotFound {
 			err = errors.Join(err, failed)
 		}
@@ -213,7 +214,7 @@ func (d *Devices) Deny(ctx context.Context) error {
 	})
 }
 
-// CodeOf returns the key fingerprint of user, who may be the caller. The fingerprint has 20 characters and
+// CodeOf returns the key fingerprint of the given user, who may be the caller. The fingerprint has 20 characters and
 // covers all of the user's devices. If two people see the same fingerprint, the server has shown them the same
 // devices.
 func (d *Devices) CodeOf(ctx context.Context, user chat.UserID) (code string, err error) {
@@ -235,9 +236,9 @@ func (d *Devices) CodeOf(ctx context.Context, user chat.UserID) (code string, er
 	return code, err
 }
 
-// AcceptRestore makes this device trust the server's current key logs after [ErrRolledBack]. Call it only after
-// the operator has confirmed a restore from backup. Then review the members and devices, because those removed
-// since the backup have access again.
+// AcceptRestore makes this device trust the server's current records of members, devices and keys after an
+// [ErrRolledBack] error. Call it only after the operator has confirmed a restore from backup. Then review the members
+// and devices, because any member or device that was removed after the backup has access again.
 func (d *Devices) AcceptRestore() error {
 	const op = "accept restore"
 	if d.c.cfg.Keys == nil {

@@ -6,9 +6,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Disclose returns a proof that the sender of e wrote its text, for example for an abuse report. Anyone can
-// verify the proof against the key logs. It reveals that message and its attachments, and nothing else. e must
-// be an entry that this client has decrypted.
+// Disclose returns a proof that the sender of e wrote its text, for example for an abuse report. Anyone can verify
+// the proof against the key logs (see [Client.KeyLog]). The proof reveals that message and its attachments, and
+// nothing else. e must be an entry that this client has decrypted.
 func (c *Client) Disclose(ctx context.Context, e *chat.Entry) (disclosed string, err error) {
 	const op = "disclose"
 	switch {
@@ -36,8 +36,8 @@ func (c *Client) Disclose(ctx context.Context, e *chat.Entry) (disclosed string,
 	return disclosed, err
 }
 
-// KeyLog returns the key and membership entries of a private conversation, or all entries of a user's key log.
-// It does not validate them.
+// KeyLog returns the key and membership entries of a private conversation, or all entries of a user's key log (the
+// signed record of the user's devices and keys). It does not validate them.
 func (c *Client) KeyLog(ctx context.Context, conv chat.ConvID) ([]chat.Entry, error) {
 	var log keyLog
 	log.Conv = conv

@@ -41,7 +41,7 @@ func (c *Client) uploadPrivate(ctx context.Context, u Upload) (chat.Attachment, 
 		return chat.Attachment{}, lockedError(op)
 	}
 	key := sealed.NewFileKey()
-	if !u.ID.IsZero() { // resuming an upload requires the same key, so derive it
+	if !u.ID.IsZero() { // resuming an upload requires the same key, so derive the key instead of generating a random one
 		sum, err := hashOf(ctx, u.Data, u.Size)
 		if err != nil {
 			return chat.Attachment{}, err
@@ -111,7 +111,7 @@ func (c *Client) downloadBlob(ctx context.Context, d Download, b chat.Blob) erro
 	return err
 }
 
-// restWriter hashes and discards the first skip bytes, and writes the rest to its destination.
+// restWriter hashes and discards a prefix of `skip` bytes, and writes the remaining bytes to its destination.
 type restWriter struct {
 	to      io.Writer
 	skip    int64

@@ -15,8 +15,8 @@ const (
 	retentionPagesMax = 10               // history pages searched for a change of the retention period
 )
 
-// gapless verifies that the server omitted no entries of a private conversation. A gap is allowed only if the
-// user was not a member at the time, or the entries have expired. before is the preceding entry, or nil.
+// gapless verifies that the server omitted no entries of a private conversation. A gap is allowed only if the user
+// was not a member at the time, or the entries have expired. The parameter `before` is the preceding entry, or nil.
 func (c *Client) gapless(ctx context.Context, conv chat.ConvID, before *chat.Entry, entries []chat.Entry) error {
 	for i := range entries {
 		e := &entries[i]
@@ -39,9 +39,9 @@ func (c *Client) endsStay(e *chat.Entry) bool {
 	return e.Type == chat.MemberRemoved && slices.Contains(usersOf(e.Body.Changes), c.Welcome().User)
 }
 
-// expiredBetween reports whether message retention explains a gap. It does if all earlier entries are gone too,
-// and the retention period is shorter than their age or was changed since. The retention setting is not signed,
-// but it is visible to the members.
+// expiredBetween reports whether message retention explains a gap. Two conditions must hold. First, all earlier
+// entries are gone too. Second, the missing entries are older than the retention period, or the period was changed
+// after they were written. The retention setting is not signed, but it is visible to the members.
 func (c *Client) expiredBetween(ctx context.Context, conv chat.ConvID, before *chat.Entry, next chat.Seq) (bool, error) {
 	if next <= before.Seq {
 		return false, nil
@@ -62,8 +62,8 @@ func (c *Client) expiredBetween(ctx context.Context, conv chat.ConvID, before *c
 	return c.retentionChanged(ctx, conv, next)
 }
 
-// retentionChanged reports whether an entry at or after from changed the retention period. It also returns true
-// if there are too many entries to search.
+// retentionChanged reports whether an entry at or after the sequence number `from` changed the retention period. It
+// also returns true if there are too many entries to search.
 func (c *Client) retentionChanged(ctx context.Context, conv chat.ConvID, from chat.Seq) (bool, error) {
 	q := Query{Conv: conv, Page: wire.After, At: from - 1}
 	for range retentionPagesMax {

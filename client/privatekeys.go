@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// refresh fetches the conversation's key entries, and the key logs of its members and of others.
+// refresh fetches the conversation's key entries, and the key logs of its members and of the users in `others`.
 func (r *room) refresh(ctx context.Context, others ...chat.UserID) error {
 	began := time.Now()
 	if err := r.sync(ctx); err != nil {
@@ -101,8 +101,8 @@ func errRaces(op string) error {
 }
 
 // mendLocked creates a new key in the background if a member cannot decrypt the current keys. If this device is
-// affected, it starts immediately. Otherwise many members may notice the problem, so it waits a random time to
-// let one of them go first.
+// affected, mendLocked starts immediately. Otherwise it waits for a random time, because many members may notice the
+// problem and only one needs to act.
 func (r *room) mendLocked(nowMS int64) {
 	need, err := r.dueLocked(opKeys, nowMS)
 	if err != nil || r.mending || need != sealed.Unopened && need != sealed.Unreached {
@@ -121,7 +121,7 @@ func (r *room) mendLocked(nowMS int64) {
 	})
 }
 
-// rekey creates a new conversation key that applies plan.
+// rekey creates a new conversation key and applies the changes in `plan`.
 func (c *Client) rekey(ctx context.Context, op string, conv chat.ConvID, id chat.ClientID, plan sealed.Plan) (chat.Ack, error) {
 	r, err := c.room(ctx, op, conv)
 	if err != nil {
@@ -217,13 +217,14 @@ func (c *Client) createPrivate(ctx context.Context, n Conversation) (Created, er
 	if err != nil {
 		return Created{}, err
 	}
-	// Verify the founder, or a malicious server could substitute its own group with additional members.
+	// Verify who created the conversation. Otherwise a malicious server could substitute its own group with additional
+	// members.
 	own := func() bool { return req.Kind == chat.Direct || r.keys.Founder() == r.user }
 	return Created{Conv: n.Conv, Ack: reply.Ack}, cmp.Or(r.sync(ctx), r.confirm(op, own))
 }
 
-// createdBefore distinguishes a retry of a create request from a real ID conflict. The server cannot, because
-// each attempt carries a different key.
+// createdBefore distinguishes a retry of a create request from a real ID conflict. The server cannot tell them apart,
+// because each attempt carries a different key.
 func (c *Client) createdBefore(ctx context.Context, req *wire.CreateRequest, refusal error) (chat.Ack, error) {
 	page, err := c.history(ctx, Query{Conv: req.Conv, Page: wire.After, Limit: 1})
 	if err != nil || len(page.Entries) == 0 {
@@ -248,8 +249,8 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 	ack, err := c.removedBefore(ctx, req)
 	repeat := ack.Dup // a retry: the first call may not have rotated the key, and the user may have rejoined
 	if err == nil && !repeat {
-		// A removal needs no key. A member therefore cannot block it by racing with new keys, and an unapproved
-		// device can still leave.
+		// A removal needs no key. A member therefore cannot block the removal by repeatedly creating new keys, and an
+		// unapproved device can still leave.
 		ack, err = c.act(ctx, req)
 	}
 	gone := usersOf(req.Changes)
@@ -269,20 +270,20 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 	})
 }
 
-// LetIn readmits user to a private conversation by giving them its keys. The user must be in [Privacy.Ghosts] or
-// [Privacy.Anew]. Have the caller confirm the person's identity first, because a malicious server can put anyone
-// in those lists.
+// LetIn readmits a user to a private conversation by giving that user the conversation's keys. The user must be in
+// [Privacy.Ghosts] or [Privacy.Anew]. Have the caller confirm the person's identity first, because a malicious server
+// can put anyone in those lists.
 func (c *Client) LetIn(ctx context.Context, conv chat.ConvID, user chat.UserID) (chat.Ack, error) {
 	return c.rekey(ctx, opPair, conv, chat.ClientID{}, sealed.Plan{LetIn: []chat.UserID{user}})
 }
 
-// Privacy describes who can read a private conversation according to its signed statements, and where the server
-// disagrees.
+// Privacy describes who can read a private conversation according to the statements that its members signed. It also
+// shows where the server's member list differs from those statements.
 type Privacy struct {
 	Title   string        // the signed title
 	Members []chat.Change // the signed member list, in the order of joining
 
-	Ghosts  []chat.UserID // users whom the server lists but no member added; they cannot decrypt anything
+	Ghosts  []chat.UserID // users who are on the server's member list although no member added them; they cannot decrypt anything
 	Anew    []chat.UserID // members who reset their keys; they cannot decrypt new messages until readmitted
 	Denied  []chat.UserID // the users in Anew whose key reset is disputed by one of their earlier devices
 	Differs []chat.UserID // users found to have seen a different history than this device
@@ -316,7 +317,7 @@ func (c *Client) Privacy(ctx context.Context, conv chat.ConvID) (p Privacy, err 
 	return p, err
 }
 
-// signedTitle returns the title of a private conversation that its admins signed.
+// signedTitle returns a private conversation's title as signed by its admins.
 func (c *Client) signedTitle(ctx context.Context, conv chat.ConvID) (title string, err error) {
 	r, err := c.room(ctx, "info", conv)
 	if err != nil {

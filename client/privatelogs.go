@@ -22,7 +22,8 @@ const (
 	logEntriesMax = 1 << 18 // maximum entries fetched from one log in one call
 )
 
-// keyEntry is a key or membership entry with the keys that it wraps for the caller.
+// keyEntry is a key or membership entry, together with the wrapped (encrypted) keys that the entry holds for the
+// caller.
 type keyEntry struct {
 	chat.Entry
 	boxes []chat.Box
@@ -30,7 +31,7 @@ type keyEntry struct {
 
 // keyLog collects the newly fetched entries of one log.
 type keyLog struct {
-	wire.KeysOf // After advances as pages are read
+	wire.KeysOf // the field After advances as pages are read
 	entries     []keyEntry
 	head        chat.Seq
 	absent      bool
@@ -140,9 +141,9 @@ func (k *keyring) skipped(conv chat.ConvID, seq chat.Seq, why error) {
 	}
 }
 
-// sync brings the conversation's keys and members up to date. If a statement pins a key log state that the
-// server has not returned yet, sync waits for it. Skipping the statement would make this client disagree with
-// the other members.
+// sync brings the conversation's keys and members up to date. If a statement refers to a state of a user's key log
+// that the server has not returned yet, sync waits for it. Skipping the statement would make this client disagree
+// with the other members.
 func (r *room) sync(ctx context.Context) error {
 	r.mu.Lock()
 	log := &keyLog{KeysOf: wire.KeysOf{Conv: r.id, After: r.keys.Seen()}}
@@ -169,7 +170,7 @@ func (r *room) sync(ctx context.Context) error {
 	}
 }
 
-// lacking returns the users whose key logs must be read further to validate entries.
+// lacking returns the users whose key logs must be read further before the given entries can be validated.
 func (r *room) lacking(entries []keyEntry) (users []chat.UserID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -211,8 +212,8 @@ func (r *room) merge(log *keyLog) error {
 	return r.saveKnown(r.witness(r.id, r.keys.Number(), r.keys.State))
 }
 
-// knownStates holds the latest state that this device has seen of each log. It detects rollbacks, so a malicious
-// server can show an outdated log only to a new device.
+// knownStates holds, for each key log, the latest state that this device has seen. The device uses these states to
+// detect rollbacks, so a malicious server can show an outdated log only to a new device.
 type knownStates map[chat.ConvID]knownState
 
 type knownState struct {

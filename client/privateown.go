@@ -18,9 +18,9 @@ import (
 // racesMax limits the retries when another device creates a key first.
 const racesMax = 20
 
-// formerPairsMax is the number of old key pairs that a device keeps after renewals, which is one year's worth. A
-// server that is restored from a backup knows the device only by one of them. They decrypt nothing that the
-// current pair cannot.
+// formerPairsMax is the number of old key pairs that a device keeps after renewing its keys. That number covers one
+// year of renewals. A server that is restored from a backup may know the device only by one of the old pairs. The old
+// pairs decrypt nothing that the current pair cannot.
 const formerPairsMax = 12
 
 // Each key pair is stored under its own name before any log refers to it, so processes that share a key store
@@ -73,8 +73,8 @@ func (k *keyring) storedDevices() (all []*sealed.Device, err error) {
 
 // chooseDevice selects the stored key pair that is active in the user's key log. The caller must hold k.mu.
 //
-// If there is none, it selects a pair that a key reset replaced. That pair keeps working in conversations that
-// have not readmitted the user, so an attacker with a stolen password cannot lock the user out.
+// If no stored pair is active, chooseDevice selects a pair that a key reset replaced. That pair keeps working in
+// conversations that have not readmitted the user, so an attacker with a stolen password cannot lock the user out.
 func (k *keyring) chooseDevice() error {
 	stored, err := k.storedDevices()
 	if err != nil {
@@ -98,9 +98,9 @@ func (k *keyring) chooseDevice() error {
 	return nil
 }
 
-// prepare maintains the user's own key log. It creates the user's first keys, rotates a user key that this
-// device cannot decrypt, and renews the device's keys when they are due. Unless now is set, it does nothing if
-// it ran recently. An unapproved device is not an error here.
+// prepare maintains the user's own key log. It creates the user's first keys, rotates a user key that this device
+// cannot decrypt, and renews the device's keys when they are due. If it ran recently, it does nothing unless the
+// parameter `now` is true. An unapproved device is not an error here.
 func (k *keyring) prepare(ctx context.Context, now bool) error {
 	k.mu.Lock()
 	recent := k.device != nil && time.Since(k.checked) < refreshAfter
@@ -143,8 +143,8 @@ func (k *keyring) prepare(ctx context.Context, now bool) error {
 // drawDevice passes a new key pair for this device to a function that builds a statement with it.
 type drawDevice func(func(*sealed.Device) (sealed.Proposal, error)) (sealed.Proposal, error)
 
-// tell appends a statement to the user's own key log, and retries if another device appends first. It calls
-// propose with the latest log while holding k.mu. An empty proposal appends nothing.
+// tell appends a statement to the user's own key log, and retries if another device appends first. It calls the
+// function `propose` with the latest log while holding k.mu. An empty proposal appends nothing.
 func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.UserLog, drawDevice) (sealed.Proposal, error)) (err error) {
 	var drawn *sealed.Device
 	draw := func(use func(*sealed.Device) (sealed.Proposal, error)) (p sealed.Proposal, err error) {
@@ -188,7 +188,8 @@ func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.User
 	return err
 }
 
-// confirm checks that the logs contain a change that the server acknowledged. It calls done while holding k.mu.
+// confirm checks that the logs contain a change that the server acknowledged. It calls the function `done` while
+// holding k.mu.
 func (k *keyring) confirm(op string, done func() bool) error {
 	return k.locked(func() error {
 		if !done() {

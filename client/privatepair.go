@@ -26,8 +26,8 @@ func errPairBroken() error {
 }
 
 // AskToBeLetIn requests approval of this device from one of the user's approved devices, which must call
-// [Devices.Await]. When that device responds, show is called with a six-character code for the user to type
-// there. AskToBeLetIn returns nil once this device is approved.
+// [Devices.Await]. When that device responds, the function `show` is called with a six-character code, which the user
+// must type on the approved device. AskToBeLetIn returns nil once this device is approved.
 func (d *Devices) AskToBeLetIn(ctx context.Context, show func(code string)) error {
 	k, err := d.prepared(ctx, opPair)
 	if err != nil {
@@ -44,7 +44,7 @@ func (d *Devices) AskToBeLetIn(ctx context.Context, show func(code string)) erro
 	guest, said := sealed.NewGuest(device.Card(k.log(k.user), d.c.cfg.DeviceName))
 	k.mu.Unlock()
 	defer func() {
-		if said.New == "" { // after the reveal, the other device may still approve these keys
+		if said.New == "" { // once this device has revealed its random number, the other device may still approve these keys
 			k.discard(device)
 		}
 	}()
@@ -99,8 +99,8 @@ type Guest struct {
 	third sealed.Pairing
 }
 
-// Await waits until a new device of the same user calls [Devices.AskToBeLetIn], and returns it. This device must
-// be approved. Complete the approval with [Guest.LetIn].
+// Await waits until a new device of the same user calls [Devices.AskToBeLetIn], and returns the new device. The
+// device that calls Await must already be approved. Complete the approval with [Guest.LetIn].
 func (d *Devices) Await(ctx context.Context) (*Guest, error) {
 	k, err := d.prepared(ctx, opPair)
 	if err != nil {
@@ -133,8 +133,8 @@ func (d *Devices) Await(ctx context.Context) (*Guest, error) {
 	return &Guest{Name: host.Name(), keys: k, host: host, third: third}, nil
 }
 
-// LetIn approves the new device if typed matches the code that it shows, and returns its ID. Only one attempt is
-// allowed: after [ErrWrongCode], both devices must start again.
+// LetIn approves the new device if the code that the user typed matches the code on the new device's screen. It
+// returns the new device's ID. Only one attempt is allowed: after [ErrWrongCode], both devices must start again.
 func (g *Guest) LetIn(ctx context.Context, typed string) (id sealed.DeviceID, err error) {
 	card, err := g.host.Accept(g.third, typed)
 	if err != nil {

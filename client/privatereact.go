@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/internal/emoji"
 )
 
-// The server counts encrypted reactions by opaque tags. A client finds the emoji for a tag by trial: first the
-// common emoji under all keys, then all others.
+// The server counts encrypted reactions by opaque tags. A client finds the emoji for a tag by computing the tags of
+// candidates. It first tries the common emoji with every key, and then all other emoji.
 const (
 	usualEmoji  = "👍 ❤️ 😂 🎉 🙏 👀 ✅ 🔥 😮 😢 👎 😊 💯 👏 🤔 🚀 😄 🙌 👋 😍"
 	tagKeysMax  = 64
@@ -41,8 +41,8 @@ var spellings = sync.OnceValue(func() map[string]string {
 	return all
 })
 
-// spelling returns the canonical spelling of an emoji, so that its variants are counted together. It returns ""
-// for an emoji that is not in the table, because other clients could not recover it from its tag.
+// spelling returns the canonical spelling of an emoji, so that its variants are counted together. It returns "" for
+// an emoji that is not in the table, because other clients could not recover such an emoji from its tag.
 func spelling(sign string) string { return spellings()[bare(sign)] }
 
 // emojiOf returns the emoji for each tag, or "" if none matches. The caller must hold r.mu.
@@ -78,8 +78,8 @@ func (r *room) emojiOf(message chat.Seq, tags ...string) []string {
 	return found
 }
 
-// openReactors decrypts a page of reactions and returns those that match the emoji sign. An empty sign matches
-// all.
+// openReactors decrypts a page of reactions and returns those that match the emoji in `sign`. If `sign` is empty, all
+// reactions match.
 func (c *Client) openReactors(ctx context.Context, conv chat.ConvID, message chat.Seq, sign string, page []chat.Reactor) (who []chat.Reactor, err error) {
 	r, err := c.room(ctx, "reactions", conv)
 	if err != nil {

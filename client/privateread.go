@@ -93,8 +93,8 @@ func editsOf(p *Page) (edits []chat.Entry) {
 	return edits
 }
 
-// hasText reports whether the entry's type requires encrypted text. An edit of entry 1 is a settings change,
-// which is not encrypted.
+// hasText reports whether the entry's type requires encrypted text. An edit that targets the conversation's first
+// entry is a settings change, which is not encrypted.
 func hasText(e *chat.Entry) bool {
 	return e.Type == chat.Message || e.Type == chat.React || e.Type == chat.Redact || e.Type == chat.Edit && e.Target != 1
 }
@@ -103,8 +103,8 @@ func changesKeys(e *chat.Entry) bool {
 	return e.Type == chat.Key || e.Type == chat.Created || e.Type >= chat.MemberAdded && e.Type <= chat.RoleChanged
 }
 
-// cover ensures that all key changes and removals before the entries are known. It needs no request if the
-// entries directly follow the known ones and change no keys.
+// cover ensures that the client knows all key changes and member removals that precede the given entries. No request
+// is needed if those entries directly follow the known entries and change no keys.
 func (in *reading) cover(ctx context.Context) error {
 	covered := func() bool {
 		in.mu.Lock()

@@ -10,15 +10,15 @@ import (
 )
 
 // This file makes membership changes in private conversations idempotent. The server cannot recognize a retry,
-// because every attempt carries a different key. A retry may not even reach the server: a user who gave up a
-// role cannot sign the change again. The client therefore looks for the original change in the conversation's
-// log.
+// because every attempt carries a different key. A retry may not even reach the server: a user who gave up a role no
+// longer has the permission to sign the same change. The client therefore looks for the original change in the
+// conversation's log.
 
 // ownChange records a membership or key entry that this user created.
 type ownChange struct {
 	ack     chat.Ack      // the entry's ack, without a Merkle root
 	changes []chat.Change // the changes to the server's member list
-	named   []chat.UserID // users in the statement; those already on the server's list are not in changes
+	named   []chat.UserID // users listed in the statement; `changes` omits those who were already on the server's member list
 }
 
 // noteOwn records a valid key or membership entry if this user created it. The caller must hold r.mu.
@@ -30,7 +30,7 @@ func (r *room) noteOwn(e *chat.Entry) {
 	for _, ch := range e.Body.Changes {
 		made.changes = append(made.changes, chat.Change{User: chat.UserID(clone(string(ch.User))), Role: ch.Role})
 	}
-	// The membership changes of a key are in the preceding entry, which has no client ID.
+	// The membership changes that accompany a key entry are in the preceding entry, which has no client ID.
 	if unnamed := r.own[chat.ClientID{}]; e.Type == chat.Key && unnamed.ack.Seq == e.Seq-1 {
 		made.changes = unnamed.changes
 	}
@@ -70,8 +70,8 @@ func (r *room) changedBefore(ctx context.Context, id chat.ClientID, changes []ch
 	return made.ack, nil
 }
 
-// removedBefore is changedBefore for a removal. A removal must work without keys, so if the log cannot be read,
-// it leaves deduplication to the server.
+// removedBefore is like changedBefore, but for a removal. A removal must work without keys. If the log cannot be
+// read, removedBefore therefore leaves deduplication to the server.
 func (c *Client) removedBefore(ctx context.Context, req *wire.MembersRequest) (chat.Ack, error) {
 	if req.ID.IsZero() || c.cfg.Keys == nil {
 		return chat.Ack{}, nil

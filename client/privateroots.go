@@ -10,12 +10,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// roots tracks the Merkle tree of the history that this device has seen of a conversation. Every message
-// includes the sender's latest root, and recipients check it against their own tree. If the server shows members
-// different histories, the next message reveals it.
+// roots tracks the Merkle tree of a conversation's history, as this device has seen it. Every message includes the
+// sender's latest root, and recipients check it against their own tree. If the server shows members different
+// histories, the next message reveals the difference.
 type roots struct {
 	newest Root
-	tree   merkle.Range           // the tree of newest; consecutive entries extend it without a proof
+	tree   merkle.Range           // the tree whose root is in the field `newest`; consecutive entries extend the tree without a proof
 	at     map[chat.Seq]chat.Hash // cached roots of this history, by size
 }
 
@@ -62,8 +62,8 @@ func (r *room) follow(ctx context.Context, entries []chat.Entry) error {
 	}
 }
 
-// extend records a run of entries that was verified against the root was. It returns false if another goroutine
-// changed the root in the meantime.
+// extend records consecutive entries that were verified against the earlier root `was`. It returns false if another
+// goroutine changed the root in the meantime.
 func (r *room) extend(was, last Root, tree merkle.Range, run map[chat.Seq]chat.Hash) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -81,9 +81,9 @@ func (r *room) extend(was, last Root, tree merkle.Range, run map[chat.Seq]chat.H
 
 // treeBefore returns the Merkle tree of the entries before seq.
 //
-// It takes the peaks from the consistency proof between the sizes seq-1 and seq. That proof lists the peaks
-// smallest first, with the new leaf in second position. If there is only one peak, it is the root. The entry's
-// inclusion proof also has the peaks, but is unavailable after the entry expires.
+// It takes the peaks (the roots of the perfect subtrees) from the consistency proof between the sizes seq-1 and seq.
+// That proof lists the peaks smallest first, with the new leaf in second position. If there is only one peak, it is
+// the root. The entry's inclusion proof also has the peaks, but is unavailable after the entry expires.
 func (r *room) treeBefore(ctx context.Context, seq chat.Seq) (merkle.Range, error) {
 	r.mu.Lock()
 	size, peaks := r.roots.tree.Size(), slices.Clone(r.roots.tree.Peaks())

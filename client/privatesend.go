@@ -48,7 +48,7 @@ func (c *Client) checkPrivate(m *Message) error {
 	return checkContent(op, chat.Message, m.content())
 }
 
-// wrap replaces everything in r that the server must not see with the ciphertext.
+// wrap replaces the private content of the request r with the ciphertext, so that the server cannot see that content.
 func (e *envelope) wrap(r *wire.SendRequest) {
 	files := r.Attachments
 	r.Text, r.Mentions, r.ContentType, r.Preview, r.Attachments = e.text, e.mentions, "", "", nil
@@ -88,8 +88,8 @@ func (c *Client) sealLocked(l *convOutbox) {
 	}
 }
 
-// unsealLocked handles a stale_key error. The server will never accept this ciphertext of o, or the later
-// messages that depend on it, so they are all encrypted again.
+// unsealLocked handles a stale_key error. The server will never accept the current ciphertext of the message o, or
+// the later messages that depend on o. All of these messages are therefore encrypted again.
 func (c *Client) unsealLocked(o *pending) {
 	l := o.conv
 	for o.inDoubt = false; o != nil; o = o.convNext {
@@ -126,8 +126,8 @@ func (c *Client) sealSome(ctx context.Context, l *convOutbox, attempt *int) bool
 	limited, cancel := context.WithTimeout(ctx, c.cfg.SendTimeout)
 	defer cancel()
 	r, err := c.writableOrNew(limited, l.key, stale)
-	// Retry temporary errors; the outbox fails the sends at their deadlines. A rate limit error reaches this
-	// point only if it outlasts them.
+	// Retry temporary errors; the outbox fails the sends at their deadlines. A rate limit error reaches this point only
+	// if the rate limit lasts beyond those deadlines.
 	if code := chat.CodeOf(err); err != nil && code != chat.RateLimited && (retryable(code) || code == chat.Timeout) {
 		c.mu.Lock()
 		l.stale = true
@@ -213,7 +213,8 @@ func (r *room) membersAmong(mentions []chat.UserID) []chat.UserID {
 	return slices.DeleteFunc(slices.Clone(mentions), func(u chat.UserID) bool { return !slices.Contains(members, u) })
 }
 
-// actPrivate encrypts an edit, deletion or reaction, and sends the request that wrap builds from the ciphertext.
+// actPrivate encrypts an edit, deletion or reaction, and sends the request that the function `wrap` builds from the
+// ciphertext.
 func (c *Client) actPrivate(ctx context.Context, op string, conv chat.ConvID, t sealed.Text, wrap func(text string) wire.Request) (chat.Ack, error) {
 	if err := checkContent(op, t.Type, t.Content); err != nil {
 		return chat.Ack{}, err
@@ -226,7 +227,7 @@ func (c *Client) actPrivate(ctx context.Context, op string, conv chat.ConvID, t 
 			text, err = r.seal(op, &t)
 		}
 		if t.Text == "" && t.Type != chat.Edit && chat.CodeOf(err) == chat.Forbidden {
-			err = nil // a user who may not send can still delete a message or reaction, unsigned
+			err = nil // a user who is not allowed to send can still delete a message or reaction; the request is then unsigned
 		}
 		var ack chat.Ack
 		if err == nil {

@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// opener decrypts the entries of a subscription to a private conversation, between its queue and its consumer.
-// Decryption may need requests to the server, so it cannot run on the goroutine that reads frames.
+// opener decrypts the entries of a subscription to a private conversation as they pass from the subscription's queue
+// to its consumer. Decryption may need requests to the server, so it cannot run on the goroutine that reads frames.
 type opener struct {
 	turn   chan struct{} // capacity 1; held by the consumer, and guards the fields below
 	sealed []chat.Entry  // entries taken from the queue but not yet decrypted
@@ -40,7 +40,7 @@ func (s *Subscription) openPrivate() {
 	})
 }
 
-// hand calls handler with each run of consecutive entries. It returns false if the subscription was closed.
+// hand calls handler with each batch of consecutive entries. It returns false if the subscription was closed.
 func (s *Subscription) hand(entries []chat.Entry, next *chat.Seq, handler func([]chat.Entry), skipped func(from, to chat.Seq)) bool {
 	s.c.calling.Lock()
 	defer s.c.calling.Unlock()
@@ -62,8 +62,8 @@ func (s *Subscription) hand(entries []chat.Entry, next *chat.Seq, handler func([
 	return true
 }
 
-// nextClear returns between one and most decrypted entries. No entries are lost after a temporary error, such as
-// the cancellation of ctx.
+// nextClear returns at least one decrypted entry. The parameter `most` limits the number of entries. No entries are
+// lost after a temporary error, such as the cancellation of ctx.
 func (s *Subscription) nextClear(ctx context.Context, most int) ([]chat.Entry, error) {
 	o := s.opener
 	select {

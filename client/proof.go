@@ -26,10 +26,10 @@ func (c *Client) Proof(ctx context.Context, req wire.ProofRequest) (wire.ProofRe
 	return r.Proof, err
 }
 
-// VerifyEntry verifies that e is part of the history that the root trusted covers, using an inclusion proof from
-// the server. It detects a change to any field except MsgNo, which is derived from earlier entries.
+// VerifyEntry verifies that e is part of the history that the given trusted root covers. It uses an inclusion proof
+// from the server. It detects a change to any field except MsgNo, which is derived from earlier entries.
 //
-// The error has the code [chat.Corrupt] if verification fails, and [chat.Invalid] if trusted does not cover
+// The error has the code [chat.Corrupt] if verification fails, and [chat.Invalid] if the trusted root does not cover
 // e.Seq.
 func (c *Client) VerifyEntry(ctx context.Context, e *chat.Entry, trusted Root) error {
 	const op = "verify entry"
@@ -60,9 +60,9 @@ func errUnknownType(op string) error {
 	return fault(op, chat.UnsupportedVer, "cannot verify an entry of an unknown type: upgrade the client", nil)
 }
 
-// VerifyGrowth verifies that the conversation's current history extends the root trusted, using a consistency
-// proof from the server. It returns the current root, which the caller can trust from then on. If the history
-// was rewritten or truncated, the error has the code [chat.Corrupt].
+// VerifyGrowth verifies that the conversation's current history extends the given trusted root, using a consistency
+// proof from the server. It returns the current root, which the caller can trust from then on. If the history was
+// rewritten or truncated, the error has the code [chat.Corrupt].
 func (c *Client) VerifyGrowth(ctx context.Context, conv chat.ConvID, trusted Root) (Root, error) {
 	const op = "verify growth"
 	if !chat.ValidConvID(conv) || trusted.Size < 1 {

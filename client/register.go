@@ -9,7 +9,7 @@ import (
 // Offer is the preview of a conversation invitation, which anyone with the code can see.
 type Offer struct {
 	Conv  chat.ConvID `json:"conv"`  // the conversation to join
-	State string      `json:"state"` // "open", "full" or "ended"; an ended invitation shows only By
+	State string      `json:"state"` // "open", "full" or "ended"; if it is "ended", the field By is the only detail shown
 	By    Profile     `json:"by"`    // the inviter's ID and name; zero if that user may no longer invite
 
 	Title       string `json:"title"`        // the conversation's title
@@ -33,7 +33,7 @@ type Registration struct {
 }
 
 // Register creates an account with a.User and a.Password, and signs in. If r.Join is set, it also joins that
-// conversation and returns its ID. If joined is empty although r.Join was set, the account was created but
+// conversation and returns its ID. If the returned ID is empty although r.Join was set, the account was created but
 // joining failed; call [Client.Accept] to join.
 func (a *Account) Register(ctx context.Context, r Registration) (joined chat.ConvID, err error) {
 	body := map[string]string{"user": a.User, "password": a.Password, "device_name": a.Name}

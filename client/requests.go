@@ -17,7 +17,7 @@ type Conversation struct {
 	Title   string             // display name
 	Policy  chat.HistoryPolicy // whether new members can read earlier entries; 0 uses the default
 	Members []chat.Change      // initial members other than the creator
-	ID      chat.ClientID      // idempotency key; zero generates one
+	ID      chat.ClientID      // idempotency key; if zero, the client generates one
 
 	MembersMax int // member limit; 0 uses the default for the kind
 }
@@ -94,7 +94,7 @@ func (c *Client) Leave(ctx context.Context, conv chat.ConvID) (chat.Ack, error) 
 // Query selects a page of a conversation's history. By default it selects the latest entries.
 type Query struct {
 	Conv   chat.ConvID    // the conversation to read
-	Page   wire.Direction // wire.Before, wire.After or wire.Around for At; wire.Since for TimeMS
+	Page   wire.Direction // wire.Before, wire.After or wire.Around (relative to the field At), or wire.Since (relative to TimeMS)
 	At     chat.Seq       // the sequence number that Page is relative to
 	TimeMS int64          // start time for wire.Since, in Unix milliseconds
 	Limit  int            // maximum entries; 0 uses the server's maximum
@@ -107,7 +107,7 @@ type Query struct {
 	Thread chat.Seq // if not 0, the thread that contains this message, including its first message
 	Pinned bool     // the pinned messages
 
-	// Timeline and Answers require the server feature "notify".
+	// The fields Timeline and Answers require the server feature "notify".
 	Timeline bool // all messages except thread-only replies
 	Answers  bool // the latest unread reply in each thread that the user follows
 	Files    bool // the messages that have uploaded attachments
@@ -149,8 +149,10 @@ type Page struct {
 	More    bool         // there are more entries in the requested direction
 
 	// The remaining fields are set only by queries for messages.
-	Notes    []chat.Note // the edits, replies and reactions of the messages, in ascending order
-	From, To chat.Seq    // read on before From or after To; if 0, use the first or last of Entries
+	Notes []chat.Note // the edits, replies and reactions of the messages, in ascending order
+	// From and To are the range that was scanned. Request the next page before From or after To; if they are 0, use the first or
+	// last entry in Entries.
+	From, To chat.Seq
 }
 
 func pageOf(r *wire.Reply) Page {
@@ -181,8 +183,9 @@ func (c *Client) history(ctx context.Context, q Query) (Page, error) {
 	return pageOf(&r), nil
 }
 
-// HistoryAsync is like [Client.History], but returns immediately and passes the result to done. If it returns an
-// error, done is never called. done must follow the rules for callbacks in the package documentation.
+// HistoryAsync is like [Client.History], but returns immediately and passes the result to the callback `done`. If
+// HistoryAsync returns an error, the callback is never called. The callback must follow the rules for callbacks in
+// the package documentation.
 func (c *Client) HistoryAsync(q Query, done func(Page, error)) error {
 	if c.opens(q.Conv) {
 		return c.background(func(ctx context.Context) {
@@ -202,8 +205,8 @@ func (c *Client) HistoryAsync(q Query, done func(Page, error)) error {
 	return err
 }
 
-// ReadAll calls each for every entry after the sequence number after, in order, fetching pages as needed. It
-// stops at the end of the conversation, or when each returns false.
+// ReadAll reads the entries that follow the sequence number `after`, fetching pages as needed. It passes the entries,
+// in order, to the function `each`. It stops at the end of the conversation, or when that function returns false.
 func (c *Client) ReadAll(ctx context.Context, conv chat.ConvID, after chat.Seq, each func(chat.Entry) bool) error {
 	for last := (*chat.Entry)(nil); ; {
 		p, err := c.History(ctx, Query{Conv: conv, Page: wire.After, At: after})

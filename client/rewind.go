@@ -16,13 +16,15 @@ import (
 // seen. The server reuses their sequence numbers. A RewoundError is wrapped in an error with the code
 // [chat.Conflict]; extract it with [errors.As].
 type RewoundError struct {
-	Conv   chat.ConvID // empty if from [Client.WatchFeed]: discard all rows and watch again without a token
-	Common chat.Seq    // the last unchanged entry; discard later entries and subscribe from Common+1
-	Seen   chat.Seq    // the latest entry that the client had seen
+	// Conv is the affected conversation. It is empty for an error from [Client.WatchFeed], in which case discard all rows and
+	// watch again without a token.
+	Conv   chat.ConvID
+	Common chat.Seq // the last unchanged entry; discard later entries and subscribe from Common+1
+	Seen   chat.Seq // the latest entry that the client had seen
 
-	// Lost lists the messages from this client that were acknowledged but are now lost. It is set only for
-	// [Config.OnRewound]. They can be resent unchanged, but their uploaded files and any Target after Common may
-	// also be lost.
+	// Lost lists the messages from this client that were acknowledged but are now lost. The field is set only in errors
+	// that are passed to [Config.OnRewound]. The messages can be resent unchanged. However, their uploaded files may
+	// also be lost, and so may any message that they reply to if its sequence number is greater than Common.
 	Lost []Message
 }
 
@@ -38,15 +40,15 @@ func (e *RewoundError) fault(op string) error {
 	return fault(op, chat.Conflict, "the server was restored from a backup", e)
 }
 
-// position is the last entry that the client knows of a conversation.
+// position identifies the last entry of a conversation that the client knows about.
 type position struct {
 	seq    chat.Seq
-	timeMS int64 // the entry's time if exact is set; otherwise an upper bound
+	timeMS int64 // the entry's time if the field `exact` is true; otherwise an upper bound on that time
 	exact  bool
 }
 
-// commonPagesMax limits the search for the last entry that two histories share. Beyond it, they are treated as
-// having nothing in common.
+// commonPagesMax limits the search for the last entry that two histories share. If the search needs more pages than
+// this, the histories are treated as having nothing in common.
 const commonPagesMax = 100
 
 // Common finds how much of a locally cached history survived a restore from backup. Call it when
@@ -54,7 +56,7 @@ const commonPagesMax = 100
 // It returns seq if the history is unchanged up to that entry. Otherwise it returns the last unchanged entry, or
 // 0 if there is none.
 //
-// It compares timestamps: every entry that a restored cluster adds is later than all entries of the old cluster.
+// Common compares timestamps: every entry that a restored cluster adds is later than all entries of the old cluster.
 func (c *Client) Common(ctx context.Context, conv chat.ConvID, seq chat.Seq, timeMS int64) (chat.Seq, error) {
 	return c.common(ctx, conv, position{seq, timeMS, true})
 }
@@ -104,8 +106,9 @@ func (c *Client) keepAcknowledged(o *pending, ack *chat.Ack) {
 	}
 }
 
-// isOtherCluster records the cluster ID from a welcome frame, and reports whether it has changed. Nodes of
-// version 0.2.0 send no ID; after such a node, a restored cluster is recognized by the suffix "-r".
+// isOtherCluster records the cluster ID from a welcome frame, and reports whether the ID has changed. Nodes of
+// version 0.2.0 send no ID. If the previous node sent none, a restored cluster is recognized by the suffix "-r" in
+// its ID.
 func (c *Client) isOtherCluster(id string) bool {
 	was := c.cluster
 	if id == "" || id == was {
@@ -186,8 +189,8 @@ func (c *Client) isOver(ctx context.Context) bool {
 	return ctx.Err() != nil || c.failed != nil
 }
 
-// namesEntries reports whether a request modifies entries that it refers to by sequence number. The callback of
-// such a request only sends on a channel, so it is safe to call with c.mu held.
+// namesEntries reports whether a request modifies entries that it refers to by sequence number. The callback of such
+// a request only sends on a channel, so that callback is safe to call with c.mu held.
 func namesEntries(req wire.Request) bool {
 	switch req.(type) {
 	case *wire.MarkRequest, *wire.MarkThreadRequest, *wire.FollowRequest, *wire.UnfollowRequest, *wire.EditRequest, *wire.EraseRequest,
@@ -229,11 +232,11 @@ func (c *Client) settle(r *RewoundError, s *Subscription, acked []acknowledged) 
 	}
 }
 
-// reach advances the subscription past the delivered entry last.
+// reach advances the subscription past the entry `last`, which has been delivered.
 func (s *Subscription) reach(last *chat.Entry) {
 	s.next, s.seen = last.Seq+1, position{last.Seq, last.TimeMS, true}
 }
 
-// reachUnseen records that all entries before s.next exist by now, when the client has not seen the last of
-// them.
+// reachUnseen records that all entries before s.next exist by now. It is used when the client has not received the
+// last of those entries.
 func (s *Subscription) reachUnseen() { s.seen = position{timeMS: s.c.ids.clock.now(time.Now())} }

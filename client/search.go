@@ -52,8 +52,8 @@ func (c *Client) searchService(ctx context.Context, req *wire.SearchRequest) (wi
 // searchPart splits a query as the server does, into quoted phrases and words.
 var searchPart = regexp.MustCompile(`["“”„‟«»「」『』][^"“”„‟«»「」『』]*.?|[^\s\v\x85\pZ]+`)
 
-// resolveDates replaces each date in a query with the timestamp of its start in zone. The client does this
-// because the local time zone has no name that it could send, and older nodes support only fixed offsets.
+// resolveDates replaces each date in a query with the timestamp of its start in zone. The client does this because
+// the local time zone has no name that the client could send, and older nodes support only fixed offsets.
 func resolveDates(query string, zone *time.Location) string {
 	return searchPart.ReplaceAllStringFunc(query, func(part string) string {
 		name, date, _ := strings.Cut(part, ":")
@@ -64,8 +64,8 @@ func resolveDates(query string, zone *time.Location) string {
 	})
 }
 
-// Mentions returns one page of the messages that mention the user, most recent first. before is the cursor from
-// the previous page, or "". A limit of 0 uses the server's default.
+// Mentions returns one page of the messages that mention the user, most recent first. The parameter `before` is the
+// cursor from the previous page, or "". A limit of 0 uses the server's default.
 func (c *Client) Mentions(ctx context.Context, before string, limit int) (wire.Found, error) {
 	return c.searchService(ctx, &wire.SearchRequest{Mentioned: true, Place: before, Limit: uint64(max(limit, 0))})
 }

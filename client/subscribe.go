@@ -13,8 +13,8 @@ import (
 // Subscription delivers the entries of one conversation in order, and resumes automatically after a reconnect.
 //
 // The sequence numbers have no gaps, except for entries that the user may not read and entries that a live
-// subscription skips. If the client sees a gap, it resubscribes from the missing entry, and accepts the gap only
-// if the server again starts later.
+// subscription skips. If the client sees a gap, it resubscribes from the missing entry, and accepts the gap only if
+// the server skips the same entry again.
 type Subscription struct {
 	c       *Client
 	conv    chat.ConvID
@@ -55,8 +55,8 @@ const (
 // without limit.
 const behindMax = 20
 
-// Subscribe subscribes to a conversation, starting at the sequence number from. Pass 1 for the whole history, or
-// 0 for new entries only. Read the entries with [Subscription.Next] or [Subscription.All].
+// Subscribe subscribes to a conversation, starting at the sequence number `from`. Pass 1 for the whole history, or 0
+// for new entries only. Read the entries with [Subscription.Next] or [Subscription.All].
 //
 // Subscribe does not wait for the server; use [Subscription.Ready] for that. A client can have only one
 // subscription per conversation.

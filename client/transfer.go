@@ -35,7 +35,7 @@ type fileRoutes struct {
 	transport *http.Transport
 	bases     []string
 	uploads   chan struct{} // semaphore that limits concurrent uploads
-	node      atomic.Int64  // index in bases of the last node that responded successfully
+	node      atomic.Int64  // index, in the field `bases`, of the last node that responded successfully
 	bodyBytes atomic.Int64  // request body size limit; lowered when a proxy rejects a body
 	token     atomic.Pointer[string]
 }
@@ -92,13 +92,13 @@ type transfer struct {
 	*fileRoutes
 	c        *Client
 	op       string
-	at       int64 // index into bases
+	at       int64 // index of the current node in the list of base URLs
 	moved    int64 // time of the last progress, from mono.Now
 	failures int   // failures since the last progress
 	renewed  bool  // the token was renewed since the last progress
 }
 
-// transfer runs do with a context that is also canceled when the client is closed.
+// transfer calls the function `do` with a context that is also canceled when the client is closed.
 func (c *Client) transfer(ctx context.Context, op string, do func(context.Context, *transfer) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var watch sync.WaitGroup
@@ -117,8 +117,8 @@ func (c *Client) transfer(ctx context.Context, op string, do func(context.Contex
 
 func (t *transfer) progressed() { t.moved, t.failures, t.renewed = mono.Now(), 0, false }
 
-// retry switches to the next node and waits for a backoff after err. It returns an error if the transfer should
-// not be retried.
+// retry handles the error err by switching to the next node and waiting for a backoff delay. It returns an error if
+// the transfer should not be retried.
 func (t *transfer) retry(ctx context.Context, err error) error {
 	code := chat.CodeOf(err)
 	_, typed := errors.AsType[*chat.Error](err)
@@ -145,7 +145,7 @@ func (t *transfer) pause(ctx context.Context, least time.Duration) error {
 	return nil
 }
 
-// persist calls attempt until it succeeds or fails permanently.
+// persist calls the function `attempt` until that function succeeds or fails permanently.
 func (t *transfer) persist(ctx context.Context, attempt func() error) error {
 	for {
 		err := attempt()
@@ -171,8 +171,8 @@ var (
 	errProxy413 = errors.New("a proxy in front of the server rejects requests of this size; raise its request body limit")
 )
 
-// exchange sends one request and passes a successful response to read. Reads from the body fail if the node
-// stops sending data.
+// exchange sends one request and passes a successful response to the function `read`. Reads from the body fail if the
+// node stops sending data.
 func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Response, io.Reader) error) error {
 	token, err := t.bearer(ctx)
 	if err != nil {
@@ -217,7 +217,7 @@ func (t *transfer) exchange(ctx context.Context, r request, read func(*http.Resp
 	return read(resp, answer)
 }
 
-// call sends one request and decodes the JSON response into out, which may be nil.
+// call sends one request and decodes the JSON response into `out`, which may be nil.
 func (t *transfer) call(ctx context.Context, r request, out any) error {
 	return t.exchange(ctx, r, func(_ *http.Response, body io.Reader) error {
 		b, err := io.ReadAll(io.LimitReader(body, answerBytesMax))

@@ -28,9 +28,9 @@ const (
 // Upload holds the parameters of [Client.Upload].
 type Upload struct {
 	Conv chat.ConvID // the conversation to which the file will be sent
-	To   chat.UserID // instead of Conv, the other user of a direct conversation
+	To   chat.UserID // the other user of a direct conversation; an alternative to Conv
 
-	// ID identifies the upload. Within a day, another call with the same ID and data resumes it, even from
+	// ID identifies the upload. Within a day, another call with the same ID and data resumes the upload, even from
 	// another process. If ID is zero, the client generates one.
 	ID chat.ClientID
 
@@ -143,10 +143,10 @@ type uploading struct {
 
 	state    uploadState
 	fresh    bool  // the ID is new, so the first request can include data
-	known    bool  // state matches the server's state
+	known    bool  // the field `state` matches the server's state of the upload
 	furthest int64 // the highest offset confirmed so far
 	breaks   int   // consecutive requests that failed without progress
-	fragile  bool  // two consecutive requests failed, so use smaller bodies
+	fragile  bool  // two consecutive requests failed, so send less data in each request
 }
 
 func (u *uploading) run(ctx context.Context) error {
@@ -224,9 +224,9 @@ type bodyError struct {
 
 func (e bodyError) Unwrap() error { return e.error }
 
-// bodyLimit returns the maximum chunk size, which is lower after repeated connection failures. Some proxies
-// close the connection instead of returning 413. Also, a buffering proxy forwards nothing if the connection
-// never lasts for a whole body.
+// bodyLimit returns the maximum chunk size, which is reduced after repeated connection failures. Some proxies close
+// the connection instead of returning 413. Also, a buffering proxy forwards nothing if the connection always fails
+// before a whole body has arrived.
 func (u *uploading) bodyLimit() int64 {
 	if u.fragile {
 		return min(u.bodyBytes.Load(), bodyBytesProxy)

@@ -10,7 +10,7 @@ import (
 
 const writeTimeout = 20 * time.Second
 
-// write writes the frames that fill assembles, until the connection fails.
+// write writes the frames that the method fill assembles, until the connection fails.
 func (c *Client) write(cn *conn) {
 	for {
 		c.mu.Lock()
@@ -51,8 +51,8 @@ func (cn *conn) writeFrame(buf []byte, objects int) error {
 	return cn.ws.WriteMessage(websocket.TextMessage, buf)
 }
 
-// callBytes is one sixth of the size of the largest request without text (100 users and a title). roomFor
-// multiplies it by six.
+// callBytes is the text length that is assumed for a request without text. roomFor multiplies lengths by six, and the
+// result is enough for the largest such request (100 users and a title).
 const callBytes = 2 << 10
 
 // frameSlack is the maximum size of a send object, excluding its text.

@@ -23,8 +23,8 @@ type clearFile struct {
 
 	tree    Tree // the tree of the current conversation or key log
 	root    chat.Hash
-	leaves  merkle.Range // the leaves of that tree up to the last entry processed
-	running bool         // a run of entries has started and has not been proved yet
+	leaves  merkle.Range // the leaves of the current tree, up to the last entry processed
+	running bool         // a block of consecutive entries has started, and its proof has not been processed yet
 }
 
 func newClearFile(s *Summary) *clearFile {
@@ -65,7 +65,8 @@ func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 	return append(wire.AppendEntry([]byte(`{"type":"`+typeKey+`","entry":`), e), "}\n"...), nil
 }
 
-// run starts a run of consecutive entries. peaks are the Merkle peaks of the tree before the first entry.
+// run starts a block of consecutive entries. The parameter `peaks` holds the roots of the perfect subtrees of the
+// Merkle tree before the block's first entry.
 func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 	leaves, ok := merkle.Restore(uint64(from-1), peaks)
 	if !ok || f.running || uint64(from) <= f.leaves.Size() || from > f.tree.Size {
@@ -75,7 +76,8 @@ func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 	return line(hashLine{Type: typeRun, From: from, Proof: hexOf(peaks)}), nil
 }
 
-// proof ends a run, and verifies that the conversation's tree extends the tree at the end of the run.
+// proof ends a block of consecutive entries. It verifies that the conversation's Merkle tree extends the tree as it
+// was at the end of the block.
 func (f *clearFile) proof(path []chat.Hash) ([]byte, error) {
 	if !f.running || merkle.VerifyConsistency(f.leaves.Size(), uint64(f.tree.Size), f.leaves.Root(), f.root, path) != nil {
 		return nil, errors.New("the preceding entries do not match the conversation's Merkle root: an entry, the proof or the root was modified")
@@ -112,8 +114,8 @@ func isSealed(e *chat.Entry) bool {
 	return said && !e.Erased() && e.Body.Text != ""
 }
 
-// entry processes the next entry of a run. e is the entry as stored on the server, and disclosed is its
-// decrypted payload, if available.
+// entry processes the next entry of a block of consecutive entries. e is the entry as stored on the server, and
+// `disclosed` is its decrypted payload, if available.
 func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	if !f.running || uint64(e.Seq) != f.leaves.Size()+1 {
 		return nil, fmt.Errorf("entry %d of %s is out of sequence: the previous entry is %d", e.Seq, f.tree.Conv, f.leaves.Size())

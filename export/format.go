@@ -1,19 +1,19 @@
 // Package export writes and verifies tamper-evident exports in JSON Lines format.
 //
-// A [Cluster] exports a whole conversation, or all data of one user, on the server. A [Member] exports the
+// A [Cluster] runs on the server, and exports a whole conversation or all data of one user. A [Member] exports the
 // plaintext of a private (end-to-end encrypted) conversation on a member's device. [Verify] checks any export
 // offline. The file format is described in docs/operations/data-retention-and-export.md.
 //
 // Invariants:
 //
-//   - X1: Every entry is verified against its conversation's Merkle root, either because the file has all
-//     entries or through a proof.
+//   - X1: Every entry is verified against its conversation's Merkle root, either by recomputing the root from all
+//     entries or by checking a proof.
 //   - X2: The last line holds the SHA-256 of all earlier lines, and is itself compared byte by byte. A truncated
 //     or modified file is rejected.
 //   - X3: An export never contains the text or salt of a deleted message, or any part of a deleted conversation.
 //   - X4: Each line has exactly one valid encoding, so different JSON parsers cannot read it differently.
 //   - X5: Writing and verifying keep only one page or line in memory, plus the root of each conversation. For a
-//     private conversation they also keep the key logs.
+//     private conversation they also keep the key logs (the signed records of devices and keys).
 //   - X6: All plaintext from a private conversation is derived from bytes that the sender's device signed for
 //     that conversation.
 package export
@@ -71,8 +71,8 @@ type Summary struct {
 	Erased  uint64 `json:"erased"`        // number of entries whose text was deleted
 	SHA256  string `json:"sha256"`        // checksum of all lines except the last, in hexadecimal
 
-	// Signed is the number of encrypted entries in a member's export whose plaintext and signature were
-	// verified.
+	// Signed is the number of encrypted entries whose plaintext and signature were verified. It applies only to a
+	// member's export.
 	Signed     uint64 `json:"signed,omitempty"`
 	Unreadable uint64 `json:"unreadable,omitempty"` // number of encrypted entries that the member could not decrypt
 }

@@ -37,8 +37,8 @@ type clearWriter struct {
 	file   *clearFile
 }
 
-// Private exports entries of the private conversation conv in plaintext, together with the key logs and
-// signatures that prove who wrote them. entries must yield entries that the device has decrypted, in ascending
+// Private exports entries of the private conversation conv in plaintext, together with the key logs and signatures
+// that prove who wrote them. The iterator `entries` must yield entries that the device has decrypted, in ascending
 // order. Entries that are added to the conversation after the export starts are omitted.
 func (m *Member) Private(ctx context.Context, to io.Writer, conv chat.ConvID, entries iter.Seq2[chat.Entry, error]) (Summary, error) {
 	if !chat.IsPrivate(conv) {
@@ -90,7 +90,7 @@ func (w *clearWriter) put(line []byte, err error) {
 	w.write(line)
 }
 
-// users writes the key logs of all users that the given key entries refer to.
+// users writes the key log of every user who appears in the given key entries.
 func (w *clearWriter) users(ctx context.Context, keys []chat.Entry) error {
 	named := make(map[chat.UserID]bool)
 	for i := range keys {
@@ -137,8 +137,9 @@ func (w *clearWriter) entry(ctx context.Context, e *chat.Entry) (err error) {
 	return w.err
 }
 
-// beginRun starts a run at the entry from. The inclusion proof of a tree's last leaf consists of the peaks of
-// the tree before that leaf, so beginRun gets the peaks from that proof.
+// beginRun starts a block of consecutive entries at the sequence number `from`. It needs the peaks (the roots of the
+// perfect subtrees) of the Merkle tree before that entry. It gets them from the entry's inclusion proof, because the
+// proof for a tree's last leaf consists of exactly those peaks.
 func (w *clearWriter) beginRun(ctx context.Context, from chat.Seq) error {
 	if err := w.endRun(ctx); err != nil {
 		return err

@@ -19,7 +19,7 @@ import (
 // lineBytesMax is large enough for the longest message with every character escaped.
 const lineBytesMax = 4 << 20
 
-// anyLine holds the type of a line, and the fields of all line types that are verified against a Merkle tree.
+// anyLine holds the type of a line, and the fields of every line type that is verified against a Merkle tree.
 type anyLine struct {
 	Type string `json:"type"`
 	Tree

@@ -61,8 +61,8 @@ func (w *writer) end() (Summary, error) {
 	return w.Summary, w.err
 }
 
-// Conversation exports all current entries of the conversation id. If the conversation does not exist or was
-// deleted, the error has the code [chat.NotFound].
+// Conversation exports all current entries of the conversation with the given ID. If the conversation does not exist
+// or was deleted, the error has the code [chat.NotFound].
 func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID) (Summary, error) {
 	if !chat.ValidConvID(id) {
 		return Summary{}, chat.E(op, chat.Invalid, "invalid conversation ID", nil)
@@ -78,8 +78,8 @@ func (c *Cluster) Conversation(ctx context.Context, to io.Writer, id chat.ConvID
 	return w.end()
 }
 
-// User exports a user's account data, and the entries that the user sent in every conversation of which the user
-// is or was a member. Each entry comes with a Merkle inclusion proof.
+// User exports a user's account data, and the entries that the user sent. It covers every conversation of which the
+// user is or was a member. Each entry comes with a Merkle inclusion proof.
 func (c *Cluster) User(ctx context.Context, to io.Writer, u chat.UserID) (Summary, error) {
 	if !chat.ValidUserID(string(u)) {
 		return Summary{}, chat.E(op, chat.Invalid, "invalid user ID: expected "+chat.UserIDRule, nil)

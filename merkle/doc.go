@@ -3,8 +3,8 @@
 // clients can detect changes to the history.
 //
 // A [Range] represents a tree of n leaves as a Merkle mountain range: one root hash (a peak) for each perfect
-// subtree, which correspond to the set bits of n. That is at most 64 hashes, and is enough to append leaves and
-// compute the root. Generating proofs requires a [Source] of stored subtree hashes.
+// subtree. There is one such subtree for each bit that is set in n, so a Range has at most 64 hashes. These hashes
+// are enough to append leaves and compute the root. Generating proofs requires a [Source] of stored subtree hashes.
 //
 // The caller computes the leaf hashes. [NodeHash] prefixes its input with 0x01, so the input of a leaf hash must
 // start with 0x00. The package stores no trees and performs no I/O.

@@ -16,7 +16,7 @@ type Source interface {
 // ErrRange is returned when a leaf index or an old size is out of range for the size of the tree.
 var ErrRange = errors.New("merkle: index or size out of range")
 
-// RootAt returns the root of the tree of the first size leaves.
+// RootAt returns the root of the tree that consists of the first `size` leaves.
 func RootAt(s Source, size uint64) (Hash, error) {
 	if size == 0 {
 		return Empty(), nil
@@ -24,9 +24,9 @@ func RootAt(s Source, size uint64) (Hash, error) {
 	return subtree(s, 0, size)
 }
 
-// Inclusion returns the inclusion proof (the audit path of RFC 6962) for the leaf at index in the tree of the
-// first size leaves. The hashes are ordered from the leaf to the root. It returns [ErrRange] unless index <
-// size.
+// Inclusion returns the inclusion proof (the audit path of RFC 6962) for the leaf at position `index`, in the tree
+// that consists of the first `size` leaves. The hashes are ordered from the leaf to the root. It returns [ErrRange]
+// unless index < size.
 func Inclusion(s Source, index, size uint64) ([]Hash, error) {
 	if index >= size {
 		return nil, ErrRange
@@ -51,8 +51,8 @@ func Inclusion(s Source, index, size uint64) ([]Hash, error) {
 	return path, nil
 }
 
-// Consistency returns the RFC 6962 consistency proof between the trees of the first old leaves and the first
-// size leaves. It returns [ErrRange] unless 1 ≤ old ≤ size.
+// Consistency returns the RFC 6962 consistency proof between two trees: the tree of the first `old` leaves and the
+// tree of the first `size` leaves. It returns [ErrRange] unless 1 ≤ old ≤ size.
 func Consistency(s Source, old, size uint64) ([]Hash, error) {
 	if old < 1 || old > size {
 		return nil, ErrRange

@@ -31,8 +31,8 @@ type Range struct {
 	peaks []Hash // one for each set bit of size, largest subtree first
 }
 
-// Restore rebuilds a Range from the results of [Range.Size] and [Range.Peaks]. It copies peaks. ok is false if
-// the number of peaks is wrong for size.
+// Restore rebuilds a Range from the results of [Range.Size] and [Range.Peaks]. It copies the slice of peaks. ok is
+// false if the number of peaks does not match the given size.
 func Restore(size uint64, peaks []Hash) (r Range, ok bool) {
 	if len(peaks) != bits.OnesCount64(size) {
 		return Range{}, false
@@ -49,9 +49,9 @@ func (r *Range) Peaks() []Hash { return r.peaks }
 // Append adds a leaf hash to the tree.
 func (r *Range) Append(leaf Hash) { r.AppendNodes(leaf, LevelsMax, nil) }
 
-// AppendNodes is like [Range.Append], but also reports the subtrees that the new leaf completes, so that the
-// caller can store them for a [Source]. It appends the hashes of those at level from or higher to nodes, lowest
-// level first, and returns the extended slice. Level 0 is the leaf itself.
+// AppendNodes is like [Range.Append], but also reports the subtrees that the new leaf completes, so that the caller
+// can store them for a [Source]. It appends their hashes to the slice `nodes`, lowest level first, and returns the
+// extended slice. Subtrees below the level `from` are omitted. Level 0 is the leaf itself.
 func (r *Range) AppendNodes(leaf Hash, from int, nodes []Hash) []Hash {
 	merges := bits.TrailingZeros64(^r.size)
 	if from == 0 {

@@ -5,8 +5,8 @@ import "errors"
 // ErrProof is returned when a proof fails verification.
 var ErrProof = errors.New("merkle: proof verification failed")
 
-// VerifyInclusion verifies that leaf is at the zero-based position index in the tree that has size leaves and
-// the given root (RFC 9162, section 2.1.3.2). It returns nil, [ErrProof] or [ErrRange].
+// VerifyInclusion verifies that the given leaf is at the zero-based position `index` in the tree that has `size`
+// leaves and the given root (RFC 9162, section 2.1.3.2). It returns nil, [ErrProof] or [ErrRange].
 func VerifyInclusion(leaf Hash, index, size uint64, path []Hash, root Hash) error {
 	if index >= size {
 		return ErrRange
@@ -32,7 +32,7 @@ func VerifyInclusion(leaf Hash, index, size uint64, path []Hash, root Hash) erro
 	return nil
 }
 
-// VerifyConsistency verifies that the tree with size leaves and the given root extends the tree with old leaves
+// VerifyConsistency verifies that the tree with `size` leaves and the given root extends the tree with `old` leaves
 // and the root oldRoot (RFC 9162, section 2.1.4.2). It returns nil, [ErrProof] or [ErrRange].
 func VerifyConsistency(old, size uint64, oldRoot, root Hash, proof []Hash) error {
 	if old < 1 || old > size {

@@ -21,11 +21,12 @@ const (
 	ErrMalformed Reason = "its bytes are malformed" // the encoding is invalid
 	// The statement does not extend the latest valid statement.
 	ErrBefore    Reason = "it does not follow the newest statement"
-	ErrSignature Reason = "its signature does not hold"                                // the signature or authentication tag is invalid
-	ErrDevice    Reason = "its device is not one of its writer's"                      // the device is not an active device of the sender
-	ErrCard      Reason = "it brings a device that cannot be let in"                   // a device to be added has an invalid or reused card
-	ErrFull      Reason = "there would be too many devices, recovery codes or members" // a limit would be exceeded
-	ErrRole      Reason = "its writer's role does not allow it"                        // the sender's role does not allow the action
+	ErrSignature Reason = "its signature does not hold"           // the signature or authentication tag is invalid
+	ErrDevice    Reason = "its device is not one of its writer's" // the device is not an active device of the sender
+	// A device to be added has an invalid or reused [Card] (its public keys).
+	ErrCard Reason = "it brings a device that cannot be let in"
+	ErrFull Reason = "there would be too many devices, recovery codes or members" // a limit would be exceeded
+	ErrRole Reason = "its writer's role does not allow it"                        // the sender's role does not allow the action
 	// The statement reuses a key or refers to an outdated state.
 	ErrOlder    Reason = "it goes back to an earlier state"
 	ErrDiffers  Reason = "its writer was shown another history" // the sender saw a different history
@@ -62,8 +63,8 @@ func u32(b []byte, n uint32) []byte { return binary.BigEndian.AppendUint32(b, n)
 
 func u64[T ~uint64](b []byte, n T) []byte { return binary.BigEndian.AppendUint64(b, uint64(n)) }
 
-// reader decodes fields from a byte slice. After the first missing or invalid field, it sets bad and returns
-// zero values.
+// reader decodes fields from a byte slice. After the first missing or invalid field, the reader sets its field `bad`
+// and returns zero values.
 type reader struct {
 	rest []byte
 	bad  bool

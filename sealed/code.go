@@ -64,8 +64,8 @@ func recoveryDevice(user chat.UserID, seed [16]byte) *Device {
 	return deviceOf(user, kindCode, key("sign"), key("box"))
 }
 
-// NewRecoveryCode generates a recovery code and returns it with the keys that are derived from it. A recovery
-// code acts as a device in the key log: add its card with [UserLog.Change].
+// NewRecoveryCode generates a recovery code and returns it with the keys that are derived from it. A recovery code
+// acts as a device in the key log: add its public keys (see [Device.Card]) with [UserLog.Change].
 func NewRecoveryCode(user chat.UserID) (string, *Device) {
 	for {
 		var seed [16]byte

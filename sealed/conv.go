@@ -11,8 +11,8 @@ import (
 
 // Conv tracks the keys and members of one private conversation, and encrypts and decrypts its messages.
 //
-// Conv keeps two member lists. The server's list determines who receives entries. The signed list, which is
-// built from valid statements, determines who receives keys and whose messages are valid.
+// Conv keeps two member lists. The server's list determines who receives entries. The signed list is built from valid
+// statements. It determines who receives keys and whose messages are valid.
 type Conv struct {
 	id     chat.ConvID
 	direct []chat.UserID // the one or two participants of a direct conversation; nil for a group
@@ -41,7 +41,8 @@ type member struct {
 	left    bool       // the server removed the member, and no later statement has recorded that
 }
 
-// standing is a member's role and pinned key log state, starting at one conversation key.
+// standing holds a member's role and the state of the member's key log that a statement pinned (referred to). These
+// values apply from one conversation key onwards.
 type standing struct {
 	from   chat.Seq
 	role   chat.Role
@@ -89,7 +90,7 @@ type convKey struct {
 	reaches []*convKey
 }
 
-// NewConv returns an empty Conv for the conversation id. Feed it entries with [Conv.Add].
+// NewConv returns an empty Conv for the conversation with the given ID. Pass entries to it with [Conv.Add].
 func NewConv(id chat.ConvID) *Conv {
 	c := &Conv{id: id, listed: make(map[chat.UserID]chat.Role), checks: make(map[[32]byte]bool), members: make(map[chat.UserID]*member)}
 	if a, b, direct := strings.Cut(strings.TrimPrefix(string(id), string(chat.PrivateID(""))), "~"); direct {
@@ -135,21 +136,21 @@ func (c *Conv) Members() (list []chat.Change) {
 	return list
 }
 
-// Ghosts returns the users whom the server lists as members, but whom no valid statement has added. They receive
-// no keys.
+// Ghosts returns the users who are on the server's member list although no valid statement has added them. These
+// users receive no keys.
 func (c *Conv) Ghosts() []chat.UserID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.listed)), func(u chat.UserID) bool { return c.members[u].role() != chat.NoRole })
 }
 
-// StartedAnew reports whether the owner of l is a member who has reset their keys and has not been readmitted.
-// Until another member readmits them, their new devices have no access to the conversation.
+// StartedAnew reports whether the owner of the key log l is a member who has reset their keys and has not been
+// readmitted. Until another member readmits the user, the user's new devices have no access to the conversation.
 func (c *Conv) StartedAnew(l *UserLog) bool {
 	m := c.members[l.user]
 	return m.role() != chat.NoRole && m.now().number <= l.Number() && l.endOfLife(m.now().number) < l.Number()
 }
 
-// Add processes the conversation's next key or membership entry. box is the wrapped key that the entry holds for
-// the local user, or "".
+// Add processes the conversation's next key or membership entry. The parameter `box` is the wrapped (encrypted) key
+// that the entry holds for the local user, or "".
 //
 // If Add returns a [MissingError], read more of that user's key log and add the entry again. Any other error
 // means that the statement is invalid and was skipped; continue with the next entry.
@@ -163,7 +164,7 @@ func (c *Conv) Add(e *chat.Entry, box string, logs Logs) error {
 	}
 	c.creator = cmp.Or(c.creator, e.Sender)
 	s, body, err := c.judge(e.Sender, e.Body.Text, logs)
-	if _, missing := err.(*MissingError); missing { //nolint:errorlint // judge wraps nothing
+	if _, missing := err.(*MissingError); missing { //nolint:errorlint // the method judge returns its errors unwrapped
 		return err
 	}
 	c.seen, c.lastKey = e.Seq, e.Seq
@@ -197,7 +198,7 @@ func (c *Conv) list(e *chat.Entry) {
 	}
 }
 
-// stand applies one member item of a valid statement.
+// stand applies one item of a valid statement. An item sets or removes one member.
 func (c *Conv) stand(k *convKey, it item, logs Logs) {
 	m := c.members[it.User]
 	next := standing{from: k.seq, role: it.role, number: max(it.Number, m.now().number)}
@@ -227,7 +228,7 @@ func (c *Conv) findKey(seq chat.Seq) (int, bool) {
 	return slices.BinarySearchFunc(c.keys, seq, func(k *convKey, seq chat.Seq) int { return cmp.Compare(k.seq, seq) })
 }
 
-// leftBetween reports whether the server removed a member between the entries from and to.
+// leftBetween reports whether the server removed a member between the sequence numbers `from` and `to`.
 func (c *Conv) leftBetween(from, to chat.Seq) bool {
 	i, _ := slices.BinarySearch(c.removals, from)
 	return i < len(c.removals) && c.removals[i] < to

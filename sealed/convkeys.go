@@ -16,9 +16,9 @@ const (
 	textsPerKey   = 1 << 24             // far below the limit of 2³² messages for random IVs
 )
 
-// Unlock decrypts the conversation keys that are wrapped for the local user, and the older keys that they link
-// to. own is the local user's key log, on which [UserLog.Unlock] must have been called. Call Unlock again after
-// adding entries.
+// Unlock decrypts the conversation keys that are wrapped for the local user, and the older keys that they link to.
+// The parameter `own` is the local user's key log. Call [UserLog.Unlock] on that log first. Call Conv.Unlock again
+// after adding entries.
 func (c *Conv) Unlock(own *UserLog) {
 	for _, k := range slices.Backward(c.keys) {
 		if number := c.members[own.user].at(k.seq).number; k.secret == nil && k.box != "" && number > 0 {
@@ -50,7 +50,8 @@ func (k *convKey) learn(s *secret) bool {
 
 func (k *convKey) linked() (known bool, older []*convKey) { return k.secret != nil, k.reaches }
 
-// linkable returns the keys that every current member is entitled to, and that a new key may therefore link to.
+// linkable returns the keys that a new key may link to. These are the keys that every current member is entitled to
+// have.
 func (c *Conv) linkable() []*convKey {
 	for i, k := range slices.Backward(c.keys) {
 		if k.brings && c.policy == chat.FromJoin {
@@ -70,11 +71,11 @@ const (
 	Unopened               // this device cannot decrypt the latest key
 	DeviceGone             // a member has removed a device
 	Worn                   // the key is a week old and a member has renewed keys, or the key has encrypted too many messages
-	Unreached              // this device has an older key that the latest key does not link to, so others may lack it
+	Unreached              // this device has an older key that the latest key does not link to, so other members may lack the older key
 )
 
-// Due reports whether a new key is required before sending, and why. head is the conversation's latest sequence
-// number, and nowMS is the server's time in Unix milliseconds.
+// Due reports whether a new key is required before sending, and why. The parameter `head` is the conversation's
+// latest sequence number, and nowMS is the server's time in Unix milliseconds.
 func (c *Conv) Due(logs Logs, head chat.Seq, nowMS int64) Need {
 	k := c.keyBefore(c.seen + 1)
 	switch {
@@ -104,8 +105,8 @@ func (c *Conv) Due(logs Logs, head chat.Seq, nowMS int64) Need {
 	return NoNeed
 }
 
-// MayWrite returns nil if messages and keys signed by d would currently be valid. Otherwise it returns [ErrRole]
-// or [ErrDevice]. own is the key log of d's user.
+// MayWrite returns nil if messages and keys signed by d would currently be valid. Otherwise it returns [ErrRole] or
+// [ErrDevice]. The parameter `own` is the key log of the user who owns d.
 func (c *Conv) MayWrite(d *Device, own *UserLog) error {
 	switch {
 	case c.members[d.user].role() < chat.Writer:
@@ -116,8 +117,8 @@ func (c *Conv) MayWrite(d *Device, own *UserLog) error {
 	return nil
 }
 
-// Reaches reports whether d will be able to decrypt the conversation's future keys. own is the key log of d's
-// user.
+// Reaches reports whether the device d will be able to decrypt the conversation's future keys. The parameter `own` is
+// the key log of the user who owns d.
 func (c *Conv) Reaches(d *Device, own *UserLog) bool {
 	m := c.members[d.user]
 	return m.role() != chat.NoRole && own.since(own.endOfLife(m.now().number), d.id) != nil
@@ -131,11 +132,12 @@ type Plan struct {
 	Policy  chat.HistoryPolicy // the history policy; used only for the first key
 }
 
-// CutsHistory reports whether self should create a key with an empty plan before the key for p.
+// CutsHistory reports whether the user `self` should create an extra key, with an empty plan, before creating the key
+// for the plan p.
 //
-// Under [chat.FromJoin], a key that adds a member does not link to older keys. If another member created one of
-// those keys with bad wrapped keys or links, that could never be repaired afterwards. The extra key repairs it
-// first.
+// Under [chat.FromJoin], a key that adds a member does not link to older keys. Another member may have created one of
+// those older keys with invalid wrapped keys or links. Such damage cannot be repaired once a member has been added,
+// so the extra key repairs it first.
 func (c *Conv) CutsHistory(self chat.UserID, p Plan) bool {
 	if c.policy != chat.FromJoin || len(c.keys) == 0 {
 		return false
@@ -148,7 +150,7 @@ func (c *Conv) CutsHistory(self chat.UserID, p Plan) bool {
 }
 
 // NextKey generates the conversation's next key and returns the signed statement and wrapped keys to send to the
-// server. Read the key logs of all members, and of all users in p, immediately before calling it.
+// server. Read the key logs of all members, and of all users in p, immediately before calling NextKey.
 //
 // A [MissingError] identifies a user who has no keys. Any other error explains why the statement would be
 // invalid.
@@ -242,7 +244,7 @@ func (c *Conv) plan(self chat.UserID, logs Logs, p Plan) (map[chat.UserID]item, 
 		}
 	}
 	for _, user := range p.LetIn {
-		role := min(c.listed[user], chat.Writer) // the role comes from the server and is not trusted, so cap it
+		role := min(c.listed[user], chat.Writer) // the role comes from the server and is not trusted, so limit how high it can be
 		if c.members[user].role() != chat.NoRole {
 			role = c.roleOnReturn(self, user)
 		}

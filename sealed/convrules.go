@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// judge validates a statement as the next one in the conversation. Checks that need no key log come first, so
-// that a malformed statement never makes clients wait for one.
+// judge validates a statement as the next one in the conversation. Checks that need no key log come first, so that a
+// malformed statement never makes clients wait for a key log.
 func (c *Conv) judge(sender chat.UserID, text string, logs Logs) (*statement, *convBody, error) {
 	s, signed := parseStatement(c.id, sender, text)
 	body, whole := parseConvBody(s.body)
@@ -38,8 +38,8 @@ func (c *Conv) judge(sender chat.UserID, text string, logs Logs) (*statement, *c
 			number = it.Number
 		}
 	}
-	// The device must already be active at the pinned state. Otherwise its user could add it later, and an
-	// invalid statement would become valid retroactively.
+	// The device must already be active in the key log state that the statement refers to. Otherwise the user could add
+	// the device later, and an invalid statement would become valid retroactively.
 	signer := logs(sender).since(number, s.device)
 	switch {
 	case signer == nil || signer.came > number:
@@ -106,13 +106,14 @@ func (c *Conv) judgeChanges(sender chat.UserID, body *convBody) error {
 	return nil
 }
 
-// mayMove reports whether a member with the role by may add or remove members with the given role.
+// mayMove reports whether a member with the role `by` may add or remove members with the given role.
 func mayMove(by, role chat.Role) bool {
 	return by == chat.Owner || by == chat.Admin && role < chat.Admin
 }
 
-// judgePins checks the pinned states against the users' key logs. If a key log has not been read far enough, it
-// returns a MissingError: skipping the statement would make this client disagree with the other members.
+// judgePins checks that the key log states that a statement refers to (its pins) exist in the users' key logs. If a
+// key log has not been read far enough, it returns a MissingError: skipping the statement would make this client
+// disagree with the other members.
 func judgePins(items []item, logs Logs) error {
 	for _, it := range items {
 		if it.role != chat.NoRole && it.Number > logs(it.User).Number() {
@@ -145,7 +146,8 @@ func (c *Conv) judgeStaying(sender chat.UserID, it item, logs Logs) error {
 	return nil
 }
 
-// letsBack reports whether an item readmits a member, by pinning a state after the member's key reset.
+// letsBack reports whether an item readmits a member, by referring to a key log state from after the member's key
+// reset.
 func (c *Conv) letsBack(it item, logs Logs) bool {
 	m := c.members[it.User]
 	if it.role == chat.NoRole || m.role() == chat.NoRole {
@@ -155,8 +157,8 @@ func (c *Conv) letsBack(it item, logs Logs) bool {
 	return l.at(it.Number).life != l.at(m.now().number).life
 }
 
-// roleOnReturn returns the role with which sender may readmit user after a key reset, or NoRole if sender may
-// not.
+// roleOnReturn returns the role that a user gets when the given sender readmits that user after a key reset. It
+// returns NoRole if the sender is not allowed to readmit the user.
 func (c *Conv) roleOnReturn(sender, user chat.UserID) chat.Role {
 	was := c.members[user].role()
 	switch {
@@ -176,7 +178,8 @@ func (c *Conv) roleOnReturn(sender, user chat.UserID) chat.Role {
 	return min(was, chat.Writer)
 }
 
-// acting returns a member's effective role. If the conversation has no owner, the heir acts as the owner.
+// acting returns a member's effective role. If the conversation has no owner, the member returned by the method heir
+// acts as the owner.
 func (c *Conv) acting(user chat.UserID) chat.Role {
 	role := c.members[user].role()
 	if role != chat.NoRole && role != chat.Owner && c.heir() == user {

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// DeviceID identifies the key pairs of a device or recovery code. It changes when the device renews its keys,
-// and is unrelated to the [chat.DeviceID] of a session.
+// DeviceID identifies the key pairs of a device or recovery code. The ID changes when the device renews its keys, and
+// is unrelated to the [chat.DeviceID] of a session.
 type DeviceID [16]byte
 
 // String returns the ID in base64url.
@@ -85,8 +85,8 @@ func (d *Device) public() Card {
 // Card returns the public keys that another device needs to approve d. name is the device's display name, and is
 // truncated to 32 bytes.
 //
-// The card is valid only in a key log that contains the current state of l. A malicious server therefore cannot
-// copy it into a forged key log.
+// The card is valid only in a key log that contains the current state of the log l. A malicious server therefore
+// cannot copy the card into a forged key log.
 func (d *Device) Card(l *UserLog, name string) Card {
 	c := d.public()
 	c.at = l.State()
@@ -108,7 +108,7 @@ type Card struct {
 	sign, box [32]byte
 	at        chat.Hash
 	proof     [64]byte
-	name      [ivBytes + nameBytes + tagBytes]byte // plaintext until the card is added to a key log, then encrypted
+	name      [ivBytes + nameBytes + tagBytes]byte // the device name; plaintext until the card is added to a key log, and encrypted afterwards
 }
 
 func (c *Card) identity(user chat.UserID) []byte {
@@ -116,7 +116,7 @@ func (c *Card) identity(user chat.UserID) []byte {
 	return append(append(b, c.sign[:]...), c.box[:]...)
 }
 
-// ID returns the ID of the card's device, which belongs to user.
+// ID returns the ID of the device that the card describes. The given user must be the owner of that device.
 func (c *Card) ID(user chat.UserID) DeviceID {
 	sum := sha256.Sum256(c.identity(user))
 	return DeviceID(sum[:16])

@@ -7,11 +7,11 @@
 //
 // # Overview
 //
-// Each user has a key that the user's devices share, and each conversation has a key that its members share.
-// Both are distributed through logs of signed statements, tracked by [UserLog] and [Conv]. A statement that
-// introduces a key comes with a wrapped key (a "box") for each recipient. A device stores only its own private
-// keys ([Device]) and derives all other keys from the logs. Every client validates every statement, so the
-// server is trusted only to deliver them.
+// Each user has a key that the user's devices share, and each conversation has a key that its members share. Both
+// kinds of key are distributed through logs of signed statements, called key logs. [UserLog] tracks a user's log, and
+// [Conv] tracks a conversation's log. A statement that introduces a key comes with a wrapped key (a "box") for each
+// recipient. A device stores only its own private keys ([Device]) and derives all other keys from the logs. Every
+// client validates every statement, so the server is trusted only to deliver them.
 //
 // # Terms
 //
@@ -24,8 +24,8 @@
 //
 // # Invariants
 //
-//   - S1: The validity of a statement depends only on earlier entries and on the key log states that it pins.
-//     All clients therefore skip the same statements, whenever they read them.
+//   - S1: The validity of a statement depends only on earlier entries and on the key log states that it pins (refers
+//     to by hash). All clients therefore skip the same statements, whenever they read them.
 //   - S2: A statement that removes its own signer is invalid, so the device that generated a key always remains
 //     visible.
 //   - S3: A secret from a wrapped key or link is used only if it matches the signed check value or public key.

@@ -21,7 +21,7 @@ const (
 // read again.
 const ErrChanged Reason = "the file has changed while it was read"
 
-// padded rounds size up by less than one sixteenth, to hide the exact length of a file.
+// padded rounds a file size up by less than one sixteenth, to hide the exact length of a file.
 func padded(size int64) int64 {
 	step := int64(1) << max(0, bits.Len64(uint64(size))-5)
 	return (size + step - 1) / step * step
@@ -29,8 +29,8 @@ func padded(size int64) int64 {
 
 func pieces(size int64) int64 { return max(1, (padded(size)+pieceBytes-1)/pieceBytes) }
 
-// StoredSize returns the size of the ciphertext for a file of size bytes, including padding and authentication
-// tags.
+// StoredSize returns the size of the ciphertext for a file of the given size in bytes, including padding and
+// authentication tags.
 func StoredSize(size int64) int64 { return padded(size) + pieces(size)*tagBytes }
 
 // pieceIV returns the IV for a chunk. It encodes the chunk's number and marks the last chunk, so that reordering
@@ -47,17 +47,17 @@ func pieceIV(piece, size int64) []byte {
 // NewFileKey generates a random key. Use each key for only one file.
 func NewFileKey() [32]byte { return *newSecret() }
 
-// FileKey derives a file key from the device's private key, the upload ID and sum, the hash of the plaintext.
-// The same inputs give the same key, so an interrupted upload can be resumed, and different contents never share
-// a key.
+// FileKey derives a file key from the device's private key, the upload ID and the hash of the plaintext (the
+// parameter `sum`). The same inputs give the same key, so an interrupted upload can be resumed, and different
+// contents never share a key.
 func (d *Device) FileKey(upload chat.ClientID, sum []byte) [32]byte {
 	mac := hmac.New(sha256.New, d.sign.Seed())
 	mac.Write(append(append([]byte("chatnode file key 1"), upload[:]...), sum...))
 	return [32]byte(mac.Sum(nil))
 }
 
-// SealFile returns a reader for the encrypted form of data, which has size bytes. The ciphertext has
-// [StoredSize] bytes. The reader supports random access and is safe for concurrent use.
+// SealFile returns a reader for the encrypted form of `data`. The parameter `size` is the length of the plaintext in
+// bytes. The ciphertext has [StoredSize] bytes. The reader supports random access and is safe for concurrent use.
 func SealFile(key [32]byte, data io.ReaderAt, size int64) io.ReaderAt {
 	return &fileSealer{aead: gcm(key), data: data, size: size, tags: make(map[int64][tagBytes]byte)}
 }
@@ -109,8 +109,9 @@ func (f *fileSealer) seal(number int64) error {
 	return nil
 }
 
-// OpenFile returns a writer that decrypts the ciphertext written to it and writes the plaintext to w. size is
-// the size of the plaintext. Write and Close return [ErrMalformed] if the ciphertext is modified or incomplete.
+// OpenFile returns a writer that decrypts the ciphertext written to it and writes the plaintext to w. The parameter
+// `size` is the length of the plaintext. Write and Close return [ErrMalformed] if the ciphertext is modified or
+// incomplete.
 //
 // The caller must also check the SHA-256 of the ciphertext against the signed message, because any member who
 // has the key can produce a different valid ciphertext.

@@ -9,12 +9,12 @@ import (
 // Pairing is a message of the device approval protocol, which a new device ([Guest]) and an approved device
 // ([Host]) exchange through the server. All fields are base64url.
 //
-// The new device commits to its card and a random number before it sees the other device's number. A malicious
-// server that substitutes its own card therefore gets only one guess at the code.
+// The new device commits to its [Card] (its public keys) and a random number before it sees the other device's
+// number. A malicious server that substitutes its own card therefore gets only one guess at the code.
 type Pairing struct {
 	Card   string `json:"card"`          // the new device's card
 	Commit string `json:"commit"`        // hash of the card and the new device's random number
-	Old    string `json:"old,omitempty"` // the approved device's random number; set from the second message
+	Old    string `json:"old,omitempty"` // the approved device's random number; set in the second and later messages
 	New    string `json:"new,omitempty"` // the new device's random number; set in the third message
 }
 
@@ -34,7 +34,7 @@ type Guest struct {
 	random *secret // nil after it has been revealed
 }
 
-// NewGuest starts an approval attempt for card, and returns the first message.
+// NewGuest starts an approval attempt for the device with the given card, and returns the first message.
 func NewGuest(card Card) (*Guest, Pairing) {
 	g := &Guest{card: card.append(nil), random: newSecret()}
 	return g, Pairing{Card: encode(g.card), Commit: commitment(g.card, g.random[:])}

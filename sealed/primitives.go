@@ -43,8 +43,8 @@ func newSecret() *secret {
 	return s
 }
 
-// place identifies the position of a statement: its log and the preceding state. Derived and wrapped keys are
-// bound to a place, so they cannot be reused elsewhere.
+// place identifies the position of a statement: the log that contains it and that log's preceding state. Derived and
+// wrapped keys are bound to a place, so they cannot be reused elsewhere.
 type place struct {
 	conv   chat.ConvID
 	before chat.Hash
@@ -54,7 +54,7 @@ func (p place) label(use string) []byte {
 	return append(str8([]byte("chatnode "+use+" 1"), p.conv), p.before[:]...)
 }
 
-// derive returns the key for the given use from a secret that was created at p.
+// derive derives the key for the given purpose from a secret that was created at the log position p.
 func (p place) derive(s *secret, use string) [32]byte {
 	return [32]byte(must(hkdf.Expand(sha256.New, s[:], string(p.label(use)), 32)))
 }

@@ -26,7 +26,7 @@ func (s *statement) state() chat.Hash { return sha256.Sum256(s.say()) }
 
 func (s *statement) signedBy(c *Card) bool { return verify(c.sign, s.say(), &s.signature) }
 
-// state signs a statement body and returns the encoded text of its entry.
+// state signs a statement body and returns the encoded text for the statement's log entry.
 func (d *Device) state(at place, body []byte) string {
 	s := statement{place: at, user: d.user, device: d.id, body: body}
 	s.signature = d.signature(s.say())
@@ -47,10 +47,10 @@ func parseStatement(conv chat.ConvID, sender chat.UserID, text string) (*stateme
 }
 
 // Proposal is a signed statement together with the other fields of the "key" request that submits it. Creating a
-// proposal changes no local state. It takes effect only when its entry is read back from the server and added to
-// the log.
+// proposal changes no local state. The proposal takes effect only when its entry is read back from the server and
+// added to the log.
 type Proposal struct {
-	Seen    chat.Seq      // the last entry of the log that the statement is based on
+	Seen    chat.Seq      // sequence number of the last log entry that had been read when the statement was created
 	Text    string        // the encoded statement
 	Changes []chat.Change // the changes to the server's member list
 	Boxes   []chat.Box    // the wrapped keys, one per recipient
@@ -197,7 +197,7 @@ func parseConvBody(b []byte) (*convBody, bool) {
 	return c, r.done()
 }
 
-// Named returns the key log states that a conversation statement pins, without validating the statement. Use it
+// Named returns the key log states that a conversation statement refers to, without validating the statement. Use it
 // to find the key logs to read before [Conv.Add]. It returns nil if text is malformed.
 func Named(text string) (pins []Pin) {
 	s, ok := parseStatement("", "", text)

@@ -19,9 +19,10 @@ type Text struct {
 	Target chat.Seq       // the message that is replied to or changed; 0 if none
 	ID     chat.ClientID  // identifies the message for replay detection; keep it when re-encrypting
 
-	// Seen is the number of entries in the history that the sender had read, or 0 if the sender had read none.
+	// Seen is the length, in entries, of the history that the sender had read. It is 0 if the sender had read no
+	// entries.
 	Seen chat.Seq
-	Root chat.Hash // the Merkle root of those entries; the recipient must check it against its own history
+	Root chat.Hash // the Merkle root of the first Seen entries; the recipient must check the root against its own history
 
 	Content
 }
@@ -38,8 +39,8 @@ func (t *Text) signed(head, salt, content []byte) []byte {
 	return slices.Concat(head, u64(nil, t.Seen), t.Root[:], sum[:])
 }
 
-// Seal signs t with d, encrypts it with the latest conversation key, and returns the text to send to the server.
-// Check [Conv.MayWrite] and [Conv.Due] first.
+// Seal signs t with the keys of the device d, encrypts t with the latest conversation key, and returns the text to
+// send to the server. Check [Conv.MayWrite] and [Conv.Due] first.
 func (c *Conv) Seal(d *Device, t *Text) (string, error) {
 	k := c.keyBefore(c.seen + 1)
 	if k == nil || k.secret == nil {
@@ -86,7 +87,7 @@ func (k *convKey) decrypt(sealed, head []byte) ([]byte, error) {
 	return inner, nil
 }
 
-// open validates an entry. reveal supplies the decrypted payload.
+// open validates an entry. The function `reveal` supplies the decrypted payload.
 func (c *Conv) open(e *chat.Entry, logs Logs, reveal func(k *convKey, sealed, head []byte) ([]byte, error)) (*Text, error) {
 	t := &Text{Type: e.Type, Target: e.Target}
 	tag, key, r := split(e)
@@ -172,9 +173,9 @@ func (k *convKey) tagger(message chat.Seq) func(emoji string) string {
 	}
 }
 
-// Taggers yields one function for each known key that reactions to message may have used, oldest key first. Each
-// function returns the reaction tag of an emoji under its key. To find the emoji of a tag, try the candidates
-// with each function.
+// Taggers yields one function for each known key that may have been used for reactions to the given message, oldest
+// key first. Each function returns the reaction tag of an emoji under its key. To find the emoji of a tag, try the
+// candidates with each function.
 func (c *Conv) Taggers(message chat.Seq) iter.Seq[func(emoji string) string] {
 	return func(yield func(func(string) string) bool) {
 		after, _ := c.findKey(message)

@@ -20,8 +20,8 @@ func (l *UserLog) Unlock(d *Device) {
 	}
 }
 
-// learn assigns s to the key in keys whose public key it derives, and follows that key's links. It returns the
-// key, or nil if none matches.
+// learn finds the key in `keys` whose public key is derived from the secret s. It stores s in that key and follows
+// the key's links to older keys. It returns the key, or nil if no key matches.
 func (l *UserLog) learn(s *secret, keys []*userKey) *userKey {
 	for _, k := range slices.Backward(keys) {
 		if k.secret != nil {
@@ -47,11 +47,11 @@ func (l *UserLog) learn(s *secret, keys []*userKey) *userKey {
 	return nil
 }
 
-// Unlocked reports whether the user's latest key has been decrypted. An active device that cannot decrypt it
-// should replace it with [UserLog.Rotate].
+// Unlocked reports whether the user's latest key has been decrypted. An active device that cannot decrypt that key
+// should replace the key with [UserLog.Rotate].
 func (l *UserLog) Unlocked() bool { return l.Number() > 0 && l.newest().key.secret != nil }
 
-// Start returns a statement that makes d the user's only device, with the given display name. Its kind is
+// Start returns a statement that makes d the user's only device, with the given display name. The statement's kind is
 // [Begin] if the log is empty, and otherwise [Anew] (a key reset).
 func (l *UserLog) Start(d *Device, name string) (Proposal, error) {
 	body := userBody{kind: Anew, cards: []Card{d.Card(l, name)}}
@@ -61,7 +61,7 @@ func (l *UserLog) Start(d *Device, name string) (Proposal, error) {
 	return l.propose(d, &body, true)
 }
 
-// Change returns a statement, signed by d, that adds the devices in cards and removes the devices in gone. A
+// Change returns a statement, signed by d, that adds the devices in `cards` and removes the devices in `gone`. A
 // device cannot remove itself. A removal also rotates the user's key.
 func (l *UserLog) Change(d *Device, cards []Card, gone []DeviceID) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Change, cards: slices.Clone(cards), gone: gone}, len(gone) > 0 || !l.Unlocked())
@@ -72,8 +72,8 @@ func (l *UserLog) Rotate(d *Device) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Change}, true)
 }
 
-// Renew returns a statement that replaces the keys of d with those of next. Keep both devices in storage until
-// the log shows whether the statement was accepted.
+// Renew returns a statement that replaces the keys of the device d with the keys of the device `next`. Keep both
+// devices in storage until the log shows whether the statement was accepted.
 func (l *UserLog) Renew(d, next *Device, name string) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Renew, cards: []Card{next.Card(l, name)}, gone: []DeviceID{d.id}}, true)
 }
@@ -131,14 +131,14 @@ type linker[K any] interface {
 	linked() (known bool, older []K)
 }
 
-// unreached returns the smallest set of keys, newest first, whose links lead to every key with a known secret.
-// It omits keys that are already reachable from the keys in from.
+// unreached returns the smallest set of keys, newest first, from which every key with a known secret can be reached
+// by following links. It omits keys that can already be reached from the keys in the parameter `from`.
 func unreached[K linker[K]](keys, from []K) (roots []K) {
 	reached := make(map[K]bool)
 	for _, k := range from {
 		reached[k] = true
 	}
-	for _, k := range slices.Backward(keys) { // links only point back, so one pass finds all
+	for _, k := range slices.Backward(keys) { // links point only to older keys, so one pass finds every reachable key
 		known, older := k.linked()
 		if !known {
 			continue

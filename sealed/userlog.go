@@ -40,13 +40,13 @@ type step struct {
 	boxes   map[DeviceID]string
 }
 
-// held is a card that was added to the key log.
+// held is the card (the public keys) of a device that was added to the key log.
 type held struct {
 	Card
 	id         DeviceID
 	by         DeviceID
 	timeMS     int64
-	came, went uint32 // numbers of the statements that added and removed the card; went is 0 if not removed
+	came, went uint32 // numbers of the statements that added and removed the card; `went` is 0 if the card was not removed
 	first      *held  // the device's original card, before any renewal
 }
 
@@ -57,10 +57,10 @@ type userKey struct {
 
 	secret  *secret // nil until the key has been decrypted
 	private *ecdh.PrivateKey
-	reaches []*userKey // the older keys that its valid links lead to
+	reaches []*userKey // the older keys that can be reached through this key's valid links
 }
 
-// NewUserLog returns an empty key log for user. Feed it entries with [UserLog.Add].
+// NewUserLog returns an empty key log for the given user. Pass entries to it with [UserLog.Add].
 func NewUserLog(user chat.UserID) *UserLog {
 	return &UserLog{user: user, cards: make(map[DeviceID]*held)}
 }
@@ -214,7 +214,8 @@ func (u *userBody) wellFormed(signer DeviceID) bool {
 	return false
 }
 
-// signer returns the card of the device id if that device may sign body, and nil otherwise.
+// signer returns the card of the device with the given ID if that device may sign the statement body. Otherwise it
+// returns nil.
 func (l *UserLog) signer(id DeviceID, body *userBody) *Card {
 	switch {
 	case body.kind == Begin || body.kind == Anew:
@@ -303,10 +304,10 @@ func (l *UserLog) apply(s *statement, body *userBody, timeMS int64) {
 type Listed struct {
 	ID        DeviceID // the current ID
 	Recovery  bool     // true for a recovery code, false for a device
-	Name      string   // the display name; empty unless the log is unlocked
+	Name      string   // the display name; empty until [UserLog.Unlock] has decrypted the user's keys
 	TimeMS    int64    // when the device was approved, in Unix milliseconds
 	RenewedMS int64    // when the device got its current keys, in Unix milliseconds
-	By        DeviceID // current ID of the device that approved it; the first device lists itself
+	By        DeviceID // current ID of the device that approved this one; for the user's first device, its own ID
 }
 
 // Devices returns the user's active devices and recovery codes.

@@ -99,8 +99,8 @@ func appendRef(dst []byte, ref uint64) []byte {
 	return strconv.AppendUint(append(dst, `,"ref":`...), ref, 10)
 }
 
-// AppendAttachments appends a comma and the attachments field of a message to dst. The output is stored and hashed in the log,
-// so it must never change.
+// AppendAttachments appends a comma to dst, followed by a message's "attachments" JSON field. The output is stored and hashed
+// in the log, so it must never change.
 func AppendAttachments(dst []byte, list []chat.Attachment) []byte {
 	dst = append(dst, `,"attachments":[`...)
 	for i := range list {

@@ -35,7 +35,7 @@ const IDRule = "1 to 64 of A-Z a-z 0-9 - _ . : @ ~ +"
 // idCharacters is the wording of [IDRule] in error messages. IDRule itself is a released constant, so its value cannot change.
 const idCharacters = "1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +"
 
-// Check implements [Request] for those that need no more than a conversation.
+// Check implements [Request] for the request types whose only required field is the conversation ID.
 func (h *Header) Check() error {
 	return require(chat.ValidConvID(h.Conv), "conv must be a conversation ID of "+idCharacters)
 }
@@ -50,8 +50,8 @@ func (h *Header) checkAct(target chat.Seq) error {
 	return cmp.Or(h.checkChange(), require(target != 0, "target must be the sequence number of a message"))
 }
 
-// checkPlace rejects the pagination fields of history in requests that use a cursor. Ignoring them would silently return the
-// first page.
+// checkPlace rejects the pagination fields of a history request when they appear in a request that uses a cursor. Ignoring
+// those fields would silently return the first page.
 func (h *Header) checkPlace(place string) error {
 	wrong := h.given.has(fAfter) || h.given.has(fAround) || h.given.has(fBefore) && place == ""
 	return require(!wrong, "before must be the pagination cursor returned with the previous page")

@@ -70,7 +70,7 @@ type Settings struct {
 // Deprecated: Use [SetRequest] and [IsOwnSetting].
 var SettingNames = [...]string{"pinned", "archived", "marked_unread", "hidden", "blocked"}
 
-// Reset empties f. The next frame is written into keep, which may be nil.
+// Reset empties f. The next frame is written into the buffer `keep`, which may be nil.
 //
 // Deprecated: Use [Frames.Clear].
 func (f *Frames) Reset(keep []byte) { f.buf, f.count = keep[:0], 0 }

@@ -14,8 +14,8 @@
 //
 //	W1  No input causes a panic, recursion deeper than DepthMax, or allocation of more than a small multiple of its
 //	    size.
-//	W2  The decoder reads the output of every Append function back to the same value, and encoding/json agrees with
-//	    both. Fuzz tests check this.
+//	W2  Decoding the output of any Append function returns the original value, with this package's decoder and with
+//	    encoding/json. Fuzz tests check this.
 //	W3  Every chat.Code has exactly one Fault, and no two faults share a close code.
 //	W4  Unknown fields are skipped, an unknown type is distinguished from a malformed frame, and a duplicate of a known
 //	    field is an error. In a request, null is the same as an omitted field.
@@ -33,7 +33,7 @@ const (
 	FrameBytesMax    = 512 << 10 // the maximum size of a client frame
 	FrameObjectsMax  = 512       // the maximum number of objects in one frame
 	DepthMax         = 8         // the maximum nesting depth of arrays and objects
-	RefMax           = 1<<53 - 1 // the maximum of ref and all other integers; JavaScript represents it exactly
+	RefMax           = 1<<53 - 1 // the maximum value of ref and of all other integers; JavaScript can represent this value exactly
 	PresenceUsersMax = 100       // the maximum number of users in one HTTP presence request
 	Version          = 1         // the protocol version
 )

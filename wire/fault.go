@@ -14,7 +14,7 @@ type Fault struct {
 	HTTP  int
 	Close int
 	Retry bool
-	Title string // a short description that is true for every use of the code
+	Title string // a short description that applies to every error with this code
 }
 
 // faults has one row per code. Only append to it, because released clients depend on the HTTP statuses and close codes.

@@ -41,8 +41,8 @@ func (v *ReactionsRequest) Check() error {
 	)
 }
 
-// AppendPreview appends a comma and the preview field of a message or an edit to dst, unless p is nil. The output is stored and
-// hashed in the log, so it must never change.
+// AppendPreview appends a comma to dst, followed by the "preview" JSON field of a message or an edit. It appends nothing if p
+// is nil. The output is stored and hashed in the log, so it must never change.
 func AppendPreview(dst []byte, p *chat.LinkPreview) []byte {
 	if p == nil {
 		return dst

@@ -12,7 +12,7 @@ type Type uint8
 // String returns the name of t as it appears in the type field of a frame.
 func (t Type) String() string { return nameOf(typeNames, t) }
 
-// Answers reports whether the response to a request of type t has the same type.
+// Answers reports whether the response to a request of type t is also a frame of type t.
 func (t Type) Answers() bool {
 	switch t {
 	case Info, Proof, FeedType, PresenceType, Typing, Search, Thread, Drafts, Keys:
@@ -49,11 +49,11 @@ const (
 	Before           // the entries before a sequence number
 	After            // the entries after a sequence number
 	Around           // the entry at a sequence number, and the entries on both sides of it
-	Since            // the entries from a given time on
+	Since            // the entries at or after a given time
 )
 
-// The values of [HistoryRequest.View]. A view summarizes edits, deletions and reactions in notes instead of returning their
-// entries.
+// The values of [HistoryRequest.View]. A view summarizes edits, deletions and reactions in notes (see [chat.Note]) instead
+// of returning them as separate entries.
 const (
 	ViewMessages = "messages"
 	ViewTimeline = "timeline" // all messages except thread-only replies
@@ -66,7 +66,8 @@ const (
 // PresenceState is the online status of a user, or the status that a client sets for its device.
 type PresenceState uint8
 
-// The presence states. Other users see only the first four. If a user has several devices, the highest of these applies.
+// The presence states. Other users see only the first four. If a user has several devices, the user's state is the
+// highest state among those devices.
 const (
 	StateUnknown PresenceState = iota
 	StateOffline

@@ -32,7 +32,7 @@ func ProblemOf(err error) Problem {
 	}
 }
 
-// SetHeaders calls set for each HTTP header that must accompany the problem.
+// SetHeaders calls the function `set` for each HTTP header that must accompany the problem.
 func (p *Problem) SetHeaders(set func(name, value string)) {
 	set("Content-Type", ProblemContentType)
 	set("Cache-Control", "no-store")

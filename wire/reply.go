@@ -14,7 +14,7 @@ type Reply struct {
 	Conv chat.ConvID
 
 	Ack  chat.Ack      // ack
-	Peer PresenceState // ack in a direct conversation: the other user's status, if it is known
+	Peer PresenceState // ack in a direct conversation: the other user's online status, if it is known
 
 	Code         chat.Code // error, unsubscribed, bye
 	Message      string
@@ -74,8 +74,8 @@ func AppendAck(dst []byte, ref uint64, conv chat.ConvID, a *chat.Ack) []byte {
 	return append(appendAck(dst, a), '}')
 }
 
-// AddPeer adds the online status of the other user of a direct conversation to the ack frame at the end of ack. It does nothing
-// if the status is unknown.
+// AddPeer adds the other user's online status to an ack frame for a direct conversation. That frame must be at the end of the
+// buffer `ack`. AddPeer does nothing if the status is unknown.
 func AddPeer(ack []byte, state PresenceState) []byte {
 	if state == StateUnknown {
 		return ack

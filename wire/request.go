@@ -42,8 +42,8 @@ func AppendRequest(dst []byte, req Request) []byte {
 // Request decodes and validates the next object as a client frame. If it fails, it returns a [*chat.Error] together with the
 // fields that it could decode, so that the caller can respond to the request's ref.
 //
-// A send request is decoded into send without allocating, and its strings share memory with the frame. Any other request owns
-// its memory and may be retained.
+// A send request is decoded into the parameter `send` without allocating, and its strings share memory with the frame. Any
+// other request owns its memory and may be retained.
 func (d *Decoder) Request(send *SendRequest) (Request, error) {
 	// An object whose first field is not its type is decoded as a send, and decoded again if it turns out to be another type.
 	start := d.p

@@ -61,7 +61,7 @@ func (d *Decoder) clientID(name string) (chat.ClientID, chat.Capitals) {
 	return id, chat.CapitalsOf(s)
 }
 
-// uuidAt holds the offset of each byte's two digits in the text form of a UUID.
+// uuidAt holds, for each byte of a UUID, the offset of its two hexadecimal digits in the text form.
 var uuidAt = [16]uint8{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34}
 
 func parseUUID(s string) (id chat.ClientID, lower, ok bool) {
@@ -104,7 +104,7 @@ func (d *Decoder) hex(name string, v []byte) {
 	}
 }
 
-// word reads a string that must be one of names, and returns its index.
+// word reads a string that must be one of the given names, and returns the index of that name.
 func (d *Decoder) word(name string, names []string, otherwise string) uint8 {
 	n, ok := numberOf[uint8](names, d.view(name))
 	if !ok {

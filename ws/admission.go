@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	silentMax  = time.Second // after this time, a connection without a hello can be evicted for a new one
+	silentMax  = time.Second // after this time, a connection that has not sent a hello frame can be evicted to make room for a new connection
 	retryLeast = time.Second // a rejected client retries after retryLeast plus a random part of retrySpan
 	retrySpan  = 7 * time.Second
 )
 
-// greeting tracks the connections that have not completed hello. Each one costs a token verification and several reads, so
-// their number is limited to protect the node when many clients reconnect.
+// greeting tracks the connections that have not completed the hello handshake. Each handshake costs a token verification
+// and several reads, so their number is limited to protect the node when many clients reconnect.
 type greeting struct {
 	count int
 	queue []*link // oldest first; may include connections that are no longer counted
 }
 
-// greet counts a new connection until it completes hello or closes.
+// greet counts a new connection as pending until it completes the hello handshake or closes.
 func (s *Server) greet(l *link) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

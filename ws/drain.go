@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	drainStep  = 10 * time.Millisecond  // clients that are due within this interval are disconnected together
+	drainStep  = 10 * time.Millisecond  // clients whose disconnect times fall within this interval are disconnected together
 	drainRetry = 500 * time.Millisecond // the maximum delay before a disconnected client reconnects
 )
 
@@ -21,8 +21,8 @@ func (s *Server) Refuse(refuse bool) {
 	s.mu.Unlock()
 }
 
-// SendAway tells the connected clients to move to another node, spread evenly over the duration over. Each client is served
-// until its turn. If ctx is canceled, the remaining clients stay connected.
+// SendAway tells the connected clients to move to another node. The disconnects are spread evenly across the duration
+// `over`, and each client is served until its turn comes. If ctx is canceled, the remaining clients stay connected.
 func (s *Server) SendAway(ctx context.Context, over time.Duration) {
 	links := s.list(nil)
 	rand.Shuffle(len(links), func(i, j int) { links[i], links[j] = links[j], links[i] })

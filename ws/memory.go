@@ -9,7 +9,7 @@ import (
 // Establishing a connection needs more memory than keeping it open. That memory is returned to the operating system after many
 // clients have connected and their number has been stable for releaseAfter.
 const (
-	releaseLeast = 1000 // the minimum number of new connections
+	releaseLeast = 1000 // the minimum number of new connections before memory is returned
 	releaseAfter = 30 * time.Second
 )
 
@@ -21,9 +21,9 @@ func releaseMemory() {
 
 // released tracks when memory was last returned to the operating system.
 type released struct {
-	at    int // the number of connections at that time
+	at    int // the number of connections when memory was last returned
 	seen  int
-	since time.Time // the time since which the number of connections has stayed close to seen
+	since time.Time // the time since which the number of connections has stayed close to the field `seen`
 }
 
 // due reports whether memory should be returned now, given that there are n connections.

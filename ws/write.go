@@ -31,7 +31,7 @@ func appendFrame(dst []byte, opcode int, payload []byte) []byte {
 
 // writer writes the frames of many connections from one goroutine, which must never block.
 type writer struct {
-	frame  []byte // includes the header, so that one write sends both
+	frame  []byte // includes the frame header, so that one write sends the header and the payload
 	rest   []byte // the part of frame that has not been written yet
 	err    error
 	socket func(fd uintptr) // allocated only once
@@ -78,8 +78,8 @@ func (w *writer) write(c *conn, frame []byte) error {
 // partial reports whether the frame has been written only in part.
 func (w *writer) partial() bool { return len(w.rest) > 0 && len(w.rest) < len(w.frame) }
 
-// finishFrame writes the rest of a frame, blocking if necessary. held reports that the frame was partly written, so that the
-// caller already holds the write lock.
+// finishFrame writes the rest of a frame, blocking if necessary. The parameter `held` is true if the frame was partly
+// written, in which case the caller already holds the write lock.
 func (c *conn) finishFrame(rest []byte, held bool) error {
 	if !held {
 		c.turn.Lock()
@@ -89,12 +89,13 @@ func (c *conn) finishFrame(rest []byte, held bool) error {
 	return err
 }
 
-// tooBigWithoutReason is the close frame 1009 as gorilla writes it. gorilla has no option to add a reason.
+// tooBigWithoutReason is the close frame 1009 as the gorilla/websocket library writes it. The library has no option
+// to add a reason.
 const tooBigWithoutReason = "\x88\x02\x03\xf1"
 
-// Write implements net.Conn for gorilla, which writes each control frame and the upgrade response in one call. Pongs are passed
-// to the link instead. gorilla would write them before it continues to read, and would drop a client that reads nothing for one
-// second.
+// Write implements net.Conn for gorilla, which writes each control frame and the upgrade response in one call. Write does not
+// send pongs directly, but passes them to the connection's link. Otherwise gorilla would wait for each pong to be written
+// before it continues to read, and would drop a client that reads nothing for one second.
 func (c *conn) Write(p []byte) (int, error) {
 	if len(p) >= 2 && p[0] == final|websocket.PongMessage {
 		c.local.link.pinged(p[2:])
@@ -125,7 +126,8 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 	return nil
 }
 
-// writePieces writes p in pieces. The first piece has the deadline until, and each further piece gets WriteWait.
+// writePieces writes p in pieces. The first piece must be written by the deadline `until`, and each further piece
+// within WriteWait.
 func (c *conn) writePieces(p []byte, until time.Time) (done int, err error) {
 	for err = c.Conn.SetWriteDeadline(until); err == nil && done < len(p); {
 		var n int

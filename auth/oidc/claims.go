@@ -12,8 +12,8 @@ import (
 // Claims holds the claims of a token or a UserInfo response, as decoded from JSON.
 type Claims map[string]any
 
-// find looks up a claim by its exact name, because Auth0 uses URLs as names. Otherwise it treats the name as a dotted path,
-// such as Keycloak's realm_access.roles.
+// find looks up a claim by its exact name, because Auth0 uses URLs as names. If no claim has that name, find treats the
+// name as a dotted path, such as Keycloak's realm_access.roles.
 func (c Claims) find(name string) any {
 	if v, ok := c[name]; ok {
 		return v
@@ -56,8 +56,8 @@ func (c Claims) HasAny(name string, values ...string) bool {
 	return slices.ContainsFunc(c.Values(name), func(v string) bool { return slices.Contains(values, v) })
 }
 
-// Withheld reports whether the provider omitted a claim because it was too large for the token. Microsoft does this for more
-// than 200 groups.
+// Withheld reports whether the provider omitted a claim because it was too large for the token. Microsoft does this for a
+// user who is in more than 200 groups.
 func (c Claims) Withheld(name string) bool { return c.HasAny("_claim_names", name) }
 
 // IssuedS returns the iat claim in Unix seconds, or 0 if it is missing.
@@ -83,7 +83,8 @@ func (c Claims) Address() string {
 	return c.Text("email")
 }
 
-// Required maps claim names to their allowed values. Each claim must contain at least one of its values.
+// Required maps claim names to their allowed values. Each claim must contain at least one of the values that are
+// allowed for it.
 type Required map[string][]string
 
 // Admit returns an error unless the claims meet all requirements.

@@ -46,8 +46,8 @@ func (r *Refusal) Error() string {
 }
 
 // Ends reports whether the rejection of a refresh token means that the user's sign-in was revoked. An error about this client's
-// configuration must not sign all users out. Microsoft uses the codes that require user interaction, and Dex uses
-// invalid_request.
+// configuration must not sign all users out. To report a revoked sign-in, Microsoft uses the error codes that ask for user
+// interaction, and Dex uses invalid_request.
 func (r *Refusal) Ends() bool {
 	return slices.Contains([]string{"invalid_grant", "access_denied", "interaction_required", "login_required", "consent_required"}, r.Code) ||
 		r.Code == "invalid_request" && strings.HasPrefix(r.Description, "Refresh token")

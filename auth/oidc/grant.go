@@ -63,7 +63,8 @@ func (p *Provider) grant(ctx context.Context, form url.Values) (t Tokens, err er
 	return t, err
 }
 
-// Exchange validates the authorization response that a browser delivered for an attempt, and exchanges its code for tokens.
+// Exchange validates the authorization response that a browser delivered for a sign-in attempt, and exchanges the
+// authorization code for tokens.
 func (p *Provider) Exchange(ctx context.Context, a Attempt, answer url.Values) (Tokens, error) {
 	d, err := p.discover(ctx)
 	if err != nil {
@@ -90,8 +91,8 @@ func (p *Provider) Exchange(ctx context.Context, a Attempt, answer url.Values) (
 	return t, err
 }
 
-// Refresh uses a refresh token, which shows whether the sign-in is still valid. The result always contains the refresh token to
-// use next time.
+// Refresh exchanges a refresh token for new tokens. The outcome shows whether the sign-in is still valid. The result always
+// contains the refresh token to use next time.
 func (p *Provider) Refresh(ctx context.Context, token string) (Tokens, error) {
 	t, err := p.grant(ctx, url.Values{"grant_type": {"refresh_token"}, "refresh_token": {token}})
 	t.Refresh = cmp.Or(t.Refresh, token)
@@ -140,8 +141,8 @@ func (p *Provider) BeginDevice(ctx context.Context) (Device, error) {
 	return Device{answer.Code, answer.UserCode, cmp.Or(answer.URI, answer.URL), seconds(answer.Interval, 5), seconds(answer.Expires, 600)}, nil
 }
 
-// PollDevice returns the tokens of a device sign-in. Until the user confirms it, the error is a [Refusal] with the code
-// authorization_pending or slow_down.
+// PollDevice returns the tokens of a device sign-in. Until the user confirms the sign-in, the error is a [Refusal] with
+// the code authorization_pending or slow_down.
 func (p *Provider) PollDevice(ctx context.Context, code string) (Tokens, error) {
 	return p.grant(ctx, url.Values{"grant_type": {"urn:ietf:params:oauth:grant-type:device_code"}, "device_code": {code}})
 }

@@ -88,7 +88,7 @@ func New(cfg Config) *Provider {
 	return &Provider{cfg: cfg, http: &http.Client{Transport: cfg.Transport, Timeout: requestWait, CheckRedirect: stay}}
 }
 
-// discover returns the discovery document. While the provider is unreachable, it returns the cached one.
+// discover returns the discovery document. While the provider is unreachable, discover returns the cached document.
 func (p *Provider) discover(ctx context.Context) (*document, error) {
 	p.mu.Lock()
 	fresh := time.Now().Before(p.next)
@@ -195,8 +195,8 @@ func Challenge(verifier string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-// AuthorizationURL returns the URL at which a browser signs in. posts reports whether the provider will deliver its response as
-// a form POST.
+// AuthorizationURL returns the URL at which a browser signs in. The result `posts` reports whether the provider will deliver
+// its response as a form POST.
 func (p *Provider) AuthorizationURL(ctx context.Context, a Attempt) (where string, posts bool, err error) {
 	d, err := p.discover(ctx)
 	if err != nil {
@@ -225,7 +225,8 @@ func (p *Provider) AuthorizationURL(ctx context.Context, a Attempt) (where strin
 	return u.String(), q.Get("response_mode") == "form_post", nil
 }
 
-// Serves reports whether a URL is on the provider's own site, and whether a request to it needs the user's access token.
+// Serves reports whether a URL is on the identity provider's own site. It also reports whether a request to that URL
+// needs the user's access token.
 func (p *Provider) Serves(ctx context.Context, u *url.URL) (own, withToken bool) {
 	d, err := p.discover(ctx)
 	if err != nil {

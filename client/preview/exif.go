@@ -42,7 +42,7 @@ func readJPEG(data []byte) (m jpegMeta) {
 		}
 		data = data[at:]
 		marker := data[1]
-		if marker == 0 || marker == 0xff || marker >= 0xd0 && marker <= markerStart { // padding, or no length follows
+		if marker == 0 || marker == 0xff || marker >= 0xd0 && marker <= markerStart { // a padding byte, or a marker that has no length field
 			data = data[1:]
 			continue
 		}

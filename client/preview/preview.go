@@ -88,9 +88,9 @@ func Decode(data []byte) (*Picture, error) {
 	return p, nil
 }
 
-// Shrunk returns the photo as a JPEG that is scaled down to at most 2,048 pixels on each side, and its
-// dimensions. It returns nil if the photo is already that small. It also returns nil if the source is not a
-// JPEG, because recompression would degrade screenshots and animations.
+// Shrunk scales the photo down to at most 2,048 pixels on each side, and returns the resulting JPEG and its
+// dimensions. It returns nil if the photo is already that small. It also returns nil if the source is not a JPEG,
+// because recompression would degrade screenshots and animations.
 func (p *Picture) Shrunk() (data []byte, width, height int) {
 	if !p.isJPEG || max(p.Width, p.Height) <= photoPixels {
 		return nil, 0, 0
@@ -99,8 +99,8 @@ func (p *Picture) Shrunk() (data []byte, width, height int) {
 	return bytes.Join([][]byte{plain[:2], p.colors, plain[2:]}, nil), p.pixels.Rect.Dx(), p.pixels.Rect.Dy()
 }
 
-// Preview returns a preview image of at most 640 pixels on each side and at most 128 KiB. It is a PNG if the
-// source has transparency and the PNG fits, and otherwise a JPEG.
+// Preview returns a preview image of at most 640 pixels on each side and at most 128 KiB. The preview is a PNG if the
+// source has transparency and the PNG is within that size limit. Otherwise it is a JPEG.
 func (p *Picture) Preview() []byte {
 	small := fit(p.pixels, previewPixels)
 	if !small.Opaque() {
@@ -136,8 +136,9 @@ func onWhite(m *image.RGBA) *image.RGBA {
 	return out
 }
 
-// fit scales an image down until no side is longer than side. It halves the size repeatedly, because the fast
-// filter reads only four source pixels per output pixel and would skip pixels in a larger step.
+// fit scales an image down until neither its width nor its height exceeds `side` pixels. It halves the size
+// repeatedly, because the fast filter reads only four source pixels per output pixel and would skip pixels in a
+// larger step.
 func fit(m image.Image, side int) *image.RGBA {
 	w, h := m.Bounds().Dx(), m.Bounds().Dy()
 	if longer := max(w, h); longer > side {

@@ -53,8 +53,8 @@ func thumbHash(m *image.RGBA) []byte {
 
 func round(f float64) int { return int(math.Floor(f + 0.5)) }
 
-// splitChannels returns luminance, yellow against blue, red against green, and opacity. Transparent pixels take
-// the average color.
+// splitChannels splits an image into four channels: luminance, the yellow-blue axis, the red-green axis, and opacity.
+// Transparent pixels are given the image's average color.
 func splitChannels(m *image.RGBA) (planes [4][]float64, transparent bool) {
 	var sum [4]float64
 	for i, v := range m.Pix {
@@ -71,14 +71,15 @@ func splitChannels(m *image.RGBA) (planes [4][]float64, transparent bool) {
 	return planes, !m.Opaque()
 }
 
-// spectrum is the start of a channel's discrete cosine transform.
+// spectrum holds the lowest-frequency terms of a channel's discrete cosine transform.
 type spectrum struct {
 	mean  float64
 	terms []float64
 	scale float64 // the largest magnitude among the terms
 }
 
-// transform computes the terms in the triangle of the lowest across × down frequencies.
+// transform computes the low-frequency terms of a discrete cosine transform. The terms form a triangle that spans
+// `across` horizontal and `down` vertical frequencies.
 func transform(plane []float64, w, h, across, down int) (s spectrum) {
 	for fy := range down {
 		for fx := 0; fx*down < across*(down-fy); fx++ {
