@@ -151,7 +151,7 @@ func (c *call) readPath() error {
 			)
 		case "seq":
 			seq, bad := strconv.ParseUint(value, 10, 53)
-			c.seq, err = chat.Seq(seq), require(bad == nil && seq > 0, "the message in the path must be a sequence number (seq) of 1 or more")
+			c.seq, err = chat.Seq(seq), require(bad == nil && seq > 0, "the message in the URL path must be given as a sequence number (seq) of 1 or more")
 		case "user":
 			c.name, err = value, require(chat.ValidUserID(value), "the user ID in the path must be "+chat.UserIDRule)
 		case "address":

@@ -70,7 +70,7 @@ func (f *fileAPI) checkName(c *call) error {
 		return nil
 	}
 	code, _ := (&chat.Attachment{Name: c.query.Get("name"), Reference: "-"}).Check()
-	return require(code == chat.OK, "name must be a file name of at most 255 bytes, without directories or control characters")
+	return require(code == chat.OK, "the name parameter must be a file name of at most 255 bytes, without directories or control characters")
 }
 
 func (f *fileAPI) preview(c *call) error {

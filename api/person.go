@@ -45,7 +45,7 @@ func (s *Server) setProfile(c *call, p profile) error {
 	case err != nil:
 		return err
 	case utf8.RuneCountInString(p.About) > profileTextMax:
-		return invalid(fmt.Sprintf("the about text must be at most %d characters long", profileTextMax))
+		return invalid(fmt.Sprintf("the profile's about field must be at most %d characters long", profileTextMax))
 	}
 	if p.Avatar, err = s.checkAvatar(c, p.Avatar); err != nil {
 		return err

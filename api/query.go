@@ -123,7 +123,7 @@ func (q *query) page(id chat.ConvID) *wire.HistoryRequest {
 	}
 	req.Level, req.MinSeq = q.freshness()
 	if q.Has("time") {
-		q.err = cmp.Or(q.err, require(given == 0, "time cannot be combined with before, after or around"))
+		q.err = cmp.Or(q.err, require(given == 0, "the time parameter cannot be combined with before, after or around"))
 		req.TimeMS = new(int64(q.number("time", 0, wire.RefMax)))
 	}
 	return req

@@ -77,7 +77,7 @@ func (c *call) complete(req wire.Request) error {
 		if req.To != "" { // the path has to agree, so that a retry meets the same log
 			req.Conv = ""
 			return cmp.Or(session.CheckPeer(c.s.deps.Backend, c.who.User, req.To), require(c.conv == chat.DirectID(c.who.User, req.To),
-				"if to is set, the path must contain the ID of the direct conversation with that user: d~ followed by both user IDs in sorted order"))
+				"if the to field is set, the path must contain the ID of the direct conversation with that user: d~ followed by both user IDs in sorted order"))
 		}
 	}
 	return nil

@@ -125,7 +125,7 @@ func (v *Verifier) Verify(token string) (Principal, error) {
 	}
 	if p.stray {
 		if held, ok := v.stray.Now(now); ok {
-			v.log.Warn("accepted a token with an aud claim although auth.audience is not set; set it to reject tokens meant for other services",
+			v.log.Warn("accepted a token with an aud claim although auth.audience is not set; set auth.audience to reject tokens for other services",
 				"user", p.User, "not_logged", held)
 		}
 		p.stray = false

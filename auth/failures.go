@@ -75,7 +75,7 @@ func (f *Failures) Begin(now time.Time, name, address string) (done func(Outcome
 // Slowed returns the [chat.RateLimited] error for an attempt that must be delayed by the given duration.
 func Slowed(wait time.Duration) error {
 	e := chat.E("sign in", chat.RateLimited, fmt.Sprintf(
-		"too many failed sign-in attempts (the limit is %d per user name or %d per IP address); try again in %v",
+		"too many failed sign-in attempts (the limit is %d for each user name and %d for each IP address); try again in %v",
 		ofNameAtAddress.free, ofAddress.free, (wait+time.Second-1).Truncate(time.Second)), nil)
 	e.RetryAfter = wait
 	return e

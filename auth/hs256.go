@@ -107,7 +107,7 @@ func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, err
 	}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString(s.key)
 	if err != nil {
-		return "", fmt.Errorf("sign the token: %w", err)
+		return "", fmt.Errorf("cannot sign the token: %w", err)
 	}
 	return token, nil
 }

@@ -74,7 +74,7 @@ func (c *Client) resumeAfterPause(l *convOutbox) {
 // onError handles an error frame. It fails or retries the request or send that the frame refers to.
 func (c *Client) onError(r *wire.Reply) {
 	if r.Ref == 0 {
-		c.log.Warn("the server rejected a frame", "code", string(r.Code), "msg", r.Message)
+		c.log.Warn("the server rejected a frame that this client sent", "code", string(r.Code), "msg", r.Message)
 		return
 	}
 	if !isSendRef(r.Ref) {

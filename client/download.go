@@ -71,7 +71,7 @@ func (c *Client) Download(ctx context.Context, d Download) error {
 
 func checkKept(op string, conv chat.ConvID, a chat.Attachment) error {
 	if a.File == "" || !chat.ValidConvID(conv) {
-		return fault(op, chat.Invalid, "a valid conversation ID and an attachment that was uploaded to the server are required", nil)
+		return fault(op, chat.Invalid, "the request requires a valid conversation ID and an attachment that was uploaded to the server", nil)
 	}
 	return nil
 }

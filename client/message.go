@@ -68,7 +68,7 @@ func (m *Message) check() error {
 	case m.To == "" && !chat.ValidConvID(m.Conv):
 		return fault(op, chat.Invalid, "missing or invalid conversation ID", nil)
 	case m.To != "" && (m.Conv != "" || !chat.ValidUserID(string(m.To))):
-		return fault(op, chat.Invalid, "set either Conv or To, not both; To must be a valid user ID", nil)
+		return fault(op, chat.Invalid, "set only one of the fields Conv and To; the field To must be a valid user ID", nil)
 	case len(m.ContentType) > chat.ContentTypeMax:
 		return fault(op, chat.TooLarge, fmt.Sprintf("the content type is too long (limit: %d bytes)", chat.ContentTypeMax), nil)
 	case len(m.Mentions) > chat.MentionsMax:

@@ -25,7 +25,7 @@ func (c *Client) gapless(ctx context.Context, conv chat.ConvID, before *chat.Ent
 			case err != nil:
 				return err
 			case !expired:
-				return fault(opOpen, chat.Corrupt, fmt.Sprintf("history verification failed: the server omitted the entries between %d and %d", before.Seq, e.Seq), nil)
+				return fault(opOpen, chat.Corrupt, fmt.Sprintf("history verification failed: the server omitted entries between seq %d and %d", before.Seq, e.Seq), nil)
 			}
 		}
 		before = e

@@ -138,7 +138,7 @@ func (d *Devices) Await(ctx context.Context) (*Guest, error) {
 func (g *Guest) LetIn(ctx context.Context, typed string) (id sealed.DeviceID, err error) {
 	card, err := g.host.Accept(g.third, typed)
 	if err != nil {
-		err = fault(opPair, chat.Forbidden, "the device was not approved (if the new device claims that it was, sign out on that device)", ErrWrongCode)
+		err = fault(opPair, chat.Forbidden, "the device was not approved (if the new device shows that it was approved, sign out on that device)", ErrWrongCode)
 	} else {
 		id = card.ID(g.keys.user)
 		err = g.keys.change(ctx, opPair, func(*sealed.UserLog) ([]sealed.Card, []sealed.DeviceID, error) { return []sealed.Card{card}, nil, nil })

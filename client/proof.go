@@ -123,7 +123,7 @@ func (t *Tree) Root() Root { return Root{Size: chat.Seq(t.tree.Size()), Hash: t.
 func (t *Tree) Check(r Root) error {
 	size := t.tree.Size()
 	if uint64(r.Size) > size || uint64(r.Size)+treeRoots <= size || r.Size == 0 {
-		return fault("tree", chat.Behind, "no root is available for that size: the tree keeps the roots of only the last 256 entries added", nil)
+		return fault("tree", chat.Behind, "cannot check a root of that tree size: the tree keeps the roots of only the last 256 entries added", nil)
 	}
 	if t.roots[uint64(r.Size)%treeRoots] != r.Hash {
 		return fault("tree", chat.Corrupt, "history verification failed: the root does not match the entries that were read", nil)

@@ -102,9 +102,9 @@ func (c *Client) checkUpload(u *Upload, a *chat.Attachment) error {
 	limit := c.Welcome().Limits.FileBytes
 	switch code, msg := a.Check(); {
 	case u.To != "" || !chat.ValidConvID(u.Conv):
-		return fault(op, chat.Invalid, "set either Conv to a valid conversation ID or To to a user ID, not both", nil)
+		return fault(op, chat.Invalid, "set exactly one of the fields Conv (a valid conversation ID) and To (a user ID)", nil)
 	case u.Data == nil || u.Size < 0:
-		return fault(op, chat.Invalid, "the upload requires Data and a Size that is not negative", nil)
+		return fault(op, chat.Invalid, "the upload's Data field must be set, and its Size field must not be negative", nil)
 	case code != chat.OK:
 		return fault(op, code, msg, nil)
 	case !c.KeepsFiles():

@@ -57,7 +57,7 @@ func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 // the message signatures cover them.
 func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 	if f.running || f.tree.Conv == f.Conv || e.Seq <= f.keys.Seen() {
-		return nil, fmt.Errorf("unexpected key entry %d at this position in the file", e.Seq)
+		return nil, fmt.Errorf("unexpected key entry (sequence number %d) at this position in the file", e.Seq)
 	}
 	if missing, ok := errors.AsType[*sealed.MissingError](f.keys.Add(e, "", f.log)); ok {
 		return nil, fmt.Errorf("entry %d refers to devices of %s that are missing from the file", e.Seq, missing.User)
@@ -70,7 +70,7 @@ func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 func (f *clearFile) run(from chat.Seq, peaks []chat.Hash) ([]byte, error) {
 	leaves, ok := merkle.Restore(uint64(from-1), peaks)
 	if !ok || f.running || uint64(from) <= f.leaves.Size() || from > f.tree.Size {
-		return nil, fmt.Errorf("unexpected or malformed run of entries starting at %d", from)
+		return nil, fmt.Errorf("the block of consecutive entries that starts at sequence number %d is misplaced or malformed", from)
 	}
 	f.leaves, f.running = leaves, true
 	return line(hashLine{Type: typeRun, From: from, Proof: hexOf(peaks)}), nil

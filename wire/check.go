@@ -54,7 +54,7 @@ func (h *Header) checkAct(target chat.Seq) error {
 // those fields would silently return the first page.
 func (h *Header) checkPlace(place string) error {
 	wrong := h.given.has(fAfter) || h.given.has(fAround) || h.given.has(fBefore) && place == ""
-	return require(!wrong, "before must be the pagination cursor returned with the previous page")
+	return require(!wrong, "the before field must be the pagination cursor returned with the previous page")
 }
 
 // checkText checks the length of a message. For encrypted text it checks only the bytes, because only the sender can count the
@@ -102,12 +102,12 @@ func (v *CreateRequest) Check() error {
 	}
 	if v.Kind == chat.Direct {
 		if !chat.ValidUserID(string(v.To)) || v.Conv != "" && !chat.IsPrivate(v.Conv) || len(v.Members) > 0 {
-			return invalid("a direct conversation requires a valid user ID in to, and does not accept conv or members")
+			return invalid("a direct conversation requires a valid user ID in the to field, and does not accept the conv or members field")
 		}
 		return nil
 	}
 	if !chat.ValidID(string(v.Conv)) || v.To != "" {
-		return invalid("a group or channel requires conv (" + idCharacters + ") and does not accept to")
+		return invalid("a group or channel requires conv (" + idCharacters + ") and does not accept the to field")
 	}
 	for _, c := range v.Members {
 		if !chat.ValidUserID(string(c.User)) || c.Role == chat.NoRole {
@@ -125,15 +125,15 @@ func (v *SendRequest) Check() error {
 	case (v.Conv == "") == (v.To == ""):
 		return invalid("specify exactly one of conv and to")
 	case v.To != "" && !chat.ValidUserID(string(v.To)):
-		return invalid("to must be a user ID of " + chat.UserIDRule)
+		return invalid("the to field must be a user ID of " + chat.UserIDRule)
 	case v.Conv != "" && !chat.ValidConvID(v.Conv):
 		return invalid("conv must be a conversation ID of " + idCharacters)
 	case !v.given.has(fText) && len(v.Attachments) == 0 && !v.Forwards():
 		return invalid("the text field is required")
 	case v.given.has(fAfter) && v.After.IsZero():
-		return invalid("after must be a UUID")
+		return invalid("the after field must be a UUID")
 	case v.ThreadOnly && v.Target == 0:
-		return invalid("the only field requires target, the message to reply to")
+		return invalid("the only field (thread-only reply) requires the target field, which identifies the message to reply to")
 	case !v.Everyone.Valid():
 		return invalid("the everyone field must be all or here")
 	case len(v.ContentType) > chat.ContentTypeMax:
@@ -147,7 +147,7 @@ func (v *MembersRequest) Check() error {
 	badUser := slices.ContainsFunc(v.Changes, func(c chat.Change) bool { return !chat.ValidUserID(string(c.User)) })
 	return cmp.Or(
 		v.checkChange(),
-		require(len(v.Changes) > 0, "changes must contain at least one item"),
+		require(len(v.Changes) > 0, "the changes field must contain at least one item"),
 		require(!badUser, "each item of changes requires a user ID of "+chat.UserIDRule),
 	)
 }
@@ -156,7 +156,7 @@ func (v *MembersRequest) Check() error {
 func (v *SubscribeRequest) Check() error {
 	return cmp.Or(
 		v.Header.Check(),
-		require(v.From != 0 || !v.given.has(fFrom), "from must be a sequence number of 1 or more"),
+		require(v.From != 0 || !v.given.has(fFrom), "the from field must be a sequence number of 1 or more"),
 		require(!v.stray.has(fMarks), "marks must be true or false"),
 	)
 }
@@ -173,8 +173,8 @@ func (v *HistoryRequest) Check() error {
 	return cmp.Or(
 		v.Header.Check(),
 		require(places <= 1, "specify at most one of before, after, around and time"),
-		require(!v.stray.has(fAfter), "after must be a sequence number"),
-		require(!v.stray.has(fBefore), "before must be a sequence number"),
+		require(!v.stray.has(fAfter), "the after field must be a sequence number"),
+		require(!v.stray.has(fBefore), "the before field must be a sequence number"),
 		atMost("limit", v.Limit, chat.PageEntriesMax),
 		require(knownView, "view must be messages, timeline, thread, answers, pinned or files, or be omitted"),
 		require(v.View != ViewThread || v.Target != 0, "target must be the sequence number of a message in the thread"),
@@ -207,7 +207,7 @@ func (v *MarkRequest) Check() error {
 			return invalid("each item of marks requires a valid conversation ID in conv")
 		}
 		if m.Read == 0 && m.Delivered == 0 {
-			return invalid("each item of marks requires a sequence number of 1 or more in read or delivered")
+			return invalid("each item of marks requires a sequence number of 1 or more in its read or delivered field")
 		}
 	}
 	return nil
@@ -242,7 +242,7 @@ func (v *InviteRequest) Check() error {
 		require(v.Code != "" || *v.Uses != 0, "to revoke an invitation, specify its code"),
 		require(v.Code == "" || validCode(v.Code), "code must be 16 to 64 randomly generated characters from A-Z a-z 0-9 - _"),
 		require(v.Role == chat.Reader || v.Role == chat.Writer, "role must be reader or writer"),
-		require(*v.Uses <= UsesMax, fmt.Sprint("uses must be at most ", UsesMax)),
+		require(*v.Uses <= UsesMax, fmt.Sprint("the uses field must be at most ", UsesMax)),
 	)
 }
 
@@ -300,7 +300,7 @@ func (h *Header) checkThread(target chat.Seq) error {
 
 // Check implements [Request].
 func (v *MarkThreadRequest) Check() error {
-	return cmp.Or(v.Header.Check(), require(v.Read != 0, "read must be the sequence number of the last reply that was read"))
+	return cmp.Or(v.Header.Check(), require(v.Read != 0, "the read field must be the sequence number of the last reply that was read"))
 }
 
 // Check implements [Request].
@@ -331,7 +331,7 @@ func (v *PresenceRequest) Check() error {
 func (v *SearchRequest) Check() error {
 	return cmp.Or(
 		require(v.Conv == "" || chat.ValidConvID(v.Conv), "conv must be a conversation ID of "+idCharacters),
-		require((v.Text == "") == v.Mentioned, "specify exactly one of text and mentions"),
+		require((v.Text == "") == v.Mentioned, "specify exactly one of the fields text and mentions"),
 		atMost("limit", v.Limit, HitsMax),
 		v.checkPlace(v.Place),
 	)

@@ -16,7 +16,7 @@ func (v *SendRequest) CheckCopy() error {
 	}
 	own := v.Text != "" || v.ContentType != "" || len(v.Mentions) > 0 || len(v.Attachments) > 0 || v.Preview != "" || v.Everyone != ""
 	return cmp.Or(
-		require(chat.ValidConvID(v.Forward.Conv) && v.Forward.Seq != 0, "forward requires the conv and seq of the message to forward"),
+		require(chat.ValidConvID(v.Forward.Conv) && v.Forward.Seq != 0, "the forward field requires the conv and seq of the message to forward"),
 		require(!own, "forward cannot be combined with text, content_type, mentions, everyone, attachments or preview; send those in a separate message"),
 	)
 }
@@ -35,7 +35,7 @@ func (v *ReactionsRequest) Check() error {
 		v.Header.Check(),
 		require(v.Target != 0, "target must be the sequence number of a message"),
 		require(len(v.Text) <= chat.ReactionBytesMax, "text must be a reaction of at most 64 bytes"),
-		require(v.Place == "" || chat.ValidUserID(v.Place), "before must be the pagination cursor returned with the previous page"),
+		require(v.Place == "" || chat.ValidUserID(v.Place), "the before field must be the pagination cursor returned with the previous page"),
 		atMost("limit", v.Limit, chat.ReactorsMax),
 		v.checkPlace(v.Place),
 	)

@@ -25,7 +25,7 @@ func checkStatement(text string, boxes []chat.Box) error {
 	badBox := slices.ContainsFunc(boxes, func(b chat.Box) bool { return !chat.ValidUserID(b.For) || !chat.IsBase64URL(b.Box) })
 	return cmp.Or(
 		require(text != "" && chat.IsBase64URL(text), "text must be a key statement in base64url; use an SDK to create it"),
-		require(!badBox, "each item of boxes requires a user or device ID in for, and a base64url wrapped key in box"),
+		require(!badBox, "each item of boxes requires a user or device ID in its for field, and a base64url wrapped key in its box field"),
 	)
 }
 
@@ -44,5 +44,5 @@ func (v *CreateRequest) checkPrivate() error {
 // Check implements [Request].
 func (v *KeysRequest) Check() error {
 	badConv := slices.ContainsFunc(v.Of, func(o KeysOf) bool { return !chat.ValidConvID(o.Conv) || !chat.HasKeys(o.Conv) })
-	return require(len(v.Of) > 0 && !badConv, "the of field must list 1 to 200 private conversations or user key logs")
+	return require(len(v.Of) > 0 && !badConv, "the field named of must list 1 to 200 private conversations or user key logs")
 }

@@ -83,6 +83,6 @@ func (s *Server) tooSoon(r *http.Request) error {
 }
 
 func (s *Server) errRoom() error {
-	const format = "this node is draining or has reached its limit of %d connections (%d before the hello frame); try another node"
+	const format = "this node is draining or has reached its limit of %d connections (or %d that have not yet sent a hello frame); try another node"
 	return session.RetryAfter(chat.Busy, fmt.Sprintf(format, s.cfg.ConnectionsMax, s.cfg.GreetingsMax), retryLeast+rand.N(retrySpan))
 }
