@@ -14,12 +14,12 @@ type Part interface {
 	// Apply applies one command. A rejection is returned as a Result, whereas an error halts the group. A part returns
 	// [UnknownTag] for a command that is not its own, which halts the group if no part knows the command.
 	Apply(b *Tx, tag Tag, body []byte) (Result, error)
-	// Raise is called before the group's feature level increases. A rejection leaves the level unchanged.
+	// Raise is called before the group's feature level increases. If the part returns a rejection, the feature level stays unchanged.
 	Raise(b *Tx, to Level) (Result, error)
-	// End is called after the last command of each batch and before each step of a slot move. It may complete the
-	// results of earlier commands.
+	// End is called after the last command of each batch and before each step of a slot move. The part may still fill in the
+	// results of earlier commands of the batch.
 	End(b *Tx) error
-	// Reset discards all in-memory state. It is called when the rows have been replaced.
+	// Reset discards all in-memory state. It is called when the Raft group's stored rows have been replaced, for example by a snapshot.
 	Reset()
 }
 
@@ -142,7 +142,7 @@ func (b *Tx) end() error {
 	return nil
 }
 
-// apply applies one command. An error, unlike a rejection in the result, halts the group: the command was valid on the
+// apply applies one command. A rejection is returned in the result. An error halts the Raft group: the command was valid on the
 // node that proposed it, so skipping it could make the replicas diverge.
 func (g *group) apply(cmd []byte) (Result, error) {
 	tag, body, err := Split(cmd)
@@ -187,8 +187,8 @@ func (g *group) raise(body []byte) (Result, error) {
 	return Result{}, WriteLevel(g.tx.W, g.tx.Group, c.To)
 }
 
-// Erase schedules a purge of the old values of the rows from first to last, and of the Raft log up to the current
-// entry, from the replica's files. It does not affect the replicated state.
+// Erase schedules a purge of data from the replica's files. The purge removes the old values of the rows with the keys `first`
+// to `last`, and the Raft log up to the current entry. Erase does not affect the replicated state.
 func (b *Tx) Erase(first, last []byte) {
 	if w, ok := b.W.(Eraser); ok && !sabotage.KeepBody() {
 		w.Erase(first, last, b.TimeMS)

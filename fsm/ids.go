@@ -6,12 +6,12 @@ import "github.com/chatnode/chatnode/chat"
 // identically.
 const level1UserBytesMax = 30
 
-// ValidUserID reports whether id is a valid user ID at this feature level.
+// ValidUserID reports whether id is a valid user ID at the feature level given by the receiver.
 func (l Level) ValidUserID(id string) bool {
 	return chat.ValidUserID(id) && (l >= Level2 || len(id) <= level1UserBytesMax && chat.ValidID(id))
 }
 
-// ValidConvID reports whether id is a valid conversation ID at this feature level.
+// ValidConvID reports whether id is a valid conversation ID at the feature level given by the receiver.
 func (l Level) ValidConvID(id string) bool {
 	return chat.ValidID(id) || l >= Level2 && chat.ValidConvID(id) && (l >= Level3 || !chat.HasKeys(chat.ConvID(id)))
 }

@@ -2,8 +2,8 @@ package fsm
 
 import "encoding/binary"
 
-// journal wraps the Writer of a group that is [Sending] slots, and records which rows of those slots each Raft log
-// entry writes. Every part writes through it, so no command can change a row without the slot move noticing.
+// journal wraps the Writer of a group that is [Sending] slots, and records which rows of those slots each Raft log entry
+// writes. Every state machine part writes through the journal, so no command can change a row without the slot move noticing.
 type journal struct {
 	Writer
 	tx       *Tx
@@ -12,8 +12,8 @@ type journal struct {
 
 var _ Eraser = (*journal)(nil)
 
-// JournalKeyBytes is the length of a [JournalKey]. In a journal record, it is followed by the key of the written row
-// without its group prefix.
+// JournalKeyBytes is the length of a [JournalKey]. In a journal record, the JournalKey is followed by the key of the written
+// row without its group prefix.
 const JournalKeyBytes = GroupBytes + 1 + 1 + 8
 
 // JournalKey appends the key prefix of the journal records for the Raft log entry at index. Journal records have empty
@@ -54,7 +54,7 @@ func (j *journal) Erase(first, last []byte, timeMS int64) {
 }
 
 // note adds a journal record for key if the row belongs to a moving slot. It also records a row whose slot cannot be
-// determined. The target rejects such a row, which aborts the move instead of losing the row.
+// determined. The target Raft group rejects such a row, which aborts the move instead of losing the row.
 func (j *journal) note(key []byte) error {
 	if slot, moves, err := SlotOfRow(key[GroupBytes:]); err == nil && (!moves || !j.tx.holding.Slots.Has(slot)) {
 		return nil

@@ -11,28 +11,29 @@ import (
 // Step is a Raft group's progress in a slot move.
 type Step uint8
 
-// The steps of a slot move. The source goes through Sending, Frozen, Released and Cleaned, and the target through
-// Receiving and Activated. If the move is aborted, the source goes to Thawed and the target to Aborted, and then both
-// go to Cleaned.
+// The steps of a slot move. The source goes through Sending, Frozen, Released and Cleaned, and the target through Receiving and
+// Activated. If the move is aborted, the source goes to Thawed and the target to Aborted, and then both Raft groups go to
+// Cleaned.
 const (
 	Sending   Step = 1 // the source serves the slots and records changed rows in a journal
-	Frozen    Step = 2 // the source rejects requests for the slots with the code moved, so their rows no longer change
+	Frozen    Step = 2 // the source rejects requests for the slots with the code `moved`, so their rows no longer change
 	Released  Step = 3 // the source hides the slots' rows and is deleting them
 	Thawed    Step = 4 // the source serves the slots again and is deleting the journal
 	Receiving Step = 5 // the target imports the slots' rows and hides them from readers
 	Activated Step = 6 // the target serves the slots
-	Aborted   Step = 7 // the target will never activate the slots, and is deleting the imported rows
+	Aborted   Step = 7 // the target will never serve the slots, and is deleting the imported rows
 	Cleaned   Step = 8 // the group has deleted all rows left over from the move
 )
 
-// SlotOwnership records which slots a Raft group serves according to its own log. A value is immutable once it has been
-// created. A group that has never been involved in a slot move has a nil SlotOwnership and serves every request that is
+// SlotOwnership records which slots a Raft group serves according to the group's own Raft log. A value is immutable once it has
+// been created. A group that has never been involved in a slot move has a nil SlotOwnership and serves every request that is
 // routed to it. The query methods accept a nil receiver.
 type SlotOwnership struct {
 	Served shard.SlotSet
 
-	// Base is an offset that keeps versions increasing across slot moves. Base plus an index of this group's Raft log
-	// is greater than any such sum that the rows of its slots had in their previous groups.
+	// Base is an offset that keeps row versions increasing across slot moves. A row's version is Base plus an index of this
+	// group's Raft log. Base is chosen so that such a version is greater than every version that the row had in its previous
+	// Raft groups.
 	Base uint64
 
 	// The most recent slot move that the group was involved in.
@@ -69,11 +70,11 @@ func (h *SlotOwnership) Serves(s shard.Slot) bool { return h == nil || h.Served.
 // ServesKey reports whether the group serves the slot that id hashes to.
 func (h *SlotOwnership) ServesKey(id string) bool { return h == nil || h.Served.Has(shard.SlotOf(id)) }
 
-// Moving reports whether the group is involved in a slot move and has not finished its part.
+// Moving reports whether the group is involved in a slot move and has not yet finished its own steps of that move.
 func (h *SlotOwnership) Moving() bool { return h != nil && h.Step != Activated && h.Step != Cleaned }
 
-// HidesSlots reports whether the group may store rows of the moving slots that it does not own, and must therefore hide
-// them.
+// HidesSlots reports whether the Raft group may be storing rows of moving slots without owning those slots. Such rows must be
+// hidden from readers.
 func (h *SlotOwnership) HidesSlots() bool {
 	return h != nil && (h.Step == Receiving || h.Step == Aborted || h.Step == Released)
 }
@@ -137,7 +138,7 @@ func ErrMoved() error { return chat.E("read", chat.Moved, movedText, nil) }
 // SlotChange describes a step that a Raft group has taken in a slot move.
 type SlotChange struct {
 	Group uint32
-	Index uint64 // of the Raft log entry; views at this index or later include the change
+	Index uint64 // the index of the step's Raft log entry; views at this index or later include the change
 	Move  uint64
 	Step  Step
 	Slots *shard.SlotSet // the moving slots; read-only
@@ -154,8 +155,9 @@ type SlotPart interface {
 // Holding returns the group's current slot ownership, which may be nil.
 func (b *Tx) Holding() *SlotOwnership { return b.holding }
 
-// Serves reports whether the group accepts commands for id. The key of a command is checked before the command reaches
-// a part. A command that also changes the rows of other IDs must first call Serves for each of them.
+// Serves reports whether the group accepts commands for the given conversation or user ID. The routing key of a command is
+// checked before the command reaches a part. A command that also changes the rows of other IDs must first call Serves for each
+// of them.
 func (b *Tx) Serves(id string) bool { return b.holding.ServesKey(id) }
 
 // Moved returns the rejection of a command for a slot that the group does not serve, and schedules the command for
@@ -197,8 +199,8 @@ func (b *Tx) Hold(h *SlotOwnership) error {
 	return nil
 }
 
-// servesCommand reports whether the group serves the key of a command. It returns true if the key is missing, because
-// the command's part rejects that case.
+// servesCommand reports whether the Raft group serves the slot of a command's routing key. It returns true if the command has
+// no key, because the state machine part that applies the command rejects it in that case.
 func (b *Tx) servesCommand(tag Tag, body []byte) bool {
 	if commands[tag].about != keyed {
 		return true

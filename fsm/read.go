@@ -17,10 +17,10 @@ import (
 // the placement map, 12 users, 13 search and 23 failed sign-ins. Package fsm/conv/reads lists the kinds for
 // conversations. The numbers 2, 5 and 6 are retired, but nodes of release 0.1.0 still interpret them.
 type ReadHeader struct {
-	Wire    uint8 // the peer protocol version that the request requires; it is not sent to older nodes
+	Wire    uint8 // the peer protocol version that the request requires; the request is not sent to older nodes
 	Kind    uint8
 	Level   wire.Level // the read consistency
-	Options [2]byte    // their meaning depends on Kind
+	Options [2]byte    // the meaning of the options depends on Kind
 	Key     string     // selects the Raft group that serves the read; "" for the meta group
 }
 

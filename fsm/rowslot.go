@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// slotRule describes how to derive the slot of a row from its key, for one key area or one letter of [AreaGroup]. The
-// zero value means that the kind of row is unknown.
+// slotRule describes how to derive the slot of a row from its key, for one kind of row. The kind is given by the key area or,
+// within [AreaGroup], by the letter that follows the area byte. The zero value means that the kind of row is unknown.
 type slotRule struct {
 	slot   func(rest []byte) (slot shard.Slot, ok bool) // parses the key after the area or letter; ok is false for a malformed key
 	placed bool                                         // the key starts with the slot, so each slot is one contiguous key range
@@ -48,8 +48,8 @@ var letters = [256]slotRule{
 	'P': {stays: true},    // the log position of push notifications
 }
 
-// SlotOfRow returns the slot of a row, given its key without the group prefix. moves is false for a row that describes
-// the group itself. SlotOfRow returns an error if this version does not know the kind of row.
+// SlotOfRow returns the slot of a row, given its key without the group prefix. The result `moves` is false for a row that
+// describes the group itself. SlotOfRow returns an error if this version does not know the kind of row.
 func SlotOfRow(key []byte) (slot shard.Slot, moves bool, err error) {
 	var rule slotRule
 	var rest []byte
@@ -106,8 +106,8 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 	return ranges
 }
 
-// ScanSlots calls fn for each row of the given slots in an area whose keys start with the hashed key prefix of an ID.
-// fn must not use r.
+// ScanSlots calls fn for each row of the given slots in one key area. The keys of that area must start with the key prefix that
+// is hashed from an ID. fn must not use r.
 func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(key, val []byte) error) error {
 	for _, in := range appendPlaced(nil, group, area, slots) {
 		if err := r.Scan(in.Lower, in.Upper, false, func(key, val []byte) (bool, error) { return true, fn(key, val) }); err != nil {
@@ -117,7 +117,7 @@ func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(
 	return nil
 }
 
-// placeBytes is the length of place(id), the key prefix of an ID. It consists of two hashes of the ID, and its first 12
+// placeBytes is the length of place(id), the key prefix of an ID. The prefix consists of two hashes of the ID, and its first 12
 // bits are the slot.
 const placeBytes = 16
 

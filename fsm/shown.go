@@ -16,9 +16,10 @@ func (h *SlotOwnership) Shows(s shard.Slot) bool {
 	return h.Serves(s) || h.Step == Frozen && h.Slots.Has(s)
 }
 
-// Age orders copies of groups, taken at different times, that contain the same slot. The copy with the greatest age has
-// the slot's latest rows. This holds because a group receives a slot either in a later move than any of the previous
-// owner's, or in the very move in which that owner is the source.
+// Age returns a number for comparing copies of Raft groups that were taken at different times and contain the same slot. The
+// copy with the greatest age has the slot's latest rows. The age is twice the ID of the group's latest slot move, plus one if
+// the group has just become the owner of that move's slots. A slot's new owner therefore always has a greater age than the
+// previous owner had while it owned the slot.
 func (h *SlotOwnership) Age() uint64 {
 	switch {
 	case h == nil:

@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Tag is the number of a command in the envelope's oneof. The structs are in the
-// packages of the machines that apply them.
+// Tag identifies the type of a command. It is the command's field number in the protobuf oneof that wraps every command. The
+// command structs are defined in the packages of the state machines that apply them.
 type Tag uint32
 
 // The tags of all commands.
@@ -38,7 +38,7 @@ const (
 	TagMarkThread    Tag = 40
 	TagSetNotify     Tag = 41
 	TagVacate        Tag = 42
-	TagProbe         Tag = 99 // in no release, see conv.Probe
+	TagProbe         Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
 	TagBootstrap    Tag = 100
 	TagJoinNode     Tag = 101
@@ -105,11 +105,11 @@ const (
 	TagEndLinked        Tag = 354
 )
 
-// commands is the list of all that there are. A tag that is not in it, or lacks one of
-// the two, is unknown to [Split], and so to everything else.
+// commands lists every command with its feature level and its scope. If a tag is missing here, or has no level or no scope,
+// [Split] rejects the tag as unknown, and so no other code accepts it.
 var commands = [...]struct {
-	since Level // with which the command came into the log
-	about scope // what decides its group
+	since Level // the feature level that introduced the command
+	about scope // how the command is routed to a Raft group
 }{
 	TagAppend:        {Level1, keyed},
 	TagCreate:        {Level1, keyed},
@@ -204,16 +204,15 @@ var commands = [...]struct {
 	TagEndLinked:        {Level3, keyed},
 }
 
-// scope says what a command is about.
+// scope determines how a command is routed to a Raft group.
 type scope uint8
 
 const (
-	keyed      scope = 1 // its field 1 names a conversation or a user, whose slot decides the group
-	wholeGroup scope = 2 // it has no key: it is for the group that it is sent to
+	keyed      scope = 1 // field 1 of the command is a conversation or user ID, whose slot determines the Raft group
+	wholeGroup scope = 2 // the command has no routing key and applies to the Raft group that it is sent to
 )
 
-// LevelOf is the level with which a tag came into the log, 0 for one that this
-// binary does not know.
+// LevelOf returns the feature level that introduced a command tag, or 0 if this binary does not know the tag.
 func LevelOf(tag Tag) Level {
 	if tag >= Tag(len(commands)) || commands[tag].about == 0 {
 		return 0
@@ -221,8 +220,8 @@ func LevelOf(tag Tag) Level {
 	return commands[tag].since
 }
 
-// KeyOf is the key that decides the group of an encoded command. A command that is
-// about a whole group has none, and isKeyed is false.
+// KeyOf returns the routing key of an encoded command: the conversation or user ID that determines the command's Raft group. A
+// command that applies to a whole Raft group has no routing key, and isKeyed is then false.
 func KeyOf(cmd []byte) (key string, isKeyed bool, err error) {
 	tag, body, err := Split(cmd)
 	if err != nil || commands[tag].about == wholeGroup {
@@ -235,7 +234,7 @@ func KeyOf(cmd []byte) (key string, isKeyed bool, err error) {
 	return string(f.val), true, nil
 }
 
-// Split takes an encoded command apart. body is a part of cmd.
+// Split splits an encoded command into its tag and its body. The returned body shares memory with cmd.
 func Split(cmd []byte) (tag Tag, body []byte, err error) {
 	if len(cmd) > CommandBytesMax {
 		return 0, nil, chat.E(opDecode, chat.TooLarge, "a command has at most 1 MiB", nil)

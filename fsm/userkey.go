@@ -10,8 +10,9 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// UserKey is a compact stand-in for a user ID, for requests that list many users. It consists of the ID's 12-bit slot
-// followed by 52 bits of its SHA-256, which makes it impractical to choose an ID with another user's key.
+// UserKey is a compact stand-in for a user ID, for requests that list many users. It consists of the ID's 12-bit slot followed
+// by 52 bits of the ID's SHA-256 hash. The hash makes it impractical to choose an ID that has the same UserKey as another
+// user's ID.
 type UserKey uint64
 
 const userKeySumBits = 52

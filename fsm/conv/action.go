@@ -16,8 +16,8 @@ var (
 	fixedMembers = fsm.Refuse(chat.FixedMembers, "the members of a direct conversation cannot be changed")
 )
 
-// action is the context for applying a new, non-retried command with which a user appends an entry other than a
-// message.
+// action is the context for applying a user's command that appends an entry other than a message. An action is created only for
+// the first attempt of a command, not for a retry.
 type action struct {
 	m      *Machine
 	h      *hot
@@ -29,7 +29,7 @@ type action struct {
 	unnamed bool // omit the client ID, because a later entry of the same command will carry it
 }
 
-// walkAction encodes or decodes the fields that all commands with an action begin with.
+// walkAction encodes or decodes the leading fields that are common to all commands that are applied as an [action].
 func walkAction(f *fsm.Codec, conv *chat.ConvID, user *chat.UserID, device *chat.DeviceID, id *chat.ClientID) {
 	fsm.Text(f, 1, conv)
 	fsm.Text(f, 2, user)
@@ -37,8 +37,8 @@ func walkAction(f *fsm.Codec, conv *chat.ConvID, user *chat.UserID, device *chat
 	fsm.ID(f, 4, id)
 }
 
-// sameEntry reports whether an existing entry with a command's client ID is the entry that the command would write,
-// which makes the command a retry.
+// sameEntry is a function that detects a retry. It receives the existing entry that has the command's client ID, and reports
+// whether the command would write that same entry.
 type sameEntry func(e *rows.View) bool
 
 // start looks up the conversation and checks the client ID of a command. It returns an action if the command is new.
@@ -67,8 +67,8 @@ func (m *Machine) start(conv chat.ConvID, user chat.UserID, device chat.DeviceID
 	return &action{m: m, h: h, user: cmp.Or(who.user, user), role: who.role, device: device, id: id}, res, nil
 }
 
-// keep rejects the action because of the conversation's state, and stores the rejection so that retries get the same
-// result (V7).
+// keep rejects the action because of the conversation's state, and stores the rejection so that retries get the same result
+// (invariant V7).
 func (a *action) keep(res fsm.Result) (fsm.Result, error) {
 	return a.m.refuse(a.h, []byte(a.user), &a.id, res)
 }
@@ -85,7 +85,8 @@ func (a *action) write(e rows.View) (fsm.Result, error) {
 	return a.m.write(a.h, a.user, &e)
 }
 
-// alter stores the changed conversation row and appends an edit of the first entry, whose text is the change as JSON.
+// alter stores the conversation's changed main row and appends an entry that records the change. That entry is an edit of the
+// conversation's first entry, and its text is the change as JSON.
 func (a *action) alter(change string) (fsm.Result, error) {
 	if err := a.m.setConv(a.h); err != nil {
 		return fsm.Result{}, err
@@ -93,7 +94,7 @@ func (a *action) alter(change string) (fsm.Result, error) {
 	return a.write(rows.View{Type: chat.Edit, Target: 1, ContentType: []byte("application/json"), Text: []byte(change)})
 }
 
-// alters returns a sameEntry that matches the entry that [action.alter] writes for change.
+// alters returns a sameEntry function that matches the entry that [action.alter] writes for the given change.
 func alters(change string) sameEntry {
 	return func(e *rows.View) bool { return e.Alters() && string(e.Text) == change }
 }

@@ -96,8 +96,8 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 	return v, f.Err()
 }
 
-// readOnce decodes a non-repeated field that holds a nested message. before is the value from an earlier occurrence of
-// the field, and the field is rejected unless before is nil.
+// readOnce decodes a non-repeated field that holds a nested message. The parameter `before` is the value from an earlier
+// occurrence of the same field. If `before` is not nil, the field is a duplicate and is rejected.
 func readOnce[T any, P fsm.Walker[T]](f *fsm.Fields, before P) P {
 	v, err := fsm.ReadFrom[T, P](f.Message())
 	if err != nil || before != nil {

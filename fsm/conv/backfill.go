@@ -6,13 +6,14 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Limits for one [Backfill] command. The members of the last conversation may exceed the row limit.
+// Limits for one [Backfill] command. A command may exceed the row limit in order to write the rows for all members of its last
+// conversation.
 const (
 	backfillConversations = 128
 	backfillRows          = 2000
 )
 
-// beginBackfill starts the backfill when the group reaches feature level 2. In a group without conversations, the
+// beginBackfill starts the [Backfill] job when the Raft group reaches feature level 2. In a group without conversations, the
 // backfill is complete immediately.
 func (m *Machine) beginBackfill() error {
 	next, err := rows.NextConv(m.tx.W, fsm.AppendPrefix(nil, m.tx.Group, fsm.AreaConv))
@@ -54,8 +55,8 @@ func (m *Machine) backfill(*Backfill) (fsm.Result, error) {
 	return res, m.setBackfill(next)
 }
 
-// BackfillUsers returns the current and former members of the conversations that the next [Backfill] will process, and
-// possibly of some later ones. It returns an error with the code busy while the group is below feature level 2.
+// BackfillUsers returns the current and former members of the conversations that the next [Backfill] will process, and possibly
+// the members of some later conversations. It returns an error with the code `busy` while the group is below feature level 2.
 func BackfillUsers(r fsm.Reader, group uint32) (map[chat.UserID]struct{}, error) {
 	next, begun, err := rows.ReadBackfill(r, group)
 	if err == nil && !begun {

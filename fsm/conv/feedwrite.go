@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
-// feedChanges collects the head rows and read state rows that a batch has changed. They are written at the end of the
+// feedChanges collects the head rows and read state rows that a batch has changed. These rows are written at the end of the
 // batch, or earlier if one of them must be read.
 type feedChanges struct {
 	heads []*hot
@@ -25,7 +25,7 @@ func (m *Machine) hasFeeds() bool { return m.tx.Level >= fsm.Level2 || sabotage.
 
 // headChanged records that the conversation's head row must be rewritten.
 func (m *Machine) headChanged(h *hot) {
-	if sabotage.FeedSkip() && h.Seq%32 == 0 { // skip rarely, because readers could not find the end if the last entry were always skipped
+	if sabotage.FeedSkip() && h.Seq%32 == 0 { // skip rarely: readers could not find the end if the last entry were always skipped
 		return
 	}
 	if !h.headChanged && m.hasFeeds() {
@@ -34,9 +34,9 @@ func (m *Machine) headChanged(h *hot) {
 	}
 }
 
-// readOwn updates the read state of the latest message's sender, who has implicitly read everything up to that message.
-// A thread-only reply does not advance the sender's read position, and does not count as unread in the conversation for
-// anyone.
+// readOwn updates the read state of the user who sent the latest message. Sending a message implies that the user has read
+// everything up to that message. A thread-only reply does not advance the sender's read position, and does not count as unread
+// in the conversation for anyone.
 func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	if !m.hasFeeds() {
 		return nil
@@ -90,12 +90,12 @@ func (m *Machine) mark(h *hot, user []byte) (*rows.Mark, chat.UserID, error) {
 	return k, h.roles[at].user, nil
 }
 
-// changedMarksMax is the maximum number of pending read states that findMark searches linearly. If there are more, it
-// writes them first.
+// changedMarksMax is the maximum number of pending read states that findMark searches linearly. If there are more, findMark
+// first writes them to the store.
 const changedMarksMax = 64
 
-// findMark returns a read state that is not cached with its member. It checks the pending changes first, because the
-// member may have been evicted from the cache after this batch changed the state and before the row was written.
+// findMark returns a member's read state when the member cache does not have it. findMark checks the batch's unwritten changes
+// before it reads the row, because the member may have been evicted from the cache after this batch changed the read state.
 func (m *Machine) findMark(id chat.ConvID, user []byte) (_ *rows.Mark, ok bool, _ error) {
 	if len(m.feed.marks) > changedMarksMax {
 		if err := m.writeFeeds(); err != nil {
@@ -164,7 +164,7 @@ func (m *Machine) cardChanged(h *hot) {
 	m.headChanged(h)
 }
 
-// join writes the read state of a new or returning member, with the read position set to read.
+// join writes the read state of a new or returning member, with the read position set to the entry `read`.
 func (m *Machine) join(h *hot, user chat.UserID, role chat.Role, read rows.HeadInfo) error {
 	k, _, err := rows.ReadMark(m.tx.W, m.tx.Group, user, h.ID)
 	if err != nil {
@@ -250,7 +250,7 @@ func (m *Machine) adopt(h *hot) error {
 }
 
 // list writes the head row and the members' read state rows, with everything marked as read. If the conversation has no
-// messages yet, it is marked as read only for its creator.
+// messages yet, only its creator gets a read position, and the other members start with nothing read.
 func (m *Machine) list(h *hot, members []chat.Change, creator chat.UserID) error {
 	if !m.hasFeeds() {
 		return nil

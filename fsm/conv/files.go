@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// FileWatcher is notified when the rows of uploaded files change. It is called on every replica before the change is
+// FileWatcher is notified when the rows of uploaded files change. The watcher is called on every replica before the change is
 // visible in a view, and must not block. The notifications are only hints, and the rows are authoritative.
 type FileWatcher interface {
 	// FileChanged is called when a command writes or deletes the row of a file.
@@ -32,8 +32,8 @@ func describesMedia(list []chat.Attachment) bool {
 	return slices.ContainsFunc(list, func(a chat.Attachment) bool { return a.NeedsLevel3() })
 }
 
-// checkNewMessage validates a new message and its uploaded files. It rejects a file that is attached to another message
-// or has been deleted.
+// checkNewMessage validates a new message and its uploaded files. It rejects the message if one of the files is attached to
+// another message or has been deleted.
 func (m *Machine) checkNewMessage(v *AppendView) (fsm.Result, error) {
 	if res := checkMessage(v); res.Refused() || len(v.Attachments) == 0 {
 		return res, nil
@@ -128,7 +128,7 @@ func (m *Machine) countIn(f *rows.File, sign int64, keys ...[]byte) error {
 	return nil
 }
 
-// MoveFile records that a file has been copied to the S3 bucket or has expired. It must be proposed to the file's Raft
+// MoveFile records that a file has been copied to the S3 bucket or has expired. The command must be proposed to the file's Raft
 // group.
 type MoveFile struct {
 	Key rows.FileKey
@@ -136,7 +136,7 @@ type MoveFile struct {
 	To  rows.Where
 }
 
-// ForgetObject removes a file from [rows.Orphans] after its object has been deleted from the S3 bucket. It must be
+// ForgetObject removes a file from [rows.Orphans] after its object has been deleted from the S3 bucket. The command must be
 // proposed to the file's Raft group.
 type ForgetObject struct {
 	Key rows.FileKey

@@ -90,7 +90,7 @@ func (m *Machine) findFollower(conv chat.ConvID, user chat.UserID) (*follower, f
 	return f, fsm.Result{}, nil
 }
 
-// threadOf returns the first message of the thread that contains seq, or 0 if the message does not exist or is not
+// threadOf returns the first message of the thread that contains the message seq, or 0 if the message does not exist or is not
 // visible to the member.
 func (f *follower) threadOf(seq chat.Seq) (chat.Seq, error) {
 	msg, err := f.m.message(f.h, []byte(f.user), seq)
@@ -143,7 +143,7 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 		return res, err
 	}
 	for _, b := range threads {
-		// These replies moved the conversation up in the user's list. Reading them must not move it down again.
+		// These replies moved the conversation up in the user's conversation list. Reading the replies must not move the conversation down again.
 		_, lifted, err := b.Unread(m.tx.W, &f.h.Prefix, f.mark.Read)
 		if err := cmp.Or(err, f.readTo(b, min(c.Read, f.h.Seq))); err != nil {
 			return res, err
@@ -153,8 +153,8 @@ func (m *Machine) markThread(c *MarkThread) (fsm.Result, error) {
 	return res, f.changed()
 }
 
-// readTo marks the thread's replies up to read as read, along with any following replies that the member has already
-// read in the conversation.
+// readTo marks the thread's replies up to the sequence number `read` as read. It also marks any directly following replies that
+// the member has already read in the conversation's main timeline.
 func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 	w, p := f.m.tx.W, &f.h.Prefix
 	key := rows.BehindKey(p, b.Thread, f.user)
@@ -174,9 +174,9 @@ func (f *follower) readTo(b rows.Behind, read chat.Seq) error {
 	return cmp.Or(w.Delete(key), f.m.put(rows.CaughtUpKey(p, b.Thread, f.user), nil))
 }
 
-// readAlong updates the member's thread positions after the read position in the conversation has advanced, because
-// replies that are shown in the conversation have then been read too. Replies up to the sequence number all count as
-// read even if they are thread-only.
+// readAlong updates the member's read positions in threads after the member's read position in the conversation has advanced. A
+// reply that is also shown in the conversation counts as read once the member has read it there. Replies up to the sequence
+// number given by the parameter `all` count as read even if they are thread-only.
 func (f *follower) readAlong(all chat.Seq) error {
 	if !f.mark.Behind {
 		return nil
@@ -194,8 +194,8 @@ func (f *follower) readAlong(all chat.Seq) error {
 	return cmp.Or(err, f.updateMark())
 }
 
-// updateMark records in the read state whether the member has unread replies in any thread. Conversation lists can then
-// skip the thread rows of members who have none.
+// updateMark records in the read state whether the member has unread replies in any thread. Conversation lists can then skip
+// the thread rows of members who have no unread replies.
 func (f *follower) updateMark() error {
 	left, err := rows.ReadBehind(f.m.tx.W, &f.h.Prefix, f.user, 1)
 	f.mark.Behind = len(left) > 0
@@ -223,8 +223,8 @@ func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	return m.put(rows.CaughtUpKey(&h.Prefix, thread, user), nil)
 }
 
-// listFirstFollowers writes the follower rows for [rows.FirstFollowers], unless that has been done. Most messages never
-// start a thread, so this is deferred until the first reply or [Follow].
+// listFirstFollowers writes the follower rows for [rows.FirstFollowers], unless those rows have already been written. Most
+// messages never start a thread, so this is deferred until the first reply or [Follow].
 func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
 	listed := rows.CaughtUpKey(&h.Prefix, thread, "")
 	if _, done, err := m.tx.W.Get(listed); err != nil || done {

@@ -9,9 +9,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A forwarded message is an [Append] whose text and origin the front-end has read from another conversation. That
-// conversation may be in another Raft group, so the state machine cannot verify the copy. It only prevents edits of the
-// copy and recognizes retries.
+// A forwarded message is an [Append] whose text and origin the front-end has read from another conversation. That conversation
+// may be in another Raft group, so the state machine cannot verify the copy. The state machine only prevents edits of the copy
+// and recognizes retries.
 
 var noSource = fsm.Refuse(chat.Invalid, "the message to forward has been deleted, or you do not have access to it")
 
@@ -43,13 +43,13 @@ func appendOrigin(b []byte, o *chat.Origin) []byte {
 	return append(b, '}')
 }
 
-// repeatsForward reports whether the command is a retry of a forwarded message with the origin was. It does not compare
-// texts, because the source may have been edited or deleted between the attempts.
+// repeatsForward reports whether the command is a retry of a forwarded message whose stored origin is the parameter `was`. It
+// does not compare texts, because the original message may have been edited or deleted between the attempts.
 func (v *AppendView) repeatsForward(was *chat.Origin) bool {
 	return was != nil && (v.SourceGone || v.Forward != nil && v.Forward.Sender == was.Sender && v.Forward.TimeMS == was.TimeMS)
 }
 
-// isSaved reports whether conv is the user's saved messages, which is the direct conversation of a user with
+// isSaved reports whether conv is the user's "saved messages" conversation, which is the direct conversation of a user with
 // themselves.
 func (m *Machine) isSaved(conv chat.ConvID, user chat.UserID) bool {
 	return m.tx.Level >= fsm.Level3 && user != "" && chat.DirectPeer(conv, user) == user

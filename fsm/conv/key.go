@@ -12,9 +12,10 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Key appends a key statement to an end-to-end encrypted conversation or to a user's key log. It succeeds only if Seen
-// is the latest key statement or member change. The Raft log therefore orders concurrent statements, and a key is never
-// distributed to a non-member. The server does not verify the content of the statement; clients do (ADR 0079).
+// Key appends a key statement to an end-to-end encrypted conversation or to a user's key log (the signed history of the user's
+// devices and their keys). It succeeds only if Seen is the latest key statement or member change. The Raft log therefore orders
+// concurrent statements, and a key is never distributed to a non-member. The server does not verify the content of the
+// statement; clients do (ADR 0079).
 type Key struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID
@@ -173,8 +174,8 @@ func (m *Machine) makeKey(c *Key) (fsm.Result, error) {
 	return a.writeKey(&c.Statement)
 }
 
-// checkKey validates a new key for a conversation. It does not check whether the user may make the member changes,
-// which changeMembers does.
+// checkKey validates a new key for a conversation. It leaves it to changeMembers to check whether the user may make the
+// command's member changes.
 func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	if len(c.Changes) > 0 {
 		res = a.checkChanges(c.Changes)
@@ -200,8 +201,8 @@ func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	return res, nil
 }
 
-// boxesFit reports whether the recipients of the wrapped keys are exactly the members after the command's changes. The
-// recipients must already be known to be distinct.
+// boxesFit reports whether the recipients of the wrapped keys are exactly the members after the command's changes. The caller
+// must already have checked that no recipient occurs twice.
 func (a *action) boxesFit(c *Key) (bool, error) {
 	count, stays := a.h.Members, make(map[chat.UserID]bool, len(c.Changes))
 	for _, ch := range c.Changes {
@@ -232,8 +233,8 @@ func (a *action) boxesFit(c *Key) (bool, error) {
 	return len(c.Boxes) == count, nil
 }
 
-// userKey appends a statement to a user's key log. A key log has no members, so it appears in no conversation list and
-// accepts no other command.
+// userKey appends a statement to a user's key log, the signed history of the user's devices and their keys. A key log has no
+// members, so it appears in no conversation list and accepts no other command.
 func (m *Machine) userKey(c *Key) (fsm.Result, error) {
 	switch res := c.check(c.Conv); {
 	case c.Sender == "" || chat.KeyLogUser(c.Conv) != c.Sender:
@@ -280,8 +281,8 @@ func (m *Machine) beginUserKeys(c *Key) (fsm.Result, error) {
 	return (&action{m: m, h: h, user: c.Sender, device: c.Device, id: c.ClientID}).writeKey(&c.Statement)
 }
 
-// limitStatements enforces the size and rate limits of a user's key log. The limits matter because every client that
-// writes to the user must validate the whole log.
+// limitStatements enforces the size and rate limits of a user's key log (the signed history of the user's devices). The limits
+// matter because every client that writes to the user must validate the whole log.
 func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 	urgent := p != chat.Routine
 	if count := h.Seq - 1; count >= statementsMax || !urgent && count >= statementsMax-statementsReserved {
@@ -300,8 +301,9 @@ func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 	return fsm.Result{}, nil
 }
 
-// waitForKey implements a sliding-window rate limit. It returns the time until fewer than most matching key events lie
-// within the last spanMS milliseconds, or 0 if that is already the case.
+// waitForKey implements a sliding-window rate limit on the key events that the function `counts` selects. It returns how long
+// the user must wait until the last spanMS milliseconds contain fewer such events than the limit `most`, or 0 if no wait is
+// needed.
 func (m *Machine) waitForKey(h *hot, spanMS int64, most int, counts func(*rows.KeyEvent) bool) (waitMS int64, err error) {
 	err = m.descendKeyEvents(h, h.Seq, func(_ chat.Seq, e *rows.KeyEvent) bool {
 		left := e.TimeMS + spanMS - m.now(h)
@@ -315,7 +317,8 @@ func (m *Machine) waitForKey(h *hot, spanMS int64, most int, counts func(*rows.K
 	return waitMS, err
 }
 
-// descendKeyEvents calls fn for each key event in descending order, starting at from, until fn returns false.
+// descendKeyEvents calls fn for each key event (a key statement or a member change) in descending order. It starts at the
+// sequence number `from` and stops when fn returns false.
 func (m *Machine) descendKeyEvents(h *hot, from chat.Seq, fn func(chat.Seq, *rows.KeyEvent) bool) error {
 	return m.tx.W.Scan(h.Prefix.Numbered(rows.KindKeyEvent), h.Prefix.Numbered(rows.KindKeyEvent, from+1), true, func(k, val []byte) (bool, error) {
 		var e rows.KeyEvent
@@ -348,8 +351,8 @@ func (m *Machine) noteKeyEvent(h *hot, e *rows.View) error {
 // trimmedBoxesMax limits the wrapped keys that one [Trim] deletes. The next Trim deletes the rest.
 const trimmedBoxesMax = 4096
 
-// trimBoxes deletes the wrapped keys that no remaining message needs. These belong to the keys before the latest key in
-// the trimmed part of the history.
+// trimBoxes deletes the wrapped keys that no remaining message needs. It finds the last key that was created in the trimmed
+// part of the history, and deletes the wrapped keys of all earlier keys.
 func (m *Machine) trimBoxes(h *hot) error {
 	if !chat.IsPrivate(h.ID) {
 		return nil

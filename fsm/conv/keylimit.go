@@ -11,16 +11,17 @@ import (
 // Every device reads all key statements of a conversation, so their total size must be limited. Each member has a
 // separate limit, because with a shared limit one member could use up the allowance of the others. See ADR 0085.
 
-// How far in the future a member's [rows.KeyDebt] may be when the member creates a key. Admins have a higher limit,
-// because they add members and must be able to outlast a writer who repeatedly publishes unusable keys.
+// Limits on how far in the future the end time of a member's [rows.KeyDebt] may be when the member creates a key. Admins have a
+// higher limit than writers, because admins add members. Admins must also still be able to create a key after a writer who
+// repeatedly publishes unusable keys has reached the writers' limit.
 const (
 	writerKeyDebtMS = 2000 * rows.KeyDebtPerKiBMS
 	adminKeyDebtMS  = 16_000 * rows.KeyDebtPerKiBMS
 )
 
-// followsRemoval reports whether the only purpose of a key is to exclude members who are removed by this command or
-// have left since the previous key. Such keys need no limit: there is at most one per removal, and each member was
-// added by a rate-limited key.
+// followsRemoval reports whether the only purpose of a key is to exclude members who are removed by this command or have left
+// since the previous key. Such keys need no rate limit: there is at most one of them per removal, and adding the member in the
+// first place required a key that was rate-limited.
 func (c *Key) followsRemoval(keys rows.Keyring) bool {
 	return (keys.Closed || len(c.Changes) > 0) && !slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return ch.Role != chat.NoRole })
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// load reads a conversation's state from its rows. After a restart, nearly every message causes a load, so it uses the
-// summary row where possible and avoids the slower rows that are stored among the messages.
+// load reads a conversation's state from its rows. After a restart, nearly every message causes a load, so loading must be
+// fast. The function therefore uses the summary row where possible, instead of the original rows, which are stored among the
+// messages and are slower to read.
 func (m *Machine) load(conv []byte) (h *hot, taken bool, err error) {
 	p := rows.PrefixOf(m.tx.Group, conv)
 	head, listed, err := m.storedHead(&p)
@@ -53,14 +54,14 @@ func (m *Machine) roleByMark(h *hot, user []byte) (cachedRole, error) {
 	return k, nil
 }
 
-// summaryPauseMS is the idle time after which the next entry rewrites the summary row. Busier conversations skip the
-// write, because they are few and stay in the cache. The stored state depends on this value, so it must be the same on
-// all replicas.
+// summaryPauseMS is how long a conversation must have been idle for its next entry to rewrite the summary row. Conversations
+// with shorter pauses skip that write, because there are few of them and they stay in the cache. The stored state depends on
+// this value, so the value must be the same on all replicas.
 const summaryPauseMS = 1000
 
-// renewsSummary reports whether the summary row is rewritten after the entry seq, which came pauseMS after the previous
-// entry. It is always rewritten for the first few entries, because many conversations consist of one quick exchange.
-// For entry 1, setConv writes it.
+// renewsSummary reports whether the summary row is rewritten after the entry seq, which came pauseMS milliseconds after the
+// previous entry. The row is always rewritten for the first few entries, because many conversations consist of one quick
+// exchange. For the conversation's first entry, setConv writes the summary row instead.
 func renewsSummary(seq chat.Seq, pauseMS int64) bool {
 	return seq > 1 && (seq < rows.CheckpointEvery || pauseMS >= summaryPauseMS)
 }

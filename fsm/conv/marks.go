@@ -56,7 +56,7 @@ func (m *Machine) readItem(i *MarkItem) error {
 			}
 			no = e.MsgNo
 		}
-		if no >= k.ReadNo { // a stale position from a lagging device does not clear the flag
+		if no >= k.ReadNo { // a stale position from a lagging device does not clear the Unread flag
 			k.Flags &^= rows.Unread
 		}
 		k.ReadTo(read, no)
@@ -137,7 +137,7 @@ func (m *Machine) changeMarkWith(c *SetMark, notify *chat.Notify) (fsm.Result, e
 		return fsm.Result{}, err
 	}
 	if h == nil {
-		// A user can be blocked before their first message. At feature level 3 or later, they can also be muted.
+		// A user can be blocked before the direct conversation has any message. At feature level 3 or later, the user can also be muted at that point.
 		begins := c.Flags&rows.Blocks != 0 || notify != nil || c.MutedUntilMS != 0 && m.tx.Level >= fsm.Level3
 		// A third user must not learn whether the direct conversation exists.
 		if !direct || !begins || !isDirectOf([]byte(c.Conv), []byte(c.User), []byte(rows.PeerOf(c.Conv, c.User))) {

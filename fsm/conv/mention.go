@@ -35,8 +35,8 @@ func (m *Machine) revise(c *Revise) (fsm.Result, error) {
 	return m.actWith(&c.Act, append([]chat.UserID{}, c.Mentions...))
 }
 
-// revisedMentions returns the mentions that an edit has set for a message, or nil if the original mentions still apply.
-// Once an edit has replaced the mentions, every later edit repeats them, so only the latest edit is read.
+// revisedMentions returns the mentions that an edit has set for a message, or nil if the original mentions still apply. Once an
+// edit has replaced the mentions, every later edit repeats the new mentions, so only the latest edit is read.
 func (m *Machine) revisedMentions(h *hot, seq chat.Seq) ([]chat.UserID, error) {
 	if m.tx.Level < fsm.Level3 {
 		return nil, nil
@@ -49,7 +49,7 @@ func (m *Machine) revisedMentions(h *hot, seq chat.Seq) ([]chat.UserID, error) {
 	return rows.StructureOf(&edit.View).Mentions, err
 }
 
-// replaceMentions replaces the mentions of the message seq with users, and returns the JSON metadata for the edit
+// replaceMentions replaces the mentions of the message seq with the given users, and returns the JSON metadata for the edit
 // entry.
 func (a *action) replaceMentions(seq chat.Seq, users []chat.UserID) (structure []byte, err error) {
 	if users == nil {
@@ -72,8 +72,8 @@ func (a *action) replaceMentions(seq chat.Seq, users []chat.UserID) (structure [
 	return v.structure(), a.m.mention(a.h, at, []byte(a.user), v.Mentions, e.ThreadOnly)
 }
 
-// dropMentions deletes the mention rows for a message's current mentions. own lists the mentions that the message was
-// originally sent with.
+// dropMentions deletes the mention rows for a message's current mentions. The parameter `own` lists the mentions that the
+// message was originally sent with.
 func (m *Machine) dropMentions(h *hot, at rows.Mention, own []chat.UserID) error {
 	users, err := m.revisedMentions(h, at.Seq)
 	if users == nil {
@@ -132,13 +132,13 @@ func checkCall(v *AppendView) fsm.Result {
 	return fsm.Result{}
 }
 
-// call records that the latest message uses @all or @here, if it does. It changes no member's read state; see
-// [rows.Called].
+// call records the latest message in [rows.Called] if the message uses @all or @here. It does not change any member's read
+// state.
 func (m *Machine) call(h *hot, everyone chat.Everyone) error {
 	if everyone == "" {
 		return nil
 	}
-	m.headChanged(h) // mark it again, because looking up the sender's read state may have flushed the head row
+	m.headChanged(h) // mark the head row as changed again, because looking up the sender's read state may have flushed the head row
 	switch everyone {
 	case chat.EveryoneHere:
 		h.called.Here = h.Seq

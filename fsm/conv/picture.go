@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// SetPicture uploads a conversation's avatar image. Readers see it as an [Alter] that sets the avatar to the image's
+// SetPicture uploads a conversation's avatar image. Clients see the command as an [Alter] that sets the avatar to the image's
 // URL path. The image is kept until the avatar changes again or the conversation is deleted.
 type SetPicture struct {
 	Conv     chat.ConvID
@@ -40,8 +40,8 @@ func (m *Machine) setPicture(c *SetPicture) (fsm.Result, error) {
 	return m.alterWith(&change, c.Picture)
 }
 
-// followAvatar erases the stored image if the avatar no longer refers to it. It then stores picture, unless that is
-// nil.
+// followAvatar erases the stored image if the avatar setting no longer refers to that image. If picture is not nil,
+// followAvatar then stores it as the new image.
 func (m *Machine) followAvatar(h *hot, picture []byte) error {
 	key := h.Prefix.Numbered(rows.KindPicture)
 	var err error

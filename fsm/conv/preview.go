@@ -10,12 +10,13 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A link preview is stored in its message's JSON metadata. A preview that is added later or removed is recorded as an
-// edit with unchanged text, which released clients already understand. Every later edit repeats the preview, so readers
-// need only the latest edit. Deleting the message erases the preview along with the edits.
+// A link preview is stored in its message's JSON metadata. Adding a preview later, or removing it, is recorded as an edit that
+// leaves the text unchanged, because released clients already understand edits. Every later edit repeats the preview, so
+// readers need only the latest edit. Deleting the message erases the preview along with the edits.
 
-// SetPreview adds a link preview that was not ready when the sender's message was sent. If Preview is the zero value,
-// it removes the preview instead. A message whose preview was removed cannot get another one.
+// SetPreview adds a link preview to one of the sender's messages, for the case that the preview was not ready when the message
+// was sent. If Preview is the zero value, it removes the preview instead. A message whose preview was removed cannot get
+// another one.
 type SetPreview struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID
@@ -113,7 +114,7 @@ type version struct {
 	text      string
 	edited    bool // the sender has edited the text; a change of only the preview does not count
 	forwarded bool
-	preview   *chat.LinkPreview // nil if it never had one
+	preview   *chat.LinkPreview // nil if the message never had a link preview
 	replaced  bool              // the preview was set by an edit
 }
 

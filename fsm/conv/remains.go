@@ -5,10 +5,10 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// restMax limits the rows other than entries that one [Trim] deletes.
+// restMax is the maximum number of rows, not counting entry rows, that one [Trim] deletes.
 const restMax = 256
 
-// removeRest deletes the next batch of a deleted conversation's other rows, such as members, notes, reactions and
+// removeRest deletes the next batch of a deleted conversation's rows other than entries, such as members, notes, reactions and
 // invitations. When none remain, it removes the conversation from the list of [rows.Deleted].
 func (m *Machine) removeRest(h *hot) error {
 	if err := m.writeFeeds(); err != nil {
@@ -45,8 +45,8 @@ func (m *Machine) removeRest(h *hot) error {
 	return m.tx.W.Delete(rows.DeletedKey(m.tx.Group, h.ID))
 }
 
-// endMark replaces a user's read state with a tombstone, from which devices that were offline learn that the
-// conversation was deleted.
+// endMark replaces a user's read state with a tombstone. The tombstone tells devices that were offline that the conversation
+// was deleted.
 func (m *Machine) endMark(h *hot, user chat.UserID) error {
 	k, ok, err := rows.ReadMark(m.tx.W, m.tx.Group, user, h.ID)
 	if err != nil || !ok {

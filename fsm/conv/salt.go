@@ -6,8 +6,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// salt returns the salt for the next entry, seq. The first entry of a run determines whether the run is packed, which
-// means that its salts are derived from a seed (ADR 0078).
+// salt returns the salt for the next entry, whose sequence number is seq. The consecutive entries between two checkpoints form
+// a run. The first entry of a run determines whether the run is stored in compact (packed) form, in which all its salts are
+// derived from one seed (ADR 0078).
 func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
 	if seq > 1 && seq == rows.RunStart(seq) && m.tx.Level >= fsm.Level3 && writtenAlone(typ) {
 		h.Seed = rows.Seed(m.tx.Salt)
@@ -18,13 +19,14 @@ func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
 	return h.Seed.Salt(seq)
 }
 
-// writtenAlone reports whether an entry of the given type is always the only entry of its command. Only then can the
-// command's salt serve as a secret seed, because a second entry would expose it to readers.
+// writtenAlone reports whether an entry of the given type is always the only entry of its command. Only then can the command's
+// salt serve as a secret seed, because a second entry would use that salt directly and so reveal the seed to readers.
 func writtenAlone(typ chat.EntryType) bool {
 	return typ == chat.Message || typ == chat.Edit || typ == chat.Redact || typ == chat.React
 }
 
-// unpackRun rewrites each row in the run that contains seq with an explicit salt, and discards the run's seed. Entries
+// unpackRun converts the run (the consecutive entries between two checkpoints) that contains the entry seq from compact form to
+// ordinary rows. It rewrites each row with an explicit salt, and discards the seed from which the salts were derived. Entries
 // that are later added to the run use the salts of their commands.
 func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 	var seed rows.Seed
@@ -53,8 +55,8 @@ func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 	return m.writeSummary(h) // the stored summary may contain this run's seed, however old the run is
 }
 
-// eraseFromFiles schedules the erased bodies of the entries from first to last, and the seeds of their salts, for
-// purging from disk.
+// eraseFromFiles schedules a purge from disk for the entries `first` to `last`. The purge removes their erased bodies and the
+// seeds from which their salts were derived.
 func (m *Machine) eraseFromFiles(h *hot, first, last chat.Seq) {
 	m.tx.Erase(h.Prefix.EntryKey(nil, rows.RunStart(first)), h.Prefix.EntryKey(nil, last))
 	if last > rows.CheckpointEvery && m.tx.Level >= fsm.Level3 {

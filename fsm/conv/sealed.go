@@ -7,9 +7,9 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Rejections of content in end-to-end encrypted conversations. They are not stored (V7), because a retry of the same
-// command always gets the same result: format errors depend only on the command, and a stale key stays stale. The
-// client may therefore reuse the client ID after encrypting the message with the current key.
+// Rejections of content in end-to-end encrypted conversations. These rejections are not stored (see invariant V7), because a
+// retry of the same command always gets the same result: format errors depend only on the command, and a stale key stays stale.
+// The client may therefore reuse the client ID after encrypting the message with the current key.
 
 var (
 	notSealed = fsm.Refuse(chat.Forbidden, "a private conversation accepts only end-to-end encrypted content: send it with an SDK")
@@ -44,9 +44,8 @@ func (h *hot) checkSealed(v *AppendView) fsm.Result {
 	return h.checkUnder(chat.SealedUnder(v.Text))
 }
 
-// checkSealedAct replaces [Act.check] in an end-to-end encrypted conversation. Deleting a message or removing a
-// reaction needs no encrypted text, because that might require a new key, which readers and former members cannot
-// create.
+// checkSealedAct replaces [Act.check] in an end-to-end encrypted conversation. Deleting a message or removing a reaction needs
+// no encrypted text. Encrypting might require a new key, which read-only members and former members cannot create.
 func (h *hot) checkSealedAct(c *Act) fsm.Result {
 	text := c.Text
 	switch {
@@ -64,9 +63,9 @@ func (h *hot) checkSealedAct(c *Act) fsm.Result {
 	return h.checkUnder(chat.SealedUnder(text))
 }
 
-// needsKey reports whether a member change in an end-to-end encrypted conversation must be made with a [Key] command.
-// Leaving and removing are exempt, so that a member cannot block their own removal by constantly creating keys.
-// Appointing the successor of a deleted owner is also exempt.
+// needsKey reports whether a member change in an end-to-end encrypted conversation must be made with a [Key] command. Leaving
+// and removing a member need no new key, so that a member cannot block their own removal by constantly creating keys.
+// Appointing the successor of a deleted owner needs no new key either.
 func (c *ChangeMembers) needsKey() bool {
 	return chat.IsPrivate(c.Conv) && slices.ContainsFunc(c.Changes, func(ch chat.Change) bool {
 		return ch.Role != chat.NoRole && (ch.Role != chat.Owner || c.Device != DeletedDevice)

@@ -21,8 +21,8 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	return nil
 }
 
-// countFilesOf adds the files of the given slots to the group's storage usage counters, or subtracts them if sign is
-// negative. It skips the counters of conversations, which move with their slots.
+// countFilesOf adds the files of the given slots to the group's storage usage counters, or subtracts them if sign is negative.
+// It does not change the per-conversation counters, because those counters move together with their slots.
 func (m *Machine) countFilesOf(slots *shard.SlotSet, sign int64) error {
 	var files []rows.File
 	err := fsm.ScanSlots(m.tx.W, m.tx.Group, fsm.AreaFile, slots, func(key, val []byte) error {

@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// A thread consists of a message and all direct and indirect replies to it. The note of the first message holds the
-// reply count. When a reply is itself replied to, its note records the thread, so finding the thread takes one lookup
+// A thread consists of a message and all direct and indirect replies to it. The note ([rows.Note]) of the first message holds
+// the reply count. When a reply is itself replied to, its note records the thread, so finding the thread takes one lookup
 // regardless of the depth of the replies.
 
 // reply appends a message that replies to another message.
@@ -42,8 +42,8 @@ func (m *Machine) reply(h *hot, sender chat.UserID, v *AppendView) (res fsm.Resu
 	return res, cmp.Or(err, m.tellFollowers(h, thread, sender, v))
 }
 
-// redactionOf returns the JSON metadata for the entry that deletes msg. For a thread-only reply, the metadata
-// identifies the thread. Clients that show the conversation have not loaded that reply, and could not otherwise tell
+// redactionOf returns the JSON metadata for the entry that deletes msg. For a thread-only reply, the metadata identifies the
+// thread. A client that shows only the conversation's main timeline has not loaded that reply, and could not otherwise tell
 // which reply count to decrement.
 func (m *Machine) redactionOf(h *hot, msg *target) ([]byte, error) {
 	if !msg.threadOnly {

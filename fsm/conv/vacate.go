@@ -9,9 +9,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Vacate revokes the access to a conversation that a user name was given while it was unregistered, because someone is
-// about to register that name (ADR 0059). In a group or channel, the name becomes a non-member. A direct conversation
-// cannot be left, so its earlier history is hidden from that user instead.
+// Vacate revokes a user name's access to a conversation, because someone is about to register that name (ADR 0059). The name
+// was given the access while it was still unregistered. In a group or channel, the name becomes a non-member. A direct
+// conversation cannot be left, so its earlier history is hidden from that user instead.
 type Vacate struct {
 	Conv chat.ConvID
 	User chat.UserID
@@ -31,7 +31,8 @@ func (c *Vacate) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &c.Seq, math.MaxUint64)
 }
 
-// vacate applies [Vacate]. Its entry has the user as the sender and an empty device ID, which no client can produce.
+// vacate applies [Vacate]. The appended entry has the user as its sender. Its device ID is empty, so no client can produce such
+// an entry.
 func (m *Machine) vacate(c *Vacate) (res fsm.Result, err error) {
 	h, _, err := m.find([]byte(c.Conv))
 	if err != nil || h == nil {
@@ -66,8 +67,8 @@ func (a *action) beginAnew() (fsm.Result, error) {
 	return res, cmp.Or(err, a.m.changeMarks(a.h, changes, chat.MemberAdded))
 }
 
-// becomeStranger deletes the user's member row. This also applies to a former member, who could otherwise still read
-// the history of their membership.
+// becomeStranger deletes the user's member row. It also deletes the row of a former member, who could otherwise still read the
+// history of their membership.
 func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error) {
 	m, h, changes := a.m, a.h, []chat.Change{{User: a.user}}
 	if role != chat.NoRole {
@@ -80,6 +81,6 @@ func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error)
 	res, err := a.write(rows.View{Type: chat.MemberRemoved, Changes: 1, ChangesRaw: rows.ChangeBytes(changes)})
 	m.cardChanged(h)
 	m.tellMembers(h, changes)
-	// Write the same tombstone as for a deleted conversation. The thread follower rows remain, so Behind is preserved.
+	// Write the same tombstone as for a deleted conversation. The thread follower rows remain, so the tombstone keeps the Behind flag.
 	return res, cmp.Or(err, m.setConv(h), m.setMark(h, a.user, &rows.Mark{Behind: behind}))
 }

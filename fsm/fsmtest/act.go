@@ -131,8 +131,8 @@ func (c *Conversation) Note(seq chat.Seq, u chat.UserID) chat.Note {
 	return n
 }
 
-// counted returns the replies that the reply count includes. It omits those that were already deleted when a reply was
-// last deleted at feature level 3.
+// counted returns the replies that a thread's reply count includes. The replies are recounted whenever one is deleted at
+// feature level 3 or later. If that has happened, the result omits all deleted replies, and otherwise it includes them.
 func (c *Conversation) counted(replies []chat.Entry) []chat.Entry {
 	deleted, last := map[chat.Seq]bool{}, chat.Seq(0)
 	for _, r := range replies {

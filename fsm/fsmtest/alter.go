@@ -29,7 +29,7 @@ func (c *Conversation) membersOnly() chat.Code {
 	return chat.NotFound
 }
 
-// change returns the text of the entry that an Alter writes.
+// change returns the JSON text of the entry that an Alter writes.
 func change(c conv.Alter) string {
 	var fields []string
 	for _, s := range chat.SettingFields {

@@ -5,8 +5,8 @@ import (
 	"maps"
 )
 
-// Canary is a store that tracks a marker word to test purging. It simulates files that keep a row's old values until
-// [fsm.Tx.Erase] covers the row.
+// Canary is a store for testing that deleted data is purged. It tracks which rows contain a marker word. It simulates files
+// that keep a row's old values until [fsm.Tx.Erase] covers the row.
 type Canary struct {
 	*Store
 	Word   string

@@ -56,8 +56,8 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 	}
 }
 
-// Raise raises the model to feature level 2. The members of existing conversations have then read everything and have
-// default settings.
+// Raise raises the model to feature level 2. The members of existing conversations then count as having read everything, and
+// have the default settings.
 func (m *Model) Raise() {
 	m.level = fsm.Level2
 	for _, c := range m.Convs {

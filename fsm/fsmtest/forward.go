@@ -12,7 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// link is the only URL that occurs in generated texts.
+// link is the only URL that occurs in generated messages.
 const link = "https://tea.example/a"
 
 func hasLink(text string) bool { return slices.Contains(strings.Fields(text), link) }

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// ProviderUsers contains "ann" and user IDs in the formats that identity providers issue, which require feature level
-// 2.
+// ProviderUsers contains the user "ann" and user IDs in the formats that identity providers issue. Those formats require
+// feature level 2.
 var ProviderUsers = []chat.UserID{
 	"ann",
 	"auth0|5f7c8ec7c33c6c004bbafe82",

@@ -28,7 +28,7 @@ func (c *Conversation) salt(typ chat.EntryType, stamped chat.Salt) chat.Salt {
 	return chat.Salt(sum[:len(stamped)])
 }
 
-// dropSeed discards the seed of the latest run if the erased entry belongs to that run.
+// dropSeed discards the seed from which new salts are being derived, if the erased entry's salt was derived from that seed too.
 func (c *Conversation) dropSeed(erased chat.Seq) {
 	if int(erased-1)/runEntries == (len(c.Entries)-1)/runEntries {
 		c.seed = chat.Salt{}

@@ -21,7 +21,8 @@ func (c *Conversation) mayCall(role chat.Role) bool {
 	return role >= chat.Admin || c.Entries[0].Body.Kind == chat.Group && members <= 50
 }
 
-// join makes the given members follow a thread if they do not already, with their read position at read.
+// join makes the given members follow a thread unless they already follow it. Their read position in the thread starts at the
+// sequence number `read`.
 func (c *Conversation) join(thread, read chat.Seq, users ...chat.UserID) {
 	all := c.Standings()
 	if c.followers == nil {
@@ -56,7 +57,8 @@ func (c *Conversation) posted(level fsm.Level) {
 	c.followers[thread][e.Sender] = e.Seq
 }
 
-// readThreads advances a user's read position in the thread only, or in all threads if only is 0.
+// readThreads advances a user's read position in the thread that the parameter `only` specifies, or in all threads if `only` is
+// 0.
 func (c *Conversation) readThreads(u chat.UserID, only, read chat.Seq) {
 	for thread, followers := range c.followers {
 		if was, follows := followers[u]; follows && (only == 0 || only == thread) {

@@ -20,7 +20,7 @@ const (
 	repeatsWithin  = 64 // number of recent records that are searched to detect a retry
 )
 
-// Record is an entry of the audit log. The state machine fills in N and TimeMS, and also Result if the record
+// Record is an entry of the audit log. The state machine fills in N and TimeMS, and also fills in Result if the record
 // accompanies a command.
 type Record struct {
 	N       uint64       `json:"n"` // sequence number, starting at 1, without gaps
@@ -61,14 +61,14 @@ func clip[T ~string](s T, most int) T {
 	return T(strings.ToValidUTF8(string(s[:min(len(s), most)]), ""))
 }
 
-// Audit appends a record to the audit log. If it wraps a command, the change and its record are applied atomically in
-// one Raft log entry. The audit log is not part of the placement map.
+// Audit appends a record to the audit log. If the Audit wraps another command, that command and the record are applied
+// atomically in one Raft log entry. The audit log is not part of the placement map.
 type Audit struct {
 	Record  Record
 	Command []byte // an encoded command of this package, other than Audit or Bootstrap
 }
 
-// Audited returns an [Audit] command that applies c and records r.
+// Audited returns an [Audit] command that applies the command c and appends the record r to the audit log.
 func Audited(r Record, c fsm.Command) Audit {
 	return Audit{Record: r.Clipped(), Command: fsm.Encode(nil, c)}
 }
@@ -110,7 +110,7 @@ func OnlyRecords(cmd []byte) bool {
 
 func recordKey(n uint64) []byte { return binary.BigEndian.AppendUint64(key(rowAudit, ""), n) }
 
-// eachRecord calls fn for each record whose number is greater than after, until fn returns false.
+// eachRecord calls fn for each record whose number is greater than the parameter `after`, until fn returns false.
 func eachRecord(r fsm.Reader, after uint64, newestFirst bool, fn func(*Record) bool) error {
 	return r.Scan(append(recordKey(after), 0), key(rowAudit+1, ""), newestFirst, func(k, v []byte) (bool, error) {
 		val, err := fsm.VerifyChecksum(k, v)

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// AddGroups creates Raft groups without slots and requests a rebalancing of slots. First is the ID of the first new
-// group, which makes the command idempotent.
+// AddGroups creates Raft groups without slots and requests a rebalancing of slots. The field First is the ID of the first new
+// Raft group. Specifying that ID makes the command idempotent.
 type AddGroups struct {
 	First  shard.GroupID
 	Groups []NewGroup
@@ -23,8 +23,8 @@ type NewGroup struct {
 	Founders []shard.NodeID
 }
 
-// Reserve dedicates a Raft group to a single slot. If Founders is set, it also creates the group, and Group must be the
-// next unused ID.
+// Reserve dedicates a Raft group to a single slot. If Founders is set, the command also creates the Raft group, and Group must
+// be the next unused ID.
 type Reserve struct {
 	Slot     shard.Slot
 	Group    shard.GroupID
@@ -103,7 +103,7 @@ func readBalance(r fsm.Reader) (shard.Balance, error) {
 	return b, err
 }
 
-// growth accumulates the changes that a command of this file makes to the placement map.
+// growth accumulates the changes that one of the commands defined in this file makes to the placement map.
 type growth struct {
 	m       *shard.Map
 	balance shard.Balance

@@ -17,15 +17,16 @@ type BeginMove struct {
 	Slots    shard.SlotSet
 }
 
-// AbortMove requests that a slot move be aborted, or all moves if ID is 0. A move whose target has already activated
-// the slots continues.
+// AbortMove requests that a slot move be aborted, or all moves if ID is 0. A move is not aborted if its target Raft group has
+// already started serving the slots.
 type AbortMove struct{ ID uint64 }
 
-// SwitchMove assigns the slots of a move to the target group in the placement map. It is proposed after the target has
-// activated them.
+// SwitchMove assigns the slots of a move to the target group in the placement map. The command is proposed after the target
+// group has started serving the slots.
 type SwitchMove struct{ ID uint64 }
 
-// EndMove removes a slot move from the placement map, after both groups have deleted the rows that they no longer need.
+// EndMove removes a slot move from the placement map, after the source and the target Raft group have deleted the rows that
+// they no longer need.
 type EndMove struct{ ID uint64 }
 
 // PauseMoves pauses or resumes slot moves. While they are paused, copying stops and new moves are rejected.

@@ -10,8 +10,8 @@ import (
 
 const readMeta = 7 // the value of the Kind field of [fsm.ReadHeader]
 
-// The subjects of a read, sent as the header's first option. Front-ends may request all of them, because none reveals a
-// secret.
+// The subjects that a read of cluster metadata can ask for. The subject is sent as the first option in the read's header.
+// Front-ends may request every subject, because no subject reveals a secret.
 const (
 	aboutMap    = 0
 	aboutTokens = 1

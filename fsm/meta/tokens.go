@@ -22,8 +22,8 @@ const (
 	tokensMax = 1000 // includes used tokens, which are kept until they expire
 )
 
-// ID returns the public identifier of a token. The hash itself must stay secret, because a joining node uses it to
-// prove that it has the token.
+// ID returns the public identifier of a token. The token's hash itself must stay secret, because a joining node uses the hash
+// to prove that the node has the token.
 func (h TokenHash) ID() string {
 	sum := sha256.Sum256(append([]byte("chatnode join token id\x00"), h[:]...))
 	return hex.EncodeToString(sum[:6])
@@ -109,8 +109,8 @@ func readTokens(r fsm.Reader) (all []Token, err error) {
 	return all, err
 }
 
-// FindToken returns the hash of the shared or single-use token with the given ID. It is for local use only, and no
-// remote read exposes the hash.
+// FindToken returns the hash of the shared or single-use token with the given ID. The function is for use on the local node
+// only, and no remote read exposes the hash.
 func FindToken(r fsm.Reader, id string) (h TokenHash, ok bool, err error) {
 	c, known, err := readCluster(r)
 	if err != nil || !known || c.token.ID() == id {
@@ -157,8 +157,8 @@ func applyRevokeToken(w fsm.Writer, d RevokeToken) (fsm.Result, error) {
 	return fsm.Result{}, w.Delete(key(rowToken, d.ID))
 }
 
-// applyJoin adds a node that presents the shared token or a single-use token, and marks a single-use token as used. The
-// node that used a token may retry its join. [addNode] rejects any other data directory with that node ID.
+// applyJoin adds a node that presents the shared token or a single-use token, and marks a single-use token as used. The node
+// that used a token may retry its join. [addNode] rejects any other data directory that tries to join with the same node ID.
 func applyJoin(tx *fsm.Tx, d JoinNode, c cluster) (fsm.Result, bool, error) {
 	if d.Token.equal(c.token) {
 		return addNode(tx.W, tx.Level, d.Node)

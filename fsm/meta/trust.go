@@ -24,8 +24,8 @@ type AddAuthority struct {
 	Founding  bool // the proposer is the only node and has no peers, so require TLS immediately
 }
 
-// AdvanceTrust takes the next step of enabling TLS or rotating the CA. It is proposed once every process has adopted
-// version From.
+// AdvanceTrust takes the next step of enabling TLS or rotating the CA. The command is proposed once every process has adopted
+// the version of the [shard.Trust] that the field From specifies.
 type AdvanceTrust struct {
 	From uint64
 }
@@ -98,8 +98,8 @@ func (t *trust) write(w fsm.Writer) (fsm.Result, bool, error) {
 	return fsm.Result{}, true, set(w, key(rowTrust, ""), fsm.Write(nil, *t))
 }
 
-// ReadAuthority returns the CA with the given certificate, including its private key. It is for local use only, and no
-// remote read exposes the key.
+// ReadAuthority returns the CA with the given certificate, including its private key. The function is for use on the local node
+// only, and no remote read exposes the key.
 func ReadAuthority(r fsm.Reader, certificate []byte) (a Authority, ok bool, err error) {
 	t, err := readTrust(r)
 	if i := t.find(certificate); err == nil && i >= 0 {

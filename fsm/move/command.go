@@ -7,12 +7,12 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// rowsMax limits the rows in one [Import] and the keys in one [Drop], because other commands wait while these are
+// rowsMax limits the rows in one [Import] and the keys in one [Drop], because other commands wait while an Import or a Drop is
 // applied.
 const rowsMax = 4096
 
-// Begin makes a Raft group the source or the target of a slot move. If Step is [fsm.Cleaned], it marks the move as
-// finished in a group that has not started it, so that a delayed Begin cannot start it later.
+// Begin makes a Raft group the source or the target of a slot move. If Step is [fsm.Cleaned], the command instead marks the
+// move as finished in a Raft group that has not started the move, so that a delayed Begin cannot start the move later.
 type Begin struct {
 	Move  uint64
 	Step  fsm.Step // [fsm.Sending], [fsm.Receiving] or [fsm.Cleaned]
@@ -20,13 +20,14 @@ type Begin struct {
 	Held  shard.SlotSet // the slots that the group owned before the move, according to the placement map
 }
 
-// Advance changes a group's step in a slot move from From to To. It has no effect if the group is at another step.
+// Advance moves a Raft group from the step `From` to the step `To` of a slot move. The command has no effect if the group is
+// not at the step `From`.
 type Advance struct {
 	Move     uint64
 	From, To fsm.Step
 }
 
-// Import delivers a page of rows to the target group.
+// Import delivers a page of rows to the target Raft group of a slot move.
 type Import struct {
 	Move uint64
 	To   Position // the position of the copy after this page
@@ -39,8 +40,8 @@ type Row struct {
 	Value []byte // empty if the row was deleted
 }
 
-// Activate makes the target group serve the slots, provided that its rows match Sum, the checksum of the frozen
-// source's rows.
+// Activate makes the target Raft group of a slot move start serving the slots. It succeeds only if the checksum of the imported
+// rows equals Sum, the checksum of the source group's rows after the source stopped accepting writes to the slots.
 type Activate struct {
 	Move  uint64
 	Sum   Sum
@@ -53,7 +54,7 @@ type Drop struct {
 	Keys []string // without the group prefix
 }
 
-// Position is the progress of a copy. Its keys are keys in the source group, without the group prefix.
+// Position is the progress of copying the rows in a slot move. Its keys are keys in the source group, without the group prefix.
 type Position struct {
 	Pages   uint64
 	Index   uint64 // Raft log index of the source view that the last page was read from
@@ -61,8 +62,8 @@ type Position struct {
 	Journal []byte // all journal records before this key have been replayed
 }
 
-// State is a group's progress in a slot move. Every command that is not rejected returns it, even if the command had no
-// effect.
+// State is a group's progress in a slot move. Every slot move command that is not rejected returns the State, even if the
+// command had no effect.
 type State struct {
 	Step fsm.Step
 	At   Position // set only while the group is receiving

@@ -24,8 +24,8 @@ func (m Machine) Watch(fn func(fsm.SlotChange)) Machine {
 	return m
 }
 
-// WatchFiles returns a Machine that calls fn for each file row that a slot move imports or deletes. The rules of
-// [Machine.Watch] apply.
+// WatchFiles returns a Machine that calls fn for each metadata row of an uploaded file that a slot move imports or deletes. The
+// rules of [Machine.Watch] apply.
 func (m Machine) WatchFiles(fn func(rows.FileKey)) Machine {
 	m.files = fn
 	return m
@@ -113,8 +113,8 @@ func (m Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error)
 	return fsm.Result{Data: fsm.Write(nil, state)}, err
 }
 
-// at reports whether the group is at one of the given steps of the move. If it is not, the caller should return res as
-// the command's result.
+// at reports whether the Raft group is at one of the given steps of the slot move. If the group is at another step, the caller
+// should return res as the command's result.
 func (s step) at(move uint64, steps ...fsm.Step) (res fsm.Result, ok bool) {
 	h := s.Holding()
 	if h == nil || h.Move != move {
@@ -159,7 +159,7 @@ func (s step) begin(c *Begin) (fsm.Result, error) {
 	return fsm.Result{}, s.Hold(&h)
 }
 
-// follows maps each step to the steps that [Advance] may change it to.
+// follows maps each step to the steps that may follow it through an [Advance] command.
 var follows = map[fsm.Step][]fsm.Step{
 	fsm.Sending:   {fsm.Frozen, fsm.Thawed},
 	fsm.Frozen:    {fsm.Released, fsm.Thawed},

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// keyBytesMax limits the key of an imported row. It is far above the length of any valid key, and below the store's
+// keyBytesMax limits the key of an imported row. The limit is far above the length of any valid key, and below the store's
 // limit.
 const keyBytesMax = 2 << 10
 
@@ -110,10 +110,10 @@ func (s step) put(r Row, state *State, replaced *spans) error {
 	if r.Key[0] != fsm.AreaMark {
 		return s.W.Set(key, r.Value)
 	}
-	// A member's item in a conversation list counts as changed whenever the head row changes, so activation does not
-	// need to update the many read state rows of current members. The rows of former members do not depend on the head
-	// row, so activation must update them. They are sorted by user and not by slot, so they are recorded in a list
-	// here.
+	// For a current member, an item in the conversation list counts as changed whenever the head row changes. When the target
+	// starts serving the slots, it therefore need not update the many read state rows of current members. It must update the
+	// rows of former members, whose items do not depend on the head row. Those rows are sorted by user and not by slot, so
+	// their keys are recorded in a list here.
 	former, err := s.stampMark(key, r.Value)
 	if former && err == nil {
 		err = s.set(append(moveKey(s.Group, rowFormer), r.Key...), nil)

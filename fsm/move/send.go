@@ -19,17 +19,17 @@ const (
 // View is a consistent snapshot of a Raft group's state that includes hidden rows.
 type View interface {
 	fsm.Reader
-	Index() uint64 // of the last Raft log entry that the view includes
+	Index() uint64 // the index of the last Raft log entry that the view includes
 }
 
-// Source reads the rows, checksums and keys for the commands of a slot move from a view.
+// Source reads the data for the commands of a slot move (rows, checksums and keys) from a [View].
 type Source struct {
 	View    View
 	Group   uint32
 	Holding *fsm.SlotOwnership // the slot ownership in View
 }
 
-// Page is the next [Import] command of a copy, with information about the copy's progress.
+// Page is the next [Import] command of a slot move, together with information about how far the copying has progressed.
 type Page struct {
 	Import
 	Bytes    int      // total size of the page's rows
@@ -99,7 +99,7 @@ func (s Source) follow(p *Page) (current bool, err error) {
 	return len(notes) < followMax, nil
 }
 
-// journal returns the keys of at most the given number of journal records, starting at from.
+// journal returns the keys of journal records, starting at the key `from`. The parameter `most` limits the number of results.
 func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	err = s.View.Scan(from, fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(key, _ []byte) (bool, error) {
 		notes = append(notes, string(key))
@@ -108,7 +108,7 @@ func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	return notes, err
 }
 
-// JournalOver reports whether the number of journal records exceeds most.
+// JournalOver reports whether the number of journal records exceeds the limit `most`.
 func (s Source) JournalOver(most int) (over bool, err error) {
 	err = s.View.Scan(fsm.JournalKey(nil, s.Group, 0), fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(_, _ []byte) (bool, error) {
 		most--
@@ -122,11 +122,12 @@ func (s Source) moves(key []byte) (bool, error) {
 	return moves && s.Holding.Slots.Has(slot), err
 }
 
-// AtEnd reports whether next, the resume key returned by a scan, means that the scan is complete.
+// AtEnd reports whether a scan is complete, given `next`, the resume key that the scan returned.
 func AtEnd(next []byte) bool { return len(next) > 0 && next[0] == fsm.AreaEnd }
 
-// scan calls take for each row in ranges, starting at the key from, until take returns false or looksMax rows have been
-// scanned. It returns the key at which to resume. Both from and next are without the group prefix.
+// scan calls the function `take` for each row in the given key ranges, starting at the key `from`. It stops when `take` returns
+// false or looksMax rows have been scanned, and returns the key at which to resume. The keys `from` and `next` do not include
+// the group prefix.
 func (s Source) scan(ranges []fsm.Range, from []byte, take func(key, val []byte) (bool, error)) (next []byte, err error) {
 	start, looks := inGroup(s.Group, from), 0
 	for _, r := range ranges {
@@ -152,8 +153,8 @@ func (s Source) scan(ranges []fsm.Range, from []byte, take func(key, val []byte)
 	return []byte{fsm.AreaEnd}, nil
 }
 
-// Count adds a batch of the moving slots' rows to sum, starting at the key from, and returns the key at which to
-// resume. It verifies the checksum of each row.
+// Count adds the next batch of rows of the moving slots to the running checksum `sum`. It starts at the key `from`, and returns
+// the key at which to resume. It verifies the checksum of each row.
 func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	return s.scan(fsm.RangesOf(s.Group, &s.Holding.Slots), from, func(key, val []byte) (bool, error) {
 		moves, err := s.moves(key)
@@ -165,8 +166,8 @@ func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	})
 }
 
-// Recount updates sum, which was computed for an older view, to match this view. It rereads only the rows that the
-// journal lists as changed.
+// Recount updates the checksum `sum`, which was computed for an older view, to match this view. It rereads only the rows that
+// the journal lists as changed.
 func (s Source) Recount(sum *Sum, older View) error {
 	notes, err := s.journal(fsm.JournalKey(nil, s.Group, older.Index()+1), math.MaxInt)
 	if err != nil {
@@ -197,8 +198,8 @@ func (s Source) Recount(sum *Sum, older View) error {
 	return nil
 }
 
-// Leftovers returns a command that deletes the next batch of rows left over from the move, starting at the key from. It
-// also returns the key at which to resume.
+// Leftovers returns a command that deletes the next batch of rows left over from the move, starting at the key `from`. It also
+// returns the key at which to resume.
 func (s Source) Leftovers(from []byte, most int) (c Drop, next []byte, err error) {
 	ranges := []fsm.Range{{Lower: moveKey(s.Group, 0), Upper: moveKey(s.Group, 0xff)}}
 	if s.Holding.HidesSlots() {

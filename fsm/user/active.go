@@ -7,9 +7,10 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// SetActive enables or disables an account according to a SCIM [Order], and creates the account if necessary. Orders
-// may be duplicated or reordered, so one that is older than the last applied order is rejected with conflict. It
-// re-enables an account only if an order disabled it, because identity providers send active=true with every change.
+// SetActive enables or disables an account according to a SCIM [Order], and creates the account if necessary. Orders may be
+// duplicated or reordered, so an order that is older than the last applied one is rejected with the error code `conflict`.
+// SetActive re-enables an account only if an earlier order disabled the account, because identity providers send active=true
+// with every change.
 type SetActive struct {
 	User   chat.UserID
 	Active bool
@@ -34,10 +35,10 @@ func (c SetActive) user() chat.UserID { return c.User }
 // kindLastOrder is the kind of the row with a [lastOrder].
 const kindLastOrder byte = 0x16
 
-// lastOrder records the last SCIM order that was applied to an account.
+// lastOrder records the last SCIM update ([Order]) that was applied to an account.
 type lastOrder struct {
 	stamp    uint64
-	disabled bool // an order disabled the account, and no administrator has made that decision too
+	disabled bool // a SCIM update disabled the account, and no administrator has also disabled it
 }
 
 // Walk implements [fsm.Walker].
@@ -46,7 +47,7 @@ func (o *lastOrder) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 2, &o.disabled)
 }
 
-// overruleOrder prevents later SCIM orders from re-enabling an account that an administrator has disabled.
+// overruleOrder prevents later SCIM updates ([Order]) from re-enabling an account that an administrator has disabled.
 func (in *change) overruleOrder() error {
 	key := in.key(kindLastOrder, "")
 	last, _, err := find[lastOrder](in.W, key)

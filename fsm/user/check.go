@@ -22,9 +22,9 @@ type DueCheck struct {
 	User  chat.UserID
 }
 
-// BeginCheck starts the revalidation of one SSO session of a user whose check is due. It returns the [Link] that was
-// checked least recently. An identity provider may accept each refresh token only once, so the Raft log decides which
-// node uses it. The result is empty if there is nothing to check.
+// BeginCheck starts the revalidation of one SSO session of a user whose check is due. It returns the [Link] that was checked
+// least recently. An identity provider may accept each refresh token only once, so the Raft log decides which node uses the
+// token. The result is empty if there is nothing to check.
 type BeginCheck struct {
 	User    chat.UserID
 	EveryMS int64 // interval until the next check

@@ -11,7 +11,7 @@ func HasAccount(r fsm.Reader, group uint32, u chat.UserID) (bool, error) {
 	return known && a.Flags&Deleted == 0, err
 }
 
-// AllDeleted lists the deleted users of a group.
+// AllDeleted lists the deleted users of a Raft group.
 func AllDeleted(r fsm.Reader, group uint32) (deleted []chat.UserID, err error) {
 	keyBytes := len(userKey(group, "", kindAccount, ""))
 	err = r.Scan(fsm.AppendPrefix(nil, group, fsm.AreaUser), fsm.AppendPrefix(nil, group, fsm.AreaUser+1), false, func(k, v []byte) (bool, error) {

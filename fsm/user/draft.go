@@ -18,16 +18,16 @@ const (
 	draftsPageBytesSoft = 256 << 10
 )
 
-// SaveDraft replaces a user's draft for a conversation or thread. If Text and Reply are both empty, it clears the
-// draft. It is a compare-and-set operation, so a device can replace only the version that it has seen. Versions come
-// from one counter for all of the user's drafts.
+// SaveDraft replaces a user's draft for a conversation or thread. If Text and Reply are both empty, it clears the draft. The
+// command is a compare-and-set operation, so a device can replace only the version of the draft that the device has seen.
+// Versions come from one counter for all of the user's drafts.
 type SaveDraft struct {
 	User   chat.UserID
 	Conv   chat.ConvID
 	Thread chat.Seq // the thread's first message; 0 for the conversation itself
 	Text   string
 	Reply  chat.Seq // the message that the draft replies to
-	Base   uint64   // the version that it replaces; 0 for none
+	Base   uint64   // the version of the draft that the command replaces; 0 for none
 }
 
 // Tag implements [fsm.Command].
@@ -82,7 +82,7 @@ func (d *draft) result() fsm.Result {
 	return fsm.Result{Data: fsm.Write(nil, short)}
 }
 
-// draftCounts holds the totals of a user's drafts. It is stored in the draft row with an empty name.
+// draftCounts holds the totals of a user's drafts. The totals are stored in a special draft row whose name is empty.
 type draftCounts struct {
 	version uint64 // the version of the latest change
 	open    uint64
@@ -116,11 +116,11 @@ func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	// A draft often becomes a message that may be deleted later, so its earlier versions must be purged from disk. This
-	// also applies to a command that changes nothing, because its text is still in the Raft log.
+	// A draft often becomes a message that may be deleted later, so the draft's earlier versions must be purged from disk. This
+	// also applies to a command that changes nothing, because the command's text is still in the Raft log.
 	in.Erase(key, key)
 	switch {
-	case had && old.Text == c.Text && old.Reply == c.Reply: // a retry, or another tab was faster
+	case had && old.Text == c.Text && old.Reply == c.Reply: // a retry, or another browser tab saved the same draft first
 		return old.result(), nil
 	case had && old.Version != c.Base, !had && c.Base != 0:
 		return fsm.Refuse(chat.Conflict, "another device has changed this draft: fetch the drafts again and send the draft's current version as `base`"), nil
@@ -157,7 +157,7 @@ func (in *change) forgetOldestCleared() error {
 	return err
 }
 
-// readDrafts reads the drafts that have changed after a version, the oldest change first.
+// readDrafts reads the user's drafts that have changed after the version `since`, oldest change first.
 func readDrafts(r fsm.Reader, group uint32, user chat.UserID, since uint64) (all []draft, err error) {
 	err = each(r, group, user, kindDraft, "", func(name string, val []byte) (bool, error) {
 		if name == "" {
@@ -173,7 +173,7 @@ func readDrafts(r fsm.Reader, group uint32, user chat.UserID, since uint64) (all
 	return all, err
 }
 
-// DraftsQuery asks for the drafts of a user that have changed after a version, cleared ones included.
+// DraftsQuery asks for the drafts of a user that have changed after a given version, including drafts that were cleared.
 type DraftsQuery struct {
 	User  chat.UserID
 	Since uint64

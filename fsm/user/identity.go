@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Identity holds the attributes that an identity provider last reported for a user. If the profile differs from it, the
-// user has changed that field themselves.
+// Identity holds the attributes that an identity provider last reported for a user. If a field of the user's profile differs
+// from the Identity, the user has edited that field.
 type Identity struct {
 	Known   bool // always true in a stored row
 	Name    string

@@ -18,7 +18,7 @@ const (
 	LinkNameBytes     = 16
 )
 
-// Link associates a session with the SSO sign-in that created it. It is deleted with the session.
+// Link associates a session with the SSO sign-in that created the session. The Link is deleted together with the session.
 type Link struct {
 	Subject []byte // hash of the identity provider's ID for the user
 	SID     []byte // hash of the identity provider's session ID; may be empty
@@ -90,7 +90,7 @@ func indexKey(group uint32, index byte, by []byte, rest string) []byte {
 	return append(append(append(fsm.AppendPrefix(nil, group, fsm.AreaGroup), 'I', index), by...), rest...)
 }
 
-// nameKeys returns the index keys by which a logout at the identity provider finds the link.
+// nameKeys returns the index keys that are used to find the link when the identity provider reports a logout.
 func (in *change) nameKeys(l *Link) (keys [][]byte) {
 	for _, name := range [][]byte{l.Subject, l.SID} {
 		if len(name) > 0 {
@@ -100,8 +100,8 @@ func (in *change) nameKeys(l *Link) (keys [][]byte) {
 	return keys
 }
 
-// link deletes the link of the device's previous session. If the ticket has a link, it attaches that link to the new
-// session.
+// link deletes the SSO [Link] of the device's previous session. If the sign-in ticket has a Link, that Link is attached to the
+// new session.
 func (in *change) link(device chat.DeviceID, t ticket) error {
 	if err := in.dropLink(device); err != nil || len(t.Link) == 0 {
 		return err
@@ -150,8 +150,8 @@ func (in *change) links() (all []Link, err error) {
 	return all, err
 }
 
-// dropLink deletes the link of a device. It leaves the user's next check scheduled, because that check finds out
-// whether any link remains.
+// dropLink deletes the SSO [Link] of a device. It leaves the user's next SSO revalidation scheduled, because that revalidation
+// finds out whether any Link remains.
 func (in *change) dropLink(device chat.DeviceID) error {
 	l, ok, err := in.findLink(device)
 	if !ok || err != nil {
@@ -165,7 +165,7 @@ func (in *change) dropLink(device chat.DeviceID) error {
 	return nil
 }
 
-// dropLinks deletes all of the user's links, except that of the given device.
+// dropLinks deletes all of the user's SSO links, except the link of the given device.
 func (in *change) dropLinks(but chat.DeviceID) error {
 	all, err := in.links()
 	for _, l := range all {
@@ -179,7 +179,8 @@ func (in *change) dropLinks(but chat.DeviceID) error {
 	return err
 }
 
-// schedule sets the time of the user's next check. A time of 0 cancels the check.
+// schedule sets the time at which the user's SSO sessions are next revalidated with the identity provider. A time of 0 cancels
+// the revalidation.
 func (in *change) schedule(dueMS int64) error {
 	own := in.key(kindLink, "")
 	was, err := findCount(in.W, own)
@@ -202,8 +203,8 @@ func checkKey(group uint32, c DueCheck) []byte {
 	return indexKey(group, byDue, binary.BigEndian.AppendUint64(nil, uint64(c.DueMS)), string(c.User))
 }
 
-// EndLinked applies a logout at the identity provider. It revokes the sessions whose [Link] has Name as its Subject or
-// SID. Sessions that started after IssuedS are kept, so a replayed logout is harmless.
+// EndLinked applies a logout at the identity provider. It revokes the sessions whose [Link] has a Subject or SID equal to the
+// field Name. Sessions that started after IssuedS are kept, so a replayed logout is harmless.
 type EndLinked struct {
 	User    chat.UserID
 	Name    []byte
@@ -238,7 +239,7 @@ func (in *change) endLinked(c EndLinked) (fsm.Result, error) {
 	return fsm.Result{}, err
 }
 
-// LinkedQuery asks a Raft group for the users who may have a [Link] with Name as its Subject or SID.
+// LinkedQuery asks a Raft group for the users who may have a [Link] whose Subject or SID equals the field Name.
 type LinkedQuery struct{ Name []byte }
 
 // Request encodes the query.

@@ -2,7 +2,7 @@ package user
 
 import "github.com/chatnode/chatnode/fsm"
 
-// rowList is a response that consists of named rows.
+// rowList is a response that consists of rows, each with a name and a value.
 type rowList []namedRow
 
 type namedRow struct {
@@ -37,7 +37,7 @@ func readList[T any](b []byte, read func(string, []byte) (T, error)) (all []T, e
 	return all, err
 }
 
-// appendBools calls ask for each item and appends one byte per result.
+// appendBools calls the function `ask` for each item and appends one byte per result.
 func appendBools[T any](dst []byte, items []T, ask func(T) (bool, error)) ([]byte, error) {
 	for _, item := range items {
 		switch yes, err := ask(item); {

@@ -10,7 +10,7 @@ import (
 // fit into one response.
 const ProfilesMax = (512 << 10) / ProfileBytesMax
 
-// ProfilesQuery asks a group for the profiles of several of its users.
+// ProfilesQuery asks a Raft group for the profiles of several of its users.
 type ProfilesQuery struct{ Users []chat.UserID }
 
 // Walk implements [fsm.Walker].

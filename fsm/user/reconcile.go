@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Cluster provides offline access to the rows of all Raft groups of a cluster that is being restored. Each key
-// identifies its group. Reads do not reflect writes made through the Cluster, and are allowed during a scan.
+// Cluster provides offline access to the rows of all Raft groups of a cluster that is being restored. Each row key includes the
+// ID of its Raft group. Reads do not see the writes that were made through the Cluster. Reads are allowed during a scan.
 type Cluster interface {
 	fsm.Writer
 	GroupOf(id string) uint32
@@ -21,8 +21,9 @@ type Cluster interface {
 	IsMember(u chat.UserID) (bool, error)
 }
 
-// Reconcile repairs references between the Raft groups 1 to groups, after each was restored to a different point in
-// time. It returns the administrator with the oldest account, or "" if there is none.
+// Reconcile repairs the references between Raft groups after each group was restored to a different point in time. The
+// parameter `groups` is the number of Raft groups, whose IDs start at 1. Reconcile returns the administrator with the oldest
+// account, or "" if there is no administrator.
 func Reconcile(c Cluster, groups uint32) (chat.UserID, error) {
 	r := reconciler{Cluster: c}
 	for g := uint32(1); g <= groups; g++ {
@@ -90,8 +91,9 @@ func (r *reconciler) userRow(key, val []byte) (err error) {
 	return err
 }
 
-// checkAccount lists a deleted user as leaving again if their conversations were restored to a time before they left.
-// It also tracks the oldest administrator.
+// checkAccount handles a deleted user whose conversations were restored to a time before the user was removed from them. It
+// puts that user back on the list of users to remove from their conversations. It also tracks the administrator with the oldest
+// account.
 func (r *reconciler) checkAccount() error {
 	a := &r.account
 	if a.Flags&Admin != 0 && (r.admin.User == "" || a.CreatedMS < r.admin.CreatedMS) {
@@ -119,8 +121,8 @@ func (r *reconciler) checkNote(key []byte, handle string) error {
 	return r.Delete(key)
 }
 
-// handleRow releases an email address that its user's account does not list. Nothing else would release it, so it would
-// outlive the account.
+// handleRow releases an email address that its user's account does not list. Nothing else would release the address, so it
+// would stay claimed even after the account is deleted.
 func (r *reconciler) handleRow(key, val []byte) error {
 	row, err := readRow[ClaimHandle](val)
 	if err != nil || !isAddress(row.Handle) {
@@ -132,8 +134,8 @@ func (r *reconciler) handleRow(key, val []byte) error {
 	return r.Delete(key)
 }
 
-// checkHook rewinds a webhook's cursor that is past the end of its conversation. Otherwise the webhook would miss the
-// new entries that reuse those sequence numbers.
+// checkHook rewinds a webhook's delivery position if the position is past the end of the conversation. Otherwise the webhook
+// would miss the new entries that reuse those sequence numbers.
 func (r *reconciler) checkHook(key []byte, name string, val []byte) error {
 	_, conv, _ := strings.Cut(name, hookSplit)
 	cursor, err := readCount(val)

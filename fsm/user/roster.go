@@ -12,17 +12,19 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// A roster is the set of users that one identity provider has provisioned through SCIM. The whole roster is stored in
-// the Raft group that owns its name, so one command can enforce uniqueness and one read can page through it (ADR 0061).
+// A roster is the set of users that one identity provider has provisioned through SCIM. The whole roster is stored in the Raft
+// group that owns the slot of the roster's name. One command can therefore enforce uniqueness, and one read can page through
+// the roster (ADR 0061).
 
-// Limits of a roster.
+// Limits of a roster, the set of users that one identity provider has provisioned through SCIM.
 const (
 	RecordsMax      = 1_000_000
 	RecordBytesMax  = 32 << 10 // size of an encoded record
 	recordsPerBlock = 256      // record numbers per count row; the counts locate a page without scanning the records
 )
 
-// The kinds of rows that follow a roster's key prefix. The value of a search term's row is the number of its record.
+// The kinds of rows that follow a roster's key prefix. The value of a search term's row is the number of the record that the
+// term finds.
 const (
 	rosterHead   byte = 0x01
 	rosterRecord byte = 0x02 // ‖ number u64
@@ -48,7 +50,7 @@ func (s *Standing) Walk(f *fsm.Codec) {
 	fsm.Text(f, 4, &s.Address)
 }
 
-// Record is one provisioned user in a roster.
+// Record is one user that an identity provider has provisioned through SCIM, as stored in that provider's roster.
 type Record struct {
 	ID chat.ClientID // permanent, even if User changes
 	Standing
@@ -82,15 +84,16 @@ func KeyTerm(key string) string { return "\x00k" + key }
 
 func userTerm(u chat.UserID) string { return "\x00u" + string(u) }
 
-// isUnique reports whether a term is an ID, key or user term. The rows of these terms are read by exact key, so
-// commands never need a scan, which would traverse all of the roster's rows in the store's write buffer.
+// isUnique reports whether a term is an ID, key or user term. The rows of these terms are read by exact key, so commands never
+// need a scan. A scan would traverse all of the roster's rows in the store's write buffer.
 func isUnique(term string) bool { return strings.HasPrefix(term, "\x00") }
 
 func (l *Record) allTerms() []string {
 	return append([]string{IDTerm(l.ID), KeyTerm(l.Key), userTerm(l.User)}, l.Terms...)
 }
 
-// Order is a pending update from the roster to an account, which may be stored in another Raft group.
+// Order is a pending update that SCIM provisioning must still apply to an account. The account may be stored in a different
+// Raft group than the roster.
 type Order struct {
 	Standing
 	Stamp uint64
@@ -107,7 +110,7 @@ func (o *Order) Walk(f *fsm.Codec) {
 // SetRecord adds, replaces or removes a record. Its result is a [RosterChange].
 type SetRecord struct {
 	Roster string
-	Record Record // its Stamp must be the one that was read, or 0 for a new record
+	Record Record // Record.Stamp must be the stamp that the caller read, or 0 for a new record
 	Remove bool   // if set, only Record.ID is used
 }
 
@@ -127,7 +130,7 @@ func (c SetRecord) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 // RosterChange is the result of a [SetRecord] command.
 type RosterChange struct {
 	Stamp  uint64
-	Former chat.UserID // the user that the record referred to before, if it no longer does
+	Former chat.UserID // the record's previous user, if the record no longer refers to that user
 }
 
 // Walk implements [fsm.Walker].
@@ -205,7 +208,7 @@ func (ro roster) termKey(term string, number uint64) []byte {
 
 func numberOf(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(key)-8:]) }
 
-// numbers returns the numbers of the records that match a term and are greater than after.
+// numbers returns the numbers of the records that match a search term, starting after the record number `after`.
 func (ro roster) numbers(term string, after uint64, most int) (all []uint64, err error) {
 	if isUnique(term) {
 		n, err := findCount(ro.r, ro.termKey(term, 0))
@@ -257,7 +260,7 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 			return res, err
 		}
 	}
-	// Base the stamp on the time, so that accounts still accept updates after a restore has rolled the roster back.
+	// Derive the version stamp from the current time, so that accounts still accept updates after a restore has rolled the roster back.
 	counts.stamp = max(counts.stamp+1, uint64(tx.TimeMS))
 	done := RosterChange{Stamp: counts.stamp}
 	l.Number, l.CreatedMS, l.Stamp = old.Number, old.CreatedMS, counts.stamp

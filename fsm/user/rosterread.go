@@ -12,7 +12,8 @@ const (
 	ordersMax           = 256 // per response
 )
 
-// RosterQuery asks for records of a roster, in the order in which they were added.
+// RosterQuery asks for records of a roster (the users that one identity provider has provisioned), in the order in which they
+// were added.
 type RosterQuery struct {
 	Roster string
 	Term   string // only records that match this term; "" for all

@@ -80,7 +80,8 @@ func ofGroup[C fsm.Command, P fsm.Walker[C]](apply func(*fsm.Tx, C) (fsm.Result,
 	}
 }
 
-// ofAnyUser returns a rule that loads the command's account, even if it is deleted, and then calls apply.
+// ofAnyUser returns a rule that loads the account of the command's user, even if the account is deleted, and then calls the
+// function `apply`.
 func ofAnyUser[C userCommand, P fsm.Walker[C]](apply func(*change, C) (fsm.Result, error)) rule {
 	return ofGroup[C, P](func(tx *fsm.Tx, c C) (fsm.Result, error) {
 		if !chat.ValidUserID(string(c.user())) {

@@ -6,8 +6,8 @@ import (
 
 var _ fsm.SlotPart = Machine{}
 
-// SlotsChanged implements [fsm.SlotPart]. When slots arrive or leave, it updates the group's count of push
-// subscriptions and notifies the watcher of each affected user.
+// SlotsChanged implements [fsm.SlotPart]. When slots arrive or leave, it updates the group's count of push subscriptions and
+// notifies the [Watcher] about each affected user.
 func (m Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	if c.Step != fsm.Activated && c.Step != fsm.Released {
 		return nil

@@ -2,17 +2,17 @@ package ids
 
 import "github.com/chatnode/chatnode/chat"
 
-// When a conversation is overloaded, its messages queue up and their client IDs become older than the in-memory window.
-// Looking each ID up in the rows takes longer than appending the message, so the queue would keep growing. Such a
-// conversation therefore gets two alternating Bloom filters, which cover many more entries than the window. All bits of
-// an ID are in one cache line; see Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom Filters", 2007,
-// section 3.
+// When a conversation is overloaded, its messages queue up and their client IDs become too old for the in-memory window of
+// recent IDs to rule out a duplicate. Looking each ID up in the rows takes longer than appending the message, so the queue
+// would keep growing. Such a conversation therefore gets two alternating Bloom filters, which cover many more entries than the
+// window. All bits of an ID are in one cache line; see Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom
+// Filters", 2007, section 3.
 const (
-	filterIDs     = 256 << 10            // IDs per filter; together, the two filters cover one to two times as many
-	filterLines   = filterIDs * 16 / 512 // 16 bits for each id
+	filterIDs     = 256 << 10            // IDs per filter; together, the two filters cover between filterIDs and 2*filterIDs IDs
+	filterLines   = filterIDs * 16 / 512 // 16 bits for each client ID
 	filterProbes  = 6
 	filtersMax    = 4      // conversations per Raft group that may have filters, at 1 MiB each
-	filterFromIDs = 1024   // window size from which a conversation gets filters
+	filterFromIDs = 1024   // a conversation gets filters once its in-memory window has this many IDs
 	filterIdleMS  = 60_000 // idle time after which another conversation may take over the filters
 )
 
@@ -30,7 +30,8 @@ type idFilter struct {
 	floor       int64 // a UUIDv7 with a later timestamp is new unless one of the filters contains it
 }
 
-// newIDFilter returns empty filters. floor must be at least the latest timestamp in the client IDs of existing entries.
+// newIDFilter returns empty filters. The parameter `floor` must be at least the latest timestamp in the client IDs of existing
+// entries.
 func newIDFilter(floor int64) *idFilter {
 	l := &idFilter{floor: floor}
 	l.now.lines, l.before.lines = make([]filterLine, filterLines), make([]filterLine, filterLines)

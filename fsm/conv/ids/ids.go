@@ -11,10 +11,10 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// The deduplication window. A client ID is remembered for at least KeepMS after its entry, measured by the timestamps
-// in the Raft log. A UUIDv7 is rejected once it is older than idOldMS, and may be up to idAheadMS in the future when it
-// is appended. KeepMS is the sum of the two, so an ID is already rejected by the time it is forgotten (V4). Other UUID
-// versions have no timestamp, and are documented as safe to retry for idOldMS.
+// The deduplication window. A client ID is remembered for at least KeepMS after its entry, measured by the timestamps in the
+// Raft log. A UUIDv7 is rejected once it is older than idOldMS, and may be up to idAheadMS in the future when it is appended.
+// KeepMS is the sum of idOldMS and idAheadMS, so by the time an ID is forgotten, it is old enough to be rejected (invariant
+// V4). Other UUID versions have no timestamp, and are documented as safe to retry for idOldMS.
 const (
 	idOldMS   = int64(chat.ClientIDMemory / 1e6)
 	idAheadMS = int64(chat.ClientIDFutureMax / 1e6)
@@ -46,8 +46,8 @@ func NewMemory(t *rows.Tail) Memory {
 	return m
 }
 
-// Complete reads the recent client IDs if the tail was loaded without them. It must be called before Add is called for
-// a checkpoint's entry.
+// Complete reads the recent client IDs from the stored entries if the [rows.Tail] was loaded without those IDs. Call Complete
+// before you call Add for an entry that has a checkpoint.
 func (m *Memory) Complete(r fsm.Reader) error {
 	if !m.Partial {
 		return nil
@@ -80,7 +80,8 @@ func (g *Group) Checkpoint(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) 
 	return err
 }
 
-// Release returns the resources of an evicted Memory to the group's budget.
+// Release returns the resources of a Memory to the Raft group's memory budget. It is called when the conversation is evicted
+// from the cache.
 func (g *Group) Release(m *Memory) {
 	g.wide -= m.window.most - windowUsual
 	g.filtered = slices.DeleteFunc(g.filtered, func(other *Memory) bool { return other == m })
@@ -133,8 +134,8 @@ func Check(id *chat.ClientID, now int64) fsm.Result {
 	return fsm.Result{}
 }
 
-// NoPredecessor returns the rejection for a message whose `after` ID was not found. If that ID is too old, the error
-// says so, because the predecessor can then neither be found nor be sent again.
+// NoPredecessor returns the rejection for a message whose predecessor, specified by the client ID in the `after` field, was not
+// found. If that ID is too old, the error says so, because the predecessor can then neither be found nor be sent again.
 func NoPredecessor(after *chat.ClientID, now int64) fsm.Result {
 	if ms, ok := after.TimeMS(); ok && ms < now-idOldMS {
 		return fsm.Refuse(chat.PredecessorAbsent, "the client ID in the `after` field is more than 7 days old and can no longer be checked: resend without `after`")
@@ -142,8 +143,8 @@ func NoPredecessor(after *chat.ClientID, now int64) fsm.Result {
 	return fsm.Refuse(chat.PredecessorAbsent, "")
 }
 
-// widen enlarges a conversation's window if the group's budget allows, and adds Bloom filters if the window is not
-// sufficient.
+// widen enlarges a conversation's in-memory window of recent client IDs if the Raft group's memory budget allows. It adds Bloom
+// filters if the window alone is not sufficient.
 func (g *Group) widen(m *Memory) {
 	room := g.wide+m.window.most <= windowWideMax
 	if room {
@@ -154,8 +155,8 @@ func (g *Group) widen(m *Memory) {
 	}
 }
 
-// addFilter gives a conversation Bloom filters. If the group is at its limit, it takes them from an idle conversation,
-// or does nothing if none is idle.
+// addFilter gives a conversation Bloom filters. If the Raft group already has the maximum number of filters, addFilter takes
+// the filters from an idle conversation, or does nothing if no conversation is idle.
 func (g *Group) addFilter(m *Memory) {
 	if len(g.filtered) == filtersMax {
 		i := slices.IndexFunc(g.filtered, func(old *Memory) bool { return m.TimeMS-old.TimeMS >= filterIdleMS })

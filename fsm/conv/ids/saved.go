@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// savedID looks up a client ID in the stored rows, first in its own row and then in the ID blocks. It returns the
-// entry's sequence number, or 0.
+// savedID looks up a client ID in the stored rows, first in the ID's separate row and then in the ID blocks ([rows.IDBlock]).
+// It returns the entry's sequence number, or 0 if the ID is not found.
 func (g *Group) savedID(w fsm.Writer, m *Memory, id *chat.ClientID, sender []byte) (chat.Seq, error) {
 	g.key = rows.IDKey(g.key[:0], &m.Prefix, id, sender)
 	var seq chat.Seq
@@ -29,8 +29,8 @@ func (g *Group) put(w fsm.Writer, key []byte, row rows.Row) error {
 	return w.Set(key, g.val)
 }
 
-// blockID searches the ID blocks for a client ID that has no row of its own. It returns the entry's sequence number, or
-// 0.
+// blockID searches the ID blocks for a client ID that has no row of its own. It returns the entry's sequence number, or 0 if
+// the ID is not found.
 func (m *Memory) blockID(w fsm.Writer, id *chat.ClientID, sender []byte) (chat.Seq, error) {
 	ms, ok := id.TimeMS()
 	if !ok {
@@ -64,8 +64,8 @@ func (m *Memory) blockID(w fsm.Writer, id *chat.ClientID, sender []byte) (chat.S
 	return 0, nil
 }
 
-// saveIDs writes the ID block for the entries since the last checkpoint, up to and including seq. It takes the IDs from
-// the window, and writes a separate row for each ID that cannot be found through the block.
+// saveIDs writes the ID block for the entries since the last checkpoint, up to and including seq. It takes the IDs from the
+// in-memory window, and writes a separate row for each ID that cannot be found through the block.
 func (g *Group) saveIDs(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) (err error) {
 	var b rows.IDBlock
 	m.window.newest(func(r rows.RecentID) bool {
@@ -83,8 +83,8 @@ func (g *Group) saveIDs(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) (er
 	return g.put(w, m.Prefix.IDBlockKey(g.key[:0], timeMS, seq), &b)
 }
 
-// forgetBlocksMax limits the ID blocks that one checkpoint deletes. Each checkpoint adds one block, so deleting two
-// works off any backlog.
+// forgetBlocksMax limits the ID blocks that one checkpoint deletes. Each checkpoint adds one block, so deleting two blocks per
+// checkpoint eventually clears any backlog.
 const forgetBlocksMax = 2
 
 // oldBlock is an ID block that has left the deduplication window.
@@ -94,8 +94,8 @@ type oldBlock struct {
 	ids    []rows.RecentID
 }
 
-// forgetIDs deletes ID blocks whose entries are all older than the deduplication window at the time now. It reads
-// entries only if a block may have expired.
+// forgetIDs deletes ID blocks whose entries are all older than the deduplication window at the time `now`. It reads entries
+// only if a block may have expired.
 func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
 	if m.KeptTime >= now-KeepMS {
 		return nil

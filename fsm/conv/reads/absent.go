@@ -20,9 +20,10 @@ type Unread struct {
 	MsgNo chat.MsgNo
 }
 
-// ReadAbsent returns the members, among those that wanted selects, who have an unread message that should notify them
-// according to their setting for this conversation. A user's default for all groups is stored in the user's own Raft
-// group, whose leader applies it later.
+// ReadAbsent returns the members who should be notified of an unread message, according to their notification setting for this
+// conversation. It considers only the members for whom the function `wanted` returns true. It does not apply a user's default
+// setting for all group conversations. That default is stored in the user's own Raft group, and the leader of that Raft group
+// applies it later.
 func ReadAbsent(r fsm.Reader, group uint32, conv chat.ConvID, nowMS int64, wanted func(chat.UserID) bool) (a Absent, err error) {
 	in, err := open("push", r, group, conv, "", true)
 	if err != nil || in.head.MsgNo == 0 {
@@ -99,7 +100,8 @@ func (n *newsOf) findShown() error {
 	return err
 }
 
-// newest returns the number of the newest unread message that may notify a member, 0 if there is none.
+// newest returns the message number of the latest unread message that may trigger a notification for a member, or 0 if there is
+// none.
 func (n *newsOf) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) {
 	switch {
 	case k.ReadNo >= n.shown:
@@ -123,7 +125,7 @@ func (n *newsOf) newest(u chat.UserID, k *rows.Mark) (no chat.MsgNo, err error) 
 	return max(no, answers.last.MsgNo), err
 }
 
-// lastMention returns the number of the latest message at or after sinceMS that mentions the user, or 0 if there is
+// lastMention returns the message number of the latest message at or after sinceMS that mentions the user, or 0 if there is
 // none.
 func lastMention(r fsm.Reader, group uint32, conv chat.ConvID, u chat.UserID, sinceMS int64) (chat.MsgNo, error) {
 	list, err := rows.ReadCountedMentions(r, group, u, MentionsCounted)
@@ -136,9 +138,9 @@ func lastMention(r fsm.Reader, group uint32, conv chat.ConvID, u chat.UserID, si
 	return e.MsgNo, err
 }
 
-// ReadMoved returns the conversations of a Raft group that have changed after the given log index and whose latest
-// entry is not older than sinceMS. It examines no more than most conversations, starting at the key prefix place. next
-// is the key prefix at which to resume, or nil at the end.
+// ReadMoved returns the conversations of a Raft group that have changed after the given log index and whose latest entry is not
+// older than sinceMS. It starts at the key prefix `place`, and the parameter `most` limits how many conversations it examines.
+// The result `next` is the key prefix at which to resume, or nil at the end.
 func ReadMoved(r fsm.Reader, group uint32, place []byte, index uint64, sinceMS int64, most int) (moved []chat.ConvID, next []byte, err error) {
 	var places []*rows.Prefix
 	err = rows.ScanHeads(r, group, place, func(at []byte, h rows.Head) bool {

@@ -97,10 +97,9 @@ func (in *reading) visibleHead() (rows.HeadInfo, error) {
 	return v.Head(), err
 }
 
-// openFresh opens a conversation for a query and returns the latest entry that the reader may see. It fails with the
-// code behind if that entry is below MinSeq, even if later entries exist that the reader may not see. A stale replica
-// may not know yet that the reader is a member, so a stale read by a non-member also fails with behind whenever MinSeq
-// is set.
+// openFresh opens a conversation for a query and returns the latest entry that the reader may see. It fails with the error code
+// `behind` if that entry is below MinSeq, even if later entries exist that the reader may not see. A stale replica may not know
+// yet that the reader is a member, so a stale read by a non-member also fails with `behind` whenever MinSeq is set.
 func openFresh(op string, r fsm.Reader, group uint32, q *Query) (in reading, head rows.HeadInfo, err error) {
 	if in, err = open(op, r, group, q.Conv, q.User, q.All); err == nil {
 		head, err = in.visibleHead()

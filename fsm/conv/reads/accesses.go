@@ -9,7 +9,7 @@ import (
 // AccessesMax is the maximum number of users in one [AccessesQuery].
 const AccessesMax = 256
 
-// AccessesQuery asks for a conversation's latest sequence number, and which of the given users may read future entries.
+// AccessesQuery asks for a conversation's latest sequence number, and asks which of the given users may read future entries.
 type AccessesQuery struct {
 	Conv  chat.ConvID
 	Users []chat.UserID

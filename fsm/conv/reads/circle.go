@@ -11,13 +11,13 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// circleMax limits each list in a [Circle]. Members of the smallest conversations are collected first.
+// circleMax limits each list in a [Circle]. The members of the conversations with the fewest members are collected first.
 const circleMax = 32_000
 
 // CircleQuery asks a Raft group for the users who share a conversation with User, or only for the members of Conv.
 type CircleQuery struct {
 	User chat.UserID
-	Conv chat.ConvID // "" for all
+	Conv chat.ConvID // "" for all of the user's conversations
 }
 
 func (q *CircleQuery) walk(c *flat.Codec) { flat.Str8(c, &q.User) }
@@ -99,7 +99,7 @@ func (g *gathering) addAll(user chat.UserID) error {
 func (g *gathering) addPeer(c *Listed, peer chat.UserID) error {
 	mark, _, err := rows.ReadMark(g.r, g.group, peer, c.Conv)
 	switch {
-	case mark.Flags&rows.Blocks == 0 && c.NewAfter(0): // skip a conversation that only the peer can see so far
+	case mark.Flags&rows.Blocks == 0 && c.NewAfter(0): // skip a conversation that only the other user can see so far
 		g.add(peer)
 	case mark.Flags&rows.Blocks != 0 && len(g.Blockers) < circleMax:
 		g.Blockers = append(g.Blockers, fsm.KeyOfUser(peer))

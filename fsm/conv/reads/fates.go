@@ -10,9 +10,9 @@ import (
 // FatesMax is the maximum number of files in one [FateQuery].
 const FatesMax = 256
 
-// FateQuery asks a Raft group for the status of files. A node uses it when it stores a file's content but has no
-// replica with the file's row. Such a node does not know the conversation ID, so the request has no key. The response
-// has one [Fate] for each file.
+// FateQuery asks a Raft group for the status of files. A node sends this query if it stores a file's content but has no replica
+// that contains the file's metadata row. Such a node does not know the conversation ID, so the request has no routing key. The
+// response has one [Fate] for each file.
 type FateQuery struct{ Files []rows.FileKey }
 
 // Fate is the status of a file. It is the zero value if the file is stored on the nodes, has not been attached to a

@@ -23,7 +23,7 @@ const (
 	feedTitleBytesMax = 256 << 10 // total size of the titles in one response to another node
 )
 
-// FeedQuery asks one Raft group for its part of a user's conversation list.
+// FeedQuery asks one Raft group for the rows of a user's conversation list that are stored in that group.
 type FeedQuery struct {
 	User   chat.UserID
 	After  uint64 // return only rows that changed after this Raft log index
@@ -53,7 +53,7 @@ func (q FeedQuery) Request() ([]byte, error) {
 // Decode decodes the response.
 func (FeedQuery) Decode(b []byte) (Feed, error) { return decode(opFeed, b, (*Feed).walk) }
 
-// AppendFeed appends an encoded feed to dst, for another node.
+// AppendFeed appends an encoded feed to dst, for sending to another node.
 func AppendFeed(dst []byte, f *Feed) []byte {
 	const typicalRowBytes = 64
 	return flat.Encode(slices.Grow(dst, typicalRowBytes*len(f.Rows)), f.walk)
@@ -121,7 +121,7 @@ type FeedRow struct {
 	Version      uint64     // increases with every change of the row
 	Head         chat.Seq   // the latest entry that the user may see
 	MsgNo        chat.MsgNo // the message number of that entry
-	TimeMS       int64      // time of the latest entry that is not quiet, or of a later reply in a followed thread
+	TimeMS       int64      // time of the latest entry that is shown in the timeline, or of a later reply in a followed thread
 	Role         chat.Role  // NoRole for a former member
 	Flags        rows.MarkFlags
 	Read         chat.Seq
@@ -137,7 +137,7 @@ type FeedRow struct {
 	Deleted bool // the conversation was deleted, and the caller should remove it
 }
 
-// Attention holds the fields of a [FeedRow] about threads and notifications. It is zero below feature level 3.
+// Attention holds the fields of a [FeedRow] about threads and notifications. All its fields are zero below feature level 3.
 type Attention struct {
 	Notify  chat.Notify
 	Threads int      // number of followed threads with unread thread-only replies
@@ -199,14 +199,15 @@ type FeedView interface {
 	Index() uint64
 }
 
-// covering is a view that can tell whether the Raft log has no commands between the view's index and a higher one.
-// Replicas with the same rows can have different indexes, because a snapshot advances the index past Raft's internal
-// entries. A caller that got the higher index from another replica must not conclude that this replica is stale.
+// covering is a view that can tell whether the Raft log has no commands between the view's index and a higher one. Replicas
+// with the same rows can have different indexes, because installing a snapshot also advances the index past Raft's internal log
+// entries, which contain no commands. A caller that got the higher index from another replica must not conclude that this
+// replica is stale.
 type covering interface {
 	Covers(index uint64) bool
 }
 
-// ReadFeed returns the rows of a user's conversation list that have changed in this group. It fails with the code busy
+// ReadFeed returns the rows of a user's conversation list that have changed in this group. It fails with the error code `busy`
 // until the upgrade to feature level 2 and its backfill are complete.
 func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	l, err := ListOf(v, group, q.User)
@@ -252,8 +253,7 @@ func eachMark(r fsm.Reader, group uint32, user chat.UserID, fn func(conv []byte,
 	})
 }
 
-// EachConversation calls fn for each conversation in a Raft group of which the user is a member. fn must not retain the
-// ID.
+// EachConversation calls fn for each of the user's current conversations in one Raft group. fn must not retain the ID.
 func EachConversation(r fsm.Reader, group uint32, user chat.UserID, fn func(conv []byte)) error {
 	return eachMark(r, group, user, func(conv []byte, mark rows.Mark) {
 		if mark.Role != chat.NoRole {

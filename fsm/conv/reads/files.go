@@ -113,8 +113,8 @@ func (in *reading) pickFiles() {
 	}
 }
 
-// UsageQuery asks one Raft group for the storage that a user's files use. If User is empty, it asks for the group's
-// total and its largest users and conversations.
+// UsageQuery asks one Raft group for the storage that a user's files use. If User is empty, the query asks for the Raft group's
+// total, and for the users and conversations that use the most storage.
 type UsageQuery struct {
 	User chat.UserID
 }
@@ -134,7 +134,7 @@ type Share struct {
 	rows.Usage
 }
 
-// Largest sorts list by descending size and truncates it to no more than most elements.
+// Largest sorts the list by descending size and truncates it to the maximum length `most`.
 func Largest(list []Share, most int) []Share {
 	slices.SortFunc(list, func(a, b Share) int { return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Of, b.Of)) })
 	return list[:min(len(list), most)]

@@ -11,7 +11,7 @@ import (
 // HeldMax is the maximum number of conversations in the response to a [HeldQuery].
 const HeldMax = 1000
 
-// HeldQuery asks a Raft group for the conversations in which the holder of a user name could read any history.
+// HeldQuery asks a Raft group for the conversations whose history a user with the given name could read, in whole or in part.
 type HeldQuery struct{ User chat.UserID }
 
 func (q *HeldQuery) walk(c *flat.Codec) { flat.Str8(c, &q.User) }

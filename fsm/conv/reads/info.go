@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// ReadInfo returns a conversation's settings, members and latest position. The reader must be a current member.
+// ReadInfo returns a conversation's settings, members and latest sequence number. The reader must be a current member.
 func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	in, _, err := openFresh("info", r, group, (*Query)(&q))
 	if err != nil {
@@ -52,7 +52,7 @@ func (in *reading) members() ([]chat.Member, error) {
 	return list, err
 }
 
-// AppendInfo appends an encoded info to dst, for another node.
+// AppendInfo appends the encoded conversation details to dst, for sending to another node.
 func AppendInfo(dst []byte, in *chat.Info) []byte {
 	return flat.Encode(dst, func(c *flat.Codec) { walkInfo(in, c) })
 }
@@ -74,8 +74,9 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		flat.Byte(c, &m.Role)
 		flat.Uint(c, &m.Seq)
 	}
-	// Peer protocol version 1 ends here, and version 2 ends after the settings that it knows. Later settings are sent
-	// only if one of them is set, which requires a feature level that older nodes cannot be part of.
+	// In peer protocol version 1, the encoding ends here. In version 2, it ends after the settings that version 2 defines.
+	// Newer settings are sent only if one of them is set. Setting one requires a feature level at which the cluster can no
+	// longer contain older nodes.
 	const settingsOfWire2 = 6
 	s := in.Settings()
 	sent := chat.Settings{Title: s.Title}

@@ -15,9 +15,9 @@ const (
 	keysBytesMax  = 512 << 10 // low enough that a response between nodes can hold one more statement
 )
 
-// KeysQuery asks for the key statements and member changes of a conversation or key log, together with the user's
-// wrapped keys. The entries are not limited to the user's membership intervals, because a client needs all of them to
-// determine the current members.
+// KeysQuery asks for the key statements and member changes of a conversation or of a user's key log (the signed history of the
+// user's devices), together with the user's wrapped keys. The entries are not limited to the user's periods of membership,
+// because a client needs all these entries to determine the current members.
 type KeysQuery struct {
 	Conv  chat.ConvID
 	User  chat.UserID
@@ -117,8 +117,8 @@ func (in *reading) keyEntries(q *KeysQuery, k *Keys) (entries []byte, err error)
 	return entries, err
 }
 
-// addBoxes adds the user's wrapped key for the statement seq to k. In the user's own key log, it adds the wrapped keys
-// of all their devices.
+// addBoxes adds the user's wrapped key for the statement seq to k. In the user's own key log, it adds the wrapped keys of all
+// the user's devices.
 func (in *reading) addBoxes(k *Keys, seq chat.Seq, user chat.UserID) error {
 	lower := rows.BoxKey(&in.prefix, seq, string(user))
 	upper := rows.BoxKey(&in.prefix, seq, string(user)+"\x00")

@@ -25,8 +25,8 @@ type List struct {
 	byPlace   map[Place]chat.ConvID      // nil until an update needs it
 }
 
-// Listed is one conversation in a [List]. Its FeedRow has no Card and no Mentions, which are filled in when a page is
-// built.
+// Listed is one conversation in a [List]. The fields Card and Mentions of its FeedRow are empty. They are filled in when a page
+// of the list is built.
 type Listed struct {
 	FeedRow
 	At Place
@@ -37,7 +37,7 @@ type Listed struct {
 	behind    bool           // the user has unread replies in a followed thread
 	liftedMS  int64          // see [rows.Mark]
 	answerMS  int64          // time of the latest thread-only reply
-	called    bool           // there has been a message with @all
+	called    bool           // the conversation has a message with @all
 	calls     []rows.Mention // the unread messages with @all
 }
 
@@ -74,8 +74,8 @@ func ReadList(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	return l, l.summarize(r)
 }
 
-// listedOf builds a list item from a read state row. For a former member, the item is then nearly complete, because it
-// must not reveal later activity.
+// listedOf builds a list item from a read state row. For a former member, the read state row supplies nearly all of the item's
+// data, because the item must not reveal activity after the member left.
 func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 	return &Listed{
 		FeedRow: FeedRow{
@@ -195,8 +195,8 @@ func (l *List) Items() []*Listed {
 	return items
 }
 
-// longList is the length from which a list is cached. In a cluster with eight Raft groups, it corresponds to about 500
-// conversations per user.
+// longList is the minimum number of conversations for which a [List] is cached. In a cluster with eight Raft groups, this
+// length corresponds to a user with about 500 conversations in total.
 const longList = 64
 
 // Long reports whether the list is long enough to be worth caching.
@@ -211,7 +211,7 @@ func (c *Listed) NewAfter(index uint64) bool {
 	case c.Deleted:
 		return index > 0
 	}
-	// Until its first message, only the creator sees a direct conversation.
+	// Until a direct conversation has its first message, only its creator sees it.
 	return c.MsgNo != 0 || c.Read != 0 || !rows.IsDirect(c.Conv)
 }
 

@@ -17,7 +17,7 @@ type ListUpdate struct {
 	marks, mentions []byte // the key prefixes of the user's read state and mention rows
 
 	stale         map[Place]bool
-	convs         []chat.ConvID // the IDs of the conversations in stale
+	convs         []chat.ConvID // the IDs of the conversations in the field `stale`
 	staleMentions bool
 }
 
@@ -93,7 +93,7 @@ func (u *ListUpdate) Finish(r fsm.Reader) (*List, error) {
 	for _, c := range fresh {
 		n := seek(kept, c.Place())
 		l.items, kept = append(append(l.items, kept[:n]...), c), kept[n:]
-		if l.byPlace[c.At] == "" { // a new conversation; older lists share the map, so drop it instead of modifying it
+		if l.byPlace[c.At] == "" { // a new conversation; older lists share the map, so discard the map instead of modifying it
 			l.byPlace = nil
 		}
 	}

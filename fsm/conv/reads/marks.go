@@ -13,7 +13,7 @@ import (
 type Mark struct {
 	User      chat.UserID
 	Read      chat.Seq // 0 if the member has turned read receipts off
-	Delivered chat.Seq // also 0 in that case
+	Delivered chat.Seq // also 0 if the member has turned read receipts off
 }
 
 // ReadMarks returns the read position of each member, sorted by user ID. The caller must be a current member. It fails
@@ -64,7 +64,7 @@ func (q MarksQuery) Request() ([]byte, error) { return Query(q).request(readMark
 // Decode decodes the response.
 func (MarksQuery) Decode(b []byte) ([]Mark, error) { return DecodeMarks(b) }
 
-// AppendMarks appends encoded marks to dst, for another node.
+// AppendMarks appends the encoded read positions to dst, for sending to another node.
 func AppendMarks(dst []byte, list []Mark) []byte {
 	c := flat.Writer(dst)
 	walkMarks(&list, c)

@@ -9,9 +9,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// ReadMentions is like [rows.ReadMentions], but also includes the latest [rows.CallsCounted] messages with @all from
-// each of the user's conversations, or only from conv if it is set. The @all messages are not filtered, so they include
-// the user's own and those that the user may not see.
+// ReadMentions is like [rows.ReadMentions], but also includes the latest [rows.CallsCounted] messages with @all from each of
+// the user's conversations, or only from the conversation conv if conv is not empty. The @all messages are not filtered, so
+// they include messages that the user sent and messages that the user may not see.
 func ReadMentions(r fsm.Reader, group uint32, user chat.UserID, conv chat.ConvID, behind rows.Mention, most int) ([]rows.Mention, error) {
 	all, err := rows.ReadMentions(r, group, user, behind, most)
 	if err != nil {

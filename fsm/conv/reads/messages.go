@@ -29,7 +29,7 @@ type Messages struct {
 	Notes    []chat.Note
 }
 
-// Limits for one page. Together, they keep it within the size limit of a response between nodes.
+// Limits for one page. Together, they keep the page within the size limit of a response between nodes.
 const (
 	notesGapMax      = 100       // maximum distance between messages whose notes are read in one scan
 	messagesScanMax  = 5000      // entries examined
@@ -115,7 +115,7 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 	slices.Reverse(items[:len(below.items)])
 	stored := make(map[chat.Seq]rows.Note)
 	for first := 0; first < len(items); {
-		last := first // one scan for each run of entries that are close together
+		last := first // one scan for each group of entries that are close together
 		for in.pick == nil && last+1 < len(items) && items[last+1].seq-items[last].seq <= notesGapMax {
 			last++
 		}
@@ -150,8 +150,8 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 	return list, nil
 }
 
-// current reports whether the reader may see the latest entry. If not, the response must not reveal anything about
-// later activity.
+// current reports whether the reader may see the conversation's latest entry. If not, the response must not reveal anything
+// about later activity.
 func (in *reading) current() bool { return in.see.Sees(in.head.Seq) }
 
 // note builds the note that the reader receives for a message. It includes the latest edit that the reader may see.

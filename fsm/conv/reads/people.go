@@ -13,7 +13,8 @@ import (
 const (
 	opMembers = "members"
 
-	// memberRowsPerPage keeps a response within the size limit between nodes, even with the longest user IDs.
+	// memberRowsPerPage is the maximum number of member rows in one page. It keeps a response within the size limit for
+	// responses between nodes, even with the longest user IDs.
 	memberRowsPerPage = 4000
 
 	// CommonMax is the maximum number of conversations in the response to a [CommonQuery].
@@ -84,7 +85,7 @@ func answerMembers(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 	return flat.Encode(dst, page.walk), err
 }
 
-// CommonQuery asks a Raft group for the groups and channels of which both users are members.
+// CommonQuery asks a Raft group for the group conversations and channels that two given users are both members of.
 type CommonQuery struct{ User, Other chat.UserID }
 
 func (q *CommonQuery) walk(c *flat.Codec) {
@@ -92,7 +93,7 @@ func (q *CommonQuery) walk(c *flat.Codec) {
 	flat.Str8(c, &q.Other)
 }
 
-// Common is a conversation of which both users are members.
+// Common is a conversation that the two users of a [CommonQuery] are both members of.
 type Common struct {
 	Conv    chat.ConvID
 	Kind    chat.Kind

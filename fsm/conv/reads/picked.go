@@ -7,8 +7,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// picker selects the entries of a filtered page from the range lo..hi, no more than most. It returns the lowest ones in
-// ascending order or, if reverse is set, the highest ones in descending order.
+// picker is a function that selects the entries of a filtered page from the sequence numbers lo..hi. The parameter `most`
+// limits the number of results. A picker returns the lowest matching sequence numbers in ascending order or, if reverse is set,
+// the highest in descending order.
 type picker func(lo, hi chat.Seq, reverse bool, most int) ([]chat.Seq, error)
 
 // threadOf returns the first message of the thread that contains the given message.
@@ -50,7 +51,7 @@ func (in *reading) pickThread(of chat.Seq) error {
 	return err
 }
 
-// pickPins restricts the page to the currently pinned messages. A former member gets none.
+// pickPins restricts the page to the currently pinned messages. A former member gets an empty page.
 func (in *reading) pickPins() {
 	var pins []chat.Seq
 	if in.current() {
@@ -70,7 +71,8 @@ func pickAmong(seqs []chat.Seq) picker {
 	}
 }
 
-// pickedBeyond returns page flags that indicate whether the picker has more entries before first or after last.
+// pickedBeyond returns page flags that indicate whether the picker has more entries before the entry `first` or after the entry
+// `last`.
 func (in *reading) pickedBeyond(first, last chat.Seq) (flags byte, err error) {
 	for _, i := range in.see.Intervals {
 		if i.To == 0 {

@@ -18,8 +18,8 @@ func takePreview(n *chat.Note, edit *rows.Stored) {
 	}
 }
 
-// fitPreview subtracts the size of a note's link preview from room, the remaining bytes, and returns the result. A
-// preview that does not fit is hidden.
+// fitPreview subtracts the size of a note's link preview from `room`, the number of bytes left in the response, and returns the
+// difference. A preview that does not fit is hidden.
 func fitPreview(n *chat.Note, room int) int {
 	p := n.Preview
 	if p == nil {

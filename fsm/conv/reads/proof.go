@@ -10,8 +10,8 @@ import (
 
 const opProof = "proof"
 
-// ReadProof builds Merkle inclusion and consistency proofs with O(log n) reads. It rejects sizes and entries beyond
-// what the reader may see.
+// ReadProof builds Merkle inclusion and consistency proofs with O(log n) reads. It rejects tree sizes and entries beyond what
+// the reader may see.
 func ReadProof(r fsm.Reader, group uint32, q ProofQuery) (Proof, error) {
 	in, head, err := openFresh(opProof, r, group, (*Query)(&q))
 	if err != nil {

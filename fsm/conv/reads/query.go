@@ -22,7 +22,7 @@ const (
 // Freshness specifies the consistency that a read requires.
 type Freshness struct {
 	Level  wire.Level
-	MinSeq chat.Seq // a replica that has not reached this entry fails with behind; 0 = no minimum
+	MinSeq chat.Seq // a replica that has not reached this entry returns the error code `behind`; 0 = no minimum
 }
 
 // Query asks for a page of a conversation's history. [InfoQuery] and [ProofQuery] have the same fields, because all
@@ -39,7 +39,7 @@ type Query struct {
 	Bytes int      // size limit; 0 means chat.PageBytesMax; at least one entry is always returned
 
 	Size    chat.Seq // for a proof, the tree size; 0 means up to the last entry that the reader may see
-	OldSize chat.Seq // if not 0, also prove that the tree of this size is a prefix of that tree
+	OldSize chat.Seq // if not 0, also prove that the tree of this size is a prefix of the tree that Size selects
 }
 
 func (q *Query) walk(c *flat.Codec) {
@@ -53,7 +53,7 @@ func (q *Query) walk(c *flat.Codec) {
 	flat.Uint(c, &q.OldSize)
 }
 
-// InfoQuery asks for a conversation's settings, members and latest position.
+// InfoQuery asks for a conversation's settings, members and latest sequence number.
 type InfoQuery Query
 
 // ProofQuery asks for proofs about the Merkle tree of a conversation's first Size entries.
@@ -70,7 +70,7 @@ type Page struct {
 	Visible []rows.Interval // the parts of the history that the reader may see, ascending
 }
 
-// Grows reports whether the reader may see future entries, which is the case for a current member.
+// Grows reports whether the reader may see future entries, as a current member may.
 func (p *Page) Grows() bool {
 	n := len(p.Visible)
 	return n > 0 && p.Visible[n-1].To == 0

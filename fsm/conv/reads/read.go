@@ -40,9 +40,9 @@ const (
 	readKeys       = 35
 )
 
-// since maps each kind of read to the peer protocol version that it requires, so that it is not sent to older nodes. A
-// kind that is missing here is rejected. A new option for an existing kind raises the version only of the requests that
-// use it.
+// since maps each kind of read to the minimum peer protocol version that the read requires, so that the read is not sent to
+// older nodes. A kind that is missing here is rejected. A new option for an existing kind raises the required version only for
+// the requests that use the option.
 var since = [...]uint8{
 	readPage: 1, readInfo: 1, readProof: 1,
 	readFeed: 2, readMarks: 2, readMessages: 2, readAccesses: 2, readSharing: 2, readThread: 2, readPins: 2,

@@ -11,7 +11,8 @@ import (
 // SharingMax is the maximum total number of users in one [SharingQuery].
 const SharingMax = 4096
 
-// Shared asks which of Users share the conversation Conv with User.
+// Shared is one question in a [SharingQuery]. It asks which of the users listed in Users are members of the conversation Conv
+// together with User.
 type Shared struct {
 	User  chat.UserID
 	Conv  chat.ConvID
@@ -27,8 +28,8 @@ func (s *Shared) walk(c *flat.Codec) {
 // SharingQuery sends several [Shared] questions to one Raft group.
 type SharingQuery struct{ In []Shared }
 
-// Sharing is the response to a [Shared] question. Is reports for each user whether they are also a member. In a direct
-// conversation, a user who has blocked User is reported as a non-member.
+// Sharing is the response to a [Shared] question. The field `Is` reports, for each listed user, whether that user is also a
+// member. In a direct conversation, a user who has blocked User is reported as a non-member.
 type Sharing struct {
 	Members int // the member count; 0 if User is not a member
 	Is      []bool
@@ -107,8 +108,8 @@ func shares(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, user
 	return s, nil
 }
 
-// sharesDirect handles a direct conversation, whose two members are permanently determined by its ID. At feature level
-// 2 or later, each has a read state row.
+// sharesDirect handles a direct conversation, whose two members are permanently determined by its ID. At feature level 2 or
+// later, each member has a read state row.
 func sharesDirect(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, users []chat.UserID, peer chat.UserID) (Sharing, error) {
 	s := Sharing{Is: make([]bool, len(users))}
 	mark, exists, err := rows.ReadMark(r, group, peer, conv)

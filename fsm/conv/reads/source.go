@@ -25,7 +25,7 @@ type Source struct {
 	Sender      chat.UserID
 	TimeMS      int64
 	ContentType string
-	Text        string // including the latest visible edit
+	Text        string // the text after the latest edit that the user may see
 	Structure   string // the message's JSON metadata
 	Revision    string // the JSON metadata of the latest visible edit
 
@@ -103,7 +103,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 		if err != nil {
 			return dst, err
 		}
-		// Only members may learn who else is one, and what the conversation is called.
+		// Only members may learn who the other members are and what the conversation's title is.
 		s.Shared = q.Peer == q.User || in.current() && peer.Role != chat.NoRole && peer.Sees(q.Seq)
 	}
 	return flat.Encode(dst, s.walk), nil

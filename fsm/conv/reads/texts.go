@@ -19,7 +19,7 @@ type Text struct {
 	Text   []byte
 }
 
-// Texts gives full-text search access to the messages of a conversation that one reader may see.
+// Texts is the view of a conversation that full-text search uses. It contains only the messages that one reader may see.
 type Texts struct{ in reading }
 
 // OpenTexts opens a conversation for searching by a user. It fails with not_found if the user has never been a member.
@@ -126,8 +126,8 @@ func TimeOf(r fsm.Reader, group uint32, p Place, seq chat.Seq) (timeMS int64, er
 	return e.TimeMS, err
 }
 
-// ScanHeads calls fn with the key prefix and the latest sequence number of each conversation that has changed after the
-// given Raft log index. It starts at the key prefix from, and stops when fn returns false.
+// ScanHeads calls fn with the key prefix and the latest sequence number of each conversation that has changed after the given
+// Raft log index. It starts at the key prefix `from`, and stops when fn returns false.
 func ScanHeads(r fsm.Reader, group uint32, from Place, after uint64, fn func(p Place, head chat.Seq) bool) error {
 	return rows.ScanHeads(r, group, from[:], func(p []byte, h rows.Head) bool { return h.Index <= after || fn(Place(p), h.Newest.Seq) })
 }

@@ -68,7 +68,7 @@ type unreadAnswers struct {
 	liftedMS int64         // time of the latest unread thread-only reply
 }
 
-// readAnswers returns the unread replies of a member whose read position in the conversation is read.
+// readAnswers returns a member's unread thread replies. The parameter `read` is the member's read position in the conversation.
 func readAnswers(r fsm.Reader, p *rows.Prefix, user chat.UserID, read chat.Seq) (u unreadAnswers, err error) {
 	threads, err := rows.ReadBehind(r, p, user, rows.ThreadsCounted)
 	if err != nil {
@@ -105,10 +105,11 @@ func (in *reading) pickAnswers(group uint32, user chat.UserID) error {
 	return err
 }
 
-// scanTimeline is like scan, for a page that omits thread-only replies. It skips long runs of omitted entries by using
-// their index rows, so its cost does not grow with the size of the threads.
+// scanTimeline is like scan, for a page that omits thread-only replies. It uses index rows to skip long stretches of
+// consecutive omitted entries, so its cost does not grow with the size of the threads.
 func (in *reading) scanTimeline(n *run, lo, hi chat.Seq, reverse bool, limit, bytes int) (more bool, err error) {
-	// At least one page entry separates any two runs, so the page is full before these runs are used up.
+	// Any two stretches of omitted entries are separated by at least one entry of the page, so the page is full before the scan
+	// passes the last stretch that is read here.
 	runs, err := rows.ReadQuiet(in.r, &in.prefix, lo, hi, reverse, limit+2)
 	if err != nil {
 		return false, err

@@ -9,19 +9,19 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Annotated is what conversation lists need to know about a conversation's quiet entries (see [Entry.Quiet]): edits,
-// deletions, reactions and thread-only replies. It excludes entries written below feature level 3.
+// Annotated is what conversation lists need to know about a conversation's quiet entries (see [Entry.Quiet]): edits, deletions,
+// reactions and thread-only replies. Annotated does not cover entries written below feature level 3.
 type Annotated struct {
 	Since    chat.Seq // the first quiet entry; 0 if there is none
 	ListedMS int64    // if the latest entries are quiet, the time of the entry before them; otherwise 0
 	Deleted  chat.Seq // the latest deleted message; [CountDeleted] is unnecessary for members who have read it
-	Quiet    chat.Seq // if the latest entries are quiet, the first entry of that run; otherwise 0
+	Quiet    chat.Seq // if the latest entries are quiet, the first of those entries; otherwise 0
 
 	Answer   chat.Seq // the latest thread-only reply; used like Deleted
 	AnswerMS int64    // the time of that reply
 }
 
-// Follow updates a for the entry e, which follows prev.
+// Follow updates the receiver for the new entry e. prev is the entry before e.
 func (a *Annotated) Follow(prev HeadInfo, e *View) {
 	if !e.Quiet() {
 		a.ListedMS, a.Quiet = 0, 0
@@ -37,7 +37,8 @@ func (a *Annotated) Follow(prev HeadInfo, e *View) {
 	}
 }
 
-// EndsRun reports whether e, the entry after prev, ends a run of quiet entries that is long enough for a row.
+// EndsRun reports whether the entry e ends a stretch of consecutive quiet entries (see [Entry.Quiet]) that is long enough to
+// get an index row. prev is the entry before e.
 func (a *Annotated) EndsRun(prev HeadInfo, e *View) bool {
 	return a.Quiet != 0 && prev.Seq+1-a.Quiet >= QuietRunMin && !e.Quiet()
 }
@@ -55,8 +56,8 @@ func DeletedBit(p *Prefix, no chat.MsgNo) (key []byte, bit Number) {
 	return p.Numbered(KindDeleted, chat.Seq(no/deletedPerRow)), 1 << (no % deletedPerRow)
 }
 
-// CountDeleted returns the number of deleted messages and thread-only replies whose message number is greater than
-// after.
+// CountDeleted returns the number of deleted messages and thread-only replies whose message number is greater than the
+// parameter `after`.
 func CountDeleted(r fsm.Reader, p *Prefix, after chat.MsgNo) (count uint64, err error) {
 	first, bit := DeletedBit(p, after+1)
 	left := deletedRowsMax

@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// The forms of an entry row, whose layout is form u8 ‖ entry ‖ [checkpoint] ‖ checksum. A packed entry also has the bit
-// [formPacked] set in its form.
+// The forms of an entry row, whose layout is form u8 ‖ entry ‖ [checkpoint] ‖ checksum. An entry in compact (packed) form also
+// has the bit [formPacked] set in its form.
 const (
 	FormPlain      byte = 0
 	FormSpanless   byte = 1 // a checkpoint in the old format, from before ID blocks
@@ -26,8 +26,8 @@ const (
 	NodeLevel       = 4
 )
 
-// Checkpoint is additional data in the row of every CheckpointEvery-th entry. It lets the state machine rebuild a
-// conversation's Merkle tree and deduplication state by reading at most that many rows.
+// Checkpoint is additional data in the row of every CheckpointEvery-th entry. The checkpoint lets the state machine rebuild a
+// conversation's Merkle tree and deduplication state by reading at most CheckpointEvery rows.
 type Checkpoint struct {
 	Nodes []merkle.Hash // the Merkle nodes that this entry completes, at levels NodeLevel, NodeLevel+1, …
 	Peaks []merkle.Hash // the tree's peaks after this entry, except the last one, which is the last element of Nodes
@@ -74,7 +74,7 @@ type Stored struct {
 	Size int    // size of the row in bytes
 
 	Packed bool // if set, Salt is zero until [Seed.Follow] or an [Unpacker] has computed it
-	Seed   Seed // set only in the first entry of a packed run
+	Seed   Seed // set only in the first of the consecutive packed entries that share the seed
 }
 
 func (e *Stored) decode(key, val []byte) error {
@@ -111,8 +111,8 @@ func (e *Stored) Checkpoint() (p Checkpoint, err error) {
 	return p, err
 }
 
-// OpenEntry verifies the checksum and the form of an entry row. It returns a cursor positioned at the entry, which may
-// be packed.
+// OpenEntry verifies the checksum and the form of an entry row. It returns a cursor positioned at the entry, which may be in
+// compact (packed) form.
 func OpenEntry(key, val []byte) (seq chat.Seq, form byte, c flat.Cursor[[]byte], err error) {
 	seq, ok := seqOf(key)
 	body, err := fsm.VerifyChecksum(key, val)
@@ -140,8 +140,8 @@ func ReadEntry(r fsm.Reader, p *Prefix, seq chat.Seq) (e Stored, err error) {
 	return e, err
 }
 
-// ScanEntries calls fn for each entry from first to last inclusive, or in reverse order. The rules of [fsm.Reader.Scan]
-// apply.
+// ScanEntries calls fn for each entry with a sequence number from `first` to `last` inclusive, in ascending or in reverse
+// order. The rules of [fsm.Reader.Scan] apply.
 func ScanEntries(r fsm.Reader, p *Prefix, first, last chat.Seq, reverse bool, fn func(e *Stored) (more bool, err error)) error {
 	var e Stored
 	visit := func(k, val []byte) (bool, error) {

@@ -25,7 +25,7 @@ type Conv struct {
 	Pins    Pins
 	Deleted bool
 	Trimmed Trimmed
-	Picture string  // the version of its [Picture], if it has one
+	Picture string  // the version of the avatar image ([Picture]), if there is one
 	Keys    Keyring // used by end-to-end encrypted conversations and users' key logs
 }
 
@@ -64,8 +64,8 @@ func (v *Conv) walk(c *flat.Codec) {
 	}
 }
 
-// ReadConv reads the main row of a conversation. taken reports that a different conversation has the same key prefix, a
-// hash collision that has never been observed.
+// ReadConv reads the main row of a conversation. The result `taken` is true if a different conversation has the same key
+// prefix. Such a hash collision has never been observed.
 func ReadConv[T flat.Bytes](r fsm.Reader, p *Prefix, conv T) (row Conv, ok, taken bool, err error) {
 	ok, err = Get(r, p.Numbered(KindConv), &row)
 	if ok && string(row.ID) != string(conv) {
@@ -116,8 +116,8 @@ func (v *Conv) Expired(atMS, nowMS int64) bool {
 	return v.Deleted || v.RetentionMS > 0 && atMS <= nowMS-v.RetentionMS
 }
 
-// After returns the intervals with their trimmed parts removed. Each interval keeps at least its last entry, so that a
-// reader can see that there was history even if all of it has been trimmed.
+// After returns the given intervals of entries without the entries that retention has trimmed. Each interval keeps at least its
+// last entry, so that a reader can see that there was history even if all of that history has been trimmed.
 func (t Trimmed) After(list []Interval, head chat.Seq) []Interval {
 	if t.Seq == 0 {
 		return list
@@ -133,15 +133,16 @@ func (t Trimmed) After(list []Interval, head chat.Seq) []Interval {
 	return list
 }
 
-// Textless reports whether an entry loses its body when it is trimmed. Messages and their edits do. Other entries keep
-// their bodies, because the members and settings are derived from them. In a deleted conversation, only the last entry,
-// which records the deletion, keeps its body.
+// Textless reports whether an entry loses its body when it is trimmed. Messages and their edits lose their bodies. Other
+// entries keep their bodies, because the members and settings are derived from them. In a deleted conversation, only the last
+// entry, which records the deletion, keeps its body.
 func (v *Conv) Textless(e *View, seq, last chat.Seq) bool {
 	return e.Type == chat.Message || e.Type == chat.Edit && e.Target != 1 || v.Deleted && seq < last
 }
 
-// directPrefix starts the IDs of direct conversations, end-to-end encrypted conversations and users' key logs. Other
-// IDs must not use it, or someone could create a group under the ID where two users expect their direct conversation.
+// directPrefix is the reserved prefix of the IDs of direct conversations, end-to-end encrypted conversations and users' key
+// logs. Other IDs must not use this prefix, or someone could create a group under the ID where two users expect their direct
+// conversation.
 const directPrefix = "d~"
 
 // IsReserved reports whether an ID has the reserved prefix, which unencrypted groups and channels may not use.

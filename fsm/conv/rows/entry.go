@@ -25,8 +25,8 @@ const (
 	flagsKnown     = flagTarget | flagFields | flagErased | flagThreadOnly | flagCapitals
 )
 
-// changesMax limits the member changes in a stored entry. The largest entry is a creation, which lists the creator and
-// the initial members.
+// changesMax limits the member changes in a stored entry. The largest entry is the one that creates a conversation, because it
+// lists the creator and the initial members.
 const changesMax = chat.MembersPerCommand + 1
 
 // Entry is a zero-copy view of an entry in its stored form.

@@ -5,15 +5,16 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Called holds the sequence numbers of the latest messages with @all and @here, or 0 if there is none. Such a message
-// writes one row regardless of the number of members. Each member's conversation list compares it with that member's
-// read position.
+// Called holds the sequence numbers of the latest messages with @all and @here, or 0 if there is none. Such a message writes
+// one row regardless of the number of members. Each member's conversation list compares these sequence numbers with that
+// member's read position.
 type Called struct{ All, Here chat.Seq }
 
 // CallsCounted is the maximum number of unread @all messages that are counted per conversation.
 const CallsCounted = 100
 
-// ReadCalls returns the messages with @all in the range from..to, latest first. Each has a row that stores its time.
+// ReadCalls returns the messages with @all whose sequence numbers are between `from` and `to`, latest first. Each such message
+// has an index row that stores the message's time.
 func ReadCalls(r fsm.Reader, p *Prefix, conv chat.ConvID, from, to chat.Seq, most int) (list []Mention, err error) {
 	err = r.Scan(p.Numbered(KindCall, from), p.Numbered(KindCall, to+1), true, func(k, val []byte) (bool, error) {
 		var timeMS Number

@@ -8,9 +8,9 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// At feature level 2 or later, each conversation has a head row ([Head]) and a read state row ([Mark]) for each member,
-// from which conversation lists (feeds) are built. They are written in the same transaction as the entry that changes
-// them. Each begins with the index of the Raft log entry that wrote it, which lets a client fetch only what has
+// At feature level 2 or later, each conversation has a head row ([Head]) and a read state row ([Mark]) for each member.
+// Conversation lists (feeds) are built from these rows. The rows are written in the same transaction as the entry that changes
+// them. Each row begins with the index of the Raft log entry that wrote it. That index lets a client fetch only what has
 // changed.
 
 // kindHead is the last byte of a head row's key in [fsm.AreaFeed], after the conversation's key prefix.
@@ -27,7 +27,7 @@ const (
 	Hidden   MarkFlags = 1 << 3
 	Private  MarkFlags = 1 << 4 // other members get no read or delivery receipts from the user
 	Blocks   MarkFlags = 1 << 5 // in a direct conversation: the other user is blocked
-	Wrote    MarkFlags = 1 << 6 // the user has sent a message, so no one else may register the name
+	Wrote    MarkFlags = 1 << 6 // the user has sent a message, so no one else may register the user name
 
 	Mentioned MarkFlags = 1 << 7 // the user has been mentioned since last reading all messages
 )
@@ -79,7 +79,7 @@ type Card struct {
 	Kind    chat.Kind // 0 once the conversation is deleted
 	Members int
 	Title   string
-	Picture string // as in [Conv]
+	Picture string // the version of the avatar image, as in [Conv]
 }
 
 // Walk encodes or decodes the fields of feature level 2. It omits Picture, which the enclosing structure stores at its
@@ -90,8 +90,8 @@ func (v *Card) Walk(c *flat.Codec) {
 	flat.Str(c, &v.Title, utf8.UTFMax*chat.TitleRunesMax)
 }
 
-// Head is a conversation's head row, with everything that conversation lists show for all members. It is a single row
-// because a list reads it for every conversation.
+// Head is a conversation's head row. It holds the data that conversation lists show identically for all members. The data is
+// kept in a single row because building a list reads it for every conversation.
 type Head struct {
 	Index     uint64
 	Newest    HeadInfo
@@ -133,7 +133,7 @@ func ReadHead(r fsm.Reader, p *Prefix) (h Head, ok bool, err error) {
 	return h, ok, err
 }
 
-// ScanHeads calls fn for each head row of a Raft group, starting at the key prefix from. The rules of [Scan] apply.
+// ScanHeads calls fn for each head row of a Raft group, starting at the key prefix `from`. The rules of [Scan] apply.
 func ScanHeads(r fsm.Reader, group uint32, from []byte, fn func(place []byte, h Head) bool) error {
 	lower, upper := append(fsm.AppendPrefix(nil, group, fsm.AreaFeed), from...), fsm.AppendPrefix(nil, group, fsm.AreaFeed+1)
 	return Scan(r, lower, upper, func(k []byte, h Head) bool { return fn(k[fsm.GroupBytes+1:PrefixBytes], h) })
@@ -147,8 +147,8 @@ func (p *Prefix) HeadKey(dst []byte) []byte {
 	return dst
 }
 
-// MarkKey appends the key of a user's read state row for a conversation. A user's rows are adjacent, because a
-// conversation list reads all of them. If conv is empty, the result is their common prefix.
+// MarkKey appends the key of a user's read state row for a conversation. A user's rows are adjacent, because a conversation
+// list reads all of them. If conv is empty, the result is the common key prefix of the user's read state rows.
 func MarkKey[T, U flat.Bytes](dst []byte, group uint32, user T, conv U) []byte {
 	p := PrefixOf(group, user)
 	p[fsm.GroupBytes] = fsm.AreaMark
@@ -174,8 +174,8 @@ func (h *HeadInfo) walk(c *flat.Codec) {
 	flat.Uint(c, &h.TimeMS)
 }
 
-// ReadTo advances the read position, which never decreases. It also advances the delivery position, unless the user
-// reads privately, because that would reveal the read position.
+// ReadTo advances the read position, which never decreases. It also advances the delivery position, unless the user has turned
+// read receipts off, because the delivery position would then reveal the read position.
 func (k *Mark) ReadTo(seq chat.Seq, no chat.MsgNo) {
 	if seq <= k.Read {
 		return
@@ -187,8 +187,8 @@ func (k *Mark) ReadTo(seq chat.Seq, no chat.MsgNo) {
 	k.Flags &^= Unread
 }
 
-// OfDeleted reports whether the row is a tombstone, because the conversation was deleted or the user's name was
-// vacated.
+// OfDeleted reports whether the row is a tombstone, which is the case if the conversation was deleted. It is also the case if
+// the access of an unregistered user name was revoked so that someone could register the name.
 func (k *Mark) OfDeleted() bool { return k.Role == chat.NoRole && k.Left.Seq == 0 }
 
 // MarkMembersMax is the largest number of members for which a conversation has read receipts.

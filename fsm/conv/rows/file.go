@@ -17,7 +17,7 @@ const KindFiles byte = 0x0c
 // the 16-byte file ID, and the value is empty.
 const KindErasedFile byte = 0x1c
 
-// FileKey identifies an uploaded file. It does not include the Raft group, so it stays the same when a slot moves.
+// FileKey identifies an uploaded file. The key does not include the Raft group, so the key stays the same when a slot moves.
 type FileKey struct {
 	Place [16]byte // the conversation's key prefix, whose first 12 bits are the slot
 	ID    chat.ClientID
@@ -77,7 +77,7 @@ const (
 	Expired  Where = 3 // deleted, because the file outlived the cluster's file retention
 )
 
-// File is the metadata row of an uploaded file that is attached to a message. It exists until the message's body is
+// File is the metadata row of an uploaded file that is attached to a message. The row exists until the message's body is
 // erased.
 type File struct {
 	Key     FileKey // taken from the row key
@@ -138,7 +138,7 @@ func DecodeFile(key, val []byte) (f File, err error) {
 	return f, err
 }
 
-// ScanFiles calls fn for each file of a Raft group whose key is greater than after, in key order, until fn returns
+// ScanFiles calls fn for each file of a Raft group whose key is greater than the key `after`, in key order, until fn returns
 // false. fn must not use r.
 func ScanFiles(r fsm.Reader, group uint32, after FileKey, fn func(File) bool) error {
 	return r.Scan(append(after.Row(group), 0), fsm.AppendPrefix(nil, group, fsm.AreaFile+1), false, func(k, val []byte) (bool, error) {
@@ -147,7 +147,8 @@ func ScanFiles(r fsm.Reader, group uint32, after FileKey, fn func(File) bool) er
 	})
 }
 
-// Orphans returns files whose objects must still be deleted from the S3 bucket. It returns no more than most.
+// Orphans returns files whose objects must still be deleted from the S3 bucket. The parameter `most` limits the number of
+// results.
 func Orphans(r fsm.Reader, group uint32, most int) (list []FileKey, err error) {
 	keys, err := Keys(r, GroupKey(group, 'F', ""), GroupKey(group, 'F'+1, ""), most)
 	for _, key := range keys {
@@ -175,7 +176,7 @@ func (u *Usage) Walk(c *flat.Codec) {
 
 func (u *Usage) walk(c *flat.Codec) { u.Walk(c) }
 
-// Add adds other, multiplied by sign, to the counter.
+// Add adds the usage `other`, multiplied by `sign`, to the counter.
 func (u *Usage) Add(other Usage, sign int64) {
 	u.Files += sign * other.Files
 	u.Bytes += sign * other.Bytes

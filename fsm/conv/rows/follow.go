@@ -9,9 +9,9 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Each follower of a thread has one of two rows. A follower who has read all replies has a row keyed by the thread, so
-// that the next reply can find the follower. That reply replaces it with a row keyed by the user, so that the user's
-// conversation list can find the thread. Further replies write nothing for that follower until they read the thread.
+// Each follower of a thread has one of two rows. A follower who has read all replies has a row keyed by the thread, so that the
+// next reply can find the follower. That reply replaces the row with a row keyed by the user, so that the user's conversation
+// list can find the thread. Further replies write nothing for that follower until the follower reads the thread.
 const (
 	followerCaughtUp byte = 0 // ‖ thread u64 ‖ user; a row without a user records that the first followers were written
 	followerBehind   byte = 1 // ‖ user str8 ‖ thread u64
@@ -46,7 +46,7 @@ func FollowerOf(key []byte) (thread chat.Seq, user chat.UserID, behind bool) {
 type Behind struct {
 	Thread     chat.Seq // from the key
 	First      chat.Seq // the first unread reply
-	ThreadOnly bool     // whether that reply is thread-only; if not, reading the conversation also reads it
+	ThreadOnly bool     // whether that reply is thread-only; if not, reading the conversation also marks the reply as read
 }
 
 func (b *Behind) walk(c *flat.Codec) {
@@ -65,8 +65,8 @@ func ReadBehind(r fsm.Reader, p *Prefix, user chat.UserID, most int) (list []Beh
 	return list, err
 }
 
-// Answers returns the sequence numbers of a thread's replies that are at least from. It returns the lowest ones in
-// ascending order or, if reverse is set, the highest ones in descending order.
+// Answers returns the sequence numbers of a thread's replies, ignoring replies before the sequence number `from`. It returns
+// the lowest numbers in ascending order or, if reverse is set, the highest numbers in descending order.
 func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most int) (seqs []chat.Seq, err error) {
 	err = r.Scan(p.Numbered(KindReply, thread, from), p.Numbered(KindReply, thread+1), reverse, func(k, _ []byte) (bool, error) {
 		seqs = append(seqs, LastSeq(k))
@@ -75,8 +75,8 @@ func Answers(r fsm.Reader, p *Prefix, thread, from chat.Seq, reverse bool, most 
 	return seqs, err
 }
 
-// Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. read is
-// the user's read position in the conversation. A result has Seq 0 if there is no such reply.
+// Unread returns the latest unread reply that is not deleted, and the latest such reply that is thread-only. The parameter
+// `read` is the user's read position in the conversation. A result has Seq 0 if there is no such reply.
 func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadOnly HeadInfo, err error) {
 	seqs, err := Answers(r, p, b.Thread, b.First, true, answersLookedMax)
 	if len(seqs) == answersLookedMax {
@@ -97,8 +97,9 @@ func (b *Behind) Unread(r fsm.Reader, p *Prefix, read chat.Seq) (newest, threadO
 	return newest, threadOnly, err
 }
 
-// FirstFollowers returns the users who follow a thread from its start, provided that they are members. They are the
-// author of the first message and the users that it mentions, or both users in a direct conversation.
+// FirstFollowers returns the users who follow a thread from its start, provided that they are members. These users are the
+// author of the thread's first message and the users that the message mentions. In a direct conversation, they are the two
+// members.
 func FirstFollowers(conv chat.ConvID, root *View) []chat.UserID {
 	if IsDirect(conv) {
 		return []chat.UserID{chat.UserID(root.Sender), PeerOf(conv, root.Sender)}

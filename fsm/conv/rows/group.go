@@ -17,8 +17,8 @@ func GroupKey(group uint32, letter byte, conv chat.ConvID) []byte {
 	return append(append(fsm.AppendPrefix(nil, group, fsm.AreaGroup), letter), conv...)
 }
 
-// ReadBackfill returns the key prefix of the next conversation that needs a head row and read state rows. next is empty
-// when the backfill is complete.
+// ReadBackfill returns the key prefix of the next conversation that needs a head row and read state rows. The result `next` is
+// empty when the backfill is complete.
 func ReadBackfill(r fsm.Reader, group uint32) (next []byte, begun bool, err error) {
 	key := BackfillKey(group)
 	next, begun, err = r.Get(key)
@@ -35,7 +35,7 @@ func HasFeeds(r fsm.Reader, group uint32) (bool, error) {
 	return ok && len(next) == 0, err
 }
 
-// NextConv returns the key prefix of the first conversation that has a row at or after the key from.
+// NextConv returns the key prefix of the first conversation that has a row at or after the key `from`.
 func NextConv(r fsm.Reader, from []byte) (place []byte, err error) {
 	upper := fsm.AppendPrefix(nil, binary.BigEndian.Uint32(from), fsm.AreaConv+1)
 	err = r.Scan(from, upper, false, func(k, _ []byte) (bool, error) {
@@ -51,8 +51,8 @@ func NextConv(r fsm.Reader, from []byte) (place []byte, err error) {
 // DeletedKey returns the key of the row that lists a conversation in [Deleted].
 func DeletedKey(group uint32, conv chat.ConvID) []byte { return GroupKey(group, 'E', conv) }
 
-// Deleted returns the deleted conversations of a group whose content has not been erased yet. It returns no more than
-// most.
+// Deleted returns the deleted conversations of a group whose content has not been erased yet. The parameter `most` limits the
+// number of results.
 func Deleted(r fsm.Reader, group uint32, most int) ([]chat.ConvID, error) {
 	return listed(r, DeletedKey(group, ""), DeletedKey(group, "\xff"), most)
 }
@@ -60,8 +60,8 @@ func Deleted(r fsm.Reader, group uint32, most int) ([]chat.ConvID, error) {
 // RetainedKey returns the key of the row that lists a conversation in [Retained].
 func RetainedKey(group uint32, conv chat.ConvID) []byte { return GroupKey(group, 'R', conv) }
 
-// Retained returns the conversations of a group that have a retention period and whose IDs sort after the given one. It
-// returns no more than most.
+// Retained returns the conversations of a Raft group that have a retention period, starting after the conversation ID `after`.
+// The parameter `most` limits the number of results.
 func Retained(r fsm.Reader, group uint32, after chat.ConvID, most int) ([]chat.ConvID, error) {
 	return listed(r, RetainedKey(group, after+"\x00"), RetainedKey(group, "\xff"), most)
 }

@@ -17,8 +17,8 @@ import (
 // blocks of the first block that is not older. A lookup therefore scans at most that many small rows, regardless of the
 // message rate.
 
-// SpanBlocks is the number of ID blocks in a span. Two spans cover 2,048 entries, which is how many may be appended
-// between the generation of a client ID and its entry.
+// SpanBlocks is the number of ID blocks in a span. Two spans cover 2,048 entries, so up to that many other entries may be
+// appended between the moment a client generates an ID and the moment the entry with that ID is appended.
 const SpanBlocks = 64
 
 // Spans holds the end times of the last two complete spans, or 0 for a span that does not exist yet.
@@ -31,7 +31,7 @@ func (s *Spans) End(seq chat.Seq, timeMS int64) {
 	}
 }
 
-// Has reports whether an ID can be found by its timestamp when it is stored in a block with the given end time.
+// Has reports whether a lookup by timestamp would find a client ID if the ID were stored in a block with the given end time.
 func (s *Spans) Has(id *chat.ClientID, end int64) bool {
 	ms, ok := id.TimeMS()
 	return ok && ms > s.Before && ms <= end

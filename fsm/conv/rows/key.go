@@ -5,7 +5,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// The kinds of rows for end-to-end encrypted conversations and users' key logs. They require feature level 3.
+// The kinds of rows for end-to-end encrypted conversations and users' key logs (the signed histories of their devices). These
+// rows require feature level 3.
 const (
 	KindBox      byte = 0x0e // ‖ seq u64 of a key ‖ member or device
 	KindKeyEvent byte = 0x0f // ‖ seq u64
@@ -58,7 +59,7 @@ func KeyEventOf(conv chat.ConvID, e *View) *KeyEvent {
 	return event
 }
 
-// KeyDebt is the state of a member's rate limit for key statements in one conversation. It works like a leaky bucket
+// KeyDebt is the state of a member's rate limit for key statements in one conversation. The limit works like a leaky bucket
 // that drains at 1 KiB per hour, and UntilMS is the time at which the bucket will be empty.
 type KeyDebt struct{ UntilMS int64 }
 

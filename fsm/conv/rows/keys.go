@@ -25,7 +25,7 @@ const (
 	KindReply      byte = 0x0a // ‖ seq u64 of the message that began the thread ‖ seq u64
 	KindInvitation byte = 0x0b // ‖ SHA-256 of its code
 	KindDeleted    byte = 0x10 // ‖ msg_no/64 u64; feature level 3
-	KindQuiet      byte = 0x11 // ‖ seq u64 that ends a run, see [QuietRunMin]; feature level 3
+	KindQuiet      byte = 0x11 // ‖ seq u64 that ends a stretch of quiet entries, see [QuietRunMin]; feature level 3
 	KindFollower   byte = 0x12 // see [CaughtUpKey] and [BehindKey]; feature level 3
 	KindCall       byte = 0x13 // ‖ seq u64 of a message with @all; feature level 3
 	KindPicture    byte = 0x1a // one row; feature level 3
@@ -101,7 +101,7 @@ func ReactionKey(p *Prefix, seq chat.Seq, user chat.UserID) []byte {
 	return append(p.Numbered(KindReaction, seq), user...)
 }
 
-// PrefixAt returns the Prefix for place, which is a conversation's key prefix without the group and the area.
+// PrefixAt returns the Prefix for the parameter `place`, which is a conversation's key prefix without the group and the area.
 func PrefixAt(group uint32, place []byte) *Prefix {
 	return (*Prefix)(append(fsm.AppendPrefix(make([]byte, 0, PrefixBytes), group, fsm.AreaConv), place...))
 }

@@ -31,8 +31,8 @@ func ReadMember[T flat.Bytes](r fsm.Reader, p *Prefix, user T) (row Member, ok b
 	return row, ok, err
 }
 
-// Change sets the user's role as of the entry seq, and opens or closes the interval of entries that the user may read.
-// It returns false if the intervals are inconsistent with the old role.
+// Change sets the user's role as of the entry seq, and opens or closes the interval of entries that the user may read. It
+// returns false if the member's stored intervals are inconsistent with the old role.
 func (m *Member) Change(seq chat.Seq, role chat.Role, policy chat.HistoryPolicy) bool {
 	last := len(m.Intervals) - 1
 	switch joins := m.Role == chat.NoRole && role != chat.NoRole; {
@@ -80,8 +80,8 @@ func (a Access) Sees(seq chat.Seq) bool {
 	return false
 }
 
-// Invitation is the row of an invitation. It is kept until it expires, even if it is used up, so that a delayed retry
-// of its creation cannot reset it.
+// Invitation is the row of an invitation. The row is kept until the invitation expires, even if no uses remain. Otherwise a
+// delayed retry of the command that created the invitation would restore its uses.
 type Invitation struct {
 	By        chat.UserID
 	Role      chat.Role

@@ -29,14 +29,14 @@ func MentionKey[T ~string | ~[]byte](group uint32, user T, m Mention) []byte {
 	return binary.BigEndian.AppendUint64(append(append(key, m.Conv...), 0), ^uint64(m.Seq))
 }
 
-// ReadMentions returns a user's mentions in a Raft group, latest first and no more than most. It starts after the
-// mention behind, or at the latest mention if behind is the zero value.
+// ReadMentions returns a user's mentions in a Raft group, latest first. The parameter `most` limits the number of results. The
+// list continues after the mention `behind`, or starts at the latest mention if `behind` is the zero value.
 func ReadMentions(r fsm.Reader, group uint32, user chat.UserID, behind Mention, most int) (list []Mention, err error) {
 	return readMentions(r, group, user, behind, most, true)
 }
 
-// ReadCountedMentions returns a user's latest mentions in a Raft group, excluding those in thread-only replies. The
-// excluded mentions become read with their thread and not with the conversation; see [InThread].
+// ReadCountedMentions returns a user's latest mentions in a Raft group, excluding those in thread-only replies. The excluded
+// mentions are marked as read when the user reads their thread, not when the user reads the conversation; see [InThread].
 func ReadCountedMentions(r fsm.Reader, group uint32, user chat.UserID, most int) ([]Mention, error) {
 	return readMentions(r, group, user, Mention{}, most, false)
 }

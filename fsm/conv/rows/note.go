@@ -44,7 +44,7 @@ func ReadNote(r fsm.Reader, p *Prefix, seq chat.Seq) (n Note, err error) {
 	return n, err
 }
 
-// ReadNotes reads the notes of the messages from first to last into a map.
+// ReadNotes reads the notes of the messages with sequence numbers from `first` to `last` into a map.
 func ReadNotes(r fsm.Reader, p *Prefix, first, last chat.Seq, into map[chat.Seq]Note) (err error) {
 	if first == last { // a point read is faster, because the store's Bloom filter rules out most missing notes
 		into[first], err = ReadNote(r, p, first)
@@ -81,8 +81,8 @@ func (n *Note) Replied(by chat.UserID, ms int64) {
 	n.RepliedMS, n.Repliers = ms, chat.AddReplier(n.Repliers, by)
 }
 
-// ThreadOf returns the first message of the thread that contains the message seq. answers is the message that seq
-// replies to. If it is 0, the result is seq itself.
+// ThreadOf returns the first message of the thread that contains the message seq. The parameter `answers` is the message that
+// seq replies to. If `answers` is 0, the result is seq itself.
 func ThreadOf(r fsm.Reader, p *Prefix, seq, answers chat.Seq) (chat.Seq, error) {
 	if answers == 0 {
 		return seq, nil
@@ -94,11 +94,12 @@ func ThreadOf(r fsm.Reader, p *Prefix, seq, answers chat.Seq) (chat.Seq, error) 
 	return answers, err
 }
 
-// Edited adds an edit to the note. If that exceeds the limit, it removes an old edit and returns it. The caller must
-// erase that edit's text immediately, because deleting the message erases only the listed edits.
+// Edited adds an edit to the note. If the note then lists too many edits, Edited removes one older edit from the note and
+// returns that edit. The caller must erase that edit's text immediately, because deleting the message erases only the listed
+// edits.
 //
-// The removed edit is the one that was superseded after the fewest entries. The intermediate steps of a streamed bot
-// response are therefore dropped before a version that someone replied to or last saw before leaving.
+// The removed edit is the one that was superseded after the fewest entries. The intermediate steps of a streamed bot response
+// are therefore dropped first. A version that a user replied to, or last saw before leaving the conversation, is kept longer.
 func (n *Note) Edited(seq chat.Seq) (dropped chat.Seq) {
 	n.Edits = append(n.Edits, seq)
 	if len(n.Edits) <= chat.EditsKept {
@@ -124,8 +125,8 @@ type Reply struct {
 	Deleted bool
 }
 
-// Recount updates the reply count and the repliers after a reply by sender was deleted. newest holds the thread's last
-// [RecountMax] replies, in ascending order.
+// Recount updates the reply count and the repliers after a reply by sender was deleted. The parameter `newest` holds the
+// thread's last [RecountMax] replies, in ascending order.
 func (n *Note) Recount(sender chat.UserID, newest []Reply) {
 	left, whole := n.Replies-1, len(newest) < RecountMax
 	n.Repliers = slices.DeleteFunc(n.Repliers, func(u chat.UserID) bool { return u == sender })

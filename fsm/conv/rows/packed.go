@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// A run consists of the entries after one checkpoint, up to and including the next. At feature level 3 or later, a run
-// may be packed: its first row stores a [Seed], and no row stores a salt. A run is packed either completely or not at
+// A run consists of the entries after one checkpoint, up to and including the next checkpoint. At feature level 3 or later, a run
+// may be packed (stored in compact form): its first row stores a [Seed], and no row stores a salt. A run is packed either completely or not at
 // all, and a packed run never contains an erased entry (ADR 0078). A packed entry has this layout:
 //
 //	type u8 ‖ flags u8 ‖ (seq − msg_no) uvarint ‖ sender str8 ‖ device str8 ‖ content_type str8 ‖ time_ms u48 ‖
@@ -20,17 +20,20 @@ import (
 // The fields that are the same in all messages of a sender come first and are adjacent, so that the store compresses
 // them well.
 
-// formPacked is the bit in a row's form byte that marks a packed entry.
+// formPacked is the bit in a row's form byte that marks an entry as packed, which means stored in compact form without its
+// salt.
 const formPacked byte = 4
 
 // timeBytes is the length of the timestamp at the start of a UUIDv7. Entry timestamps fit into the same length.
 const timeBytes = 6
 
-// RunStart returns the first entry of the run that contains seq.
+// RunStart returns the first sequence number of the run that contains the entry seq. A run consists of the consecutive entries
+// after one checkpoint, up to and including the next checkpoint.
 func RunStart(seq chat.Seq) chat.Seq { return seq - chat.Seq(PlaceInBlock(seq)) }
 
-// Seed is the secret from which the salts of a packed run are derived. It is zero for a run that is not packed. It is
-// never sent to readers, and must be purged from disk as soon as any message in the run is erased.
+// Seed is the secret from which the salts of a packed run are derived. A packed run is a block of consecutive entries that are
+// stored in compact form, without their salts. The seed is zero for a run that is not packed. The seed is never sent to
+// readers, and must be purged from disk as soon as any message in the run is erased.
 type Seed chat.Salt
 
 // IsZero reports whether there is no seed.
@@ -44,8 +47,8 @@ func (s *Seed) Salt(seq chat.Seq) chat.Salt {
 	return chat.Salt(sum[:len(chat.Salt{})])
 }
 
-// Follow sets the salt of a packed entry. It must be called for the entries of a run in order, and takes the seed from
-// the run's first entry.
+// Follow computes and sets the salt of an entry that is stored in compact (packed) form. Call it in order for the consecutive
+// entries that share a seed, because it takes the seed from the first of those entries.
 func (s *Seed) Follow(e *Stored) error {
 	if e.Seq == RunStart(e.Seq) {
 		*s = e.Seed
@@ -61,7 +64,8 @@ func (s *Seed) Follow(e *Stored) error {
 
 func errRun() error { return Corrupt(opRow, "a run of entries is only partly compressed") }
 
-// AppendRow appends an entry's row without its checkpoint and checksum. The entry is packed unless seed is zero.
+// AppendRow appends an entry's row without its checkpoint and checksum. Unless seed is zero, the entry is written in compact
+// (packed) form, without its salt.
 func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte {
 	if seed.IsZero() {
 		return AppendStored(append(dst, form), v)
@@ -84,7 +88,8 @@ func AppendRow(dst []byte, form byte, seq chat.Seq, v *View, seed *Seed) []byte 
 	return dst
 }
 
-// parsePacked reads the packed entry e.Seq from the front of c.
+// parsePacked decodes an entry in compact (packed) form from the front of c. e.Seq must already be set to the entry's sequence
+// number.
 func (e *Stored) parsePacked(c *flat.Cursor[[]byte]) {
 	v := &e.View
 	flags := v.parseType(c)
@@ -123,11 +128,11 @@ func timeOf(b []byte) (ms int64) {
 // in as a second step, because no other read is allowed during a scan.
 type Unpacker struct {
 	entry []byte
-	seeds map[chat.Seq]Seed // keyed by the first entry of the run
+	seeds map[chat.Seq]Seed // keyed by the sequence number of the entry that stores the seed
 }
 
-// Entry returns the stored form of the entry in a row. The result is valid until the next call or read. If saltAt is
-// not 0, the salt at that offset is zeroed, and the caller must fill it in with [Unpacker.Salt].
+// Entry returns the stored form of the entry in a row. The result is valid until the next call or read. If saltAt is not 0, the
+// result has zeros in place of the salt at that offset, and the caller must fill in the salt with [Unpacker.Salt].
 func (u *Unpacker) Entry(key, val []byte) (seq chat.Seq, entry []byte, saltAt int, err error) {
 	var e Stored
 	if err := e.decode(key, val); err != nil {
@@ -154,7 +159,8 @@ func (u *Unpacker) keep(e *Stored) {
 	u.seeds[e.Seq] = e.Seed
 }
 
-// Salt returns the salt of a packed entry. It reads the first row of the run, unless it already has the seed.
+// Salt returns the salt of an entry that is stored in compact (packed) form. Unless the Unpacker already has the entry's seed,
+// Salt reads the row that stores the seed.
 func (u *Unpacker) Salt(r fsm.Reader, p *Prefix, seq chat.Seq) (chat.Salt, error) {
 	seed, ok := u.seeds[RunStart(seq)]
 	if !ok {

@@ -7,13 +7,14 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// QuietRunMin is the minimum length at which a run of quiet entries (see [Entry.Quiet]) gets an index row when it ends.
-// The row's key has the run's last sequence number, and its value has the first. Scanning a shorter run is no slower
-// than skipping it.
+// QuietRunMin is the minimum length of a stretch of consecutive quiet entries (see [Entry.Quiet]) that gets an index row when
+// the stretch ends. The row's key contains the last sequence number of the stretch, and the row's value contains the first. A
+// shorter stretch needs no row, because scanning it is no slower than skipping it.
 const QuietRunMin = 16
 
-// ReadQuiet returns the long runs of quiet entries between lo and hi, clipped to that range. It returns the lowest runs
-// in ascending order or, if reverse is set, the highest in descending order. It may return a few more than most.
+// ReadQuiet returns the long stretches of consecutive quiet entries (see [Entry.Quiet]) between lo and hi, clipped to that
+// range. It returns the lowest stretches in ascending order or, if reverse is set, the highest in descending order. The result
+// may exceed the limit `most` by a few stretches.
 func ReadQuiet(r fsm.Reader, p *Prefix, lo, hi chat.Seq, reverse bool, most int) (runs []Interval, err error) {
 	head, _, err := ReadHead(r, p)
 	if err != nil || head.Annotated.Since == 0 {
@@ -36,7 +37,7 @@ func ReadQuiet(r fsm.Reader, p *Prefix, lo, hi chat.Seq, reverse bool, most int)
 	if err := scan(lo, hi, reverse, most); err != nil {
 		return nil, err
 	}
-	if reverse || len(runs) < most { // a run that extends past hi has its row at a higher key, or is still open
+	if reverse || len(runs) < most { // a stretch that extends past hi has its row at a higher key, or has not ended yet
 		err = scan(hi, End, false, 1)
 		if open := head.Annotated.Quiet; open != 0 {
 			take(Interval{From: open, To: head.Newest.Seq})

@@ -13,10 +13,10 @@ const (
 	RefusersMax = 1024 // users per conversation; a new user evicts the next one in ID order
 )
 
-// Refusal records a command that was rejected because of the conversation's state at the time, such as its members and
-// their roles. The client treats the rejection as final, but another node may still hold an earlier attempt of the same
-// command, which could succeed after the state has changed. The rejection is therefore stored and returned for every
-// later attempt (V7). Rejections that depend only on the command do not need to be stored.
+// Refusal records a command that was rejected because of the conversation's state at the time, such as its members and their
+// roles. The client treats the rejection as final, but another node may still hold an earlier attempt of the same command,
+// which could succeed after the state has changed. The rejection is therefore stored and returned for every later attempt
+// (invariant V7). Rejections that depend only on the command do not need to be stored.
 type Refusal struct {
 	ID   chat.ClientID
 	Code chat.Code

@@ -118,7 +118,7 @@ func Each[T any, P pointer[T]](r fsm.Reader, p *Prefix, kind byte, fn func(name 
 	return Scan[T, P](r, p.Key(nil, kind), p.Key(nil, kind+1), func(k []byte, row T) bool { return fn(k[PrefixBytes+1:], row) })
 }
 
-// Keys returns the first keys in [lower, upper), no more than most.
+// Keys returns the first keys in the range [lower, upper). The parameter `most` limits the number of results.
 func Keys(r fsm.Reader, lower, upper []byte, most int) (keys [][]byte, err error) {
 	err = r.Scan(lower, upper, false, func(k, _ []byte) (bool, error) {
 		keys = append(keys, slices.Clone(k))
@@ -129,7 +129,7 @@ func Keys(r fsm.Reader, lower, upper []byte, most int) (keys [][]byte, err error
 
 const opRow = "read conversation"
 
-// Corrupt returns an error with the code corrupt, for stored or received data that is invalid.
+// Corrupt returns an error with the code `corrupt`, for stored or received data that is invalid.
 func Corrupt(op, msg string) error { return chat.E(op, chat.Corrupt, msg, nil) }
 
 // malformed returns the error for a row that cannot be decoded. It omits the end of the key, which may contain a user

@@ -9,10 +9,10 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// Summary duplicates the state that an append needs in addition to the conversation's [Head]. The original rows are
-// scattered among the messages, across several blocks and tables, whereas hundreds of summaries fit into one block.
-// Summaries exist at feature level 3 or later. They contain no text, so the seed is the only field that a deletion has
-// to purge.
+// Summary is a row with a copy of the state that is needed to append an entry, apart from the state in the conversation's
+// [Head]. The original rows are scattered among the messages, across several blocks and tables of the storage engine, whereas
+// hundreds of summaries fit into one block. Summaries exist at feature level 3 or later. They contain no text, so the salt
+// [Seed] is the only field that must be purged when a message is deleted.
 type Summary struct {
 	Seq   chat.Seq // the entry that Peaks, Seed and IDState refer to, which may not be the latest
 	Peaks []merkle.Hash

@@ -16,12 +16,12 @@ type Tail struct {
 	ConvID chat.ConvID
 	HeadInfo
 	Tree merkle.Range
-	Seed Seed // the seed of the run that the next entry continues
+	Seed Seed // the seed from which the next entry's salt is derived, if any
 
 	IDState
 	SavedMax int64      // the latest timestamp among the client IDs that are not in Recent
 	Recent   []RecentID // latest first
-	Partial  bool       // Recent is not filled in, because the tail was built from a [Summary]
+	Partial  bool       // Recent is not filled in, because this Tail was built from a [Summary]
 }
 
 // RecentID is a client ID that will be saved to the rows at the next checkpoint.
@@ -31,8 +31,8 @@ type RecentID struct {
 	Seq    chat.Seq
 }
 
-// LoadTail rebuilds a conversation's tail by reading from the last checkpoint at or before known. known should be a
-// recent entry, or 0 to look up the latest one.
+// LoadTail rebuilds a conversation's [Tail] from its most recent entries. It starts reading at the last checkpoint at or before
+// the sequence number `known`. Pass the number of a recent entry as `known`, or 0 to have LoadTail look up the latest entry.
 func LoadTail(r fsm.Reader, p *Prefix, conv chat.ConvID, known chat.Seq) (*Tail, error) {
 	if known == 0 {
 		if err := ScanEntries(r, p, 1, End, true, func(e *Stored) (bool, error) { known = e.Seq; return false, nil }); err != nil {

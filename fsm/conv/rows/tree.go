@@ -85,7 +85,7 @@ func (s *Nodes) Node(level int, index uint64) (merkle.Hash, error) {
 	return fold(leaves[at : at+1<<level]), nil
 }
 
-// fold returns the root of a complete subtree with at most half a block of leaves.
+// fold returns the root of a complete subtree that has at most CheckpointEvery/2 leaves.
 func fold(leaves []merkle.Hash) merkle.Hash {
 	var r merkle.Range
 	for _, l := range leaves {

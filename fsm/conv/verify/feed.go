@@ -71,8 +71,8 @@ func (v *verifier) marks() (count int, err error) {
 	return count, nil
 }
 
-// numbers verifies that the message number in a read state row, and the time if timed is set, match the entry that the
-// row refers to.
+// numbers verifies that the message number in a read state row matches the entry that the row refers to. If the parameter
+// `timed` is true, it also verifies the time.
 func (v *verifier) numbers(user chat.UserID, got rows.HeadInfo, timed bool) error {
 	want := rows.HeadInfo{}
 	if got.Seq > 0 && got.Seq <= v.at.Seq {

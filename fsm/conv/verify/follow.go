@@ -14,7 +14,7 @@ func (v *verifier) changes(e *rows.Stored) error {
 	for _, ch := range rows.ChangeList(&e.View) {
 		row := cmp.Or(v.users[ch.User], &rows.Member{})
 		v.users[ch.User], v.want[string(rows.Named(&v.prefix, rows.KindMember, ch.User))] = row, row
-		if e.Type != chat.Created && len(e.Device) == 0 { // the name was vacated
+		if e.Type != chat.Created && len(e.Device) == 0 { // written by a Vacate command, which revokes an unregistered name's access
 			*row = rows.Member{}
 			if e.Type == chat.MemberRemoved {
 				delete(v.want, string(rows.Named(&v.prefix, rows.KindMember, ch.User)))
@@ -189,7 +189,8 @@ func (v *verifier) note(seq chat.Seq) *rows.Note {
 	return n
 }
 
-// checkErased verifies that exactly the deleted messages, their edits and the dropped edits have had their text erased.
+// checkErased verifies which entries have had their text erased. They must be exactly the deleted messages, the edits of those
+// messages, and the edits that were dropped to stay within the limit on edits.
 func (v *verifier) checkErased() error {
 	erased := v.dropped
 	for seq, n := range v.notes {

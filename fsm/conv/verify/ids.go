@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// verifyBlock is the expected content of an ID block, with the spans as they were before it.
+// verifyBlock is the expected content of an ID block, together with the [rows.Spans] from before the block was written.
 type verifyBlock struct {
 	end    chat.Seq
 	timeMS int64

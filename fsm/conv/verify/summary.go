@@ -36,7 +36,7 @@ func (v *verifier) followSummary(e *rows.Stored) error {
 	return nil
 }
 
-// countSummaries returns an error if the group has more summary rows than were verified against an entry.
+// countSummaries returns an error if the Raft group has summary rows that were not verified against any entry.
 func countSummaries(r fsm.Reader, group uint32, compared int) error {
 	lower, upper := fsm.AppendPrefix(nil, group, fsm.AreaSummary), fsm.AppendPrefix(nil, group, fsm.AreaSummary+1)
 	extra := -compared

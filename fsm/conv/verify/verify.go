@@ -83,7 +83,7 @@ type verifier struct {
 	listed bool // the conversation has a head row
 
 	summary    rows.Summary
-	idState    rows.IDState // of the last checkpoint before the summary
+	idState    rows.IDState // the client ID state of the last checkpoint before the summary
 	summarized bool         // the summary row has been verified
 
 	at      rows.HeadInfo // the entry that was checked last
@@ -106,7 +106,7 @@ type verifier struct {
 	replies   map[chat.Seq][]reply       // the replies in each thread
 	deleted   []chat.Seq                 // messages that do not count as unread, at feature level 3 or later
 	dropped   []chat.Seq                 // edits that were dropped to stay within the limit
-	mentioned map[chat.Seq][]chat.UserID // by message
+	mentioned map[chat.Seq][]chat.UserID // the mentioned users of each message
 	files     []sentFile
 	annotated rows.Annotated
 	called    rows.Called // considers only messages that are not erased
