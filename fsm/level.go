@@ -101,7 +101,7 @@ func ReadLevel(r Reader, group uint32) (Level, error) {
 	}
 	level := Level(levelOrder(group).Uint32(body))
 	if level < Level1 || level > LevelMax {
-		return 0, invariant.Broken("this version supports the feature level of the stored state", "level", level, "known", LevelMax)
+		return 0, invariant.Broken("the stored state has a feature level that this version does not support", "level", level, "known", LevelMax)
 	}
 	return level, nil
 }

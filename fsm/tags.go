@@ -229,7 +229,7 @@ func KeyOf(cmd []byte) (key string, isKeyed bool, err error) {
 	}
 	f := ReadFields(body)
 	if !f.Next() || f.Num != 1 || f.varint {
-		return "", false, malformed("it has no key")
+		return "", false, malformed("the conversation or user ID that routes the command is missing")
 	}
 	return string(f.val), true, nil
 }
@@ -237,15 +237,15 @@ func KeyOf(cmd []byte) (key string, isKeyed bool, err error) {
 // Split splits an encoded command into its tag and its body. The returned body shares memory with cmd.
 func Split(cmd []byte) (tag Tag, body []byte, err error) {
 	if len(cmd) > CommandBytesMax {
-		return 0, nil, chat.E(opDecode, chat.TooLarge, "a command has at most 1 MiB", nil)
+		return 0, nil, chat.E(opDecode, chat.TooLarge, "the command is too large: the limit is 1 MiB", nil)
 	}
 	v, n := consumeVarint(cmd)
 	if n <= 0 || v&7 != uint64(protowire.BytesType) || v>>3 == 0 || v>>3 > uint64(protowire.MaxValidNumber) {
-		return 0, nil, malformed("its tag")
+		return 0, nil, malformed("the command tag is invalid")
 	}
 	size, m := consumeVarint(cmd[n:])
 	if m <= 0 || size != uint64(len(cmd)-n-m) {
-		return 0, nil, malformed("its length")
+		return 0, nil, malformed("the declared length is invalid or does not match the size of the command")
 	}
 	if tag = Tag(v >> 3); LevelOf(tag) == 0 {
 		return 0, nil, UnknownTag(tag)

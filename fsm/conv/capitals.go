@@ -47,7 +47,7 @@ func readCapitalized(body []byte) (Capitalized, error) {
 	tag, inner, _ := fsm.Split(c.Command)
 	key, keyed, _ := fsm.KeyOf(c.Command)
 	if !keyed || key != string(c.Conv) || tag == fsm.TagCapitals || fsm.LevelOf(tag) > fsm.Level3 {
-		return c, chat.E("decode", chat.Invalid, "the wrapped command is malformed, cannot be wrapped, or refers to a different conversation", nil)
+		return c, chat.E("decode", chat.Invalid, "the command inside a Capitalized command is malformed, unsupported, or for another conversation", nil)
 	}
 	return c, Check(tag, inner)
 }

@@ -182,7 +182,7 @@ func (m *Machine) moveFile(c *MoveFile) (res fsm.Result, err error) {
 	case c.To == rows.InBucket:
 		return res, m.moveToBucket(&f, kept)
 	case c.To != rows.Expired:
-		return fsm.Refuse(chat.Invalid, "invalid file state: a file can only be moved to the bucket or expired"), nil
+		return fsm.Refuse(chat.Invalid, "invalid file state: a file can only be marked as moved to the S3 bucket or as expired"), nil
 	case !kept:
 		return res, nil
 	}

@@ -188,7 +188,7 @@ func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	case !chat.ValidID(c.Device):
 		return badDevice, nil
 	case slices.Contains(c.Changes, chat.Change{User: a.user}):
-		return fsm.Refuse(chat.Invalid, "you cannot leave in a request that creates a key, because you would know that key: use a members request"), nil
+		return fsm.Refuse(chat.Invalid, "you cannot leave in a request that creates a key, because you would know that key: send a `members` request"), nil
 	case c.Seen != a.h.Keys.Seen:
 		return staleSeen, nil
 	}
@@ -238,7 +238,7 @@ func (a *action) boxesFit(c *Key) (bool, error) {
 func (m *Machine) userKey(c *Key) (fsm.Result, error) {
 	switch res := c.check(c.Conv); {
 	case c.Sender == "" || chat.KeyLogUser(c.Conv) != c.Sender:
-		return fsm.Refuse(chat.Forbidden, "you can write only to your own key log"), nil
+		return fsm.Refuse(chat.Forbidden, "you can write only to your own key log (the history of your devices and their keys)"), nil
 	case res.Refused():
 		return res, nil
 	case len(c.Changes) > 0:

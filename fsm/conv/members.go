@@ -24,7 +24,7 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 		return a.keep(a.h.membersOnly())
 	}
 	if c.needsKey() {
-		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in a private conversation requires a new key: use the key request"), nil
+		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in a private conversation requires a new key: send a `key` request instead"), nil
 	}
 	return a.changeMembers(c.Changes, a.role)
 }

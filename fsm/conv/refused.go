@@ -58,7 +58,7 @@ func (m *Machine) refuse(h *hot, user []byte, id *chat.ClientID, res fsm.Result)
 		return res, nil
 	}
 	if !slices.Contains(rows.KeptCodes[:], res.Code) {
-		return fsm.Result{}, invariant.Broken("a rejection that must be stored has an error code that cannot be stored", "code", res.Code)
+		return fsm.Result{}, invariant.Broken("cannot store the rejection of a request: the row format does not support its error code", "code", res.Code)
 	}
 	var list rows.Refusals
 	key := rows.Named(&h.Prefix, rows.KindRefused, user)
@@ -103,7 +103,7 @@ func (m *Machine) countRefuser(h *hot, key []byte) error {
 		return err
 	}
 	if gone == nil {
-		return invariant.Broken("the conversation counts users with stored rejections, but has no rejection rows", "conv", h.ID, "count", h.Refusers)
+		return invariant.Broken("the count of users with stored rejections is not zero, but no rejection is stored", "conv", h.ID, "count", h.Refusers)
 	}
 	return m.tx.W.Delete(gone[0])
 }

@@ -81,7 +81,7 @@ func (l *Log) Apply(ms int64, cmds ...fsm.Command) ([]fsm.Result, error) {
 	var err error
 	l.Results, err = l.Machine.Apply(l.Store, l.Index, payload, l.Results[:0])
 	if err == nil && len(l.Results) != len(cmds) {
-		err = fmt.Errorf("%d results for %d commands", len(l.Results), len(cmds))
+		err = fmt.Errorf("the state machine returned %d results for %d commands", len(l.Results), len(cmds))
 	}
 	return l.Results, err
 }
@@ -104,7 +104,7 @@ func (l *Log) Must(tb testing.TB, ms int64, c fsm.Command) chat.Ack {
 		tb.Fatalf("Apply(%+v) = %v, want no error", c, err)
 	}
 	if res[0].Code != chat.OK {
-		tb.Fatalf("Apply(%+v) was refused: %s %s", c, res[0].Code, res[0].Msg)
+		tb.Fatalf("Apply(%+v) was rejected: %s %s", c, res[0].Code, res[0].Msg)
 	}
 	return res[0].Ack
 }

@@ -156,7 +156,7 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		c.level2 = chat.Seq(len(c.Entries))
 	}
 	if told := chat.CodeOf(got.Err("apply")); told != m.told(cmd, want.Code) {
-		return fmt.Errorf("%T %.300v at %d: refused with %q and told as %q", cmd, cmd, ms, got.Code, told)
+		return fmt.Errorf("%T %.300v at time %d ms: rejected with code %q, but the client gets the unexpected code %q", cmd, cmd, ms, got.Code, told)
 	}
 	got.Msg = ""
 	if got.Ack.Seq != 0 {
@@ -169,7 +169,7 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	}
 	got.Ack.Root, got.Ack.RootSize = chat.Hash{}, 0
 	if got.Code != want.Code || got.Ack != want.Ack {
-		return fmt.Errorf("%T %.300v at %d:\ngot  %+v\nwant %+v", cmd, cmd, ms, got, want)
+		return fmt.Errorf("%T %.300v at time %d ms:\ngot  %+v\nwant %+v", cmd, cmd, ms, got, want)
 	}
 	return nil
 }

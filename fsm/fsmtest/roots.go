@@ -24,11 +24,11 @@ func (m *Model) CheckRoots() error {
 			return fmt.Errorf("seq %d was acknowledged under a root of %d entries, there are %d", seq, size, len(r.conv.Entries))
 		}
 		if got, want := r.ack.Root, r.conv.Root(int(size)); got != want {
-			return fmt.Errorf("seq %d was acknowledged under the root %x of %d entries, want %x", seq, got, size, want)
+			return fmt.Errorf("seq %d was acknowledged with the Merkle root %x over %d entries, want %x", seq, got, size, want)
 		}
 		for _, e := range r.conv.Entries[min(r.known, size):size] {
 			if e.Type != chat.Message {
-				return fmt.Errorf("seq %d was acknowledged under a root of %d entries, which reaches over the change at %d", seq, size, e.Seq)
+				return fmt.Errorf("seq %d was acknowledged with a Merkle root over %d entries, including the non-message entry at seq %d", seq, size, e.Seq)
 			}
 		}
 	}

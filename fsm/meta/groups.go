@@ -224,7 +224,7 @@ func (g *growth) steer(d SteerBalance) fsm.Result {
 		b.Wanted = false
 		b.Reserved = slices.DeleteFunc(b.Reserved, func(r shard.Reservation) bool { return g.m.GroupOf(r.Slot) != r.Group })
 	default:
-		return fsm.Refuse(chat.Invalid, "unknown balancing action")
+		return fsm.Refuse(chat.Invalid, "unknown action for slot rebalancing")
 	}
 	return fsm.Result{}
 }

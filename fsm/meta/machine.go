@@ -164,7 +164,7 @@ func applyBootstrap(w fsm.Writer, b Bootstrap, c cluster, known bool) (fsm.Resul
 	}
 	b.Founder.State = shard.Active
 	if b.Groups < 1 || b.Groups > shard.GroupsMax || !shard.ValidCluster(b.Cluster) || b.Founder.Check() != nil {
-		return fsm.Refuse(chat.Invalid, "invalid cluster ID, number of Raft groups or first node"), nil //nolint:nilerr // a refusal is a result
+		return fsm.Refuse(chat.Invalid, "cannot bootstrap: invalid cluster ID, Raft group count or first node"), nil //nolint:nilerr // a refusal is a result
 	}
 	if err := set(w, key(rowNode, string(b.Founder.ID)), b.Founder.Append(nil)); err != nil {
 		return fsm.Result{}, err

@@ -115,7 +115,7 @@ func applyMoves(w fsm.Writer, cmd fsm.Command) (res fsm.Result, changed bool, er
 		}
 	case EndMove:
 		if i := find(d.ID); i >= 0 && m.Moves[i].State == shard.MoveCopying {
-			res = fsm.Refuse(chat.Invalid, "a slot move cannot end while it is still copying: it must be switched or aborted first")
+			res = fsm.Refuse(chat.Invalid, "a slot move cannot end while it is still copying: first assign its slots to the target group, or abort the move")
 		} else if i >= 0 {
 			m.Moves = slices.Delete(m.Moves, i, i+1)
 		}

@@ -55,7 +55,7 @@ func (s step) importRows(c *Import) (fsm.Result, error) {
 	}
 	if slices.ContainsFunc(c.Rows, s.unfit) {
 		s.EraseCommand()
-		return fsm.Refuse(chat.Invalid, "a received row is corrupt, or belongs to a slot that is not being moved"), nil
+		return fsm.Refuse(chat.Invalid, "a row received in a slot move is corrupt, or belongs to a slot that is not being moved"), nil
 	}
 	var replaced spans
 	for _, r := range c.Rows {
@@ -142,7 +142,7 @@ func (s step) activate(c *Activate) (fsm.Result, error) {
 		return res, err
 	}
 	if state.Sum != c.Sum {
-		return fsm.Refuse(chat.Corrupt, "the checksum of the received rows does not match the source Raft group's"), nil
+		return fsm.Refuse(chat.Corrupt, "the checksum of the rows received in a slot move does not match the checksum of the source Raft group's rows"), nil
 	}
 	if err := cmp.Or(s.stampHeads(), s.stampFormer(), s.W.Delete(moveKey(s.Group, rowState))); err != nil {
 		return res, err

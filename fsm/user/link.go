@@ -74,7 +74,7 @@ func (c MakeLinkedTicket) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
 func (in *change) makeLinkedTicket(c MakeLinkedTicket) (fsm.Result, error) {
 	if !c.Link.valid() {
-		return fsm.Refuse(chat.Invalid, "the link between the session and its single sign-on login is malformed"), nil
+		return fsm.Refuse(chat.Invalid, "the single sign-on data for the new session is malformed"), nil
 	}
 	c.Link.ConfirmedMS, c.Link.AskedMS, c.Link.Asking = in.TimeMS, in.TimeMS, false
 	return in.keepTicket(c.Number, ticket{EndsMS: c.EndsMS, EveryMS: c.EveryMS, Link: fsm.Write(nil, c.Link)})

@@ -54,7 +54,7 @@ func (in *reading) collect(q *Query, head rows.HeadInfo) (below, above run, err 
 	case Around:
 		err = in.around(&below, &above, q.Seq, head.Seq, limit, bytes)
 	default:
-		err = chat.E(opPage, chat.Invalid, "unknown query mode", nil)
+		err = chat.E(opPage, chat.Invalid, "the history query has an unknown paging mode", nil)
 	}
 	return below, above, err
 }

@@ -62,7 +62,9 @@ func (s *Seed) Follow(e *Stored) error {
 	return nil
 }
 
-func errRun() error { return Corrupt(opRow, "a run of entries is only partly compressed") }
+func errRun() error {
+	return Corrupt(opRow, "a block of consecutive stored entries mixes compressed and uncompressed entries")
+}
 
 // AppendRow appends an entry's row without its checkpoint and checksum. Unless seed is zero, the entry is written in compact
 // (packed) form, without its salt.

@@ -85,7 +85,7 @@ func (v *verifier) checkIDRows() error {
 		rows.Each(v.r, &v.prefix, rows.KindIDBlock, func([]byte, rows.IDBlock) bool { count++; return true }),
 	)
 	if err == nil && count != v.idRows {
-		return v.broken("the number of client ID rows does not match the client IDs that have not expired", "rows", count, "want", v.idRows)
+		return v.broken("the number of client ID rows differs from the number expected for the unexpired client IDs", "rows", count, "want", v.idRows)
 	}
 	return err
 }

@@ -253,7 +253,7 @@ func (v *verifier) entry(e *rows.Stored) error {
 		}
 	}
 	if seq <= v.row.Trimmed.Seq && v.row.Textless(&e.View, seq, v.end.Seq) && !e.Erased() {
-		return v.broken("an entry that retention has expired still has its text", "seq", seq)
+		return v.broken("an entry that was removed by message retention still has its text", "seq", seq)
 	}
 	if seq < v.end.KeptSeq && e.TimeMS >= v.end.TimeMS-ids.KeepMS {
 		return v.broken("a client ID was discarded before the deduplication window ended", "seq", seq, "kept", v.end.KeptSeq)
