@@ -18,10 +18,10 @@ func (n *Node) registerBackups() {
 		return float64(t.UnixMilli()) / 1000
 	}
 	n.metrics.gauge("chatnode_backup_last_success_timestamp_seconds",
-		"Unix time before which all acknowledged writes are in a backup. 0 if this node knows of no backup, so use the maximum over all nodes.",
+		"Unix time up to which all acknowledged writes have been backed up. The value is 0 if this node knows of no backup, so use the maximum over all nodes.",
 		func() float64 { return seconds(n.archives.Backups().Saved) })
 	n.metrics.gauge("chatnode_backup_last_full_timestamp_seconds",
-		"Unix time at which the last successful full backup started. 0 if this node knows of no full backup, so use the maximum over all nodes.",
+		"Unix time at which the last successful full backup started. The value is 0 if this node knows of no full backup, so use the maximum over all nodes.",
 		func() float64 { return seconds(n.archives.Backups().Full) })
 	n.metrics.MustRegister(archivedIndexes{n.archives, prometheus.NewDesc(
 		"chatnode_backup_archived_index", "Index of the last Raft log entry that a running continuous backup has stored, per Raft group.", []string{"group"}, nil)})

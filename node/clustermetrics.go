@@ -59,9 +59,9 @@ func (n *Node) registerCluster() {
 	}
 	m.MustRegister(&clusterCollector{
 		n:  n,
-		up: prometheus.NewDesc("chatnode_member_up", "1 if this node can reach the cluster node in the member label, otherwise 0.", []string{"member"}, nil),
+		up: prometheus.NewDesc("chatnode_member_up", "1 if this node can reach the node in the label 'member', otherwise 0.", []string{"member"}, nil),
 		hasLeader: ofGroup("chatnode_group_has_leader",
-			"1 if this node's replica of the Raft group knows a leader, otherwise 0. Also 0 if this node has no replica and can reach none."),
+			"1 if this node's replica of the Raft group knows a leader, otherwise 0. Also 0 if this node has no replica and cannot reach one."),
 		applied: ofGroup("chatnode_group_applied_index", "Index of the last Raft log entry that this node's replica of the Raft group has applied."),
 		voters: ofGroup("chatnode_group_voters",
 			"Number of voting replicas that the Raft group's leader can reach, including itself. Only the leader reports this metric."),

@@ -26,7 +26,7 @@ import (
 // Config is all that an operator can set. Start from [Default]. Keys, flags and their help come from the tags of
 // the fields, as package config describes.
 type Config struct {
-	NodeID    string        `json:"node_id" help:"permanent, unique ID of this node; auto generates one for each new data directory"`
+	NodeID    string        `json:"node_id" help:"permanent, unique ID of this node; the value auto generates an ID for each new data directory"`
 	DataDir   string        `json:"data_dir" help:"directory in which this node stores its data"`
 	Zone      string        `json:"zone" help:"failure domain, such as an availability zone; replicas are spread across zones"`
 	Listen    Listen        `json:"listen"`
@@ -73,10 +73,10 @@ type Auth struct {
 	SecretFile string `json:"secret_file" help:"file that contains the secret for signing and verifying tokens"`
 	Audience   string `json:"audience" help:"required aud claim of tokens (default: the claim is not checked)"`
 
-	AcceptSecretFiles []string `json:"accept_secret_files" help:"files with additional token secrets to accept during a secret rotation"`
+	AcceptSecretFiles []string `json:"accept_secret_files" help:"files that contain additional token secrets, which are accepted during a secret rotation"`
 	Issuers           []Issuer `json:"issuers"` // whose tokens hold besides those of the secrets
 	Registration      string   `json:"registration" help:"who can register an account: open (anyone), invite or closed"`
-	Inviters          string   `json:"inviters" help:"whose invitation links allow new users to register: members or admins"`
+	Inviters          string   `json:"inviters" help:"who can create invitation links that let new users register: members or admins"`
 	Passwords         bool     `json:"passwords" help:"allow password sign-in and registration; set to false to require SSO"`
 	Findable          string   `json:"findable" help:"who can find a user by name: everyone, shared (users in a common conversation) or nobody"`
 }
@@ -101,13 +101,13 @@ type Storage struct {
 	BallastBytes int64  `json:"ballast_bytes" help:"size in bytes of a placeholder file that you can delete when the disk is full"`
 	CacheBytes   int64  `json:"cache_bytes" help:"size in bytes of the in-memory cache for message history"`
 
-	EraseWithin time.Duration `json:"erase_within" help:"deadline for purging the content of deleted messages from disk"`
+	EraseWithin time.Duration `json:"erase_within" help:"maximum time from the deletion of a message until its content is purged from disk"`
 	ScrubEvery  time.Duration `json:"scrub_every" help:"interval between background scans of stored data for corruption"`
 }
 
 // Raft holds the timeouts of consensus.
 type Raft struct {
-	ElectionTimeout time.Duration `json:"election_timeout" flag:"election-timeout" help:"time without leader contact after which a Raft election starts"`
+	ElectionTimeout time.Duration `json:"election_timeout" flag:"election-timeout" help:"time without contact from the leader before a Raft election starts"`
 }
 
 // Cluster says how this node becomes part of one. All but Peers and Replicas count once,
@@ -130,9 +130,9 @@ type Memory struct {
 
 // Limits bounds what one user or one address may do; 0 for any.
 type Limits struct {
-	Upgrades  int `json:"upgrades" help:"rate limit for new WebSocket connections, per second and IP address (0 = unlimited)"`
-	Writes    int `json:"writes" help:"rate limit for messages and other writes, per second and user (0 = unlimited)"`
-	BadTokens int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute and IP address (0 = unlimited)"`
+	Upgrades  int `json:"upgrades" help:"rate limit for new WebSocket connections, per second for each IP address (0 = unlimited)"`
+	Writes    int `json:"writes" help:"rate limit for messages and other writes, per second for each user (0 = unlimited)"`
+	BadTokens int `json:"bad_tokens" help:"rate limit for invalid tokens, per minute for each IP address (0 = unlimited)"`
 }
 
 // Bursts that are taken at once.
@@ -143,7 +143,7 @@ const (
 
 // Drain says how clients are sent to others.
 type Drain struct {
-	PerSecond int `json:"per_second" help:"clients per second to redirect to other servers during a drain or shutdown"`
+	PerSecond int `json:"per_second" help:"number of clients redirected to other servers per second during a drain or shutdown"`
 }
 
 // Bounds of the configuration.

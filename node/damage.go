@@ -90,7 +90,7 @@ func (n *Node) noteDamage(cause error) {
 		return
 	}
 	if err := datadir.NoteDamage(n.dir, store.DamagedPlace(cause)); err != nil {
-		n.log.Warn("failed to record the data corruption for repair at the next start", "err", err)
+		n.log.Warn("failed to record that data is corrupt, so the next start may not repair the data", "err", err)
 	}
 }
 

@@ -31,10 +31,10 @@ import (
 
 // Files configures the storage of attachments.
 type Files struct {
-	Dir       string        `json:"dir" help:"directory for attachments (default: files in the data directory)"`
+	Dir       string        `json:"dir" help:"directory for attachments (default: the subdirectory files of the data directory)"`
 	MaxBytes  int64         `json:"max_bytes" help:"maximum size of an attachment in bytes"`
 	UserBytes int64         `json:"user_bytes" help:"storage quota in bytes for the attachments of each user (0 = unlimited)"`
-	Keep      time.Duration `json:"keep" help:"delete attachments after this time, but keep their messages (0 = never)"`
+	Keep      time.Duration `json:"keep" help:"age at which attachments are deleted; their messages are kept (0 = never delete)"`
 	S3        string        `json:"s3" help:"S3 bucket for large attachments: s3://BUCKET/PREFIX?endpoint=URL&from=8MiB"`
 }
 

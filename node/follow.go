@@ -134,7 +134,7 @@ func (n *Node) filesCopied(ctx context.Context, mv shard.Move) error {
 func (n *Node) filesArrived(ctx context.Context, mv shard.Move) error {
 	m := n.agent.Map()
 	if now, ok := m.MoveOf(mv.From); ok && now.ID == mv.ID && now.State != shard.MoveSwitched {
-		return errors.New("this node has not yet learned that the slots switched to the target Raft group")
+		return errors.New("this node's placement map does not show yet that the target Raft group owns the moved slots")
 	}
 	return n.targetHasFiles(ctx, mv, func(node *shard.NodeStatus, s *shard.GroupStatus) bool {
 		return node.Epoch >= m.Epoch && s.FilesMissing == 0 && !s.FilesUnknown

@@ -27,7 +27,7 @@ func (m meters) raft() raftgroup.Metrics {
 	bytes := counter("chatnode_proposed_bytes_total", "Total size in bytes of the Raft log entries that this node proposed.")
 	entries := counter("chatnode_proposed_entries_total", "Number of Raft log entries that this node proposed. One entry contains a batch of commands.")
 	refused := counter("chatnode_proposals_refused_total",
-		"Number of proposals rejected as busy because the leader's queue was full or they waited in it too long.")
+		"Number of proposals rejected as busy because the leader's queue was full or the proposal waited too long in the queue.")
 	led := counter("chatnode_leaderships_won_total", "Number of times this node became the leader of a Raft group.")
 	lost := counter("chatnode_leaderships_lost_total", "Number of times this node lost the leadership of a Raft group.")
 	reads := counter("chatnode_read_rounds_total", "Number of quorum checks that this node ran to confirm its leadership for linearizable reads.")
@@ -88,16 +88,16 @@ func (n *base) registerFront(socket *ws.Server, port *connlimit.Listener) {
 		"Number of open connections to the client port, including WebSockets.", func() float64 { return float64(port.Stats().Open) })
 	m.gauge("chatnode_client_connections_max",
 		"Maximum number of connections to the client port, derived from the open file limit.", func() float64 { return float64(port.Stats().Max) })
-	m.sampled("chatnode_client_connections_displaced_total", "Number of idle client connections closed to admit new ones at the connection limit.",
+	m.sampled("chatnode_client_connections_displaced_total", "Number of idle client connections closed to make room for new ones at the connection limit.",
 		func() float64 { return float64(port.Stats().GaveWay) })
 	m.sampled("chatnode_client_connections_refused_total", "Number of requests rejected as busy because the connection limit was reached. Should be 0.",
 		func() float64 { return float64(port.Stats().Refused) })
 	m.sampled("chatnode_client_connections_late_total",
-		"Number of connections that the client closed before the server handled them. Growth indicates CPU overload.",
+		"Number of connections that the client closed before the server handled them. A rising value indicates CPU overload.",
 		func() float64 { return float64(port.Stats().Late) })
 	m.gauge("chatnode_connections", "Number of open WebSocket connections.", func() float64 { return float64(socket.Len()) })
 	m.gauge("chatnode_conversations_open",
-		"Number of conversations that at least one client of this process is subscribed to.", func() float64 { return float64(n.hub.Len()) })
+		"Number of conversations with at least one subscriber among the clients of this process.", func() float64 { return float64(n.hub.Len()) })
 	m.gauge("chatnode_proposals_in_flight", "Number of write proposals that are in flight or queued in this process.", func() float64 {
 		proposals, _ := n.router.InFlight()
 		return float64(proposals)
@@ -136,11 +136,11 @@ func (n *Node) registerStore() {
 		"Number of overlapping layers of tables in the state store (read amplification). At 32 or more, heavy write load is throttled.",
 		func() float64 { return float64(n.stores.State.Stats().Layers) })
 	m.sampled("chatnode_state_held_seconds_total",
-		"Total time that applying Raft log entries stalled while state was flushed to disk. Growth indicates that the disk is the bottleneck.",
+		"Total time that applying Raft log entries stalled while state was flushed to disk. A rising value indicates that the disk is the bottleneck.",
 		func() float64 { return n.stores.State.Stats().Held.Seconds() })
 	if n.search != nil {
 		m.gauge("chatnode_search_index_behind_seconds",
-			"Time since the search index was last up to date. A few seconds is normal, and more after an import.",
+			"Time since the search index was last up to date. A few seconds is normal, and more is normal after an import.",
 			func() float64 { return n.search.Behind().Seconds() })
 		m.sampled("chatnode_search_indexed_entries_total", "Number of conversation entries that the search indexer has processed.",
 			func() float64 { return float64(n.search.Entries()) })

@@ -13,7 +13,7 @@ import (
 // Previews configures the fetching of web pages for link previews.
 type Previews struct {
 	Enabled   bool     `json:"enabled" help:"fetch linked web pages to generate link previews"`
-	PerMinute int      `json:"per_minute" help:"rate limit for link previews, per user and minute on this node"`
+	PerMinute int      `json:"per_minute" help:"rate limit for link previews, per minute for each user on this node"`
 	Allow     []string `json:"allow" help:"private networks from which link previews may be fetched, such as 10.0.0.0/8"`
 }
 

@@ -10,7 +10,7 @@ import (
 // Private configures end-to-end encrypted conversations.
 type Private struct {
 	Allow  string `json:"allow" help:"allow end-to-end encrypted conversations (not independently reviewed): no, yes or always"`
-	Member string `json:"member" help:"user who must be a member of every new end-to-end encrypted conversation, such as an archive bot"`
+	Member string `json:"member" help:"user, such as an archive bot, who must be a member of every new end-to-end encrypted conversation"`
 }
 
 func (p Private) validate() error {

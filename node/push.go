@@ -25,8 +25,8 @@ type Push struct {
 	Enabled   bool     `json:"enabled" help:"send push notifications to users with unread messages"`
 	Preview   bool     `json:"preview" help:"include the message text in push notifications"`
 	PerSecond int      `json:"per_second" help:"maximum number of users that this node notifies per second"`
-	Allow     []string `json:"allow" help:"private networks that webhooks and push services may be in, such as 10.0.0.0/8"`
-	Resume    string   `json:"resume" help:"ID of this cluster; re-enables push notifications and webhooks after a restore"`
+	Allow     []string `json:"allow" help:"private networks to which webhooks and push notifications may be sent, such as 10.0.0.0/8"`
+	Resume    string   `json:"resume" help:"set to the ID of this cluster to re-enable push notifications and webhooks after a restore"`
 	FCM       FCM      `json:"fcm"`
 	APNS      APNS     `json:"apns"`
 }

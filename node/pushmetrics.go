@@ -29,12 +29,12 @@ func (m meters) notified(w *push.Worker) {
 			}, func() float64 { return float64(w.Waiting()[kind].Targets) }),
 			prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 				Name:        "chatnode_push_oldest_seconds",
-				Help:        "Age of the oldest undelivered message among the push subscriptions and webhooks that are waiting for a retry, by kind.",
+				Help:        "Age of the oldest message that is waiting for a delivery retry to a push subscription or webhook, by kind.",
 				ConstLabels: labels,
 			}, func() float64 { return max(since(w.Waiting()[kind].Since), 0).Seconds() }),
 		)
 	}
 	m.gauge("chatnode_push_behind_seconds",
-		"Time that users wait in the queue before their notifications are sent. Growth indicates that push.per_second is too low.",
+		"Time that users wait in the queue before their notifications are sent. A rising value indicates that push.per_second is too low.",
 		func() float64 { return w.Behind().Truncate(time.Millisecond).Seconds() })
 }

@@ -25,7 +25,7 @@ func (m meters) requests(transport string) *requestMeter {
 		"excluding pings and admin endpoints.", ConstLabels: labels})
 	errors := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name:        "chatnode_request_errors_total",
-		Help:        "Number of client requests that failed, by error code. The fault label is service for codes with a 5xx status, otherwise client.",
+		Help:        "Number of client requests that failed, by error code. The label 'fault' is 'service' for 5xx errors and 'client' for all others.",
 		ConstLabels: labels,
 	}, []string{"code", "fault"})
 	seconds := prometheus.NewHistogramVec(prometheus.HistogramOpts{

@@ -11,7 +11,7 @@ import (
 
 // Search configures full-text search.
 type Search struct {
-	Index bool `json:"index" help:"maintain a full-text search index; without it, searches scan the messages"`
+	Index bool `json:"index" help:"maintain a full-text search index; without the index, searches scan the messages"`
 }
 
 // openSearch opens the search index of the local replicas. Indexing starts once the replicas are running.

@@ -47,7 +47,7 @@ func (a *admin) debug(r *http.Request) (any, error) {
 		return nil, err
 	}
 	if !slices.Contains(DebugParts(), part) || seconds > int64(ProfileMax/time.Second) {
-		return nil, chat.E("debug", chat.Invalid, fmt.Sprintf("the debug part must be one of %s, "+
+		return nil, chat.E("debug", chat.Invalid, fmt.Sprintf("the requested file of the debug bundle must be one of %s, "+
 			"and a profile may last at most %v", strings.Join(DebugParts(), ", "), ProfileMax), nil)
 	}
 	if node == "" || node == a.Self {
@@ -81,7 +81,7 @@ func (p History) debug(ctx context.Context, part string, seconds int64) (DebugAn
 		mono.Sleep(ctx, min(time.Duration(seconds)*time.Second, ProfileMax))
 		pprof.StopCPUProfile()
 	default:
-		err = chat.E("debug", chat.UnknownType, "this node's version does not support the requested debug part", nil)
+		err = chat.E("debug", chat.UnknownType, "this node's version does not support the requested file of the debug bundle", nil)
 	}
 	return DebugAnswer{out.Bytes()}, err
 }

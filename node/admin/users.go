@@ -137,7 +137,7 @@ func (a *admin) disableUser(r *http.Request, req UserRequest) (any, error) {
 	if err := a.Accounts.Disable(r.Context(), req.User, req.Disabled); err != nil {
 		return nil, err
 	}
-	a.by(r).Info("disabled or enabled a user account", "user", string(req.User), "disabled", req.Disabled)
+	a.by(r).Info("changed whether a user account is disabled", "user", string(req.User), "disabled", req.Disabled)
 	return UserAnswer{User: req.User, Disabled: req.Disabled, New: chat.CodeOf(unknown) == chat.NotFound}, nil
 }
 

@@ -96,7 +96,7 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 		}
 		switch {
 		case err != nil: // the group's level is not raised yet, or its leader changed
-			b.deps.Logger.Debug("postponed building the conversation lists of a Raft group", "group", g, "err", err)
+			b.deps.Logger.Debug("postponed building the conversation lists (feed rows) in a Raft group", "group", g, "err", err)
 			wait = max(wait, pollPause)
 		case has:
 			b.done[g] = true

@@ -77,7 +77,7 @@ func (a *Agent) displace(ctx context.Context, m *shard.Map, n shard.Node) bool {
 		}
 		had.Peer = nowhere(had.ID)
 		if err := a.update(ctx, had); err != nil {
-			a.Logger.Warn("failed to reassign a peer address that the placement map lists for another node", "peer", n.Peer, "node", had.ID, "err", err)
+			a.Logger.Warn("failed to reassign a peer address; the placement map still lists it for another node", "peer", n.Peer, "node", had.ID, "err", err)
 			return false
 		}
 		a.Logger.Info("reassigned a peer address from one node to another", "peer", n.Peer, "node", n.ID, "had_it", had.ID)

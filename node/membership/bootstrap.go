@@ -173,7 +173,7 @@ func (r *resolver) newPlan() (*datadir.Plan, error) {
 // any new cluster, unless it already has one.
 func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	if p.Restored == "" {
-		r.unusedToken("the interrupted bootstrap already chose a join token")
+		r.unusedToken("an earlier, interrupted attempt to create the cluster already chose a join token")
 		return &p, nil
 	}
 	if _, begun := r.Dir.Watermark(shard.Meta); begun || p.Given {
@@ -259,7 +259,7 @@ func (a *Agent) UseLevel(ctx context.Context, to fsm.Level) error {
 func (a *Agent) adoptOwn() error {
 	m := a.readOwn()
 	if m == nil {
-		return errors.New("the meta group has no placement map after applying its first command")
+		return errors.New("the meta group (Raft group 0) has no placement map after applying its first command")
 	}
 	return a.adopt(m)
 }

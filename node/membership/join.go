@@ -180,7 +180,7 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 }
 
 // errNoPeer marks a peer address for which retrying cannot help.
-var errNoPeer = errors.New("this node cannot join through that peer")
+var errNoPeer = errors.New("this node cannot join the cluster through this peer address")
 
 // askAt calls let to join or attach through one peer, and adds advice for the operator to any error. The context
 // stopped bounds the diagnosis of a failed connection.

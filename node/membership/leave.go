@@ -22,7 +22,7 @@ const (
 	copiesMin = 3
 )
 
-var errNeeded = errors.New("the reachable intact replicas do not form a majority")
+var errNeeded = errors.New("too few replicas of the Raft group are reachable and intact to form a majority")
 
 // Replaceable reports whether every Raft group on the node keeps a majority without it.
 func Replaceable(m *shard.Map, id shard.NodeID) bool {

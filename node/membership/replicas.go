@@ -36,7 +36,7 @@ func (a *Agent) follow(m *shard.Map) bool {
 		}
 		if text := err.Error(); text != a.failed[g.ID] {
 			a.failed[g.ID] = text
-			a.Logger.Error("failed to create or remove a replica as the placement map requires", "group", uint32(g.ID), "err", err)
+			a.Logger.Error("failed to create or remove a local replica to match the placement map", "group", uint32(g.ID), "err", err)
 		}
 	}
 	return done

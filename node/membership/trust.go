@@ -61,7 +61,7 @@ func (a *Agent) advanceTrust(ctx context.Context, m *shard.Map) bool {
 		err = a.propose(ctx, "change certificates", step)
 	}
 	if err != nil {
-		a.Logger.Debug("cannot advance the certificate authority change yet", "err", err)
+		a.Logger.Debug("cannot start the next step of enabling TLS or rotating the certificate authority yet", "err", err)
 	}
 	return false // the next map shows whether more steps remain
 }

@@ -97,7 +97,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 	case opAttach:
 		var n shard.Node
 		if n, err = shard.DecodeNode(call.Node); err != nil || !from.frontend {
-			return chat.E("attach", chat.Invalid, "malformed attach request from a front-end", err)
+			return chat.E("attach", chat.Invalid, "malformed request from a front-end to connect to the cluster", err)
 		}
 		m, err = s.deps.Control.Attach(ctx, n)
 	case opJoin:
@@ -130,7 +130,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 		out.Position, err = s.deps.Copies.Position(ctx, call.Group)
 	case opProgress:
 		if s.deps.Archives == nil {
-			return chat.E("control", chat.UnknownType, "this node does not track backups", nil)
+			return chat.E("control", chat.UnknownType, "this node does not track the progress of backups", nil)
 		}
 		err = s.deps.Archives.Progressed(call.Progress)
 	case opRecall:

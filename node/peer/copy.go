@@ -170,7 +170,7 @@ func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string,
 	}
 }
 
-var errStill = errors.New("no data received for one minute")
+var errStill = errors.New("the transfer stalled: no data received for one minute")
 
 func takeCopy(b []byte, to io.Writer) error {
 	if len(b) == 0 || b[0] != copyBytes && b[0] != copyFail {
