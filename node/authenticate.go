@@ -21,8 +21,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Startable returns the errors that would prevent chatnode start from using the configuration: those of
-// [Config.Validate], and missing or invalid secrets and keys.
+// Startable returns the errors that would prevent `chatnode start` from using the configuration. These are the errors
+// of [Config.Validate], plus errors for missing or invalid secrets and keys.
 func (c Config) Startable() error {
 	_, err := givenSecret(c, false)
 	errs := []error{c.Validate(), c.startableSCIM(), err}
@@ -47,8 +47,8 @@ func (c Config) Startable() error {
 	return errors.Join(errs...)
 }
 
-// givenSecret returns the configured token secret. In dev mode it returns "" if there is none, so that the node
-// generates one.
+// givenSecret returns the configured token secret. In dev mode it returns "" if no secret is configured, so that the
+// node generates one.
 func givenSecret(c Config, dev bool) (string, error) {
 	secret, err := c.Auth.secret()
 	switch {
@@ -65,8 +65,9 @@ func givenSecret(c Config, dev bool) (string, error) {
 	return secret, nil
 }
 
-// doubtSecret returns warnings about a secret that is still accepted because existing clusters use it. The error short
-// means that it is too short, and odd that its content looks unintended.
+// doubtSecret returns warnings about a questionable token secret. Such a secret is still accepted, because existing
+// clusters use it. The result `short` is set if the secret is too short, and the result `odd` is set if the secret's
+// content looks unintended.
 func doubtSecret(secret string) (short, odd error) {
 	if n := len(textfile.Word([]byte(secret))); secret != "" && n < auth.SecretBytesNew {
 		short = fmt.Errorf("auth.secret: a secret of %d bytes is too easy to guess: "+
@@ -118,8 +119,8 @@ func devSecret(file string) (string, error) {
 	return secret, store.ReplaceFile(filepath.Dir(file), filepath.Base(file), []byte(secret))
 }
 
-// openAuth sets up token verification. In dev mode without a secret, it generates one and stores it in the data
-// directory, which must already be locked and belong to this node.
+// openAuth sets up token verification. In dev mode, if no secret is configured, it generates a secret and stores it in
+// the data directory. The data directory must already be locked and must belong to this node.
 func (n *base) openAuth(secret string) (err error) {
 	n.secretFile = n.cfg.Auth.SecretFile
 	if secret == "" {
@@ -136,7 +137,7 @@ func (n *base) openAuth(secret string) (err error) {
 	if err := n.useSecrets([]byte(secret), accepted); err != nil {
 		return permanent.Error(err)
 	}
-	// Use the secret that was already read, because its file may be a pipe.
+	// Use the secret that was already read, because the secret file may be a pipe, which can be read only once.
 	s := &source{setting: "auth.accept_secret_files", files: n.cfg.Auth.AcceptSecretFiles, used: printOf(accepted...)}
 	s.use = func(c [][]byte) error { return n.useSecrets([]byte(secret), c) }
 	if n.secretFile != "" {
@@ -159,8 +160,9 @@ func (n *base) openAuth(secret string) (err error) {
 	return nil
 }
 
-// useSecrets signs tokens with secret, and verifies them with secret and accepted. Tokens signed with any other secret
-// become invalid. Empty accepted files are ignored, so that they can be set up ahead of a rotation.
+// useSecrets makes the process sign tokens with the argument `secret`, and verify tokens with `secret` and the secrets
+// in `accepted`. Tokens signed with any other secret become invalid. Empty files in auth.accept_secret_files are
+// ignored, so that operators can create the files ahead of a rotation.
 func (n *base) useSecrets(secret []byte, accepted [][]byte) error {
 	accepted = slices.DeleteFunc(slices.Clone(accepted), func(b []byte) bool { return textfile.Word(b) == "" })
 	own, err := auth.NewHS256(secret, n.cfg.Auth.Audience, accepted...)
@@ -172,8 +174,8 @@ func (n *base) useSecrets(secret []byte, accepted [][]byte) error {
 	return err
 }
 
-// useSchemes updates the verifier with the current secrets and issuers. They are changed only during startup and then
-// by the file watcher, so calls never overlap.
+// useSchemes updates the token verifier with the current secrets and issuers. Calls never overlap, because secrets and
+// issuers are changed only during startup and, after startup, only by the file watcher.
 func (n *base) useSchemes() {
 	n.verifier.Use(&auth.Schemes{Own: n.own.Load(), Cluster: n.cluster, Others: slices.Clone(n.issuers)})
 }

@@ -85,8 +85,8 @@ type base struct {
 type view interface {
 	// Map returns the latest placement map with current node addresses, or nil if none is known.
 	Map() *shard.Map
-	// Serves reports whether the process can become ready. Reaches reports whether it can serve at least one
-	// conversation group.
+	// Serves reports whether the process can become ready. Reaches reports whether the process can serve at least one Raft group that
+	// stores conversations.
 	Serves() bool
 	Reaches() bool
 	// TellMissing logs why cluster nodes are unreachable.

@@ -113,8 +113,8 @@ func (n *base) startFront(ctx context.Context, client net.Listener, feeds fanout
 	return nil
 }
 
-// newHTTPServer returns an HTTP server with timeouts against slow clients. WebSockets are hijacked from it and have
-// their own limits.
+// newHTTPServer returns an HTTP server with timeouts that protect against slow clients. WebSocket connections are
+// hijacked from the server, and have their own limits.
 func newHTTPServer(h http.Handler, conf *tls.Config, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler:           h,

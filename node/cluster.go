@@ -20,7 +20,8 @@ func (n *Node) memberDeps() membership.Deps {
 	}
 }
 
-// resolveCluster determines which cluster this node belongs to, joining or planning one if necessary.
+// resolveCluster determines which cluster this node belongs to. If the node has no cluster yet, it joins one or plans
+// the creation of a new one.
 func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error) {
 	c, auto := &n.cfg.Cluster, n.cfg.NodeID == AutoID
 	if auto {
@@ -31,8 +32,8 @@ func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error
 		Bootstrap: n.how.Bootstrap, JoinPeers: n.how.JoinPeers, JoinTimeout: c.JoinTimeout,
 		Groups: c.Groups, HasToken: c.JoinToken != "" || c.JoinTokenFile != "", Tokens: c.joinToken, Unfit: n.unfit,
 		NewTLS: n.cfg.TLS.PeerAuto, Exposed: n.cfg.exposedPeer(),
-		// A waiting node joins whichever cluster it finds, and the insecure setting may be intended only for the client
-		// port.
+		// A waiting node joins whichever cluster it finds. The setting `insecure` alone does not allow joining without TLS, because the
+		// operator may have intended it only for the client port.
 		OnlyTLS: len(n.how.JoinPeers) == 0 && n.cfg.TLS.PeerAuto && !loopback(n.cfg.Listen.Peer),
 	})
 	n.self = m.Node
@@ -44,8 +45,8 @@ func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error
 	return m, err
 }
 
-// found creates the cluster that this node has planned. The plan file is deleted last: after the placement map is on
-// disk, and only once the join token no longer has to be shown.
+// found creates the cluster that this node has planned. The plan file is deleted last, when the placement map is on
+// disk and the join token no longer has to be shown to the operator.
 func (n *Node) found(ctx context.Context, p *datadir.Plan) error {
 	err := n.agent.Found(ctx, p)
 	if err == nil && (n.token == "" || n.how.Dev) {
@@ -54,6 +55,6 @@ func (n *Node) found(ctx context.Context, p *datadir.Plan) error {
 	return err
 }
 
-// TokenShown records that the operator has received the token from [Node.JoinToken]. Until it is called, every start
-// returns the token again.
+// TokenShown records that the operator has received the token from [Node.JoinToken]. Until TokenShown is called,
+// JoinToken returns the token again after every start.
 func (n *Node) TokenShown() error { return datadir.RemovePlan(n.dir.Path()) }

@@ -44,7 +44,8 @@ func (n *base) registerMap() {
 }
 
 // clusterCollector exports this node's view of the other nodes and the Raft groups, because a dead node cannot report
-// its own failure. It uses only local state, so that scrapes still work when the cluster does not.
+// its own failure. The collector uses only local state, so that metrics can still be scraped when the cluster is
+// unavailable.
 type clusterCollector struct {
 	n                                       *Node
 	up, hasLeader, applied, voters, desired *prometheus.Desc

@@ -66,7 +66,7 @@ func (i Issuer) validSignIn(plain bool) (errs faults) {
 	switch err := auth.CheckURL(i.Issuer, plain); {
 	case len(i.Keys) > 0:
 		errs.add("keys: cannot be combined with client_id, because single sign-on uses the keys that the identity provider publishes")
-	case err != nil && i.JWKSURL != "": // without jwks_url, validKeys reports this error
+	case err != nil && i.JWKSURL != "": // if jwks_url is not set, validKeys reports this error
 		errs.add("issuer: must be a URL that supports OpenID Connect discovery when client_id is set: %w", err)
 	case strings.Contains(i.Issuer, "/.well-known/"):
 		errs.add("issuer: remove /.well-known/openid-configuration from the URL")
@@ -88,8 +88,8 @@ func (i Issuer) validSignIn(plain bool) (errs faults) {
 	return errs
 }
 
-// admit returns a function that applies the require setting to the claims of a bearer token, or nil if the setting is
-// empty.
+// admit returns a function that checks the claims of a bearer token against the issuer's setting `require`. It returns
+// nil if that setting is empty.
 func (i Issuer) admit() func(claims []byte) error {
 	required, _ := pairs("require", i.Require) // already validated
 	if len(required) == 0 {
@@ -177,7 +177,7 @@ func (a Auth) validPasswords() error {
 	return nil
 }
 
-// registration returns the effective registration mode, which is closed if passwords are disabled.
+// registration returns the effective registration mode. If passwords are disabled, the mode is always "closed".
 func (a Auth) registration() string {
 	if !a.Passwords {
 		return account.Closed

@@ -16,7 +16,7 @@ import (
 
 // Timing for a front-end that cannot reach any node.
 const (
-	cutOffAfter    = 10 * time.Second // equals the request timeout, so a quick restart of the only node goes unnoticed
+	cutOffAfter    = 10 * time.Second // equals the request timeout, so clients do not notice a quick restart of the only node
 	cutOffLooks    = 10               // number of checks within cutOffAfter
 	cutOffLogEvery = time.Minute
 )
@@ -60,7 +60,8 @@ func (n *base) verifySocket(token string) (auth.Principal, error) {
 	return n.verifier.Verify(token)
 }
 
-// startHerald starts the announcer that records the front-ends and notifies them when this node's address changes.
+// startHerald starts the [frontends.AddressAnnouncer], which records the known front-ends and notifies them when this
+// node's address changes.
 func (n *Node) startHerald() {
 	h := &frontends.AddressAnnouncer{
 		Dir: n.dir.Path(), Fronts: n.fronts, Every: cmp.Or(n.how.patience, frontends.Every), Logger: n.log,

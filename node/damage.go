@@ -18,8 +18,9 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A corrupt table affects one replica, which the agent replaces while the node runs. The Raft log and the other files
-// are shared by all groups, so their corruption is repaired at the next start. See [Node.discardStores].
+// A corrupt table file affects only one replica, and the membership agent replaces that replica while the node runs.
+// The Raft log and the other files are shared by all Raft groups, so corruption in those files is repaired at the next
+// start. See [Node.discardStores].
 
 const scrubFirst = time.Minute // maximum delay before the first scrub after a start
 
@@ -30,8 +31,8 @@ func (n *Node) scrub(ctx context.Context) {
 	}
 }
 
-// watchDamage wakes the agent when the state store finds corruption. It uses a channel because that can happen before
-// the agent exists.
+// watchDamage wakes the membership agent when the state store finds corruption. The notification goes through a
+// channel, because the store can find corruption before the agent exists.
 func (n *Node) watchDamage(ctx context.Context) {
 	for {
 		select {
@@ -50,8 +51,8 @@ func (n *Node) damageFound() {
 	}
 }
 
-// answer serves a read from a local replica. If the replica is corrupt and can be replaced, it returns a retryable
-// error so that the read goes to the next leader.
+// answer serves a read from a local replica. If the replica is corrupt and can be replaced, answer returns a retryable
+// error, so that the read is retried on the Raft group's next leader.
 func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]byte, error) {
 	if err := serves(r, n.router.Map(), g, req); err != nil {
 		return dst, err
@@ -69,7 +70,8 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 
 const restartAdvice = "restart the node to rebuild its data from the other nodes"
 
-// fatal reports an unrecoverable error. For corruption, it adds advice on whether a restart will repair it.
+// fatal reports an unrecoverable error. If the error is data corruption, fatal adds advice on whether a restart will
+// repair the data.
 func (n *Node) fatal(err error) {
 	if errors.Is(err, store.ErrCorrupt) {
 		m, _ := datadir.ReadMap(n.cfg.DataDir) // without a map, no other replica is known
@@ -83,8 +85,8 @@ func (n *Node) fatal(err error) {
 	n.base.fatal(err)
 }
 
-// noteDamage records corruption that a running node found, so that the next start repairs it. Corruption found during
-// startup is repaired by that same start.
+// noteDamage records corruption that a running node found, so that the next start repairs the data. Corruption that is
+// found during startup is repaired immediately, as part of that startup.
 func (n *Node) noteDamage(cause error) {
 	if !n.ready.Load() {
 		return
@@ -100,14 +102,14 @@ func damageError(cause error, advice string) error {
 	return chat.Plain("run", chat.Corrupt, fmt.Sprintf("stored data is corrupt (%s): %s", place, advice), store.Corrupt(place, nil))
 }
 
-// discardStores deletes all replicas of a stopped node, after every Raft group has removed the node. If a group cannot
-// remove it, the data directory is left unchanged.
+// discardStores deletes all replicas of a stopped node, after every Raft group has removed the node. If a Raft group
+// cannot remove the node, the data directory is left unchanged.
 func (n *Node) discardStores(ctx context.Context, damage error) error {
 	dir, err := store.OpenDamagedDir(n.cfg.DataDir)
 	if err != nil {
 		return err
 	}
-	defer dir.Close() //nolint:errcheck // only a lock
+	defer dir.Close() //nolint:errcheck // Close only releases a lock
 	id, _ := dir.Identity()
 	m, err := datadir.ReadMap(dir.Path())
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// whoTakesClients wraps listed so that it returns the available store nodes if no front-end accepts clients.
+// whoTakesClients wraps the function `listed`, which lists the front-ends. If no front-end accepts clients, the
+// returned function lists the available store nodes instead.
 func (n *base) whoTakesClients(listed func(context.Context) []frontends.Frontend) func(context.Context) []frontends.Frontend {
 	return func(ctx context.Context) []frontends.Frontend {
 		all := listed(ctx)

@@ -12,17 +12,18 @@ import (
 // Timing of a drain.
 const (
 	drainSpread = 2 * time.Second // pending long polls are completed over this period
-	drainRest   = 2 * time.Second // part of a graceful shutdown reserved for stopping other components
+	drainRest   = 2 * time.Second // time within a graceful shutdown that is reserved for stopping the other components
 )
 
 // drained is the state of a drain that an operator requested.
 type drained struct {
-	mu     sync.Mutex // guards cancel
+	mu     sync.Mutex // guards the field cancel
 	cancel func()     // nil if no drain is running
 }
 
-// Drain redirects the clients to other servers, spread over the given duration, and serves each client until its turn.
-// If over is 0, the duration follows from [Drain.PerSecond]. New clients are rejected until [Resume].
+// Drain redirects the clients to other servers. The redirects are spread over the duration `over`, and each client is
+// served until it is redirected. If `over` is 0, the duration is derived from [Drain.PerSecond]. New clients are
+// rejected until [Resume] is called.
 func (n *base) Drain(over time.Duration) {
 	n.draining.Store(true)
 	n.front.drain(over)
@@ -39,8 +40,8 @@ func (n *Node) Drain(over time.Duration) {
 	}
 }
 
-// giveLeadershipsAway keeps transferring leadership while the node is draining, because an election can make it a
-// leader again.
+// giveLeadershipsAway repeatedly transfers the leadership of this node's Raft groups to other nodes while the node is
+// draining. One transfer is not enough, because an election can make the node a leader again.
 func (n *Node) giveLeadershipsAway(ctx context.Context) {
 	for {
 		select {
@@ -64,7 +65,8 @@ func (n *base) Resume() {
 	n.log.Info("drain canceled: accepting clients again")
 }
 
-// time returns the duration of a drain: over if it is set, and otherwise the time needed at the configured rate.
+// time returns the duration of a drain. This is the argument `over` if it is set, and otherwise the time needed to
+// redirect the clients at the configured rate.
 func (f *clientServer) time(over time.Duration) time.Duration {
 	if over > 0 {
 		return over

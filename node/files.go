@@ -97,7 +97,8 @@ func (n *Node) openFiles() (err error) {
 	return nil
 }
 
-// claimFilesDir prevents two nodes from sharing an attachment directory, in which each would delete the other's files.
+// claimFilesDir prevents two nodes from sharing an attachment directory, because each node would delete the other's
+// files.
 func claimFilesDir(root, owner string) error {
 	path := filepath.Join(root, "OWNER")
 	switch was, err := os.ReadFile(path); {
@@ -136,8 +137,8 @@ func (n *Node) catchUp(ctx context.Context, g shard.GroupID) (err error) {
 	return n.host.WaitApplied(ctx, g, index)
 }
 
-// fatesWait is the timeout for querying the status of attachments. It is short because the callers have other Raft
-// groups to process.
+// fatesWait is the timeout for querying the status of attachments. The timeout is short because the callers have other
+// Raft groups to process.
 const fatesWait = 2 * time.Second
 
 // fileFates queries the leader of a Raft group for the current status of the given attachments.
@@ -196,9 +197,9 @@ func (n *base) fileReplicas(g shard.GroupID) []quorum.Replica {
 	return slices.Concat(own, up, down)
 }
 
-// otherDirs returns the attachment directories of nodes that have no replica of g. The source nodes of a slot move come
-// first, and are included even if unreachable, so that their files are not considered lost. Other nodes are included
-// only if reachable.
+// otherDirs returns the attachment directories of the nodes that have no replica of Raft group g. Nodes that are the
+// source of a slot move come first. They are included even if they are unreachable, so that their files are not
+// considered lost. Other nodes are included only if they are reachable.
 func (n *base) otherDirs(g shard.GroupID) []quorum.Replica {
 	m := n.view.Map()
 	row, ok := m.Group(g)
@@ -221,8 +222,8 @@ func (n *base) otherDirs(g shard.GroupID) []quorum.Replica {
 	return append(from, rest...)
 }
 
-// serveFiles serves the attachment directory to other processes, and starts the jobs that keep it consistent with the
-// replicas.
+// serveFiles serves the attachment directory to other processes, and starts the jobs that keep the directory consistent
+// with the replicas.
 func (n *Node) serveFiles(peers *peer.Server) {
 	server := &fileport.Server{Dir: n.uploads.dir, Admit: peers.AdmitFiles, Logger: n.log}
 	n.background("file port", func(ctx context.Context) {
@@ -256,7 +257,7 @@ func (n *Node) fileStatus(s *shard.GroupStatus) {
 	if err != nil {
 		return
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	if u, err := rows.ReadUsage(v, uint32(s.Group), ""); err == nil {
 		s.Files, s.FileBytes = u.Files, u.Bytes
 	}

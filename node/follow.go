@@ -16,8 +16,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// followSlots calls changed with the initial placement map, and again whenever a slot is assigned to another Raft
-// group. All calls come from one goroutine.
+// followSlots calls the function `changed` with the initial placement map, and again whenever a slot is assigned to
+// another Raft group. All calls come from one goroutine.
 func (n *base) followSlots(name string, changed func(m *shard.Map)) {
 	wake := make(chan struct{}, 1)
 	n.onStop("watch for "+name, n.router.Watch(func() {
@@ -62,8 +62,8 @@ func (a *arrivals) note(m *shard.Map) map[shard.GroupID]bool {
 	return gained
 }
 
-// of returns the time at which user u's slot moved to group g. If the caller knows of a move that this node has not
-// seen yet, it returns the current time.
+// of returns the time at which user u's slot moved to Raft group g. If the caller knows of a move that this node has
+// not seen yet, the result is the current time.
 func (a *arrivals) of(g shard.GroupID, u chat.UserID) int64 {
 	slot := shard.SlotOf(string(u))
 	a.mu.Lock()
@@ -74,7 +74,8 @@ func (a *arrivals) of(g shard.GroupID, u chat.UserID) int64 {
 	return a.at[slot]
 }
 
-// slotsMoved stops this node's leader tasks for slots that moved away, and starts them for slots that arrived.
+// slotsMoved stops the tasks that this node runs as a leader for slots that moved to another Raft group, and starts
+// those tasks for slots that arrived.
 func (n *Node) slotsMoved(m *shard.Map) {
 	n.bus.Resign()
 	for g := range n.arrivals.note(m) {
@@ -92,9 +93,9 @@ func (n *Node) slotsChanged(c fsm.SlotChange) {
 	}
 }
 
-// serves returns an error if the view r would give a wrong result for a read because slots have moved. A read with a
-// key requires that the group serves the key's slot. A read without a key covers all slots that the map assigns to the
-// group, so the view must contain exactly those slots.
+// serves returns an error if the view r would give a wrong result for a read because slots have moved. For a read with
+// a key, the Raft group must serve the key's slot. A read without a key covers all slots that the placement map assigns
+// to the group, so the view must contain exactly those slots.
 func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 	holding, err := fsm.ReadHolding(r, uint32(g))
 	if err != nil || holding == nil && !receives(m, g) {
@@ -114,7 +115,8 @@ func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 	return nil
 }
 
-// receives reports whether g is the target of a move whose slots have switched in m but which has not finished yet.
+// receives reports whether Raft group g is the target of an unfinished slot move whose slots the placement map m
+// already assigns to g.
 func receives(m *shard.Map, g shard.GroupID) bool {
 	if m == nil {
 		return false
@@ -123,14 +125,15 @@ func receives(m *shard.Map, g shard.GroupID) bool {
 	return ok && mv.To == g && mv.State == shard.MoveSwitched
 }
 
-// filesCopied returns an error while the target of a move is still fetching attachments. The slots should not be frozen
-// until then.
+// filesCopied returns an error while the target Raft group of a slot move is still fetching attachments. The slots
+// should not be frozen until the target group has the attachments.
 func (n *Node) filesCopied(ctx context.Context, mv shard.Move) error {
 	return n.targetHasFiles(ctx, mv, func(_ *shard.NodeStatus, s *shard.GroupStatus) bool { return s.FilesMissing == 0 })
 }
 
-// filesArrived returns an error while the target of a switched move may still be missing attachments. The move must
-// stay in the placement map until then, because the source nodes delete their files once it is removed.
+// filesArrived returns an error while the target Raft group of a slot move already owns the slots but may still be
+// missing attachments. The move must stay in the placement map until the attachments have arrived, because the source
+// nodes delete their files once the move is removed from the map.
 func (n *Node) filesArrived(ctx context.Context, mv shard.Move) error {
 	m := n.agent.Map()
 	if now, ok := m.MoveOf(mv.From); ok && now.ID == mv.ID && now.State != shard.MoveSwitched {
@@ -141,11 +144,13 @@ func (n *Node) filesArrived(ctx context.Context, mv shard.Move) error {
 	})
 }
 
-// statusWait is how long to wait for the replicas of a move's target to report their missing attachments.
+// statusWait is how long to wait for the replicas of a slot move's target Raft group to report their missing
+// attachments.
 const statusWait = 2 * time.Second
 
-// targetHasFiles returns nil if has is true for a majority of the target group's replicas. It also returns nil if every
-// node of the source group hosts the target group too, because then no node deletes a file.
+// targetHasFiles returns nil if the function `has` returns true for a majority of the target Raft group's replicas. It
+// also returns nil if every node of the source group also hosts the target group, because in that case no node deletes
+// a file.
 func (n *Node) targetHasFiles(ctx context.Context, mv shard.Move, has func(*shard.NodeStatus, *shard.GroupStatus) bool) error {
 	m := n.agent.Map()
 	target := &m.Groups[mv.To]

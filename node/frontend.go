@@ -48,7 +48,7 @@ func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger)
 	return f, nil
 }
 
-// start starts the components in dependency order, like the start of a [Node].
+// start starts the front-end's components in dependency order, as a [Node] does.
 func (f *Frontend) start(ctx context.Context) error {
 	secret, err := f.cfg.Auth.secret()
 	if err == nil && secret == "" {
@@ -172,7 +172,7 @@ func (f *Frontend) Resume() {
 	f.report()
 }
 
-// noReplicas implements [router.Local] for a process without replicas, by redirecting every request.
+// noReplicas implements [router.Local] for a process that has no replicas. It redirects every request to another node.
 type noReplicas struct{}
 
 var _ router.Local = noReplicas{}

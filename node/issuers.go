@@ -22,7 +22,7 @@ type Issuer struct {
 	Prefix    string      `json:"prefix"`     // prepended to the IDs of its users
 	JWKSURL   string      `json:"jwks_url"`
 	Keys      []IssuerKey `json:"keys"`
-	Require   []string    `json:"require"` // required claims as CLAIM=VALUE; values of one claim are alternatives
+	Require   []string    `json:"require"` // required claims as CLAIM=VALUE; if a claim is listed twice, either value is accepted
 
 	// Setting ClientID enables single sign-on with this issuer.
 	ClientID         string        `json:"client_id"`
@@ -55,8 +55,8 @@ const (
 	issuerKeysMax = 16
 )
 
-// prefixForm allows a colon only at the end of a prefix, so that no prefix starts with another and two issuers cannot
-// produce the same user ID.
+// prefixForm is the pattern of an issuer's user ID prefix. It allows a colon only at the end, so that no prefix starts
+// with another prefix and two issuers cannot produce the same user ID.
 var prefixForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,15}:$`)
 
 func (c Config) validIssuers() error {

@@ -25,7 +25,7 @@ func (c Config) rates() (r rates, err error) {
 	return r, nil
 }
 
-// behind wraps next so that a request from a trusted proxy carries the client's real address.
+// behind wraps the handler `next`, so that a request from a trusted proxy carries the client's real IP address.
 func (r *rates) behind(next http.Handler) http.Handler {
 	if len(r.proxies) == 0 {
 		return next

@@ -28,8 +28,8 @@ func (n *Node) wholeView(g shard.GroupID) (mover.View, error) {
 	return v, nil
 }
 
-// proposeLed proposes a command to a Raft group that this node leads. It ignores the disk reserve, because moving slots
-// away frees space.
+// proposeLed proposes a command to a Raft group that this node leads. It proposes even if the free disk space is below
+// the reserve, because moving slots to another group frees space.
 func (n *Node) proposeLed(ctx context.Context, g shard.GroupID, c fsm.Command) (fsm.Result, error) {
 	type answer struct {
 		res fsm.Result
@@ -46,7 +46,7 @@ func (n *Node) proposeLed(ctx context.Context, g shard.GroupID, c fsm.Command) (
 }
 
 // decidesMove reports whether cmd is one of the small commands that a slot move needs in order to finish. Rejecting
-// them could leave slots frozen.
+// such a command could leave the slots frozen.
 func decidesMove(cmd []byte) bool {
 	tag, _, _ := fsm.Split(cmd)
 	return tag == fsm.TagBeginSlots || tag == fsm.TagAdvanceSlots || tag == fsm.TagActivateSlots

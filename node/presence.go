@@ -91,7 +91,8 @@ func (n *Node) openPresence() {
 	n.background("presence on this node", func(ctx context.Context) { presence.Link(ctx, n.self, n.present, n.homes) })
 }
 
-// tellTyping delivers a typing indicator to the subscribers of a conversation that this node leads.
+// tellTyping delivers a typing indicator to the subscribers of a conversation. This node must be the leader of the
+// conversation's Raft group.
 func (n *Node) tellTyping(c chat.ConvID, u chat.UserID) {
 	g, err := n.router.GroupOf(string(c))
 	if err != nil || !n.bus.Listens(c) {
@@ -101,20 +102,21 @@ func (n *Node) tellTyping(c chat.ConvID, u chat.UserID) {
 	if err != nil {
 		return
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	if may, err := reads.MayType(v, uint32(g), c, u); err == nil && may {
 		n.bus.Typing(c, u)
 	}
 }
 
-// presenceFacts reads the stored visibility setting and last-seen time of a user whose Raft group this node leads.
+// presenceFacts reads a user's stored visibility setting and last-seen time. This node must be the leader of the user's
+// Raft group.
 func (n *Node) presenceFacts(g shard.GroupID, u chat.UserID) (presence.Facts, error) {
 	v, err := n.host.View(g)
 	if err != nil {
 		return presence.Facts{}, err
 	}
-	defer v.Close()                                  //nolint:errcheck // a view holds nothing that could be lost
-	if !v.Holding().Shows(shard.SlotOf(string(u))) { // without the user's rows, their privacy setting would be ignored
+	defer v.Close()                                  //nolint:errcheck // a view is read-only, so a failed Close loses no data
+	if !v.Holding().Shows(shard.SlotOf(string(u))) { // without the user's rows, the privacy setting would be ignored
 		return presence.Facts{}, fsm.ErrMoved()
 	}
 	setting, err := user.ReadSetting(v, uint32(g), u, presence.Setting)

@@ -2,9 +2,9 @@ package node
 
 import "github.com/chatnode/chatnode/shard"
 
-// Pulse returns a health check for a watchdog. The check returns false if log entries were waiting for the disk at the
-// previous call and none has been synced since. It blocks if a lock of the Raft logs is stuck. A node without a quorum
-// or with a full disk passes, because a restart would not help.
+// Pulse returns a health check for a watchdog. The check returns false if Raft log entries were waiting to be synced to
+// disk at the previous check and none has been synced since. The check blocks if a lock of the Raft logs is never
+// released. A node without a quorum or with a full disk passes the check, because a restart would not help.
 func (n *Node) Pulse() func() bool {
 	var last unsynced
 	return func() bool {

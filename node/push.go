@@ -128,8 +128,8 @@ func (n *base) pushKey() string {
 	return n.pushKeys.get(n.own.Load())[0].Public()
 }
 
-// startPush starts two jobs. One finds the users to notify about conversations that this node leads. The other sends
-// notifications to the users whose Raft group this node leads.
+// startPush starts two jobs for the Raft groups that this node leads. The first job finds the users to notify about the
+// conversations in those groups. The second job sends notifications to the users who are stored in those groups.
 func (n *Node) startPush() error {
 	if !n.cfg.Push.Enabled {
 		return nil
@@ -146,8 +146,8 @@ func (n *Node) startPush() error {
 		return permanent.Error(err)
 	}
 	senders[push.Hook] = hook
-	// push.resume must contain the new cluster ID, so that a restore test with a copy of the production configuration
-	// sends nothing.
+	// After a restore, the setting push.resume must contain the new cluster's ID. This ensures that a restore test with a copy of the
+	// production configuration sends no notifications.
 	if datadir.IsRestored(n.cluster) && n.cfg.Push.Resume != n.cluster {
 		n.log.Warn("push notifications and webhooks are disabled because this cluster was restored; unless this is a restore test, "+
 			"set push.resume to the cluster ID on every node", "cluster", n.cluster)

@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// requestBuckets range from a loopback round trip to the request deadline.
+// requestBuckets are the bounds of the request latency histogram. They range from the time of a loopback round trip to
+// the request deadline.
 var requestBuckets = []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10}
 
 // requestMeter is the [session.Meter] of one transport.
@@ -37,7 +38,7 @@ func (m meters) requests(transport string) *requestMeter {
 	r := &requestMeter{all: all, errors: errors, reads: seconds.WithLabelValues("read"), writes: seconds.WithLabelValues("write")}
 	for _, f := range wire.Faults() {
 		if f.HTTP >= 500 {
-			r.errorsOf(f) // start the series at 0, or rate() would miss its first errors
+			r.errorsOf(f) // start the series at 0; otherwise Prometheus's rate() would miss the first errors
 		}
 	}
 	return r

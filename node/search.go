@@ -30,7 +30,8 @@ func (n *Node) openSearch() {
 	n.run("search index", func(context.Context) error { return n.search.Close() })
 }
 
-// searched returns the conversation groups with a local replica, and those without one.
+// searched returns two lists of the Raft groups that store conversations: the groups with a replica on this node, and
+// the groups without one.
 func (n *Node) searched() (local, others []shard.GroupID) {
 	m := n.agent.Map()
 	if m == nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/node/admin"
 )
 
-// shareable returns the settings with secrets hidden. It shows a string setting only if it has a flag, because flags
-// are public anyway. A new secret setting is therefore hidden by default.
+// shareable returns the settings with secrets hidden. It shows a string setting only if the setting has a command-line
+// flag, because flags are public anyway. A new secret setting is therefore hidden by default.
 func (c Config) shareable() map[string]any {
 	all := make(map[string]any)
 	for _, s := range config.Values(c) {

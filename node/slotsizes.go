@@ -32,9 +32,9 @@ func (n *Node) measureSlots(ctx context.Context) {
 	}
 }
 
-// recount recalculates the size of each Raft group that has given slots away, once no moves are running. The store's
-// estimate only counts writes, so the placement would otherwise reserve space for data that is gone. The map had tracks
-// the slots that each group has owned since its last recount.
+// recount recalculates the size of each Raft group from which slots were moved away, once no moves are running. The
+// store's size estimate counts only writes, so replica placement would otherwise reserve space for data that is gone.
+// The argument `had` tracks the slots that each group has owned since the group's last recount.
 func (n *Node) recount(ctx context.Context, m *shard.Map, had map[shard.GroupID]shard.SlotSet) {
 	for _, g := range n.host.Groups() {
 		has, before := m.SlotsOf(g), had[g]

@@ -10,7 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// startTraces starts the tracer. Call it before starting any component that creates spans, so that it stops after them.
+// startTraces starts the tracer. Call it before starting any component that creates spans, so that the tracer stops
+// after those components.
 func (n *base) startTraces(ctx context.Context) (err error) {
 	if n.tracer, err = trace.New(ctx, n.cfg.Trace, string(n.self), n.how.Version, n.log); err == nil {
 		n.run("traces", func(ctx context.Context) error { n.tracer.Close(ctx); return nil })
@@ -18,7 +19,7 @@ func (n *base) startTraces(ctx context.Context) (err error) {
 	return err
 }
 
-// traceFanOut wraps local in a [fanOutTracer]. It returns local unchanged if tracing is disabled.
+// traceFanOut wraps the argument `local` in a [fanOutTracer]. It returns `local` unchanged if tracing is disabled.
 func (n *Node) traceFanOut(local router.Local) router.Local {
 	if n.tracer == nil {
 		return local
@@ -26,7 +27,7 @@ func (n *Node) traceFanOut(local router.Local) router.Local {
 	return fanOutTracer{local, n}
 }
 
-// fanOutTracer adds a span to each traced write for the time until its entry is sent to the subscribers.
+// fanOutTracer adds a span to each traced write. The span lasts until the written entry is sent to the subscribers.
 type fanOutTracer struct {
 	router.Local
 	n *Node

@@ -35,7 +35,8 @@ const (
 	answerGrace  = 2 * time.Second // grace period for running requests when the wait ends
 )
 
-// waitingRoom serves the client and peer ports until the node has a cluster, and then hands the open listeners back.
+// waitingRoom serves the client and peer ports until the node has a cluster, and then returns the listeners, still
+// open, to the node.
 type waitingRoom struct {
 	n       *Node
 	lobby   *membership.Bootstrapper
@@ -165,8 +166,8 @@ func (w *waitingRoom) initialize(r *http.Request, token string) (Initialized, er
 	return Initialized{Cluster: plan.Cluster, JoinToken: plan.Token}, nil
 }
 
-// sharedListener is a listener whose Close leaves the socket open for its next user. Connections that arrive in between
-// wait in the kernel's backlog.
+// sharedListener is a listener whose Close method leaves the socket open, so that another server can use the socket
+// next. Connections that arrive before that server starts wait in the kernel's backlog.
 type sharedListener struct{ *net.TCPListener }
 
 // Close unblocks Accept without closing the socket.

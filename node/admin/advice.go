@@ -47,7 +47,8 @@ func (r *ClusterReport) advice() []string {
 	return out
 }
 
-// replaceable reports whether every conversation group on the node can move its replica to another node.
+// replaceable reports whether each conversation group (a Raft group that stores conversations) with a replica on the
+// node can move that replica to another node.
 func (r *ClusterReport) replaceable(id shard.NodeID) bool {
 	for _, g := range r.Groups {
 		on := func(id shard.NodeID) bool {

@@ -38,8 +38,8 @@ const (
 	recordWithin           // in the same Raft log entry as the change, by [admin.propose]
 )
 
-// recordingOf returns how a request is audited. It covers requests that change something or read all messages of a Raft
-// group, conversation or user.
+// recordingOf returns when a request is written to the audit log. A request is audited if it changes something, or if
+// it reads all messages of a Raft group, conversation or user.
 func recordingOf(method, action string) recording {
 	group, isBackup := strings.CutPrefix(action, "backup/")
 	switch {
@@ -86,9 +86,9 @@ func recordOf(r *http.Request) meta.Record {
 	return rec
 }
 
-// target holds the request fields that identify the object of an action. It never includes a password or token. It is
-// decoded in the same way as the handlers' requests, so that an unusual spelling of a field name cannot evade the audit
-// log.
+// target holds the request fields that identify the object of an action. These fields never include a password or
+// token. A target is decoded in the same way as the handlers decode their requests, so that an unusual spelling of a
+// field name cannot evade the audit log.
 type target struct {
 	Node     any `json:"node,omitempty"`
 	User     any `json:"user,omitempty"`
@@ -120,7 +120,7 @@ func targetOf(r *http.Request) string {
 	}{io.MultiReader(&seen, r.Body), r.Body}
 	fields := map[string]any{}
 	known, _ := json.Marshal(t)        // cannot fail: t was decoded from JSON
-	_ = json.Unmarshal(known, &fields) // cannot fail either
+	_ = json.Unmarshal(known, &fields) // cannot fail: the input was just encoded as JSON
 	for _, name := range []string{"user", "conv"} {
 		if v := r.URL.Query().Get(name); v != "" && r.Method != http.MethodPost {
 			fields[name] = v
@@ -137,7 +137,7 @@ func targetOf(r *http.Request) string {
 
 func (a *admin) audits() bool { return a.Router.Level() >= fsm.LevelOf(fsm.TagAudit) }
 
-// record writes a standalone audit record. A failure is only logged.
+// record writes an audit record on its own, not as part of a change. If the write fails, record only logs the failure.
 func (a *admin) record(ctx context.Context, rec meta.Record) {
 	rec.ID = rand.Text()
 	a.logRecord(rec)
@@ -197,8 +197,9 @@ func (a *admin) audit(r *http.Request) (any, error) {
 	return AuditPage{Records: append([]meta.Record{}, records...), More: len(records) == meta.RecordsPageMax}, err
 }
 
-// askMeta runs a query on the meta group that requires feature level 3. The argument what describes the feature in the
-// error message.
+// askMeta runs a query on the meta group (the Raft group that stores the cluster metadata). The query requires feature
+// level 3. If the cluster's level is lower, the error message uses the argument `what` as the name of the unavailable
+// feature.
 func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T]) (answer T, err error) {
 	if !a.audits() {
 		return answer, chat.E("control", chat.Busy, what+" requires feature level 3: run chatnode upgrade to see how to enable it", nil)
@@ -208,8 +209,9 @@ func askMeta[T any](ctx context.Context, a *admin, what string, q router.Query[T
 	return router.Ask(ctx, a.Router, q)
 }
 
-// recordedEvents converts recent audit records to events, omitting those already in logged. They fill gaps in the
-// nodes' in-memory logs, for example after a restart. It returns nil while the meta group is unavailable.
+// recordedEvents converts recent audit records to events, and omits the events that are already in the argument
+// `logged`. The converted events fill gaps in the nodes' in-memory logs, for example after a restart. recordedEvents
+// returns nil while the meta group is unavailable.
 func (a *admin) recordedEvents(ctx context.Context, after int64, logged []Event) (events []Event) {
 	if _, led := a.Router.GroupLeader(shard.Meta); !led {
 		return nil

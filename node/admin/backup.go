@@ -35,8 +35,8 @@ func (a *admin) backup(r *http.Request) (any, error) {
 	return BackupView{Cluster: m.Cluster, Level: m.Level, Map: m.Append(nil)}, nil
 }
 
-// backedUp returns the placement map for a backup request. It fails on a front-end, and if cluster is set but is not
-// this node's cluster.
+// backedUp returns the placement map for a backup request. It fails on a front-end. It also fails if the argument
+// `cluster` is set and is not the ID of this node's cluster.
 func (a *admin) backedUp(cluster string) (*shard.Map, error) {
 	if a.Copies == nil {
 		return nil, chat.E("backup", chat.Forbidden, "a front-end stores no data to back up: send the request to a store node", nil)

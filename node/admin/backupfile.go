@@ -13,7 +13,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// BackupFilePath is the endpoint from which a backup downloads an attachment that it found in a Raft group's snapshot.
+// BackupFilePath is the endpoint from which a backup client downloads each attachment that a Raft group's snapshot
+// references.
 const BackupFilePath = BackupPath + "/file"
 
 // BackupFileQuery returns the query parameters that request an attachment, or its preview, from [BackupFilePath].

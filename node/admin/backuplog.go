@@ -77,15 +77,15 @@ func (a *admin) backupLog(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// logCall requests a log segment from a replica. The segment extends at least to the index Position, unless the size
-// limit is reached first.
+// logCall is a request to a replica for a segment of its Raft log. The segment extends at least to the log index in the
+// field Position, unless the size limit is reached first.
 type logCall struct {
 	tail.Ask
 	Position uint64 `json:"position"`
 }
 
-// collect fetches a log segment from any replica that still has it. It returns [chat.Expired] if the replicas have
-// truncated that part of the log.
+// collect fetches a segment of a Raft log from any replica that still has the segment. It returns [chat.Expired] if the
+// replicas have truncated that part of the log.
 func (a *Archives) collect(ctx context.Context, ask tail.Ask) ([]byte, error) {
 	c := a.copies
 	ctx, cancel := context.WithCancel(ctx)
@@ -132,7 +132,8 @@ func (a *Archives) readLog(ctx context.Context, call logCall) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, copyWait)
 	defer cancel()
 	host := a.copies.Host
-	// Also wait for After. Otherwise a backup that is ahead of the cluster would be told that it is up to date.
+	// Also wait until the replica has applied the index call.After. Otherwise a backup that is ahead of the cluster would be told that the
+	// backup is up to date.
 	if err := host.WaitApplied(ctx, call.Group, max(call.Position, call.After)); err != nil {
 		return nil, err
 	}

@@ -30,7 +30,7 @@ const archivesFile = "backups.json"
 
 // Limits on the continuous backups that a node tracks.
 const (
-	archivesMax         = 8 // beyond this, the backup that reported least recently is dropped
+	archivesMax         = 8 // if there are more backups, the one that reported least recently is dropped
 	archiveNameBytesMax = 64
 )
 
@@ -41,16 +41,16 @@ type Backups struct {
 	Following map[string]raftgroup.Archive `json:"following,omitempty"`
 }
 
-// Archives supports continuous backups: it serves Raft log segments, delays log truncation until they are backed up,
-// and tracks backup progress. Each node stores the progress locally instead of through Raft, which works at every
-// feature level (ADR 0064).
+// Archives supports continuous backups: it serves Raft log segments, delays log truncation until the segments are
+// backed up, and tracks backup progress. Each node stores the progress in a local file instead of replicating it
+// through Raft, so that tracking works at every feature level (ADR 0064).
 type Archives struct {
 	copies *Copies
 	dir    string
 	reads  chan struct{} // semaphore that limits the segments being served
 
-	writing sync.Mutex // serializes writes of the file; lock it before mu
-	mu      sync.Mutex // guards known, whose map is replaced but never modified
+	writing sync.Mutex // serializes writes of the file; acquire this lock before mu
+	mu      sync.Mutex // guards the field known; the map in that field is replaced but never modified
 	known   Backups
 }
 
@@ -71,7 +71,7 @@ func OpenArchives(dir string, copies *Copies) *Archives {
 	return a
 }
 
-// Backups returns the reported backup progress. The caller must not modify its map.
+// Backups returns the reported backup progress. The caller must not modify the map in the result.
 func (a *Archives) Backups() Backups {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -107,8 +107,8 @@ func (a *Archives) Progressed(text []byte) error {
 // with returns a copy of b that includes the progress report p.
 func (b Backups) with(p tail.Progress, now time.Time) Backups {
 	advance := func(known *time.Time) {
-		// Keep the later time, because a long full backup can finish after newer incremental ones. A stored time in the
-		// future came from a wrong clock, so replace it.
+		// Keep the later of the stored and the reported time, because a long full backup can finish after newer incremental backups. A
+		// stored time in the future came from a wrong clock, so replace that time.
 		if at := now.Add(-time.Duration(p.AgeMS) * time.Millisecond); at.After(*known) || known.After(now) {
 			*known = at
 		}

@@ -53,7 +53,8 @@ func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID
 	return a.Cluster.Change(ctx, leader, shard.Change{Group: g, Op: shard.Transfer, Node: to})
 }
 
-// leads confirms with the node itself that it leads g. The locally cached leader may have died since.
+// leads asks a node directly whether it is the leader of Raft group g. The locally cached information is not enough,
+// because the cached leader may have died.
 func (a *admin) leads(ctx context.Context, g shard.GroupID, id shard.NodeID) error {
 	s, err := a.Cluster.Status(ctx, id)
 	if err != nil {
@@ -72,8 +73,8 @@ type RemoveRequest struct {
 	Node shard.NodeID `json:"node"`
 }
 
-// remove marks a node, which may be dead, as leaving. The placement loop then moves its replicas and removes it from
-// the cluster.
+// remove marks a node, which may be dead, as leaving. The placement loop, which assigns replicas to nodes, then moves
+// the node's replicas elsewhere and removes the node from the cluster.
 func (a *admin) remove(r *http.Request) (any, error) {
 	var req RemoveRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.Node == "" {

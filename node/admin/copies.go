@@ -33,8 +33,8 @@ type CopiesDeps struct {
 	Logger  *slog.Logger
 }
 
-// Copies streams snapshots of Raft groups for backups. An open snapshot prevents its table files from being deleted, so
-// a node serves only one at a time, and none while its disk is full.
+// Copies streams snapshots of Raft groups for backups. An open snapshot prevents its table files from being deleted. A
+// node therefore serves only one snapshot at a time, and serves none while its disk is full.
 type Copies struct {
 	CopiesDeps
 	place chan struct{} // semaphore for the single local snapshot
@@ -54,7 +54,8 @@ func NewCopies(d CopiesDeps) *Copies {
 // Cancel aborts all running snapshot streams, which could otherwise delay a shutdown for hours.
 func (c *Copies) Cancel() { c.end() }
 
-// Stop aborts all snapshot streams, waits until the local snapshot is closed, and prevents new ones.
+// Stop aborts all snapshot streams, waits until the local snapshot is closed, and prevents new snapshots from being
+// opened.
 func (c *Copies) Stop() {
 	c.end()
 	c.place <- struct{}{}
@@ -111,10 +112,10 @@ func (c *Copies) Copy(ctx context.Context, g shard.GroupID, after uint64, to io.
 
 var errCopyStops = chat.E("copy", chat.ShuttingDn, "the node is shutting down", nil)
 
-// Collect writes a snapshot of Raft group g to the writer, from whichever node can provide it. It prefers followers,
-// because the leader is busiest. The snapshot contains every write acknowledged before the call. If Collect fails after
-// writing data, the caller must start again. If the node stops during the call, Collect calls release to unblock a
-// pending write.
+// Collect writes a snapshot of Raft group g to the writer, from whichever node can provide one. It prefers followers,
+// because the leader is the busiest replica. The snapshot contains every write acknowledged before the call. If Collect
+// fails after writing data, the caller must start again. If the node stops during the call, Collect calls the function
+// `release` to unblock a pending write.
 func (c *Copies) Collect(ctx context.Context, g shard.GroupID, to io.Writer, release func()) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -150,8 +151,8 @@ func errNoReplica(g shard.GroupID) error {
 	return chat.E("copy", chat.Unavailable, fmt.Sprintf("no replica of Raft group %d is reachable: check chatnode status", g), nil)
 }
 
-// locate returns the replicas to try, and the log index that a replica must have applied to contain every write
-// acknowledged before the call.
+// locate returns the replicas from which to request a snapshot, and a log index. A replica that has applied this index
+// contains every write acknowledged before the call.
 func (c *Copies) locate(ctx context.Context, g shard.GroupID) (sources []shard.NodeID, position uint64, err error) {
 	group, ok := c.Router.Map().Group(g)
 	if !ok || g == shard.Meta {

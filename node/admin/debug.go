@@ -36,8 +36,8 @@ type DebugAnswer struct {
 	Content []byte `json:"content"`
 }
 
-// recallDebug is the prefix of the [History.Recall] kinds that return a debug part. The argument is the profile
-// duration in seconds.
+// recallDebug is the prefix of the kinds of data for which [History.Recall] returns a file of a debug bundle. For these
+// kinds, the argument of Recall is the profile duration in seconds.
 const recallDebug = "debug "
 
 func (a *admin) debug(r *http.Request) (any, error) {
@@ -102,7 +102,8 @@ func (s *Samples) writeMetrics(out *bytes.Buffer) error {
 
 var urlPattern = regexp.MustCompile(`(?i)\b([a-z][a-z0-9+]*://)(?:\S*@)?([^\s/?#"]*)[^\s"]*`)
 
-// CutURLs reduces each URL in text to its scheme and host. The rest may contain a password or a secret webhook path.
+// CutURLs reduces each URL in the given text to its scheme and host, because the rest of a URL may contain a password
+// or a secret webhook path.
 func CutURLs(text string) string { return urlPattern.ReplaceAllString(text, "$1$2") }
 
 func withoutURLs(events []Event) []Event {

@@ -33,7 +33,8 @@ type GroupsRequest struct {
 	To    shard.GroupID `json:"to,omitempty"`    // move: the target group
 }
 
-// GroupsAnswer describes an operation that has started. Status reports with at least this Epoch show its progress.
+// GroupsAnswer describes an operation that has started. A status report shows the operation's progress if the report's
+// epoch is at least the value of the field Epoch.
 type GroupsAnswer struct {
 	Epoch  uint64        `json:"epoch"`
 	Groups int           `json:"groups"`          // number of conversation groups after the change
@@ -42,7 +43,7 @@ type GroupsAnswer struct {
 	Group  shard.GroupID `json:"group,omitempty"` // add: the first new group; otherwise the slot's target or reserved group
 }
 
-// groupsChange is a request together with the placement map that it is evaluated against.
+// groupsChange holds a [GroupsRequest] and the placement map against which the request is evaluated.
 type groupsChange struct {
 	GroupsRequest
 	m     *shard.Map
@@ -169,8 +170,8 @@ func (a *admin) findSlot(ctx context.Context, c *groupsChange) error {
 	return err
 }
 
-// isolate reserves a dedicated Raft group for a slot. Groups are never removed, so it creates one only if there is no
-// spare group.
+// isolate reserves a dedicated Raft group for a slot. Raft groups are never removed, so isolate creates a new group
+// only if there is no spare group.
 func (a *admin) isolate(ctx context.Context, c *groupsChange) ([]fsm.Command, error) {
 	if err := a.findSlot(ctx, c); err != nil {
 		return nil, err
@@ -187,8 +188,8 @@ func (a *admin) isolate(ctx context.Context, c *groupsChange) ([]fsm.Command, er
 	return []fsm.Command{cmd}, nil
 }
 
-// spareGroup returns a Raft group that can be dedicated to slot s: one that is already reserved for s, owns only s, or
-// is empty and will stay empty. It returns 0 if there is none.
+// spareGroup returns a Raft group that can be dedicated to slot s, or 0 if there is none. A group qualifies if it is
+// already reserved for s, if it owns only s, or if it is empty and will stay empty.
 func spareGroup(m *shard.Map, s shard.Slot) shard.GroupID {
 	if g, ok := m.Balance.GroupFor(s); ok {
 		return g

@@ -4,8 +4,8 @@ import (
 	"math"
 )
 
-// growth is a time series with the increase of each counter during a step, and the value of each gauge at the end of
-// the step.
+// growth is a time series that is divided into equal time steps. For each step, it holds the increase of each counter
+// during the step and the value of each gauge at the end of the step.
 type growth struct {
 	steps  []step
 	bounds []float64
@@ -24,8 +24,9 @@ type step struct {
 
 func newGrowth(steps int) growth { return growth{steps: make([]step, steps)} }
 
-// growthOf converts a node's samples into steps. Samples are every ticks apart, and end is the number of the last
-// sample. A step is left as a gap unless the samples at both of its ends exist.
+// growthOf converts a node's samples into the time steps of a series. The argument `every` is the number of ticks
+// between two samples, and `end` is the number of the last sample. A step is left as a gap unless there is a sample at
+// both its start and its end.
 func growthOf(r Recent, every, end int64) growth {
 	g := newGrowth(samplesMax - 1)
 	g.bounds = r.Bounds
@@ -99,7 +100,7 @@ func (g *growth) series(every int64) Series {
 }
 
 // quantile estimates a quantile from a histogram by linear interpolation within a bucket, as Prometheus does. It
-// returns NaN for an empty histogram, and at most the last bound.
+// returns NaN for an empty histogram. The result never exceeds the histogram's last bucket bound.
 func quantile(q float64, bounds []float64, upTo []uint64) float64 {
 	if len(upTo) == 0 || len(bounds) != len(upTo) || upTo[len(upTo)-1] == 0 {
 		return math.NaN()

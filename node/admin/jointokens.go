@@ -57,7 +57,8 @@ func (a *admin) joinToken(r *http.Request) (any, error) {
 	return req, nil
 }
 
-// about returns the request's audit record with the token's ID added. Audit records of later joins use the same ID.
+// about returns the request's audit record, with the ID of the join token added. When a node later joins with the
+// token, the audit record of that join contains the same ID.
 func about(r *http.Request, token meta.TokenHash) meta.Record {
 	rec := recordOf(r)
 	rec.Target = strings.TrimSpace("id=" + token.ID() + " " + rec.Target)

@@ -18,8 +18,8 @@ type ObserveRequest struct {
 	Refresh  string `json:"refresh_token"`
 }
 
-// ObserveAnswer contains a read-only pass for the status and series endpoints. The pass is empty while normal sign-in
-// works.
+// ObserveAnswer contains a pass, which is a token that gives read-only access to the status and series endpoints. The
+// pass is empty while normal sign-in works.
 type ObserveAnswer struct {
 	Pass string `json:"pass,omitempty"`
 }
@@ -39,8 +39,9 @@ func (a *admin) observe(r *http.Request) (any, error) {
 	return out, err
 }
 
-// trust implements [account.Trust]. It requires a replica that has received a commit index from a leader since it
-// started. Any other replica may be months out of date, or may have lost its unflushed state in a crash.
+// trust implements [account.Trust]. It trusts a replica only if the replica has received a commit index from a leader
+// since the replica started. Any other replica may be months out of date, or may have lost its unflushed state in a
+// crash.
 func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 	m, err := a.known("observe")
 	if err != nil {
@@ -64,8 +65,8 @@ func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 	return nil
 }
 
-// observable is like [admin.guard], but also accepts a read-only pass. Use it only for endpoints that change nothing
-// and expose no user names.
+// observable is like [admin.guard], but also accepts the read-only pass from an [ObserveAnswer]. Use observable only
+// for endpoints that change nothing and expose no user names.
 func (a *admin) observable(next endpoint) endpoint {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		token := auth.Bearer(r.Header.Get("Authorization"))

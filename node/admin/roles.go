@@ -12,8 +12,9 @@ import (
 
 type roleKey struct{}
 
-// allow grants a role access to a route. Other routes require a full administrator. Never use it on a route that grants
-// a sign-in, a role or cluster membership, because the role could then escalate its own privileges.
+// allow gives callers with the given role access to a route. Routes that do not use allow require a full administrator.
+// Never use allow on a route that grants a sign-in, a role or cluster membership, because a caller with the role could
+// then escalate their own privileges.
 func allow(role auth.Roles, route api.Route) api.Route {
 	next := route.Handler
 	route.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

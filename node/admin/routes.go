@@ -56,8 +56,8 @@ type Deps struct {
 
 type admin struct{ Deps }
 
-// Routes returns the admin endpoints. A token with the admin scope can call all of them, and [allow] marks those for
-// which a role is enough.
+// Routes returns the admin endpoints. A token with the admin scope can call all of them. The endpoints that are marked
+// with [allow] also accept a token that has only a specific role.
 func Routes(d Deps) []api.Route {
 	a := &admin{d}
 	route := func(methods []string, path string, e endpoint) api.Route {
@@ -189,7 +189,8 @@ func (a *admin) status(r *http.Request) (any, error) {
 	return report, nil
 }
 
-// askAll calls ask for every node in m, at most askMax at a time, and returns all results.
+// askAll calls the function `ask` for every node in the placement map m, and returns all results. At most askMax calls
+// run at a time.
 func askAll[T any](ctx context.Context, m *shard.Map, ask func(context.Context, shard.NodeID) (T, error)) []recalled[T] {
 	answers := make([]recalled[T], len(m.Nodes))
 	places := make(chan struct{}, askMax)

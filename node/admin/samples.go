@@ -16,9 +16,9 @@ import (
 // SampleEvery is the interval at which a node samples its metrics for the admin console.
 const SampleEvery = 15 * time.Second
 
-const samplesMax = 241 // samples per span: 240 steps need 241 samples
+const samplesMax = 241 // samples for each time range: 240 time steps need 241 samples
 
-// spans are the time ranges in hours. A span of n hours keeps every nth sample.
+// spans are the time ranges, in hours, for which samples are kept. For a range of n hours, every nth sample is kept.
 var spans = []int64{1, 6, 24}
 
 // Sample holds a node's metrics at one point in time. Counters are cumulative since the node started.

@@ -8,15 +8,16 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// signer is a node or front-end with the key IDs of its token secrets. The signing key comes first.
+// signer describes a node or front-end and the key IDs of its token secrets. The ID of the secret that signs tokens
+// comes first.
 type signer struct {
 	id   shard.NodeID
 	keys []string
 }
 
-// compareSecrets reports processes that sign tokens with different secrets. The cluster is degraded if one process
-// rejects another's tokens. Otherwise a rotation is in progress, which is only a hint. Older releases report no key IDs
-// and are skipped.
+// compareSecrets reports processes that sign tokens with different secrets. If one process rejects another's tokens,
+// the cluster is reported as degraded. Otherwise a secret rotation is in progress, and the report contains only a hint.
+// Processes that run older releases report no key IDs and are skipped.
 func (r *ClusterReport) compareSecrets() {
 	var all []signer
 	for _, n := range r.Nodes {

@@ -15,7 +15,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// History is the monitoring data that a process keeps in memory and serves to itself and other nodes.
+// History is the monitoring data that a process keeps in memory. Both the process itself and other nodes query this
+// data.
 type History struct {
 	Events   *Events
 	Samples  *Samples
@@ -69,7 +70,8 @@ func recall[T any](ctx context.Context, a *admin, m *shard.Map, kind string, arg
 	})
 }
 
-// number parses a query parameter as a non-negative integer. It returns absent if the parameter is not set.
+// number parses a query parameter as a non-negative integer. If the parameter is not set, number returns the argument
+// `absent`.
 func number(r *http.Request, name string, absent int64) (int64, error) {
 	text := r.URL.Query().Get(name)
 	if text == "" {
@@ -165,7 +167,7 @@ func (a *admin) series(r *http.Request) (any, error) {
 
 func seriesOf(answers []recalled[Recent], every int64, now time.Time) SeriesReport {
 	step := every * SampleEvery.Milliseconds()
-	end := now.UnixMilli() / step // the latest step that has finished, or nearly so, on all nodes
+	end := now.UnixMilli() / step // the latest time step that has finished, or nearly finished, on all nodes
 	out := SeriesReport{StepMS: step, EndMS: end * step, Nodes: []Series{}}
 	total := newGrowth(samplesMax - 1)
 	for _, n := range answers {

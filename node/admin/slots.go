@@ -40,8 +40,8 @@ type MoveReport struct {
 	Waits      string        `json:"waits,omitempty"`
 }
 
-// HotSlot is a slot that receives more commands than a whole Raft group should. It omits conversation IDs, because they
-// can contain user names.
+// HotSlot describes a single slot that receives more commands than a whole Raft group should receive. HotSlot contains
+// no conversation IDs, because they can contain user names.
 type HotSlot struct {
 	Slot  shard.Slot    `json:"slot"`
 	Group shard.GroupID `json:"group"`
@@ -124,9 +124,9 @@ func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]
 	return out
 }
 
-// hotSlots returns up to three of the busiest slots that share their Raft group with other slots. A slot qualifies if
-// it receives at least one group's fair share of all commands, or a quarter of them in a cluster with fewer than four
-// groups.
+// hotSlots returns up to three of the busiest slots that share their Raft group with other slots. In a cluster with n
+// Raft groups for conversations, a slot qualifies if it receives at least 1/n of all commands. If n is less than four,
+// the threshold is a quarter of all commands.
 func hotSlots(m *shard.Map, w *placement.Weights) []HotSlot {
 	hot, counts := []HotSlot{}, m.SlotCounts()
 	for s, rate := range w.Rates {

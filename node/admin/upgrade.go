@@ -21,7 +21,7 @@ import (
 type Upgrade struct {
 	To      uint32   `json:"to"`      // highest level that any node supports; 0 if already enabled
 	Brings  []string `json:"brings"`  // the features of each level up to To
-	Missing []string `json:"missing"` // steps required before chatnode upgrade --finalize
+	Missing []string `json:"missing"` // what the operator must do before running chatnode upgrade --finalize
 }
 
 // upgradeOf determines the available upgrade. It omits the descriptions of feature levels that this node's version does
@@ -43,8 +43,9 @@ func upgradeOf(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends
 	return u
 }
 
-// missing returns an instruction for each node or front-end that does not support feature level to. It uses the nodes'
-// current status, not the levels that they announced earlier, because a node may have been downgraded since.
+// missing returns an instruction for the operator about each node or front-end that does not support the feature level
+// `to`. It uses the nodes' current status, not the levels that they announced earlier, because a node may have been
+// downgraded since.
 func missing(m *shard.Map, answers map[shard.NodeID]answer, fronts []frontends.Frontend, to uint32) []string {
 	out := []string{}
 	for i := range m.Nodes {
@@ -131,8 +132,8 @@ func (a *admin) upgrade(r *http.Request) (any, error) {
 
 const levelPoll = 50 * time.Millisecond
 
-// raise proposes the new feature level. It retries until the meta group knows that every node supports it, which a node
-// announces shortly after it starts.
+// raise proposes the new feature level. It retries until the meta group knows that every node supports the level. Each
+// node announces its supported level shortly after it starts.
 func (a *admin) raise(ctx context.Context, to uint32) error {
 	for {
 		err := a.Cluster.Raise(ctx, shard.Meta, to)
@@ -142,8 +143,8 @@ func (a *admin) raise(ctx context.Context, to uint32) error {
 	}
 }
 
-// awaitLevel waits until every reachable node and its Raft groups use the feature level, or until ctx is canceled. The
-// placement loop completes the upgrade either way.
+// awaitLevel waits until every reachable node and its Raft groups use the feature level, or until ctx is canceled. Even
+// if ctx is canceled, the placement loop completes the upgrade in the background.
 func (a *admin) awaitLevel(ctx context.Context, level uint32) {
 	for {
 		m := a.Map()

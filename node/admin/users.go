@@ -28,7 +28,7 @@ type UserRequest struct {
 // UserAnswer describes an account.
 type UserAnswer struct {
 	User      chat.UserID `json:"user"`
-	Kind      string      `json:"kind"` // account, bot, or token for a user without a password
+	Kind      string      `json:"kind"` // "account", "bot", or "token" (a user without a password)
 	Admin     bool        `json:"admin,omitempty"`
 	Roles     []string    `json:"roles,omitempty"`
 	Disabled  bool        `json:"disabled,omitempty"`
@@ -86,7 +86,8 @@ func (a *admin) users(r *http.Request) (any, error) {
 	return answer, nil
 }
 
-// onUser adapts a function that changes an account to a handler, by decoding the [UserRequest].
+// onUser converts a function that changes an account into a handler. The handler decodes the [UserRequest] and passes
+// it to the function.
 func onUser(change func(*http.Request, UserRequest) (any, error)) handler {
 	return func(r *http.Request) (any, error) {
 		var req UserRequest
@@ -124,7 +125,7 @@ func (a *admin) addUser(r *http.Request, req UserRequest) (any, error) {
 	return UserAnswer{User: req.User, Kind: "bot", Key: key}, err
 }
 
-// signsIn checks that the request has exactly one of a password and a ticket.
+// signsIn checks that the request either sets a password or asks for a sign-in ticket, but not both.
 func (r *UserRequest) signsIn() error {
 	if r.Ticket == (r.Password != "") {
 		return chat.E("user", chat.Invalid, "set exactly one of password and ticket; a ticket lets the user choose a password", nil)

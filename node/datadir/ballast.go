@@ -13,8 +13,9 @@ import (
 // ballastFile is a placeholder that reserves disk space. Deleting it lets an operator start a node whose disk is full.
 const ballastFile = "ballast"
 
-// KeepBallast creates, resizes or, if size is 0, deletes the ballast file. It creates the file only if spare is at
-// least twice its size, so that a restart does not use up the space that the operator just freed.
+// KeepBallast creates or resizes the ballast file, or deletes the file if `size` is 0. It creates the file only if the
+// free space `spare` is at least twice the file's size, so that a restart does not use up the space that the operator
+// just freed.
 func KeepBallast(dir *store.Dir, size, spare int64) error {
 	path := dir.Join(ballastFile)
 	info, err := os.Stat(path)
@@ -34,7 +35,7 @@ func KeepBallast(dir *store.Dir, size, spare int64) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), size) // random data, because a compressing file system would store zeros in no space
+	_, err = io.CopyN(f, rand.NewChaCha8([32]byte{}), size) // random data, because zeros would use no space on a compressing file system
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(path))
 	}

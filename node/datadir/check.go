@@ -46,9 +46,9 @@ type GroupReport struct {
 	Fault         string        `json:"fault"`    // description of the corruption; "" if there is none
 }
 
-// Check verifies the data directory of a stopped node with the same rules as a start, without changing its content. The
-// files must be writable, because they are opened as the node would open them. Missing stores are treated as empty and
-// are not created.
+// Check verifies the data directory of a stopped node without changing the directory's content. It applies the same
+// rules as a starting node. The files must be writable, because they are opened as the node would open them. Missing
+// stores are treated as empty and are not created.
 func Check(ctx context.Context, path, storage, filesDir string) (r Report, err error) {
 	if _, err := os.Stat(path); err != nil {
 		return r, err
@@ -57,7 +57,7 @@ func Check(ctx context.Context, path, storage, filesDir string) (r Report, err e
 	if err != nil {
 		return r, err
 	}
-	defer dir.Close() //nolint:errcheck // the lock ends with the process at the latest
+	defer dir.Close() //nolint:errcheck // the lock is released when the process exits, even if Close fails
 	id, ok := dir.Identity()
 	if !ok {
 		return r, chat.E("check", chat.Invalid, path+" is not the data directory of a node that has joined a cluster", nil)
@@ -79,7 +79,8 @@ func Check(ctx context.Context, path, storage, filesDir string) (r Report, err e
 	return r, errors.Join(c.check(ctx, &r), c.Close())
 }
 
-// kindOf returns the Raft log storage engine: said if it is set, and otherwise the engine found in the directory.
+// kindOf returns the name of the Raft log storage engine. If the argument `said` is set, kindOf validates and returns
+// it. Otherwise it returns the engine found in the directory.
 func kindOf(dir *store.Dir, said string) (string, error) {
 	if said != "" {
 		if !slices.Contains(LogKinds(), said) {
@@ -132,15 +133,16 @@ func (c *checker) check(ctx context.Context, r *Report) error {
 		r.Groups = append(r.Groups, one)
 	}
 	r.Sound = r.Sound && len(r.Files.Damaged) == 0
-	// A joining node saves the map before its identity, and a founding node keeps its plan until the meta group exists.
-	// One of them must therefore be present.
+	// A joining node saves the placement map before its identity, and a node that creates a cluster keeps its plan until the meta group
+	// exists. Either the map or the plan must therefore be present.
 	if m == nil && !unfinished && len(r.Groups) == 0 {
 		r.Fault, r.Sound = "the data directory has an identity file but no placement map and no replicas: its data is missing", false
 	}
 	return nil
 }
 
-// groupsOf returns the Raft groups that appear in the directory's placement map, watermarks or log.
+// groupsOf returns the Raft groups that appear in the directory's placement map, in its Raft log or in its watermarks
+// (the terms and indexes that its replicas have acknowledged).
 func groupsOf(self shard.NodeID, m *shard.Map, dir *store.Dir, logs store.Log) []shard.GroupID {
 	all := slices.Concat(dir.Promised(), logs.Groups())
 	if m != nil {
@@ -169,7 +171,7 @@ func (c *checker) look(g *GroupReport) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	var hash chat.Hash
 	if g.Group == shard.Meta {
 		hash, err = meta.Fingerprint(v)

@@ -18,12 +18,12 @@ import (
 // FileReport counts the attachments and previews that this node should store.
 type FileReport struct {
 	Sound   int      `json:"sound"`
-	Missing int      `json:"missing"` // not corruption: the node may not have fetched them yet
+	Missing int      `json:"missing"` // missing files are not corruption: the node may not have fetched them yet
 	Damaged []string `json:"damaged"` // paths of the corrupt files
 }
 
-// lookFiles verifies the attachments of a Raft group. It avoids [files.Open], which would modify the directory by
-// cleaning it up.
+// lookFiles verifies the attachments of a Raft group. It does not use [files.Open], because that function cleans up the
+// directory and would thereby modify it.
 func (c *checker) lookFiles(ctx context.Context, g shard.GroupID, r *FileReport) error {
 	st, err := c.State.Group(g)
 	if err != nil {
@@ -33,7 +33,7 @@ func (c *checker) lookFiles(ctx context.Context, g shard.GroupID, r *FileReport)
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	err = rows.ScanFiles(v, uint32(g), rows.FileKey{}, func(f rows.File) bool {
 		for _, want := range files.Wanted(&f) {
 			path := filepath.Join(c.filesDir, want.Name().Path())

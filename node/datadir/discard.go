@@ -13,8 +13,8 @@ const DamageAdvice = "keep this directory, because it may be the only copy of th
 	"start them and then restart this node, or replace this node once chatnode status shows a leader for every Raft group. Otherwise, " +
 	"salvage the intact data with chatnode recover, or restore a backup with chatnode restore"
 
-// DiscardStores deletes the watermarks, logs and state of a node that has left all its Raft groups. Each store is
-// removed atomically, and in an order that leaves the directory either usable or repairable after a crash.
+// DiscardStores deletes the watermarks, Raft logs and state of a node that has left all its Raft groups. Each store is
+// removed atomically. The order of removal ensures that the directory is either usable or repairable after a crash.
 func DiscardStores(dir *store.Dir) error {
 	kind, err := logKind(dir)
 	if err != nil {
@@ -40,13 +40,15 @@ func DiscardStores(dir *store.Dir) error {
 func removeDiscarded(dir *store.Dir) error { return os.RemoveAll(dir.Join(discardedDir)) }
 
 // NoteDamage records that the node stopped because of corruption at the given location, so that the next start repairs
-// it. That start might not read the location itself, and the node would otherwise crash repeatedly.
+// the data. Without the record, the next start might not read the corrupt location, and the node would crash
+// repeatedly.
 func NoteDamage(dir *store.Dir, place string) error {
 	return store.ReplaceFile(dir.Path(), damageFile, []byte(place))
 }
 
-// TakeDamage returns the corruption recorded by [NoteDamage] as a [store.ErrCorrupt], and deletes the record. If a
-// repair is not possible now, the following start therefore serves whatever data is intact.
+// TakeDamage returns the corruption recorded by [NoteDamage] as a [store.ErrCorrupt], and deletes the record. Because
+// the record is deleted, a node that cannot repair the corruption during this start serves whatever data is intact
+// after its next start.
 func TakeDamage(dir *store.Dir) error {
 	place, err := os.ReadFile(dir.Join(damageFile))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -25,8 +25,8 @@ func RandomHex(n int) string {
 	return hex.EncodeToString(b)
 }
 
-// Incarnation returns the random ID of this data directory, and creates it if necessary. It distinguishes a retried
-// join from a join with the same node ID after the disk was wiped.
+// Incarnation returns the random ID of this data directory, and creates the ID if necessary. The ID lets the cluster
+// distinguish a retried join from a new join that reuses the node ID after the disk was wiped.
 func Incarnation(dir string) (id [16]byte, err error) {
 	file := filepath.Join(dir, incarnationFile)
 	b, err := os.ReadFile(file)
@@ -43,8 +43,9 @@ func Incarnation(dir string) (id [16]byte, err error) {
 	return id, nil
 }
 
-// mapSumField is the prefix of the map file: the tag and length of field 2047, which holds the checksum of the rest.
-// Older releases do not write this field, and skip it as unknown.
+// mapSumField is the prefix of the placement map file. It consists of the tag and length of field 2047, which holds the
+// checksum of the rest of the file. Older releases do not write this field, and skip it as unknown when they read the
+// file.
 const mapSumField = "\xfa\x7f\x04"
 
 // WriteMap saves the placement map, so that a node can find the others after a restart even without a replica of the
@@ -70,13 +71,13 @@ func ReadMap(dir string) (*shard.Map, error) {
 	m, err := shard.Decode(b)
 	if err != nil {
 		// The file is only a cache of the map in the meta group.
-		return nil, nil //nolint:nilerr // a damaged copy is as good as none
+		return nil, nil //nolint:nilerr // a corrupt copy is treated as missing
 	}
 	return m, nil
 }
 
-// Plan describes a cluster that this node is about to create. It is stored until the cluster exists, so that a restart
-// after a crash continues with the same cluster ID and join token.
+// Plan describes a cluster that this node is about to create. The plan stays on disk until the cluster exists, so that
+// a restart after a crash continues with the same cluster ID and join token.
 type Plan struct {
 	Cluster string `json:"cluster"`
 	Groups  int    `json:"groups"`
@@ -129,15 +130,15 @@ func RemovePlan(dir string) error {
 	return store.SyncDir(dir)
 }
 
-// restoredSuffix marks the ID of a restored cluster. The flag is part of the ID because every joining node receives the
-// ID.
+// restoredSuffix is the suffix of the ID of a restored cluster. This information is part of the cluster ID because
+// every joining node receives that ID.
 const restoredSuffix = "-r"
 
 // IsRestored reports whether a cluster was created by a restore or recovery.
 func IsRestored(cluster string) bool { return strings.HasSuffix(cluster, restoredSuffix) }
 
 // PlanRestored prepares a data directory so that the next start creates a cluster from the restored data. The cluster
-// gets a new ID, so that nodes of the old cluster cannot mix with it.
+// gets a new ID, so that nodes of the old cluster cannot be mistaken for nodes of the new one.
 func PlanRestored(dir *store.Dir, node shard.NodeID, backup string, groups int, level fsm.Level, admin chat.UserID) (cluster string, err error) {
 	p := NewPlan(groups)
 	p.Cluster += restoredSuffix

@@ -17,7 +17,7 @@ import (
 // The identity and incarnation files cannot be recovered from other nodes, so the directory keeps a second copy of
 // both.
 
-// identityCopy is the content of identityCopyFile, which is preceded by a checksum.
+// identityCopy is the content of identityCopyFile. In the file, a checksum precedes this content.
 type identityCopy struct {
 	Cluster     string       `json:"cluster"`
 	Node        shard.NodeID `json:"node"`
@@ -49,11 +49,11 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	defer dir.Close() //nolint:errcheck // only a lock
+	defer dir.Close() //nolint:errcheck // Close only releases a lock
 	if id, _ := dir.Identity(); id.Cluster != c.Cluster || id.Node != c.Node {
 		return nil // a stale copy from before the directory was emptied
 	}
-	// The incarnation never changes, so compare it with the copy. Its file has no checksum, so a corrupt one can look
+	// The incarnation ID never changes, so compare it with the copy. The incarnation file has no checksum, so a corrupt file can look
 	// valid.
 	if b, err := os.ReadFile(dir.Join(incarnationFile)); err != nil || !bytes.Equal(b, c.Incarnation) {
 		return replace(incarnationFile, c.Incarnation)
@@ -61,8 +61,8 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 	return nil
 }
 
-// CopyIdentity updates the copy of the directory's identity and incarnation. The feature level in the copy can be
-// outdated until the next start, which raises it again from the placement map.
+// CopyIdentity updates the copy of the directory's identity and incarnation ID. The feature level in the copy can be
+// outdated until the next start, which raises the level again to the one in the placement map.
 func CopyIdentity(dir *store.Dir) error {
 	if _, err := Incarnation(dir.Path()); err != nil {
 		return err
@@ -81,7 +81,8 @@ func CopyIdentity(dir *store.Dir) error {
 	return store.ReplaceFile(dir.Path(), identityCopyFile, b)
 }
 
-// readIdentityCopy returns false if the copy is missing or corrupt. [CopyIdentity] then rewrites it.
+// readIdentityCopy reads the copy of the identity, and returns false if the copy is missing or corrupt. [CopyIdentity]
+// then rewrites the copy.
 func readIdentityCopy(path string) (c identityCopy, ok bool) {
 	b, err := os.ReadFile(filepath.Join(path, identityCopyFile))
 	if err != nil {
@@ -93,7 +94,7 @@ func readIdentityCopy(path string) (c identityCopy, ok bool) {
 
 func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)) }
 
-// appendSummed appends the checksum of content, and then content.
+// appendSummed appends the checksum of `content`, followed by `content` itself.
 func appendSummed(dst, content []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(dst, checksum(content)), content...)
 }

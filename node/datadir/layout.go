@@ -51,15 +51,16 @@ func CheckLogKind(dir *store.Dir, kind string) error {
 		"this data directory was created with the Raft log storage engine %q: start the node with storage.log: %s", kept, kept), nil)
 }
 
-// KeptID returns the node ID stored in the directory at path, or "" if there is none. That ID applies when none is
-// configured.
+// KeptID returns the node ID stored in the directory at path, or "" if there is none. The node uses the stored ID if no
+// node ID is configured.
 func KeptID(path string) string {
 	id, _ := store.IdentityAt(path)
 	return string(id.Node)
 }
 
-// CheckNoLogs returns an error if a directory without an identity contains Raft logs. Logs are created after the
-// identity, so the identity was lost, and a new cluster would mistake the logs for its own.
+// CheckNoLogs returns an error if a directory without an identity file contains Raft logs. Raft logs are always created
+// after the identity file, so such a directory has lost that file. A new cluster would mistake the old logs for its
+// own.
 func CheckNoLogs(dir *store.Dir) error {
 	kept, err := logKind(dir)
 	if err != nil || kept == "" {
@@ -70,8 +71,8 @@ func CheckNoLogs(dir *store.Dir) error {
 			"or replace the node (new node ID, empty directory)", dir.Path()), nil)
 }
 
-// logKind returns the Raft log storage engine that the directory was created with, or "" if it has no log. It checks
-// bolt first, because an empty segment log can exist next to bolt logs.
+// logKind returns the Raft log storage engine that the directory was created with, or "" if the directory has no Raft
+// log. It checks for the engine "bolt" first, because an empty log of the engine "segment" can exist next to bolt logs.
 func logKind(dir *store.Dir) (string, error) {
 	for _, kind := range []string{"bolt", "pebble", "segment"} {
 		_, err := os.Stat(dir.Join(logDir(kind)))
@@ -82,8 +83,9 @@ func logKind(dir *store.Dir) (string, error) {
 	return "", nil
 }
 
-// BytesMin is the free disk space required to attempt a start. With less, Pebble could retry a flush forever while it
-// opens. Normal operation needs much more, which storage.reserve_bytes ensures.
+// BytesMin is the free disk space that a node requires before it attempts to start. With less space, Pebble could retry
+// a flush forever while it opens its database. Normal operation needs much more space, which the setting
+// storage.reserve_bytes keeps free.
 const BytesMin = 16 << 20
 
 // CheckRoom returns an error if the disk is too full to start. Call it before opening any store.

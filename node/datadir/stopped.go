@@ -23,8 +23,8 @@ type Stopped struct {
 	scratch string // temporary substitute for missing or corrupt stores
 }
 
-// OpenStopped opens the data directory of a stopped node. The argument among is the number of directories that share
-// the open file limit. It returns [store.ErrLocked] if the node is running.
+// OpenStopped opens the data directory of a stopped node. The argument `among` is the number of directories that share
+// the open file limit. OpenStopped returns [store.ErrLocked] if the node is running.
 func OpenStopped(path string, among int) (_ *Stopped, err error) {
 	if _, err := os.Stat(filepath.Join(path, identityFile)); err != nil {
 		return nil, chat.Plain("open", chat.Invalid, path+" is not the data directory of a node that has joined a cluster: "+err.Error(), err)

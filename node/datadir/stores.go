@@ -31,9 +31,10 @@ type Stores struct {
 	State *store.State
 }
 
-// OpenStores opens the stores of a data directory, and creates any that are missing. It creates the log first, so that
-// a directory that has lost its identity is not mistaken for an empty one. New subdirectories get mode 0700, because
-// Pebble's default would make messages readable by all users if the data directory is. Existing ones keep their mode.
+// OpenStores opens the stores of a data directory, and creates any that are missing. It creates the Raft log first, so
+// that a directory that has lost its identity file is not mistaken for an empty one. New subdirectories get mode 0700.
+// With Pebble's default mode, all users who can read the data directory could also read the messages. Existing
+// subdirectories keep their mode.
 func OpenStores(dir *store.Dir, o Options) (Stores, error) {
 	if err := removeDiscarded(dir); err != nil { // left over from an interrupted repair
 		return Stores{}, err
@@ -52,8 +53,8 @@ func OpenStores(dir *store.Dir, o Options) (Stores, error) {
 	return openAt(dir.Join, o)
 }
 
-// removeOptions deletes the OPTIONS files that Pebble writes at each start. They have no checksum and nothing depends
-// on them, but Pebble fails to open if it cannot parse one.
+// removeOptions deletes the OPTIONS files that Pebble writes at each start. These files have no checksum and nothing
+// depends on them, but Pebble fails to open if it cannot parse one of them.
 func removeOptions(dir string) error {
 	files, err := os.ReadDir(dir)
 	for _, f := range files {
@@ -64,7 +65,7 @@ func removeOptions(dir string) error {
 	return err
 }
 
-// openAt opens the stores. The function path maps a subdirectory name to its location.
+// openAt opens the stores. The function `path` maps the name of a subdirectory to its location.
 func openAt(path func(name string) string, o Options) (s Stores, err error) {
 	at := path(logDir(o.Kind))
 	switch o.Kind {

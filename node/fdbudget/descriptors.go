@@ -14,11 +14,11 @@ type Shares struct {
 	Segments int // segment files that the Raft log keeps open
 	Unproven int // peer port connections that have not authenticated yet
 
-	kept int // reserved for everything except clients
+	kept int // file descriptors reserved for everything except clients
 }
 
-// Low is the open file limit below which a node logs a warning. Otherwise the limit would go unnoticed until clients
-// are rejected.
+// Low is the open file limit below which a node logs a warning. Without the warning, a low limit would go unnoticed
+// until clients are rejected.
 const Low = 4096
 
 const (
@@ -39,8 +39,9 @@ func Share(limit int) Shares {
 	}
 }
 
-// Clients returns the maximum number of connections to the client port, and how many of them may have a request in
-// progress. The remainder is reserved for busy responses and health checks.
+// Clients returns the maximum number of connections to the client port, and how many of those connections may have a
+// request in progress. The remaining connections are reserved for health checks and for responding that the server is
+// busy.
 func (s Shares) Clients(m *shard.Map, bolt bool) (connections, requests int) {
 	kept := s.kept + perNode*nodesUsual
 	if m != nil {

@@ -20,11 +20,11 @@ import (
 const idleMax = 32
 
 // connectsMax limits concurrent connection attempts to one node. The peer port closes connections that authenticate too
-// slowly, and with hundreds of concurrent handshakes all of them would.
+// slowly, and with hundreds of concurrent handshakes every connection would be too slow.
 const connectsMax = 4
 
-// downWait is the timeout for the initial query to a node that appears to be down. Without it, an unresponsive machine
-// would slow down every upload until it is replaced.
+// downWait is the timeout for the initial query to a node that appears to be down. Without this timeout, an
+// unresponsive machine would slow down every upload until the machine is replaced.
 const downWait = 100 * time.Millisecond
 
 // Client accesses the attachment directories of other nodes.
@@ -147,8 +147,8 @@ func (r remote) connect(ctx context.Context) (net.Conn, error) {
 	return c, nil
 }
 
-// exchange sends a request and reads the response. A rejection by the server is returned as refusal, and leaves the
-// connection usable.
+// exchange sends a request and reads the response. If the server rejects the request, the rejection is returned in the
+// result `refusal`, and the connection remains usable.
 func exchange(ctx context.Context, c net.Conn, kind byte, request []byte, wait time.Duration) (body []byte, refusal, err error) {
 	stop := context.AfterFunc(ctx, func() { c.Close() })
 	var h header
@@ -170,7 +170,8 @@ func exchange(ctx context.Context, c net.Conn, kind byte, request []byte, wait t
 	return nil, nil, errMalformed
 }
 
-// call performs the first exchange of an operation. On success, the caller must release the connection.
+// call sends the first request of an operation and reads the response. On success, the caller must release the
+// connection.
 func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wait time.Duration) (net.Conn, []byte, error) {
 	for {
 		c, fresh, err := r.acquire(ctx)
@@ -185,7 +186,7 @@ func (r remote) call(ctx context.Context, kind byte, walk func(*flat.Codec), wai
 		if err == nil {
 			return nil, nil, refusal
 		}
-		// Retry if a pooled connection failed: the server closes idle connections, and may have restarted.
+		// Retry if a pooled connection failed, because the server may have closed the idle connection or may have restarted.
 		if fresh || ctx.Err() != nil || errors.Is(err, os.ErrDeadlineExceeded) {
 			return nil, nil, r.away(err)
 		}
@@ -203,8 +204,9 @@ func (r remote) state(body []byte) (s files.State, err error) {
 	return s, nil
 }
 
-// ask performs a call that continues even if ctx is canceled. Callers often stop waiting once a majority has responded.
-// Canceling the remaining call would close its connection, and would leave an aborted upload on a slow replica.
+// ask performs a call that continues even if ctx is canceled. Callers often stop waiting once a majority of the
+// replicas has responded. Canceling the call to the remaining replica would close the connection to it, and would leave
+// an aborted upload on that slow replica.
 func (r remote) ask(ctx context.Context, kind byte, q question) ([]byte, error) {
 	wait := answerWait
 	if !r.Up(r.node) {

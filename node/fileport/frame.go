@@ -2,7 +2,7 @@
 // A connection performs one operation at a time and is then reused.
 //
 // A connection starts with the byte 'F', or with an ALPN name if it uses TLS, followed by a greeting frame. The client
-// then sends requests. Every request except piece and end gets one response, either ok or fail. The ok response to open is
+// then sends requests. Every request except "piece" and "end" gets one response, either "ok" or "fail". The "ok" response to "open" is
 // followed by the raw file content without framing, so that the server can use sendfile.
 //
 //	frame: length u32 ‖ crc32c u32 of the body ‖ kind u8 ‖ body

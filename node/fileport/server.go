@@ -25,7 +25,7 @@ type Server struct {
 	Logger *slog.Logger
 
 	pieces files.Pieces
-	mu     sync.Mutex // guards open
+	mu     sync.Mutex // guards the field open
 	open   conns
 }
 
@@ -167,8 +167,8 @@ func (c *served) answer(body []byte, refusal error) error {
 	return writeFrame(c.conn, kindFail, flat.Encode(nil, f.walk))
 }
 
-// sendBytes is the minimum amount of data to send within each [idleWait]. It is small because the receiver forwards the
-// data at a client's speed.
+// sendBytes is the minimum amount of data that must be sent within each period of [idleWait]. The amount is small
+// because the receiver forwards the data only as fast as its client reads.
 const sendBytes = 256 << 10
 
 func (c *served) send(ctx context.Context, s span) error {

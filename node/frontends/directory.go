@@ -76,7 +76,8 @@ type told struct {
 // New returns an empty [Directory].
 func New() *Directory { return &Directory{told: make(map[any]told)} }
 
-// Report records a report received on a stream. A nil or invalid report removes that stream's front-end.
+// Report records a front-end's status report that was received on a stream. If the report is nil or invalid, the
+// front-end of that stream is removed from the directory.
 func (d *Directory) Report(stream any, report []byte) {
 	var f Frontend
 	ok := len(report) > 0

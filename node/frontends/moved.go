@@ -24,8 +24,8 @@ import (
 // MovedPath is the front-end endpoint to which a node announces its new address.
 const MovedPath = "/v1/frontends/moved"
 
-// Moved is the request body for [MovedPath]. It contains no secret, and replaying it only makes the front-end try an
-// address that a node once had.
+// Moved is the request body for [MovedPath]. It contains no secret. An attacker who replays the request can only make
+// the front-end try an address that a node once had.
 type Moved struct {
 	Peer  string `json:"peer"`
 	Proof []byte `json:"proof"` // signs [MovedText] with the token secret
@@ -42,14 +42,15 @@ const KeptFile = "frontends"
 // Limits of an [AddressAnnouncer].
 const (
 	keptMax     = 1024
-	forgetAfter = 10 * time.Minute // forget a front-end that is absent this long while others report
+	forgetAfter = 10 * time.Minute // forget a front-end that has not reported for this long while other front-ends did
 	callFor     = 15 * time.Minute // how long after the start to keep announcing
 	callTimeout = 2 * time.Second
 	callsMax    = 16 // concurrent announcements
 )
 
-// AddressAnnouncer saves a node's list of front-ends, and notifies them when the node restarts at a different address.
-// Without it, a front-end could not find the cluster after all nodes changed their addresses at once.
+// AddressAnnouncer saves a node's list of front-ends, and notifies those front-ends when the node restarts at a
+// different address. Without these notifications, a front-end could not find the cluster after all nodes changed their
+// addresses at the same time.
 type AddressAnnouncer struct {
 	Dir    string
 	Fronts *Directory

@@ -12,15 +12,16 @@ import (
 // pageWait is how long a request for the web client waits for an updated list of front-ends.
 const pageWait = 100 * time.Millisecond
 
-// Pages determines which origins the web client may fail over to when the node that served it is down (ADR 0033).
+// Pages determines the origins to which the web client may fail over when the node that served the web client is down
+// (ADR 0033).
 type Pages struct {
 	Own       *origin.Cluster
 	Nodes     func() []Frontend                    // returns all store nodes, running or not; does not block
 	Frontends func(ctx context.Context) []Frontend // returns the front-ends; may block on a remote call
 }
 
-// Run records the cluster's origins until ctx is canceled. It must do so in advance, because a failed front-end is no
-// longer listed when its web clients fail over to this process.
+// Run records the cluster's origins until ctx is canceled. The origins must be recorded in advance: by the time that
+// the web clients of a failed front-end fail over to this process, that front-end is no longer listed.
 func (p *Pages) Run(ctx context.Context) {
 	p.Own.Remember(originsOf(p.Nodes()))
 	tick := time.NewTicker(Every)
@@ -42,8 +43,8 @@ func (p *Pages) Refresh(ctx context.Context) []Frontend {
 	return fronts
 }
 
-// Peers returns the origins that the web client requested by r may connect to. As with [Path], store nodes are omitted
-// if there are front-ends. It returns nil if the request came through a proxy.
+// Peers returns the origins to which the web client may connect, where r is the request that loads the web client. As
+// with [Path], store nodes are omitted if there are front-ends. Peers returns nil if the request came through a proxy.
 func (p *Pages) Peers(r *http.Request) (peers []string) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageWait)
 	defer cancel()

@@ -31,7 +31,7 @@ type Choice struct {
 	Load float64 `json:"load"`
 }
 
-// Handler responds with a few of the front-ends that list returns, selected by [Choose].
+// Handler responds with a few of the front-ends that the function `list` returns. [Choose] selects them.
 func Handler(list func(ctx context.Context) []Frontend) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer := Answer{Frontends: []Choice{}, TTLMS: answerTTL.Milliseconds()}
@@ -45,8 +45,9 @@ func Handler(list func(ctx context.Context) []Frontend) http.Handler {
 	})
 }
 
-// Choose returns a few front-ends that accept clients, with those in the given zone first. Each is the less loaded of
-// two random candidates, because sending all clients to the least loaded front-end would overload it.
+// Choose returns a few front-ends that accept clients. Front-ends in the given zone come first. For each position,
+// Choose picks the less loaded of two random candidates, because sending all clients to the least loaded front-end
+// would overload that front-end.
 func Choose(all []Frontend, zone string) []Frontend {
 	var near, far []Frontend
 	for _, f := range all {

@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// batch collects the users to notify about one Raft group's conversations, keyed by each user's own Raft group.
+// batch collects the users who must be notified about the conversations of one Raft group. The users are grouped by the
+// Raft group that stores each user.
 type batch struct {
 	deps    *NewsDeps
 	reached map[chat.UserID]bool
@@ -17,7 +18,7 @@ type batch struct {
 	told    bool
 }
 
-// wants reports whether a user has a push subscription, or is not yet known to have none.
+// wants reports whether a user may have a push subscription. It returns false only if the user is known to have none.
 func (b *batch) wants(u chat.UserID) bool {
 	has, known := b.reached[u]
 	return has || !known
@@ -30,8 +31,8 @@ func (b *batch) add(id chat.ConvID, a reads.Absent) {
 	}
 }
 
-// tell records the pending notifications in the users' Raft groups. It returns the conversations for which that failed
-// for some user.
+// tell records the pending notifications in the users' Raft groups. It returns the conversations for which at least one
+// user's notification could not be recorded.
 func (b *batch) tell(ctx context.Context) (failed map[chat.ConvID]bool, err error) {
 	failed = make(map[chat.ConvID]bool)
 	for _, news := range b.news {
@@ -49,7 +50,7 @@ func (b *batch) tell(ctx context.Context) (failed map[chat.ConvID]bool, err erro
 	return failed, err
 }
 
-// ask queries which of the users have a push subscription, unless that is already known.
+// ask queries which of the users have a push subscription. It skips users for whom the result is already known.
 func (b *batch) ask(ctx context.Context, news []user.News) error {
 	var users []chat.UserID
 	asked := make(map[chat.UserID]bool)

@@ -20,10 +20,10 @@ import (
 // Limits of [Bucket].
 const (
 	bucketListMax  = 1000 // rows read from one view
-	scanShare      = 200  // after a full scan, pause for this multiple of its duration
+	scanShare      = 200  // after a full scan, pause for this multiple of the scan's duration
 	auditEvery     = 24 * time.Hour
 	complainEvery  = time.Minute
-	deleteFailsMax = 3 // failures tolerated per round, so that one undeletable object does not block the rest
+	deleteFailsMax = 3 // failed deletions allowed per round, so that one undeletable object does not block the rest
 )
 
 // ObjectStore is the external storage for large attachments.
@@ -36,8 +36,9 @@ type ObjectStore interface {
 	List(ctx context.Context, visit func(rows.FileKey) error) error
 }
 
-// Bucket copies large attachments to the object store, and deletes the objects of deleted attachments, for the Raft
-// groups that this node leads. An attachment stays on the nodes until its row records that the object exists.
+// Bucket copies large attachments to the object store, and deletes the objects of deleted attachments. It handles the
+// Raft groups that this node leads. An attachment stays on the nodes until the attachment's row records that the object
+// exists.
 type Bucket struct {
 	Every   time.Duration // interval between scans
 	Store   ObjectStore
@@ -67,7 +68,8 @@ func (b *Bucket) Run(ctx context.Context) {
 	})
 }
 
-// repeat calls round periodically and logs its failures. A round can request a longer pause by returning it.
+// repeat calls the function `round` periodically and logs its failures. That function can return a duration to request
+// a pause that is longer than the usual interval.
 func (b *Bucket) repeat(ctx context.Context, complaint string, round func([]shard.GroupID) (time.Duration, error)) {
 	var complained time.Time
 	for wait := time.Duration(0); mono.Sleep(ctx, max(wait, b.Every)); {
@@ -78,7 +80,7 @@ func (b *Bucket) repeat(ctx context.Context, complaint string, round func([]shar
 		var err error
 		if wait, err = round(groups); err != nil && ctx.Err() == nil && time.Since(complained) > complainEvery {
 			complained = time.Now()
-			b.Logger.Warn(complaint, "err", err) //nolint:sloglint // both callers give a constant
+			b.Logger.Warn(complaint, "err", err) //nolint:sloglint // both callers pass a constant message
 		}
 	}
 }
@@ -88,7 +90,7 @@ func (b *Bucket) read(g shard.GroupID, do func(v View) error) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	return do(v)
 }
 
@@ -164,7 +166,8 @@ func (m *mover) moveGroup(ctx context.Context, g shard.GroupID) error {
 	}
 }
 
-// next scans for the next attachment to upload. It returns false for more at the end of the Raft group's attachments.
+// next scans for the next attachment to upload. The result `more` is false when the scan has reached the end of the
+// Raft group's attachments.
 func (m *mover) next(g shard.GroupID) (due rows.File, found, more bool, err error) {
 	begun := mono.Now()
 	err = m.read(g, func(v View) error {
@@ -178,8 +181,8 @@ func (m *mover) next(g shard.GroupID) (due rows.File, found, more bool, err erro
 		if err != nil || !found {
 			return err
 		}
-		// A file ID can be reused after a deletion. Wait for the pending deletion of the old object, which would
-		// otherwise delete the new one.
+		// A file ID can be reused after a deletion. Wait until the old object has been deleted, because the pending deletion would
+		// otherwise delete the new object.
 		_, doomed, err := v.Get(due.Key.Orphan(uint32(g)))
 		found = !doomed
 		return err
@@ -188,7 +191,7 @@ func (m *mover) next(g shard.GroupID) (due rows.File, found, more bool, err erro
 	if !more {
 		delete(m.cursors, g)
 	}
-	if more && !found { // count only full batches: a short scan is cheap even if a busy machine made it slow
+	if more && !found { // count only full batches: a short scan uses little CPU time, even if it takes long on a busy machine
 		m.scanning += mono.Since(begun)
 	}
 	return due, found, more, err
@@ -208,14 +211,14 @@ func (m *mover) move(ctx context.Context, g shard.GroupID, f rows.File) error {
 	}
 	if err != nil {
 		delete(m.audited, g) // the object may exist, and its file may be deleted before the next attempt
-		m.strays.add(f.Key)  // the next attempt may also be made by another node
+		m.strays.add(f.Key)  // track the object, because another node may make the next attempt
 	}
 	return err
 }
 
-// audit finds objects that no row references. They appear if a leader dies between uploading an object and recording
-// it, and the attachment is deleted before the next leader retries. The audit runs when the node becomes a leader,
-// after slots have moved, and daily.
+// audit finds objects in the object store that no attachment row references. Such an object appears if a leader dies
+// after uploading the object but before recording it, and the attachment is deleted before the next leader retries. The
+// audit runs when the node becomes a leader, after slots have moved, and once a day.
 func (m *mover) audit(ctx context.Context, groups []shard.GroupID) error {
 	now := m.Map()
 	due := len(groups) > 0 && len(now.Moves) == 0 && !now.SameSlots(m.auditedBy)
@@ -261,7 +264,7 @@ func (m *mover) auditObject(ctx context.Context, g shard.GroupID, key rows.FileK
 	if err != nil || named {
 		return err
 	}
-	// The view may be stale, so decide through the Raft log. The command schedules the object for deletion unless a row
-	// references it.
+	// The view may be stale, so let a command in the Raft log make the decision. The command schedules the object for deletion unless a row
+	// references the object.
 	return Propose(ctx, m.Propose, g, conv.MoveFile{Key: key, To: rows.InBucket})
 }

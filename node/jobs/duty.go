@@ -19,8 +19,8 @@ import (
 
 // Pauses of [Backfill]. Applying one command takes up to about 10 ms.
 const (
-	pause     = 100 * time.Millisecond // between two commands for the same group
-	pollPause = time.Second            // while a group awaits its feature level or rejects commands
+	pause     = 100 * time.Millisecond // pause between two commands for the same Raft group
+	pollPause = time.Second            // pause while a Raft group is below the required feature level or rejects commands
 )
 
 // Deps are the dependencies that the jobs need from the node.
@@ -39,8 +39,9 @@ type View interface {
 	Close() error
 }
 
-// Backfill creates the feed rows for conversations that predate feature level 2. It also reserves the names of their
-// members, because anyone who registered such a name could read that user's conversations.
+// Backfill creates the feed rows (the entries of users' conversation lists) for conversations that predate feature
+// level 2. It also reserves the user names of those conversations' members, because anyone who registered such a name
+// could read that user's conversations.
 type Backfill struct {
 	deps Deps
 	wake chan struct{}
@@ -77,8 +78,8 @@ func (b *Backfill) Run(ctx context.Context) {
 	}
 }
 
-// round advances each Raft group by one step. It returns the delay before the next round, or 0 to wait for
-// [Backfill.Wake].
+// round advances the backfill of each Raft group by one step. It returns the delay before the next round, or 0 to wait
+// for [Backfill.Wake].
 func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 	if b.deps.Level() < fsm.Level2 {
 		return 0
@@ -95,7 +96,7 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 			err = b.step(ctx, g)
 		}
 		switch {
-		case err != nil: // the group's level is not raised yet, or its leader changed
+		case err != nil: // the Raft group's feature level has not been raised yet, or its leader changed
 			b.deps.Logger.Debug("postponed building the conversation lists (feed rows) in a Raft group", "group", g, "err", err)
 			wait = max(wait, pollPause)
 		case has:
@@ -107,13 +108,14 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 	return wait
 }
 
-// look reports whether a Raft group has all its feed rows. If not, it returns the users that the next step affects.
+// look reports whether a Raft group has all its feed rows. If rows are missing, look also returns the users that the
+// next backfill step affects.
 func (b *Backfill) look(g shard.GroupID) (has bool, users map[chat.UserID]struct{}, err error) {
 	v, err := b.deps.View(g)
 	if err != nil {
 		return false, nil, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	if has, err = rows.HasFeeds(v, uint32(g)); has || err != nil {
 		return has, nil, err
 	}
@@ -125,8 +127,8 @@ func (b *Backfill) step(ctx context.Context, g shard.GroupID) error {
 	return Propose(ctx, b.deps.Propose, g, conv.Backfill{})
 }
 
-// proposeUnlessMoved is like [Propose], but ignores the error that the slot has moved. Use it for work that the leader
-// of the slot's new group will also find.
+// proposeUnlessMoved is like [Propose], but ignores the error that reports that the slot has moved to another Raft
+// group. Use it only for work that the leader of the slot's new group will find and do on its own.
 func proposeUnlessMoved(ctx context.Context, to func(shard.GroupID, []byte, func(fsm.Result, error)), g shard.GroupID, c fsm.Command) error {
 	if err := Propose(ctx, to, g, c); chat.CodeOf(err) != chat.Moved {
 		return err

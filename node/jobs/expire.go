@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Expire deletes attachments that are older than files.keep, in the Raft groups that this node leads. Their messages
-// are kept.
+// Expire deletes attachments that are older than the setting files.keep, in the Raft groups that this node leads. The
+// messages that contain the attachments are kept.
 type Expire struct {
 	Keep time.Duration
 	Deps Deps
@@ -51,7 +51,7 @@ func (e *Expire) group(ctx context.Context, g shard.GroupID) error {
 			left--
 			return left > 0
 		})
-		v.Close() //nolint:errcheck // a view holds nothing that could be lost
+		v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 		for i := 0; i < len(due) && err == nil; i++ {
 			err = proposeUnlessMoved(ctx, e.Deps.Propose, g, due[i])
 		}

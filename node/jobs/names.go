@@ -14,7 +14,8 @@ const (
 	namesKnown  = 100_000 // maximum number of reserved names to cache
 )
 
-// keepNames reserves each of the user names that could otherwise be registered.
+// keepNames reserves each of the given user names, so that no one else can register them. It skips names that cannot be
+// registered anyway.
 func (b *Backfill) keepNames(ctx context.Context, users map[chat.UserID]struct{}) error {
 	answers := make(chan error, namesAtOnce)
 	var failed error

@@ -19,22 +19,22 @@ import (
 )
 
 const (
-	newsPause   = time.Second      // between passes, so that changes are batched
-	newsShare   = 10               // passes use at most 1/newsShare of a CPU core, to favor writes
+	newsPause   = time.Second      // pause between two passes over the changes, so that changes are batched
+	newsShare   = 10               // passes use at most 1/newsShare of a CPU core, to leave CPU time for writes
 	newsRetry   = 5 * time.Second  // delay after a pass fails
 	newsAge     = 24 * time.Hour   // older messages cause no notification
 	countEvery  = 5 * time.Second  // interval for checking whether any push subscription exists
-	cursorEvery = 10 * time.Second // interval for saving the cursor after notifications; limits repeats
+	cursorEvery = 10 * time.Second // interval for saving the cursor after notifications; limits repeated notifications
 	cursorIdle  = 10 * time.Minute
 
-	movedMax   = 100_000 // pending conversations per group, beyond which all are rescanned
+	movedMax   = 100_000 // if a Raft group has more pending conversations, the whole group is rescanned
 	headsMax   = 5000    // conversation heads per step of a rescan
 	readAtOnce = 1000    // conversations read from one view
 	reachedMax = 1 << 20 // users whose subscription status is cached
 )
 
-// ReachedFor is how long [News] caches that a user has no push subscription. If the user subscribes in the meantime,
-// the leader of the user's Raft group covers the gap.
+// ReachedFor is how long [News] caches that a user has no push subscription. If the user subscribes during this time,
+// the leader of the user's Raft group finds the messages that News skipped.
 const ReachedFor = 10 * time.Second
 
 // NewsDeps are the dependencies of [News].
@@ -44,7 +44,7 @@ type NewsDeps struct {
 	View       func(g shard.GroupID) (NewsView, error)
 	GroupOf    func(u chat.UserID) shard.GroupID
 	Targets    func(ctx context.Context) (uint64, error)                           // counts the push subscriptions of all users
-	Reached    func(ctx context.Context, users []chat.UserID) ([]bool, error)      // reports which users, all in one group, have a subscription
+	Reached    func(ctx context.Context, users []chat.UserID) ([]bool, error)      // reports which users (all in one Raft group) are subscribed
 	Tell       func(ctx context.Context, d user.Due) error                         // proposes d to its users' group
 	SaveCursor func(ctx context.Context, g shard.GroupID, c user.PushCursor) error // proposes c to a group that this node leads
 	Logger     *slog.Logger
@@ -56,21 +56,22 @@ type NewsView interface {
 	Index() uint64
 }
 
-// News finds the users who have unread messages in the conversations that this node leads. It records them in each
-// user's Raft group, whose leader then sends the push notifications.
+// News finds the users who have unread messages in the conversations of the Raft groups that this node leads. It
+// records a pending notification in the Raft group of each such user. The leader of that group then sends the push
+// notifications.
 type News struct {
 	deps   NewsDeps
 	wake   chan struct{}
 	wanted atomic.Bool // at least one push subscription exists
 
-	mu    sync.Mutex // guards moved
+	mu    sync.Mutex // guards the field moved
 	moved map[shard.GroupID]*moved
 
 	// These fields are used only by the goroutine of Run.
 	reached  map[chat.UserID]bool // caches which users have a subscription
-	since    time.Time            // when reached was last cleared
+	since    time.Time            // when the field reached was last cleared
 	took     time.Duration        // time that the last pass spent reading, excluding waits
-	counted  bool                 // wanted is up to date
+	counted  bool                 // the field wanted is up to date
 	progress map[shard.GroupID]*progress
 }
 
@@ -81,7 +82,7 @@ type moved struct {
 	from  uint64 // the rescan needs a view that includes this log index
 }
 
-// progress tracks how far a Raft group's messages have been processed.
+// progress tracks how far [News] has processed the messages of one Raft group.
 type progress struct {
 	looking bool   // a rescan for changes since the cursor is in progress
 	place   []byte // the key at which the rescan continues
@@ -126,8 +127,9 @@ func (n *News) Leads(g shard.GroupID) {
 	n.nudge()
 }
 
-// Gained records that a Raft group receives slots at the given log index, which may not be visible in a view yet. The
-// group is then rescanned, because the old group may not have processed the slots' latest messages. It does not block.
+// Gained records that a Raft group receives slots at the given log index. That index may not be visible in a view yet.
+// The group is then rescanned, because the slots' previous Raft group may not have processed their latest messages.
+// Gained does not block.
 func (n *News) Gained(g shard.GroupID, index uint64) {
 	if n == nil {
 		return
@@ -192,7 +194,7 @@ func (n *News) somebody(ctx context.Context) bool {
 	}
 	n.counted = true
 	n.wanted.Store(targets > 0)
-	if targets == 0 { // the first subscriber is covered by the leader of that user's group
+	if targets == 0 { // when a first user subscribes, the leader of that user's Raft group finds their unread messages
 		n.mu.Lock()
 		clear(n.moved)
 		n.mu.Unlock()
@@ -227,8 +229,8 @@ func (n *News) pass(ctx context.Context) bool {
 	return ok
 }
 
-// group processes the changes in one Raft group, and requeues the conversations that fail. It holds no view while it
-// waits for other groups, because an open view keeps old state on disk.
+// group processes the changes in one Raft group, and requeues the conversations whose processing fails. It keeps no
+// view open while it waits for other Raft groups, because an open view keeps old state on disk.
 func (n *News) group(ctx context.Context, g shard.GroupID) (err error) {
 	began := time.Now()
 	p, convs, index, err := n.take(g)
@@ -274,7 +276,7 @@ func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[c
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	nowMS := time.Now().UnixMilli()
 	for _, id := range ids {
 		if convs[id] > v.Index() {
@@ -297,14 +299,15 @@ func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[c
 	return nil
 }
 
-// take returns a Raft group's changed conversations, including the next batch of a rescan for changes from before this
-// node became the leader. Once the rescan is complete, every change up to index has been returned or already processed.
+// take returns the changed conversations of a Raft group. While a rescan is looking for changes from before this node
+// became the leader, the result also includes the next batch of that rescan. Once the rescan is complete, every change
+// up to the returned log index has been returned or was already processed.
 func (n *News) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint64, index uint64, err error) {
 	v, err := n.deps.View(g) // must be opened before the changes are taken
 	if err != nil {
 		return nil, nil, 0, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	p = n.progress[g]
 	if p == nil {
 		p = &progress{numbers: make(map[chat.ConvID]chat.MsgNo)}
@@ -345,7 +348,7 @@ func (n *News) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint64,
 	return p, convs, v.Index(), nil
 }
 
-// save periodically records in the Raft log that all changes up to index have been processed.
+// save periodically records in the Raft log that all changes up to the given log index have been processed.
 func (n *News) save(ctx context.Context, g shard.GroupID, p *progress, index uint64) error {
 	every := cursorIdle
 	if p.told {

@@ -19,9 +19,9 @@ type Replicas interface {
 	Purge(ctx context.Context, g shard.GroupID, index uint64) error
 }
 
-// Purge removes the content of deleted messages from this node's files before the deadline Within. Each node purges its
-// own files. It processes all pending deletions together, twice per deadline, because purging many messages costs about
-// as much as purging one.
+// Purge removes the content of deleted messages from this node's files within the time limit in the field Within. Each
+// node purges its own files. Purge processes all pending deletions together, twice in each such period, because purging
+// many messages costs about as much as purging one.
 type Purge struct {
 	Within   time.Duration
 	Level    func() fsm.Level // the cluster's feature level; purging requires level 2
@@ -30,7 +30,8 @@ type Purge struct {
 	Logger   *slog.Logger
 }
 
-// The number of checks per deadline, and the maximum interval between checks.
+// The number of checks for pending deletions in each period of [Purge.Within], and the maximum interval between two
+// checks.
 const (
 	purgeLooks   = 32
 	purgeLookMax = 5 * time.Minute
@@ -67,8 +68,8 @@ func (p *Purge) Run(ctx context.Context) {
 	}
 }
 
-// round purges whatever is due. The Raft logs are purged even without local deletions, because they may contain entries
-// of replicas that were removed or rebuilt.
+// round purges the deleted messages that are due. The Raft logs are purged even if no local replica has pending
+// deletions, because the logs may contain entries of replicas that were removed or rebuilt.
 func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) {
 	if !logsDue && !p.waiting(p.Within/2) {
 		return false, nil
@@ -103,7 +104,7 @@ func (p *Purge) round(ctx context.Context, logsDue bool) (logs bool, err error) 
 	return true, errors.Join(errs...)
 }
 
-// waiting reports whether a deletion has been pending for at least age.
+// waiting reports whether a deletion has been pending for at least the duration `age`.
 func (p *Purge) waiting(age time.Duration) bool {
 	_, oldest := Waiting(p.Replicas)
 	return !oldest.IsZero() && time.Since(oldest) >= age

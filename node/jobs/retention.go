@@ -44,8 +44,8 @@ func (t *Retention) Run(ctx context.Context) {
 	}
 }
 
-// round trims the Raft groups until nothing is left to trim or the next check is due. Each conversation gets one
-// command at a time, so that a long history does not delay other conversations.
+// round deletes expired messages in the Raft groups until none are left or the next check is due. It proposes only one
+// command at a time for each conversation, so that a conversation with a long history does not delay the others.
 func (t *Retention) round(ctx context.Context) {
 	groups := t.Led()
 	for begun := mono.Now(); len(groups) > 0 && mono.Since(begun) < t.Every; {
@@ -65,7 +65,8 @@ func (t *Retention) round(ctx context.Context) {
 	}
 }
 
-// group proposes the trim commands that are due in a Raft group. It returns false if none was due or one failed.
+// group proposes the trim commands, which delete expired messages, that are due in a Raft group. It returns false if no
+// command was due or a command failed.
 func (t *Retention) group(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	for after, last := chat.ConvID(""), false; !last; {
 		var due []conv.Trim
@@ -89,7 +90,7 @@ func (t *Retention) due(g shard.GroupID, after chat.ConvID) (due []conv.Trim, ne
 	if err != nil {
 		return nil, "", false, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	list, err := rows.Retained(v, uint32(g), after, trimListMax)
 	if err != nil {
 		return nil, "", false, err

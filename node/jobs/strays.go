@@ -10,14 +10,16 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// strays tracks objects that this node may have uploaded without recording them in a Raft log, for example because the
-// slot moved during the upload. The new leader's audit misses an object that arrives after the audit has run.
+// strays tracks objects that this node may have uploaded to the object store without recording them in a Raft log, for
+// example because the slot moved during the upload. The new leader's check for unreferenced objects ([mover.audit])
+// misses an object that arrives after that check has run.
 type strays struct {
 	mu   sync.Mutex // guards keys; never held with another lock
 	keys map[rows.FileKey]struct{}
 }
 
-// add records an object whose upload has stopped. Objects beyond the limit of one query are left to the audit.
+// add records an object whose upload has stopped. It tracks only as many objects as fit into one query, and leaves any
+// further objects for [mover.audit] to find.
 func (s *strays) add(key rows.FileKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,9 +41,9 @@ func (s *strays) take(m *shard.Map) map[shard.GroupID][]rows.FileKey {
 	return byGroup
 }
 
-// deleteStrays tracks each stray object until a row references it, or deletes it once its attachment is gone. It
-// proposes nothing to the attachment's Raft group, because a command that interleaved with that leader's own upload or
-// deletion could leave a row without an object.
+// deleteStrays tracks each possibly unreferenced object until an attachment row references the object. If the
+// attachment is gone, deleteStrays deletes the object. It proposes no command to the attachment's Raft group, because
+// such a command could interleave with an upload or deletion by that group's leader and leave a row without an object.
 func (b *Bucket) deleteStrays(ctx context.Context, s *strays) (failed error) {
 	for g, keys := range s.take(b.Map()) {
 		fates, err := b.Fates(ctx, g, keys)

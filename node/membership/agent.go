@@ -19,8 +19,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Parts are the components that the [Agent] controls. They are created after the agent, because they use it to look up
-// addresses and to report events.
+// Parts are the components that the [Agent] controls. They are created after the agent, because they use the agent to
+// look up addresses and to report events.
 type Parts struct {
 	Host   *raftgroup.Host
 	Router *router.Router
@@ -32,8 +32,8 @@ type Parts struct {
 	FrontendsFollowed func(trust uint64) bool // optional; reports whether all front-ends applied a trust version
 }
 
-// Agent reconciles this node with the placement map. It runs the replicas that the map assigns to the node, removes the
-// others, and distributes each new map to the components that route requests.
+// Agent reconciles this node with the placement map. It runs the replicas that the map assigns to the node, and removes
+// all other local replicas. It also distributes each new map to the components that route requests.
 type Agent struct {
 	Deps
 	Parts
@@ -45,7 +45,7 @@ type Agent struct {
 	failed  map[shard.GroupID]string  // last error logged for each group, to avoid repeats
 	present atomic.Pointer[shard.Map] // the latest map, with the addresses at which nodes were found
 
-	blockedAt time.Time // since when corruption has blocked compaction or applying; zero if not
+	blockedAt time.Time // when corruption began to block compaction or applying log entries; zero if not blocked
 	flushed   uint64    // trust version last flushed by [Agent.flushTrust]
 
 	mapWatcher
@@ -53,12 +53,12 @@ type Agent struct {
 
 	adopting sync.Mutex // serializes adopt, which bootstrap also calls
 
-	mu   sync.Mutex // guards told
+	mu   sync.Mutex // guards the field told
 	told func()     // called after each new map; must not block
 }
 
-// NewAgent returns the agent for a node that belongs to a cluster. The agent calls fatal with any error that must stop
-// the node.
+// NewAgent returns the agent for a node that belongs to a cluster. The agent calls the function `fatal` with any error
+// that must stop the node.
 func NewAgent(d Deps, reserve *store.Reserve, fatal func(error)) (*Agent, error) {
 	own, err := d.record()
 	return &Agent{
@@ -147,7 +147,7 @@ func (a *Agent) readOwn() *shard.Map {
 	if err != nil {
 		return nil // this node has no replica of the meta group
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	m, ok, err := meta.Read(v)
 	if err != nil && !a.State.LeaveToRepair(err) {
 		a.fatal(fmt.Errorf("read the placement map: %w", err))
@@ -172,7 +172,7 @@ func (a *Agent) adopt(m *shard.Map) error {
 		return err
 	}
 	err := a.reserve.Await(nil, "placement map", func() error {
-		if err := a.Dir.Raise(fsm.Level(m.Level)); err != nil { // must precede the map, which the groups act on
+		if err := a.Dir.Raise(fsm.Level(m.Level)); err != nil { // raise the level before saving the map, because the Raft groups act on the map
 			return err
 		}
 		return datadir.WriteMap(a.Dir.Path(), m)

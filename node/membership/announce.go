@@ -37,20 +37,20 @@ func (a *Agent) update(ctx context.Context, n shard.Node) error {
 	return a.propose(ctx, "announce addresses", meta.UpdateNode{Node: n})
 }
 
-// vacate takes this node's peer address away from the node that the placement map lists for it. That node has died or
+// vacate removes this node's peer address from the placement map entry of another node. That other node has died or
 // moved, for example in a restart that reassigned all addresses. Addresses are unique in the map, so without vacate two
-// nodes that swapped addresses would wait for each other forever. It first verifies that the address leads to this
-// node, in case two nodes claim it by mistake.
+// nodes that swapped addresses would wait for each other forever. vacate first verifies that the address leads to this
+// node, in case two nodes claim the address by mistake.
 func (a *Agent) vacate(ctx context.Context, m *shard.Map, own shard.Node) bool {
 	met, err := a.finder.meet(ctx, own.Peer, m.Epoch)
 	self, _ := met.Self()
 	return err == nil && self.ID == own.ID && self.Incarnation == own.Incarnation && a.displace(ctx, m, own)
 }
 
-// vacateFor frees the address of a dead node for a joining node that reuses it, as a new container may. The joining
-// node listens but does not serve yet, so any response at that address comes from another process. A node that is
-// merely slow must keep its address: it gets twice the usual timeout, and counts as alive while this node's connection
-// to it works.
+// vacateFor frees the peer address of a dead node for a joining node that reuses the address, as a new container may.
+// The joining node listens but does not serve yet, so any response at that address comes from another process. A node
+// that is merely slow must keep its address. The node at the address therefore gets twice the usual timeout, and is
+// considered alive while this node's connection to it works.
 func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	m := a.Router.Map()
 	if m == nil {
@@ -68,8 +68,8 @@ func (a *Agent) vacateFor(ctx context.Context, joins shard.Node) bool {
 	return errors.Is(err, peer.ErrUnanswered) && !connected && a.displace(ctx, m, joins)
 }
 
-// displace clears the peer address of any other node that the placement map lists at n's address. It reports whether it
-// succeeded.
+// displace clears the peer address of any other node that the placement map lists with the same address as node n. It
+// reports whether it succeeded.
 func (a *Agent) displace(ctx context.Context, m *shard.Map, n shard.Node) bool {
 	for _, had := range m.Nodes {
 		if had.ID == n.ID || had.Peer != n.Peer {
@@ -85,5 +85,6 @@ func (a *Agent) displace(ctx context.Context, m *shard.Map, n shard.Node) bool {
 	return true
 }
 
-// nowhere returns a placeholder for a node whose address is unknown. The host name never resolves (RFC 6761).
+// nowhere returns a placeholder address for a node whose address is unknown. The placeholder's host name never resolves
+// (RFC 6761).
 func nowhere(id shard.NodeID) string { return string(id) + ".invalid:1" }

@@ -21,8 +21,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// attachGrace is how long to wait for the remaining peers after the first one responds, to verify that all belong to
-// the same cluster.
+// attachGrace is how long a front-end waits for the remaining peers after the first peer responds. The front-end waits
+// in order to verify that all peers belong to the same cluster.
 const attachGrace = 200 * time.Millisecond
 
 // Attached is a front-end's view of its cluster. A front-end follows the placement map but is not listed in it.
@@ -37,12 +37,13 @@ type Attached struct {
 
 	adopting sync.Mutex // serializes adopt, which certificate renewal also calls
 
-	mu   sync.Mutex // guards told
+	mu   sync.Mutex // guards the field told
 	told []string   // new addresses that nodes have announced, latest last
 }
 
 // Attach connects a front-end to its cluster. It contacts the configured peers and the nodes in the saved placement
-// map, and retries until one accepts, all reject it permanently, or limit has elapsed.
+// map. It retries until a node accepts the front-end, all nodes reject the front-end permanently, or the timeout
+// `limit` has elapsed.
 func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration, fatal func(error)) (*Attached, error) {
 	a := &Attached{Deps: d, mapWatcher: newHearing(d.Logger), id: id, fatal: fatal, holder: newHolder(&d)}
 	var kept *shard.Map
@@ -147,8 +148,8 @@ func (a *Attached) ask(ctx context.Context) (*shard.Map, error) {
 // refusals holds the error from each peer that did not accept the front-end.
 type refusals []error
 
-// err returns a rejection that applies to the whole cluster, if there is one. Otherwise it joins all errors, and marks
-// the result as permanent only if each of them is permanent.
+// err returns a rejection that applies to the whole cluster, if there is one. Otherwise it joins the errors of all
+// peers. The joined error is marked as permanent only if every peer's error is permanent.
 func (r refusals) err() error {
 	for _, err := range r {
 		if code := chat.CodeOf(err); code == chat.Forbidden || code == chat.Conflict {
@@ -173,8 +174,8 @@ func (a *Attached) Connect(r *router.Router, p *peer.Pool) {
 // Run keeps the placement map up to date until ctx is canceled.
 func (a *Attached) Run(ctx context.Context) { lookAgain(ctx, a.wake, a.look) }
 
-// look adopts a newer placement map, if there is one. While no node is reachable, it attaches again to find their
-// current addresses.
+// look adopts a newer placement map, if there is one. While no node is reachable, look repeats the attach request to
+// find the nodes' current addresses.
 func (a *Attached) look(ctx context.Context) bool {
 	m := a.fetch(ctx)
 	if m == nil && !a.up() {
@@ -246,8 +247,8 @@ func (a *Attached) Map() *shard.Map { return a.present.Load() }
 // Epoch returns the epoch of the latest placement map.
 func (a *Attached) Epoch() uint64 { return a.Map().Epoch }
 
-// Serves reports whether the front-end can serve at least some conversations. Raft groups without a leader do not make
-// it unready, because another front-end could not serve them either.
+// Serves reports whether the front-end can serve at least some conversations. The front-end stays ready even if some
+// Raft groups have no leader, because another front-end could not serve those groups either.
 func (a *Attached) Serves() bool { return a.Reaches() }
 
 // Reaches reports whether the leader of at least one conversation group is reachable.

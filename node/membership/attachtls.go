@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// attachAt requests the placement map from one node, and a certificate if the cluster issues them. A front-end that
-// knows that its cluster requires TLS never falls back to plaintext.
+// attachAt requests the placement map from one node. If the cluster issues certificates, attachAt also requests a
+// certificate. Once a front-end knows that its cluster requires TLS, the front-end never falls back to plaintext.
 func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error) {
 	if a.Keys != nil {
 		got, err := peer.EnrolAt(ctx, a.Keys, addr, peer.Enrolment{Purpose: peer.ToAttach, Node: a.Node}, a.id.Prover())
@@ -30,8 +30,8 @@ func (a *Attached) attachAt(ctx context.Context, addr string) (*shard.Map, error
 	return peer.AttachAt(ctx, a.Dial, addr, a.id, a.Node)
 }
 
-// followTrust applies the trust settings of the current map. If a renewal is due, it installs the certificate that was
-// received with the map.
+// followTrust applies the trust settings (the TLS mode and the trusted CAs) of the current placement map. If the
+// front-end's certificate is due for renewal, followTrust installs the certificate that was received with the map.
 func (a *Attached) followTrust() error {
 	if err := a.holder.follow(a.Map()); err != nil {
 		return err
@@ -42,8 +42,8 @@ func (a *Attached) followTrust() error {
 	return nil
 }
 
-// KeepCertificate renews the front-end's certificate, which is stored only in memory, until ctx is canceled. It calls
-// followed whenever [Attached.Followed] changes.
+// KeepCertificate renews the front-end's certificate until ctx is canceled. The certificate is stored only in memory.
+// KeepCertificate calls the function `followed` whenever the result of [Attached.Followed] changes.
 func (a *Attached) KeepCertificate(ctx context.Context, followed func()) {
 	a.holder.keep(ctx, func(ctx context.Context) bool {
 		before := a.Followed()

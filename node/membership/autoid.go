@@ -9,19 +9,19 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// autoIDBytes is the number of bytes of the directory's incarnation ID that distinguish automatic node IDs on the same
-// host.
+// autoIDBytes is the number of bytes of the data directory's incarnation ID that an automatic node ID includes. These
+// bytes distinguish the automatic IDs of nodes on the same host.
 const autoIDBytes = 3
 
-// autoID derives a node ID from the host name and the data directory's incarnation ID. The result is the same after a
-// crash during the first join, and different after the disk is lost.
+// autoID derives a node ID from the host name and the data directory's incarnation ID. A node that crashes during its
+// first join gets the same ID again, and a node that has lost its disk gets a different ID.
 func autoID(host shard.NodeID, incarnation [16]byte) shard.NodeID {
 	suffix := "-" + hex.EncodeToString(incarnation[:autoIDBytes])
 	return host[:min(len(host), shard.NodeIDBytesMax-len(suffix))] + shard.NodeID(suffix)
 }
 
-// predecessor finds the node that own replaces. That node has an automatic ID from the same host, had the same client
-// and peer addresses, and did not respond when own joined.
+// predecessor finds the node that the new node `own` replaces. The replaced node has an automatic ID from the same
+// host, had the same client and peer addresses, and did not respond when the new node joined.
 func predecessor(m *shard.Map, own shard.Node) (shard.NodeID, bool) {
 	host := own.ID[:strings.LastIndexByte(string(own.ID), '-')]
 	for _, n := range m.Nodes {
@@ -32,9 +32,9 @@ func predecessor(m *shard.Map, own shard.Node) (shard.NodeID, bool) {
 	return "", false
 }
 
-// Succeed removes the node that this node replaces, after this node has joined with a new automatic ID because its disk
-// was lost. The argument joined is the placement map at the time of the join. Without this, Raft groups would be
-// missing a replica until the old node is declared dead.
+// Succeed removes the node that this node replaces. It applies after this node has lost its disk and joined again with
+// a new automatic ID. The argument `joined` is the placement map at the time of the join. Without this removal, Raft
+// groups would be missing a replica until the old node is declared dead.
 func (a *Agent) Succeed(ctx context.Context, joined *shard.Map) {
 	old, ok := predecessor(joined, a.own)
 	if !ok {

@@ -54,9 +54,9 @@ type Config struct {
 	Groups      int                      // number of conversation groups in a new cluster
 	HasToken    bool                     // a join token is configured
 	Tokens      func() ([]string, error) // returns the possible decodings of the join token, preferred first
-	Unfit       error                    // if set, why the token secret is too weak for a new cluster
+	Unfit       error                    // if set, explains why the token secret is too weak for a new cluster
 	NewTLS      bool                     // a new cluster issues certificates for its nodes
-	Exposed     error                    // if set, why the peer port requires TLS
+	Exposed     error                    // if set, explains why the peer port requires TLS
 	OnlyTLS     bool                     // never join a cluster without TLS, even if Exposed is nil
 }
 
@@ -68,8 +68,8 @@ type Membership struct {
 	Drawn bool          // the node ID was generated during this start
 }
 
-// Resolve determines which cluster a node belongs to. A data directory that has an identity keeps it. With an empty
-// directory, the node creates or joins a cluster.
+// Resolve determines which cluster a node belongs to. If the data directory already has an identity, the node stays in
+// that identity's cluster. If the directory is empty, the node creates or joins a cluster.
 func Resolve(ctx context.Context, d Deps, c Config) (Membership, error) {
 	r := resolver{Deps: d, Config: c}
 	id, known := d.Dir.Identity()
@@ -169,8 +169,8 @@ func (r *resolver) newPlan() (*datadir.Plan, error) {
 	return &p, p.Write(r.Dir.Path())
 }
 
-// resumePlan continues an unfinished bootstrap. A cluster restored from a backup adopts the configured join token, like
-// any new cluster, unless it already has one.
+// resumePlan continues an unfinished bootstrap. A cluster restored from a backup uses the configured join token, like
+// any new cluster, unless its plan already has a join token.
 func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	if p.Restored == "" {
 		r.unusedToken("an earlier, interrupted attempt to create the cluster already chose a join token")
@@ -210,10 +210,10 @@ func (r *resolver) unusedToken(why string) {
 
 const foundTimeout = 30 * time.Second
 
-// Found creates the cluster described by p: it starts the meta group with this node as its only voter, and proposes the
-// bootstrap command. Every step is repeated after a crash, because the store's watermark shows only that the group was
-// started, not that its first entry was written. The plan file is kept because it contains the join token, of which the
-// cluster stores only a hash.
+// Found creates the cluster described by the plan p. It starts the meta group with this node as the only voter, and
+// proposes the bootstrap command. Every step is repeated after a crash, because the store's watermark shows only that
+// the meta group was started, not that the group's first log entry was written. The plan file is kept because it
+// contains the join token; the cluster itself stores only a hash of the token.
 func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 	defer cancel()
@@ -241,8 +241,8 @@ func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	return err
 }
 
-// UseLevel raises the feature level of a single-node cluster, which has no older nodes to wait for. It does nothing in
-// a larger cluster.
+// UseLevel raises the feature level of a single-node cluster, because such a cluster has no nodes with older versions
+// to wait for. It does nothing in a cluster with several nodes.
 func (a *Agent) UseLevel(ctx context.Context, to fsm.Level) error {
 	m := a.readOwn()
 	if m == nil || len(m.Nodes) != 1 || fsm.Level(m.Level) >= to {

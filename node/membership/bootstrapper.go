@@ -23,16 +23,16 @@ import (
 // Timing of a waiting node's attempts to find a cluster.
 const (
 	lobbyPause    = time.Second
-	refusedPause  = 10 * time.Second // longer, because each attempt adds an entry to the cluster's log
+	refusedPause  = 10 * time.Second // pause after a rejection; long, because each attempt adds an entry to the cluster's log
 	lobbyJoinTime = 5 * time.Second  // timeout for joining through one peer
 )
 
-// Bootstrapper holds a node with an empty data directory until it can join the cluster of a peer, or until an operator
-// runs chatnode init. It never creates a cluster automatically.
+// Bootstrapper keeps a node with an empty data directory waiting until the node can join the cluster of a peer, or
+// until an operator runs `chatnode init`. It never creates a cluster automatically.
 //
-// To create a cluster, a node first marks itself as founding. Every peer must then prove that it is waiting and not
-// founding. If two nodes try at the same time, at least one sees the other's flag, so nodes that list each other never
-// create two clusters (ADR 0062).
+// To create a cluster, a node first sets its "founding" flag. Every peer must then prove that it is waiting and has not
+// set that flag. If two nodes try at the same time, at least one sees the other's flag, so nodes that list each other
+// as peers never create two clusters (ADR 0062).
 type Bootstrapper struct {
 	// Open starts serving requests from other nodes and operators. It is called only if the node has to wait.
 	Open func() (peer.Prover, error)
@@ -129,8 +129,9 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 	}
 }
 
-// lastGood wraps read so that it falls back to the last successful result. The join token is reread on every attempt,
-// so that the operator can correct it while the node waits, but a pipe can be read only once.
+// lastGood wraps the function `read`, and returns the last successful result if a later call fails. The join token is
+// reread on every attempt, so that the operator can correct the token while the node waits. The fallback is needed
+// because the token file may be a pipe, which can be read only once.
 func lastGood(read func() ([]string, error)) func() ([]string, error) {
 	var last []string
 	return func() ([]string, error) {
@@ -185,8 +186,9 @@ func (r *resolver) sightPeers(ctx context.Context, p peer.Prover) []sighting {
 	return all
 }
 
-// tryPeers joins through the first peer that accepts this node. If none does, it returns the reason and the delay
-// before the next attempt. A rejection never stops the node, because any process at a peer's address could send one.
+// tryPeers joins the cluster through the first peer that accepts this node. If no peer accepts the node, tryPeers
+// returns the reason and the delay before the next attempt. A rejection never stops the node, because any process that
+// listens at a peer's address could send a rejection.
 func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, why string, pause time.Duration) {
 	var refusals, missing []string
 	pause = lobbyPause
@@ -217,8 +219,8 @@ func (r *resolver) tryPeers(ctx context.Context, p peer.Prover) (m *shard.Map, w
 	return nil, "no peer belongs to a cluster yet: create one with chatnode init", pause
 }
 
-// claimFounding returns nil, and leaves the node marked as founding, if no peer belongs to a cluster or is creating
-// one.
+// claimFounding checks that no peer belongs to a cluster or is creating one. If the check passes, it returns nil and
+// leaves this node marked as creating the cluster.
 func (r *resolver) claimFounding(ctx context.Context, p peer.Prover) (err error) {
 	r.Lobby.founding.Store(true)
 	defer func() { r.Lobby.founding.Store(err == nil) }()

@@ -38,7 +38,8 @@ func newHolder(d *Deps) *holder {
 // Followed returns the latest version of the cluster's trust settings that this process has fully applied.
 func (h *holder) Followed() uint64 { return h.followed.Load() }
 
-// follow applies the trust settings of a newer map. Call it before any connection is opened with that map.
+// follow applies the trust settings (the TLS mode and the trusted CAs) of a newer placement map. Call follow before any
+// connection is opened with that map.
 func (h *holder) follow(m *shard.Map) error {
 	if h.keys == nil {
 		return nil
@@ -46,8 +47,8 @@ func (h *holder) follow(m *shard.Map) error {
 	return h.keys.Follow(m)
 }
 
-// keep calls look when a new map arrives, when a renewal is due, and after a failed attempt. It never sleeps for long,
-// because the wall clock may jump.
+// keep calls the function `look` when a new placement map arrives, when a certificate renewal is due, and after a
+// failed attempt. It never sleeps for long, because the wall clock may jump.
 func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool)) {
 	if h.keys == nil {
 		return
@@ -72,8 +73,8 @@ func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool
 	}
 }
 
-// refresh applies the trust settings of m. It calls renew if a new certificate is due, and save to persist the state.
-// It reports whether both succeeded.
+// refresh applies the trust settings of the placement map m. It calls the function `renew` if a new certificate is due,
+// and the function `save` to persist the state. It reports whether both calls succeeded.
 func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.Context) error, save func() error) bool {
 	if h.keys.Mode() == shard.TLSOff {
 		return true
@@ -101,8 +102,8 @@ func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.C
 	return true
 }
 
-// LoadCertificate loads a node's stored certificate and the placement map m, which may be nil, into keys. A missing or
-// corrupt certificate is not an error: the node requests a new one after it starts.
+// LoadCertificate loads a node's stored certificate and the placement map m, which may be nil, into the keyring `keys`.
+// A missing or corrupt certificate is not an error: the node requests a new one after it starts.
 func LoadCertificate(dir *store.Dir, keys *certs.Keyring, m *shard.Map, log *slog.Logger) error {
 	id, known := dir.Identity()
 	if keys == nil || !known {
@@ -133,8 +134,8 @@ func (d *Deps) saveCertificate() error {
 	return datadir.WriteCertificate(d.Dir.Path(), file)
 }
 
-// KeepCertificate renews the node's certificate until ctx is canceled. On the leader of the meta group, it also drives
-// TLS enablement and CA rotation to completion.
+// KeepCertificate renews the node's certificate until ctx is canceled. On the leader of the meta group, it also carries
+// out the remaining steps of enabling TLS or rotating the CA.
 func (a *Agent) KeepCertificate(ctx context.Context) {
 	a.holder.keep(ctx, func(ctx context.Context) bool {
 		m := a.Router.Map()
@@ -144,8 +145,8 @@ func (a *Agent) KeepCertificate(ctx context.Context) {
 }
 
 // flushTrust flushes the local meta group replica to disk after the trust settings change, so that the CA keys survive
-// a power failure. Replaying the log instead would need a quorum, which a node with an expired certificate cannot
-// reach.
+// a power failure. Recovering the keys by replaying the Raft log would need a quorum, and a node with an expired
+// certificate cannot reach a quorum.
 func (a *Agent) flushTrust(ctx context.Context) error {
 	var version uint64 // 0 if this node has no replica
 	_ = a.viewMeta(func(r fsm.Reader) error {
@@ -153,7 +154,7 @@ func (a *Agent) flushTrust(ctx context.Context) error {
 		if err == nil && ok {
 			version = m.Trust.Version
 		}
-		return err // the agent's own read handles corruption
+		return err // the agent handles corruption when it reads the replica itself
 	})
 	if version == 0 {
 		a.flushed = 0 // a replica added later starts empty
@@ -165,8 +166,8 @@ func (a *Agent) flushTrust(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A flush can run out of space even above the reserve. It then blocks until space is freed or the store is closed,
-	// and the disk is reported as full in the meantime.
+	// A flush can run out of space even if the free disk space is above the reserve. The flush then blocks until space is freed or the
+	// store is closed, and the disk is reported as full in the meantime.
 	done := make(chan error, 1)
 	go func() { done <- state.Barrier() }()
 	for !a.reserve.Full() {
@@ -184,8 +185,8 @@ func (a *Agent) flushTrust(ctx context.Context) error {
 	return nil
 }
 
-// renew obtains a new certificate. A node with a replica of the meta group signs its own without a quorum, so a cluster
-// can restart even after all its certificates have expired.
+// renew obtains a new certificate. A node that has a replica of the meta group signs its own certificate and needs no
+// quorum to do so. A cluster can therefore restart even after all its certificates have expired.
 func (a *Agent) renew(ctx context.Context) error {
 	m := a.Router.Map()
 	if m == nil || m.Trust.Mode == shard.TLSOff {

@@ -35,7 +35,8 @@ func (c Cluster) Status(ctx context.Context, of shard.NodeID) (shard.NodeStatus,
 	return c.a.Pool.Status(ctx, of)
 }
 
-// Raise implements [placement.Cluster]. Raising the meta group raises the feature level of the cluster.
+// Raise implements [placement.Cluster]. Raising the feature level of the meta group raises the feature level of the
+// cluster.
 func (c Cluster) Raise(ctx context.Context, g shard.GroupID, to uint32) error {
 	res, err := c.a.Router.RaiseLevel(ctx, g, fsm.Level(to))
 	if err == nil {

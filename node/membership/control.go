@@ -30,8 +30,8 @@ func (c Control) Join(ctx context.Context, j peer.Join) (*shard.Map, error) {
 	return c.a.admit(ctx, meta.HashToken(j.Token), j.Node, j.Secret, "")
 }
 
-// admit adds a node that presented a join token to the cluster, and returns the new placement map. The argument secret
-// is the fingerprint from [Deps.Secret].
+// admit adds a node that presented a join token to the cluster, and returns the new placement map. The argument
+// `secret` is the fingerprint of the node's token settings, from [Deps.Secret].
 func (a *Agent) admit(ctx context.Context, token meta.TokenHash, n shard.Node, secret, remote string) (*shard.Map, error) {
 	if secret != "" && secret != a.Secret() {
 		return nil, chat.E("join", chat.Forbidden, "the joining node has a different auth.secret or auth.audience, "+
@@ -108,9 +108,10 @@ func (c Control) Status(context.Context) (shard.NodeStatus, error) {
 	return s, nil
 }
 
-// groupStatus converts a replica's Raft status for other nodes. Raft exposes a configuration before it is committed,
-// and such a configuration can still be lost. The placement map must not follow it, because a node that is dropped from
-// the map wipes its replica. Leads is therefore true only for a leader with a committed configuration.
+// groupStatus converts a replica's Raft status to the form that is reported to other nodes. Raft exposes a membership
+// configuration before it is committed, and an uncommitted configuration can still be lost. The placement map must not
+// follow such a configuration, because a node that is dropped from the map wipes its replica. The field Leads is
+// therefore true only for a leader with a committed configuration.
 func groupStatus(g shard.GroupID, st raftgroup.GroupStatus, bytes int64) shard.GroupStatus {
 	one := shard.GroupStatus{
 		Group: g, Leader: st.Leader, Leads: st.Ready && st.PeersCommitted, Changing: st.Ready && !st.PeersCommitted, Term: st.Term, State: st.State,

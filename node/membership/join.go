@@ -65,8 +65,8 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	return m, r.Dir.Claim(m.Cluster, own.ID)
 }
 
-// joinAt joins through one peer. It sends the join token itself only if the cluster does not issue certificates, and
-// the connection either uses operator-supplied certificates or is allowed to be plaintext.
+// joinAt joins the cluster through one peer. If the cluster issues certificates, the join token itself is never sent.
+// Otherwise the token is sent only if the connection uses operator-supplied certificates or is allowed to be plaintext.
 func (r *resolver) joinAt(ctx context.Context, addr string, own shard.Node, token string) (got peer.Enrolled, err error) {
 	if r.Keys != nil {
 		if got, err = r.enrolByToken(ctx, addr, own, token); !errors.Is(err, peer.ErrPlain) {
@@ -108,8 +108,8 @@ func (r *resolver) noCluster(ctx context.Context) error {
 	return nil
 }
 
-// otherCluster queries all configured peers concurrently. It returns the address of one that belongs to a different
-// cluster, or "" if there is none.
+// otherCluster queries all configured peers concurrently. It returns the address of a peer that belongs to a different
+// cluster, or "" if there is no such peer.
 func (r *resolver) otherCluster(ctx context.Context, cluster string) string {
 	own, err := r.record()
 	if err != nil {
@@ -179,11 +179,11 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 	}
 }
 
-// errNoPeer marks a peer address for which retrying cannot help.
+// errNoPeer indicates that a peer address is unusable, so that retrying the address cannot help.
 var errNoPeer = errors.New("this node cannot join the cluster through this peer address")
 
-// askAt calls let to join or attach through one peer, and adds advice for the operator to any error. The context
-// stopped bounds the diagnosis of a failed connection.
+// askAt calls the function `let` to join or attach through one peer, and adds advice for the operator to any error. The
+// context `stopped` limits how long the diagnosis of a failed connection may run.
 func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx context.Context, addr string) (*shard.Map, error)) (*shard.Map, error) {
 	op += " at " + addr
 	if addr == d.Node.Peer {

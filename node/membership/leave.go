@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// A replica that loses its votes and log entries while it counts towards a quorum can cause acknowledged messages to be
-// lost. A corrupt replica is therefore removed from its Raft group first, and wiped only afterwards.
+// Acknowledged messages can be lost if a replica forgets its votes and log entries while it still counts towards a
+// quorum. A corrupt replica is therefore removed from its Raft group first, and wiped only afterwards.
 
 const (
 	leavePoll = 50 * time.Millisecond
@@ -24,7 +24,8 @@ const (
 
 var errNeeded = errors.New("too few replicas of the Raft group are reachable and intact to form a majority")
 
-// Replaceable reports whether every Raft group on the node keeps a majority without it.
+// Replaceable reports whether every Raft group with a replica on the node would still have a majority without that
+// node.
 func Replaceable(m *shard.Map, id shard.NodeID) bool {
 	return m != nil && !slices.ContainsFunc(m.Groups, func(g shard.Group) bool { return g.Has(id) && len(g.Replicas) < copiesMin })
 }
@@ -32,7 +33,7 @@ func Replaceable(m *shard.Map, id shard.NodeID) bool {
 // survey holds the status of a Raft group's intact replicas on other nodes.
 type survey map[shard.NodeID]shard.GroupStatus
 
-// ask collects the status of all replicas of g except the one on self.
+// ask collects the status of all replicas of Raft group g, except the replica on the node `self`.
 func ask(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID) survey {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -55,9 +56,10 @@ func ask(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID
 	return s
 }
 
-// leader returns the leader, if it has a committed configuration and a majority of its voters in the survey report the
-// same term and voters. A deposed leader has no such majority. These voters must also be a majority of all the group's
-// replicas: wiped replicas vote for any candidate, and could elect a replica that missed their removal.
+// leader returns the Raft group's leader if two conditions hold. First, the leader has a committed configuration, and a
+// majority of its voters report the same term and the same voters in the survey. A deposed leader has no such majority.
+// Second, these agreeing voters are also a majority of all the group's replicas. The second condition is needed because
+// wiped replicas vote for any candidate, and could elect a replica that does not know that they were removed.
 func (s survey) leader(replicas int) (shard.NodeID, bool) {
 	for id, r := range s {
 		agree := 0
@@ -73,8 +75,8 @@ func (s survey) leader(replicas int) (shard.NodeID, bool) {
 	return "", false
 }
 
-// leave removes self from the Raft configuration of g, and returns nil once that change is committed. The local replica
-// must be stopped.
+// leave removes the node `self` from the configuration of Raft group g, and returns nil once that change is committed.
+// The local replica must already be stopped.
 func leave(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID) error {
 	why := errNeeded
 	for {
@@ -93,8 +95,9 @@ func leave(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.Node
 	}
 }
 
-// LeaveAll removes a node whose stores cannot be opened from all its Raft groups. The node stays in the placement map,
-// so the placement loop adds its replicas back once they are running.
+// LeaveAll removes a node from all its Raft groups. It is used when the node's stores cannot be opened. The node stays
+// in the placement map, so the placement loop adds the node's replicas back to their groups once the replicas are
+// running again.
 func LeaveAll(ctx context.Context, pool *peer.Pool, m *shard.Map, self shard.NodeID) error {
 	for i := range m.Groups {
 		if g := &m.Groups[i]; g.Has(self) {

@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Timing of the agent. It normally reacts to notifications. The periodic tick catches changes that caused none.
+// Timing of the agent. The agent normally reacts to notifications. It also checks periodically, to catch changes that
+// caused no notification.
 const (
 	agentEvery      = 5 * time.Second
 	agentRetry      = 20 * time.Millisecond // first retry delay, which doubles each time
@@ -45,7 +46,8 @@ func wake(c chan<- struct{}) {
 	}
 }
 
-// Heard handles a ping from another node, which carries that node's map epoch and the Raft groups that it leads.
+// Heard handles a ping from another node. The ping carries the epoch of that node's placement map, and the Raft groups
+// that the node leads.
 func (h *mapWatcher) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID) {
 	for _, g := range led {
 		h.router.LeaderChanged(g, node)
@@ -61,8 +63,8 @@ func (h *mapWatcher) FetchMap(node shard.NodeID) {
 	h.Wake()
 }
 
-// fetch requests the placement map from the node that is known to have a newer one. It returns nil if there is no such
-// node or the request fails.
+// fetch requests the placement map from a node that is known to have a newer map than this process. It returns nil if
+// there is no such node or the request fails.
 func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	node := h.ahead.Swap(nil)
 	if node == nil {
@@ -78,8 +80,8 @@ func (h *mapWatcher) fetch(ctx context.Context) *shard.Map {
 	return m
 }
 
-// lookAgain calls look on every wake-up and periodically. While look returns false, it retries with exponential
-// backoff, starting quickly because the cause is usually a change in progress.
+// lookAgain calls the function `look` on every wake-up and periodically. While `look` returns false, lookAgain retries
+// with exponential backoff. The first delay is short, because the cause is usually a change that is still in progress.
 func lookAgain(ctx context.Context, wake <-chan struct{}, look func(context.Context) (done bool)) {
 	tick := time.NewTicker(agentEvery)
 	defer tick.Stop()

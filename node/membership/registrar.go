@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Enrol is this node's [peer.Registrar], which handles certificate requests. Only replicas of the meta group have the
-// CA key, so other nodes redirect the applicant to them.
+// Enrol is this node's [peer.Registrar], which handles certificate requests. Only nodes with a replica of the meta
+// group have the CA key, so all other nodes redirect the requesting process to those nodes.
 func (a *Agent) Enrol(ctx context.Context, who *peer.Applicant) (g peer.Grant, err error) {
 	if a.Map() == nil {
 		return g, errNoMap
@@ -44,8 +44,8 @@ func (a *Agent) Enrol(ctx context.Context, who *peer.Applicant) (g peer.Grant, e
 	return g, err
 }
 
-// grantJoin handles a join request on the leader of the meta group, and redirects it otherwise. A follower might not
-// have a token that was just created.
+// grantJoin handles a join request if this node is the leader of the meta group, and otherwise redirects the request. A
+// follower cannot decide, because it might not yet have a join token that was just created.
 func (a *Agent) grantJoin(ctx context.Context, who *peer.Applicant) (g peer.Grant, err error) {
 	if leader, known := a.Router.GroupLeader(shard.Meta); !known {
 		return g, chat.E("join", chat.Unavailable, "the meta group (Raft group 0) currently has no leader: check chatnode status", nil)
@@ -71,9 +71,9 @@ func (a *Agent) grantJoin(ctx context.Context, who *peer.Applicant) (g peer.Gran
 	return g, err
 }
 
-// grantRenewal authenticates a cluster node by its certificate. An expired certificate is accepted together with proof
-// of the token secret. While the peer port still allows plaintext connections, the secret alone is enough, because
-// those connections prove even less.
+// grantRenewal authenticates a cluster node by its certificate. An expired certificate is accepted if the node also
+// proves that it has the token secret. While the peer port still allows plaintext connections, proof of the secret is
+// enough without a certificate, because a plaintext connection provides even less authentication.
 func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 	g := peer.Grant{Map: a.Router.Map()}
 	var signed, valid bool
@@ -122,12 +122,12 @@ func (a *Agent) sign(m *shard.Map, name certs.Name, public []byte) ([]byte, erro
 	return certs.Issue(authority, name, public, time.Now(), a.CertificateLife)
 }
 
-// viewMeta calls read with a view of the local meta group replica.
+// viewMeta calls the function `read` with a view of the local meta group replica.
 func (a *Agent) viewMeta(read func(fsm.Reader) error) error {
 	v, err := a.Host.View(shard.Meta)
 	if err != nil {
 		return errNoAuthority
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	return read(v)
 }

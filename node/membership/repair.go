@@ -12,15 +12,17 @@ import (
 
 const (
 	leaveTimeout = 5 * time.Second
-	// blockedMax is how long unrepairable corruption may block compaction or applying before the node exits.
+	// blockedMax is how long the node keeps running while corruption that cannot be repaired blocks compaction or the applying of log
+	// entries. After this time, the node exits.
 	blockedMax = time.Minute
 )
 
-// repair wipes each corrupt replica whose Raft group keeps a majority without it. [Agent.follow] then restarts the
-// replica empty, and the placement loop adds it back. It returns true if there was no known corruption.
+// repair wipes each corrupt replica whose Raft group still has a majority without that replica. [Agent.follow] then
+// restarts the replica with no data, and the placement loop adds the replica back to its group. repair returns true if
+// there was no known corruption.
 func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 	damaged := a.State.Damaged()
-	for id := range damaged { // transfer all leadership first, because reads are waiting for it
+	for id := range damaged { // transfer the leadership of all these groups first, because reads wait for a new leader
 		if g, ok := m.Group(id); ok {
 			a.stepDown(ctx, g)
 		}
@@ -69,7 +71,8 @@ func (a *Agent) stepDown(ctx context.Context, g *shard.Group) {
 	}
 }
 
-// discard removes the local replica from g and wipes it. If the removal fails, the data is unchanged.
+// discard removes the local replica from Raft group g and then wipes the replica. If the removal fails, the data is
+// unchanged.
 func (a *Agent) discard(ctx context.Context, g *shard.Group) error {
 	if _, ok := ask(ctx, a.Pool, g, a.own.ID).leader(len(g.Replicas)); !ok {
 		return errNeeded // stopping this replica would cost the group its quorum

@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// follow starts and removes local replicas to match m. It reports whether all of them succeeded.
+// follow starts and removes local replicas to match the placement map m. It reports whether every start and removal
+// succeeded.
 func (a *Agent) follow(m *shard.Map) bool {
 	done := true
 	running := a.Host.Groups()
@@ -42,8 +43,9 @@ func (a *Agent) follow(m *shard.Map) bool {
 	return done
 }
 
-// start runs the local replica of g. The founding replicas of a conversation group each bootstrap it with the same
-// first entry, and repeat that if a crash interrupted it. Any other replica starts empty and is filled by the leader.
+// start runs the local replica of Raft group g. Each of the initial replicas of a conversation group bootstraps the
+// group with the same first log entry, and repeats the bootstrap if a crash interrupted it. Any other replica starts
+// empty and receives its data from the leader.
 func (a *Agent) start(g *shard.Group) error {
 	if g.ID != shard.Meta && g.Epoch == 1 {
 		var founders []raftgroup.Server
@@ -95,10 +97,10 @@ func (a *Agent) clear(m *shard.Map) error {
 	return nil
 }
 
-// Resume starts the replicas of a restarting node, before anything depends on them. If m is nil, because the first
-// start was interrupted or the map file was lost, it starts only the local meta group replica, which contains the map.
-// The store's watermark shows whether that replica exists: it is written when a replica starts and deleted first when
-// the replica is removed.
+// Resume starts the replicas of a restarting node, before anything depends on them. The placement map m is nil if the
+// first start was interrupted or the map file was lost. In that case Resume starts only the local meta group replica,
+// which contains the map. The store's watermark for the meta group shows whether that replica exists: the watermark is
+// written when a replica starts, and is the first thing deleted when the replica is removed.
 func (a *Agent) Resume(m *shard.Map) error {
 	if m != nil {
 		if err := a.adopt(m); err != nil {

@@ -9,8 +9,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Serves reports whether this node knows a leader for the meta group and for every Raft group that owns slots, and
-// [Agent.Reaches] is true. Groups that this node leads must also be ready and at the cluster's feature level.
+// Serves reports whether this node can serve clients. The node must know a leader for the meta group and for every Raft
+// group that owns slots, and [Agent.Reaches] must return true. The Raft groups that this node leads must also be ready
+// and at the cluster's feature level.
 func (a *Agent) Serves() bool {
 	m := a.Router.Map()
 	if m == nil {
@@ -37,8 +38,9 @@ const (
 	levelPoll    = 5 * time.Millisecond
 )
 
-// AwaitLevel waits, for at most levelTimeout, until all Raft groups of a single-node cluster have reached its feature
-// level. In a larger cluster it returns immediately, and the groups are raised while the cluster serves.
+// AwaitLevel waits, for at most levelTimeout, until all Raft groups of a single-node cluster have reached the cluster's
+// feature level. In a cluster with several nodes it returns immediately, and the groups' feature levels are raised
+// while the cluster serves clients.
 func (a *Agent) AwaitLevel(ctx context.Context) {
 	if m := a.Router.Map(); m == nil || len(m.Nodes) != 1 {
 		return
@@ -49,9 +51,9 @@ func (a *Agent) AwaitLevel(ctx context.Context) {
 	}
 }
 
-// Reaches reports whether this node knows a leader for at least one conversation group. For a group with a local
-// replica, only that replica's view counts. One group is enough, because another node could not serve the leaderless
-// groups either.
+// Reaches reports whether this node knows a leader for at least one Raft group that stores conversations. If this node
+// has a replica of a group, only a leader known to that replica is considered. One group is enough, because another
+// node could not serve the leaderless groups either.
 func (a *Agent) Reaches() bool {
 	m := a.Router.Map()
 	if m == nil {

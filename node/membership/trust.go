@@ -38,8 +38,8 @@ func (a *Agent) foundTrust(ctx context.Context) error {
 	return a.saveCertificate()
 }
 
-// advanceTrust proposes the next step of TLS enablement or CA rotation. It acts only on the leader of the meta group,
-// after all processes have applied the previous step. It reports whether the change is complete.
+// advanceTrust proposes the next step of enabling TLS or rotating the CA. It acts only on the leader of the meta group,
+// and only after all processes have applied the previous step. It reports whether the change is complete.
 func (a *Agent) advanceTrust(ctx context.Context, m *shard.Map) bool {
 	if m == nil || m.Trust.Steady() {
 		return true

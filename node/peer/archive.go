@@ -33,7 +33,8 @@ func (p *Pool) Log(ctx context.Context, node shard.NodeID, request any, to io.Wr
 	return p.fetchBytes(ctx, node, methodLog, request, to)
 }
 
-// Progressed calls [Archives.Progressed] on another node. A release that predates the call responds with unknown_type.
+// Progressed calls [Archives.Progressed] on another node. A node whose version does not support this call responds with
+// the error code unknown_type.
 func (p *Pool) Progressed(ctx context.Context, node shard.NodeID, progress json.RawMessage) error {
 	_, err := p.control(ctx, node, &controlCall{Op: opProgress, Progress: progress})
 	return err

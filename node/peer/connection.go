@@ -31,8 +31,8 @@ type connection struct{ net.Conn }
 // AuthType implements [credentials.AuthInfo].
 func (connection) AuthType() string { return "none" }
 
-// hold protects a connection from eviction at the peer port's connection limit. Until a cluster node has opened a
-// stream on it, a connection is untrusted and can be evicted by newer ones.
+// hold prevents a connection from being evicted when the peer port reaches its connection limit. A connection is
+// untrusted, and can be evicted by newer connections, until a cluster node has opened a stream on it.
 func hold(ctx context.Context) error {
 	p, ok := peer.FromContext(ctx)
 	if !ok {

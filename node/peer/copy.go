@@ -21,7 +21,7 @@ type Copies interface {
 	// Position returns the log index that a snapshot must include to contain every write acknowledged before the call.
 	// This node must be the leader of g.
 	Position(ctx context.Context, g shard.GroupID) (index uint64, err error)
-	// Copy writes a snapshot of g that includes the log index after. It stops when ctx is canceled.
+	// Copy writes a snapshot of Raft group g that includes the log entry at the index `after`. It stops when ctx is canceled.
 	Copy(ctx context.Context, g shard.GroupID, after uint64, to io.Writer) error
 }
 
@@ -53,8 +53,8 @@ func (s *Server) serveCopy(st grpc.ServerStream) error {
 	})
 }
 
-// serveBytes streams the output of answer to the peer until the peer stops reading for copyStall. If answer is still
-// running when serveBytes returns, its next write fails.
+// serveBytes streams the output of the function `answer` to the peer. It aborts if the peer reads nothing for the
+// duration copyStall. If `answer` is still running when serveBytes returns, the next write by `answer` fails.
 func (s *Server) serveBytes(st grpc.ServerStream, answer func(ctx context.Context, request []byte, to io.Writer) error) error {
 	if from, err := s.admit(st); err != nil {
 		return err
@@ -101,7 +101,7 @@ func (s *Server) sendCopy(st grpc.ServerStream, kind byte, p []byte) error {
 	return st.SendMsg(&frame{out: b})
 }
 
-// writerFunc adapts a function that either writes all of p or fails to [io.Writer].
+// writerFunc adapts a function to [io.Writer]. The function must either write all of p or return an error.
 type writerFunc func(p []byte) error
 
 // Write implements [io.Writer].
@@ -136,7 +136,7 @@ func (p *Pool) fetchBytes(ctx context.Context, node shard.NodeID, method string,
 	if err != nil {
 		return err
 	}
-	defer cc.Close() //nolint:errcheck // a connection that is not used any more
+	defer cc.Close() //nolint:errcheck // the connection is no longer used
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	still := time.AfterFunc(copyStall, func() { cancel(errStill) })

@@ -23,10 +23,11 @@ import (
 const probeTimeout = time.Second
 
 // Diagnose determines why the node at addr could not be contacted, and returns an error with advice for the operator.
-// The argument dial is the dialer that failed, and secure reports whether it uses operator-supplied certificates.
+// The argument `dial` is the dialer that failed, and `secure` specifies whether that dialer uses operator-supplied
+// certificates.
 //
-// The error code is unavailable if nothing is listening, timeout if the listener does not respond, and invalid if the
-// address or the certificates must be changed. Diagnose sends no secrets and does not trust what it reads.
+// The error code is "unavailable" if nothing is listening, "timeout" if the listener does not respond, and "invalid" if
+// the address or the certificates must be changed. Diagnose sends no secrets and does not trust the data that it reads.
 func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.Error {
 	wrong := func(format string, args ...any) *chat.Error {
 		return chat.E("connect", chat.Invalid, fmt.Sprintf(format, args...), nil)
@@ -63,8 +64,8 @@ func Diagnose(ctx context.Context, dial Dialer, secure bool, addr string) *chat.
 		"or another program may be using the port", addr), nil)
 }
 
-// amongEnrolled is [Diagnose] for a node whose cluster issues its own certificates. These are renewed automatically, so
-// a certificate problem is reported as temporary.
+// amongEnrolled is the variant of [Diagnose] for a node whose cluster issues its own certificates. Such certificates
+// are renewed automatically, so a certificate problem is reported as temporary.
 func amongEnrolled(ctx context.Context, dial Dialer, secure bool, addr string) *chat.Error {
 	if secure {
 		return chat.E("connect", chat.Invalid, fmt.Sprintf("the cluster at %s issues its own peer certificates: remove --tls-peer-cert, "+
@@ -115,7 +116,8 @@ var certificateAlerts = []tls.AlertError{42, 43, 44, 45, 46, 48, 116}
 // refusedThere reports whether the remote side rejected this process's certificate with a TLS alert.
 func refusedThere(err error) bool {
 	e, ok := errors.AsType[*net.OpError](err)
-	// Package tls does not export the type of a received alert, but formats it like the corresponding AlertError.
+	// Package tls does not export the type of a received alert, but the alert's error text matches the text of the corresponding
+	// AlertError.
 	return ok && e.Op == "remote error" && slices.ContainsFunc(certificateAlerts, func(a tls.AlertError) bool { return e.Err.Error() == a.Error() })
 }
 
@@ -135,7 +137,7 @@ func refusedTLS(ctx context.Context, dial Dialer, addr string) string {
 	return ""
 }
 
-// tlsAt returns the ALPN protocol that the port negotiates. If the port does not accept TLS, ok is false.
+// tlsAt returns the ALPN protocol that the port negotiates. If the port does not accept TLS, the result `ok` is false.
 func tlsAt(ctx context.Context, addr string) (protocol string, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -151,7 +153,8 @@ func tlsAt(ctx context.Context, addr string) (protocol string, ok bool) {
 	return c.(*tls.Conn).ConnectionState().NegotiatedProtocol, true
 }
 
-// speaksHTTP reports whether the port responds to plaintext HTTP/1.1. An HTTPS port does too, with an error response.
+// speaksHTTP reports whether the port responds to a plaintext HTTP/1.1 request. This is also true of an HTTPS port,
+// which sends an error response.
 func speaksHTTP(ctx context.Context, addr string) bool {
 	c, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", addr)
 	if err != nil {

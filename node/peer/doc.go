@@ -9,14 +9,14 @@
 // Invariants:
 //
 //	N1  Each proposal or read that a session accepts completes exactly once: with the remote node's response, or
-//	    with unavailable if the stream closes or times out. A call that has been abandoned is not sent.
+//	    with the error "unavailable" if the stream closes or times out. A call that has been abandoned is not sent.
 //	N2  All input from another node is validated, including frames, items and commands. A stream identifies the
 //	    cluster and both nodes before it carries data, so an address that now belongs to another node is harmless.
 //	N3  Queues are bounded: calls and bytes per stream, and subscriptions and bytes per feed. A full feed records
-//	    a gap, and a full stream responds with busy.
+//	    a gap, and a full stream responds with the error "busy".
 //	N4  A feed notifies its receivers of every subscription that ends.
 //	N5  A frame's memory is not shared with anything that outlives its handling, except for the commands of a
-//	    received frame, which take ownership of it.
+//	    received frame, which take ownership of that memory.
 //	N6  With cluster-issued certificates, a connection can act only as the process in its certificate ([Guard]).
 //	    A process without a certificate can only request one.
 package peer

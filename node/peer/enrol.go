@@ -26,10 +26,10 @@ import (
 //
 //	length u32 BE ‖ JSON ‖ length u32 BE ‖ proof
 //
-// Neither side needs to know the other's certificate. Each proves that it has a shared secret, either the hash of a
-// join token or the token secret, with an HMAC over its message and keying material exported from the TLS session. A
-// man in the middle has two different sessions and no secret, so it cannot relay the proofs. The secret itself is never
-// sent.
+// Neither side needs to know the other's certificate. Instead, each side proves that it has a shared secret, which is
+// either the hash of a join token or the token secret. The proof is an HMAC over the sender's message and over keying
+// material exported from the TLS session. A man in the middle has two different TLS sessions and does not know the
+// secret, so relaying the proofs fails. The secret itself is never sent.
 const ALPNEnrol = "chatnode-enrol/1"
 
 // Purpose is the reason for a certificate request.
@@ -71,7 +71,7 @@ type Applicant struct {
 	text, proof []byte
 }
 
-// Knows reports whether the applicant proved knowledge of p's secret.
+// Knows reports whether the applicant proved that it knows the secret of the prover p.
 func (a *Applicant) Knows(p Prover) bool { return p.Proves(a.text, a.proof) }
 
 // Grant is the response to an [Applicant]: either a certificate and the placement map, or other nodes to try.
@@ -149,7 +149,7 @@ func say(c secured, side string, message any, p Prover) error {
 	return err
 }
 
-// hear reads a message. The caller must verify that proof is valid for text.
+// hear reads a message. The caller must verify that the result `proof` is valid for the result `text`.
 func hear(c secured, side string, bytesMax uint32, message any) (text, proof []byte, err error) {
 	body, proof, err := readMessage(c, bytesMax)
 	if err == nil {
@@ -239,8 +239,9 @@ type Enrolled struct {
 // ErrPlain is returned when the remote node responds only in plaintext, and therefore issues no certificates.
 var ErrPlain = errors.New("the node does not use TLS")
 
-// EnrolAt requests a certificate from the node at addr, and follows its redirects. It trusts the response only if the
-// response proves the same secret as p, or comes from a cluster node that keys can verify.
+// EnrolAt requests a certificate from the node at addr, and follows redirects to other nodes. It trusts a response in
+// two cases: the response proves knowledge of the secret of the prover p, or the response comes from a cluster node
+// that the keyring `keys` can verify.
 func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (Enrolled, error) {
 	got, elsewhere, err := enrolOnce(ctx, keys, addr, e, p)
 	if errors.Is(err, errNoHandshake) && answersPlainly(ctx, addr) {
@@ -248,7 +249,7 @@ func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment,
 	}
 	for _, other := range elsewhere[:min(len(elsewhere), shard.ReplicasMax)] {
 		if other == e.Node.Peer {
-			continue // the applicant reuses a dead node's address
+			continue // the requesting process reuses a dead node's address
 		}
 		var again []string
 		if got, again, err = enrolOnce(ctx, keys, other, e, p); len(again) == 0 && !errors.Is(err, ErrUnanswered) {
@@ -335,7 +336,7 @@ func ClusterAt(ctx context.Context, addr string) (cluster string, ok bool) {
 	if err != nil {
 		return "", false
 	}
-	defer c.Close() //nolint:errcheck // nothing was said
+	defer c.Close() //nolint:errcheck // no data was sent
 	name, ok := certs.NameOf(certificateOf(c))
 	return name.Cluster, ok
 }

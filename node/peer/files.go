@@ -31,8 +31,8 @@ func DialFiles(ctx context.Context, dial Dialer, addr string) (net.Conn, error) 
 	return c, nil
 }
 
-// Greeting returns the first message of a file protocol connection: the same headers as for a gRPC stream, encoded as
-// JSON.
+// Greeting returns the first message of a file protocol connection. The message contains the same headers as a gRPC
+// stream, encoded as JSON.
 func (id *Identity) Greeting(to shard.NodeID) []byte {
 	md, _ := metadata.FromOutgoingContext(id.outgoing(context.Background(), id.Cluster(), to))
 	b, _ := json.Marshal(md) // cannot fail for lists of strings

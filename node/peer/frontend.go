@@ -45,7 +45,7 @@ type Prover interface {
 type remote struct {
 	frontend bool
 	wire     uint32
-	outcast  error // set if its certificate does not belong to the node that it claims to be
+	outcast  error // set if the process claims to be a node to which its certificate does not belong
 }
 
 func proofText(cluster, to, from, minute string) []byte {
@@ -100,8 +100,8 @@ func (s *Server) proven(md metadata.MD) error {
 	return CheckFrontend(err == nil && s.deps.Identity.Prover != nil && s.deps.Identity.Prover().Proves(text, proof), at)
 }
 
-// CheckFrontend returns an error if a front-end has not proved the token secret, or if its clock, given in Unix
-// minutes, differs too much from the local one.
+// CheckFrontend returns an error if a front-end has not proved that it knows the token secret, or if the front-end's
+// clock differs too much from the local clock. The front-end's time is given in minutes since the Unix epoch.
 func CheckFrontend(proven bool, minute int64) error {
 	refuse := func(format string, args ...any) error {
 		return chat.E("attach", chat.Forbidden, fmt.Sprintf(format, args...), nil)
@@ -127,8 +127,8 @@ func FrontendCertificate(c *x509.Certificate) bool {
 	return slices.Contains(c.Subject.OrganizationalUnit, UnitFrontend)
 }
 
-// attachMax returns how many conversations the caller may subscribe to. The argument most is the limit for a store
-// node.
+// attachMax returns how many conversations the calling process may subscribe to. The argument `most` is the limit that
+// applies if the calling process is a store node.
 func (c remote) attachMax(most int) int {
 	if c.frontend {
 		return max(most, attachMaxFrontend)
@@ -136,8 +136,8 @@ func (c remote) attachMax(most int) int {
 	return most
 }
 
-// mayPropose restricts a front-end's proposals to the meta group. It may only claim the first administrator and add
-// audit records.
+// mayPropose restricts which commands a front-end may propose to the meta group. A front-end may only set the first
+// administrator and add audit records.
 func (c remote) mayPropose(g shard.GroupID, cmd []byte) error {
 	if !c.frontend || g != shard.Meta {
 		return nil
@@ -148,8 +148,8 @@ func (c remote) mayPropose(g shard.GroupID, cmd []byte) error {
 	return errFrontend()
 }
 
-// mayCall authorizes a unary call. A removed node may still fetch the map and the status, so that it can learn of its
-// removal.
+// mayCall authorizes a unary call. A removed node may still fetch the placement map and the status, so that the node
+// can learn that it was removed.
 func (c remote) mayCall(op string) error {
 	if c.outcast != nil && op != opMap && op != opStatus {
 		return c.outcast
@@ -165,7 +165,7 @@ func errFrontend() error {
 }
 
 // AttachAt attaches this front-end to the cluster of the node at addr, and returns the placement map. A node whose
-// version predates front-ends responds with wrong_cluster.
+// version does not support front-ends responds with the error code wrong_cluster.
 func AttachAt(ctx context.Context, dial Dialer, addr string, id *Identity, own shard.Node) (*shard.Map, error) {
 	out, err := invokeAt(id.outgoing(ctx, "", ""), dial, addr, &controlCall{Op: opAttach, Node: own.Append(nil)})
 	if chat.CodeOf(err) == chat.WrongClust {

@@ -17,7 +17,7 @@ import (
 
 // Guard applies the TLS policy to a process's inbound and outbound peer connections. The zero value uses no TLS.
 type Guard struct {
-	Own  func() *tls.Config // returns the operator-supplied TLS settings for each connection; it or its result may be nil
+	Own  func() *tls.Config // returns the operator-supplied TLS settings for each connection; may be nil or return nil
 	Keys *certs.Keyring     // cluster-issued certificates; nil with operator-supplied ones
 }
 
@@ -41,8 +41,8 @@ func (g Guard) track(c net.Conn, other *x509.Certificate) {
 	}
 }
 
-// Dialer returns a dialer for one protocol of the peer port. Each connection uses TLS if the mode at that time calls
-// for it.
+// Dialer returns a dialer for one protocol of the peer port. Each connection uses TLS if the cluster's TLS mode calls
+// for TLS when the connection is opened.
 func (g Guard) Dialer(protocol string) Dialer {
 	if g.own() != nil {
 		return TLSDialer(g.Own, protocol)
@@ -87,14 +87,15 @@ func (g Guard) verifyServer(s tls.ConnectionState) error {
 	return err
 }
 
-// verifyClient accepts a removed node, so that it can fetch the placement map and learn of its removal.
+// verifyClient verifies the certificate of a connecting process. It accepts a removed node, so that the node can fetch
+// the placement map and learn that it was removed.
 func (g Guard) verifyClient(s tls.ConnectionState) error {
 	_, err := g.Keys.Valid(s.PeerCertificates[0], time.Now())
 	return err
 }
 
 // server returns the server TLS configuration for cluster-issued certificates, or nil if this node has no certificate
-// yet. Only the enrolment protocol is available without a client certificate.
+// yet. A client without a certificate can use only the protocol for requesting one ([ALPNEnrol]).
 func (g Guard) server() *tls.Config {
 	if g.Keys == nil || g.Keys.Own() == nil {
 		return nil
@@ -110,8 +111,9 @@ func (g Guard) server() *tls.Config {
 	}}
 }
 
-// Verify returns an error unless the remote side of c has the certificate of node id. It accepts plaintext connections,
-// and operator-supplied certificates, which do not identify a node.
+// Verify returns an error unless the remote side of c has the certificate of the node `id`. There are two exceptions:
+// Verify accepts plaintext connections, and it accepts operator-supplied certificates, because those do not identify a
+// node.
 func (g Guard) Verify(id shard.NodeID, c net.Conn) error {
 	other := certificateOf(c)
 	if g.Keys == nil || other == nil {
@@ -124,7 +126,7 @@ func (g Guard) Verify(id shard.NodeID, c net.Conn) error {
 	return g.Keys.Member(name)
 }
 
-// Expecting wraps dial so that it fails unless the remote side is node id.
+// Expecting wraps the dialer `dial`, so that a connection attempt fails unless the remote side is the node `id`.
 func (g Guard) Expecting(dial Dialer, id shard.NodeID) Dialer {
 	if g.Keys == nil {
 		return dial
@@ -141,7 +143,8 @@ func (g Guard) Expecting(dial Dialer, id shard.NodeID) Dialer {
 	}
 }
 
-// member returns an error unless the caller's certificate belongs to a cluster node, and matches from if that is set.
+// member returns an error unless the caller's certificate belongs to a cluster node. If the argument `from` is set, the
+// certificate must belong to that node.
 func (g Guard) member(from string, c net.Conn) error {
 	if err := g.Verify(shard.NodeID(from), c); err != nil {
 		return chat.E("connect", chat.Forbidden, err.Error(), nil)

@@ -10,12 +10,13 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// silentFront is how long a process that reports presence may be silent before its stream is closed. It normally pings
-// about once per second.
+// silentFront is how long a process that reports presence may send nothing before its stream is closed. Such a process
+// normally sends a ping about once per second.
 const silentFront = 10 * time.Second
 
-// appendPresence appends group uvarint ‖ state u8 ‖ reach u8 ‖ left ms uvarint ‖ quiet ms uvarint ‖
-// seen uvarint ‖ device str8 ‖ user.
+// appendPresence appends the encoding of a presence item, which has this layout:
+//
+//	group uvarint ‖ state u8 ‖ reach u8 ‖ left ms uvarint ‖ quiet ms uvarint ‖ seen uvarint ‖ device str8 ‖ user
 func appendPresence(dst []byte, it *presence.Item) []byte {
 	dst = binary.AppendUvarint(dst, uint64(it.Group))
 	dst = append(dst, byte(it.State), byte(it.Reach))
@@ -61,7 +62,8 @@ func isPresence(kind byte) bool {
 	return kind > kindPresence && kind <= kindPresence+byte(presence.Moved)
 }
 
-// homes carries presence updates from this process to the presence owners on another node.
+// homes carries presence updates from this process to another node, which keeps the presence state of the users in the
+// Raft groups that it leads.
 type homes struct {
 	feed   *feedLink
 	out    *outbox
@@ -76,14 +78,16 @@ func (h *homes) Put(it presence.Item) {
 	}
 }
 
-// Put implements [presence.Stream]. It sends an item from this node's presence owners to a remote tracker.
+// Put implements [presence.Stream]. It sends an item from the presence state that this node keeps to the presence
+// tracker of another process.
 func (f *feedStream) Put(it presence.Item) {
 	f.mu.Lock()
 	f.closed = !f.insistLocked(kindPresence+byte(it.Kind), it.Session, nil, appendPresence(nil, &it))
 	f.unlock()
 }
 
-// present delivers a presence item from a remote tracker to this node's presence owners.
+// present delivers a presence item from the presence tracker of another process to the presence state that this node
+// keeps.
 func (s *Server) present(f *feedStream, in item) error {
 	it, err := readPresence(in)
 	if err != nil {
@@ -103,7 +107,7 @@ func (s *Server) present(f *feedStream, in item) error {
 	return nil
 }
 
-// Typing sends a typing indicator to the node that leads the conversation.
+// Typing sends a typing indicator to the node that leads the conversation's Raft group.
 func (p *Pool) Typing(node shard.NodeID, c chat.ConvID, user chat.UserID) {
 	l := p.link(node)
 	if l == nil {
@@ -116,7 +120,8 @@ func (p *Pool) Typing(node shard.NodeID, c chat.ConvID, user chat.UserID) {
 	}
 }
 
-// Typing implements [fanout.TypingReceiver]. Typing indicators are the first items dropped for a slow node.
+// Typing implements [fanout.TypingReceiver]. If the receiving node is slow, typing indicators are dropped before any
+// other items.
 func (f *feedStream) Typing(c chat.ConvID, user chat.UserID) {
 	f.mu.Lock()
 	if f.bytes < f.bytesMax/2 {

@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 )
 
-// Buffer sizes. crypto/tls makes one system call per record, and each call may wake the receiver, so files and
-// snapshots are transferred in larger batches.
+// Buffer sizes. Package crypto/tls makes one system call for each TLS record, and each call may wake the receiver.
+// Files and snapshots are therefore transferred in batches of several records.
 const (
 	recordBytes    = 16 << 10
 	bulkBytes      = 128 << 10
@@ -29,14 +29,15 @@ type secured struct {
 	below *buffered
 }
 
-// secure wraps a connection in TLS. The argument side is [tls.Client] or [tls.Server].
+// secure wraps a connection in TLS. The argument `side` is [tls.Client] or [tls.Server].
 func secure(side func(net.Conn, *tls.Config) *tls.Conn, raw net.Conn, conf *tls.Config) secured {
 	below := &buffered{Conn: raw}
 	return secured{side(below, conf), below}
 }
 
-// Close skips the TLS close_notify alert, which could block for five seconds if the peer is unreachable. Every protocol
-// on the port detects truncation itself.
+// Close closes the connection without sending the TLS close_notify alert, because sending it could block for five
+// seconds if the peer is unreachable. The alert is not needed, because every protocol on the peer port detects
+// truncated data on its own.
 func (s secured) Close() error { return s.below.Close() }
 
 // Read implements [net.Conn].
@@ -71,12 +72,12 @@ type buffered struct {
 
 	readAhead atomic.Bool
 	in        *bulkBuffer // needs no lock, because TLS serializes reads
-	unread    []byte      // the unconsumed part of in
+	unread    []byte      // the part of the buffer `in` that has not been read yet
 
 	whole    sync.Mutex // keeps the chunks of one write together
 	mu       sync.Mutex // guards the fields below, because TLS also writes during reads
 	gathered []byte     // nil unless records are being gathered
-	failed   error      // a failed flush, which lost records that TLS considers sent
+	failed   error      // error of a failed flush; the flush lost records that TLS considers sent
 }
 
 // NetConn returns the underlying connection.
@@ -137,7 +138,8 @@ type withTLS interface {
 	NetConn() net.Conn
 }
 
-// certificateOf gives the certificate of the other end, nil when it has shown none.
+// certificateOf returns the certificate of the remote side of the connection, or nil if the remote side has not
+// presented one.
 func certificateOf(c net.Conn) *x509.Certificate {
 	if t, ok := c.(withTLS); ok {
 		if chain := t.ConnectionState().PeerCertificates; len(chain) > 0 {

@@ -7,8 +7,8 @@ import (
 // traceBytesMax limits the body of a trace item. A traceparent has 55 bytes.
 const traceBytesMax = 256
 
-// traceItem is the latest trace context received on a stream. It applies to the call with the same ID, which follows it
-// unless the sender dropped that call.
+// traceItem is the latest trace context received on a stream. The context applies to the call with the same ID. That
+// call follows the trace item on the stream, unless the sender dropped the call.
 type traceItem struct {
 	id     uint64
 	parent *trace.Parent

@@ -8,8 +8,8 @@ import (
 
 var errOverdue = chat.E("forward", chat.Busy, "the command timed out in the queue for another node and was not sent: it is safe to retry", nil)
 
-// dropUnwanted removes abandoned and expired calls from a frame before it is sent. An overloaded node would otherwise
-// process them ahead of calls that can still succeed.
+// dropUnwanted removes abandoned and expired calls from a frame before the frame is sent. An overloaded node would
+// otherwise process those calls ahead of calls that can still succeed.
 func (s *session) dropUnwanted(frame []byte) []byte {
 	now := mono.Now()
 	var overdue []slot

@@ -76,7 +76,7 @@ func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { c.Close() })()
 
-	// Check the magic first. A cluster node may send fewer bytes than a full request and then wait for a response.
+	// Check the magic bytes first. A cluster node may send fewer bytes than a full request and then wait for a response.
 	in := make([]byte, questionBytes)
 	if _, err := io.ReadFull(c, in[:len(waitMagic)]); err != nil || string(in[:len(waitMagic)]) != waitMagic {
 		return

@@ -12,10 +12,10 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// headerWire carries the highest wire version that a process supports, in both request metadata and response headers. A
-// missing header means version 1, and both sides use the lower version. The version number equals the highest feature
-// level that the process supports, but it applies only to the connection. A Raft group's own feature level determines
-// what its log may contain.
+// headerWire is the header that carries the highest wire protocol version that a process supports. It appears in both
+// request metadata and response headers. A missing header means version 1. A connection uses the lower of the two
+// sides' versions. The version number equals the highest feature level that the process supports, but the number
+// applies only to the connection. A Raft group's own feature level determines what the group's log may contain.
 const headerWire = "chatnode-wire"
 
 // wireFirst is the wire version used until the remote side announces a higher one.

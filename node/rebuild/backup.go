@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Restore runs [Build] with a backup as its source. If later is not nil, it reapplies the deletions made after the
-// restore point.
+// Restore runs [Build] with a backup as its source. If the argument `later` is not nil, Restore also reapplies the
+// deletions that were made after the restore point.
 func Restore(ctx context.Context, p *backup.Point, later *backup.Deletions, o Options) (Report, error) {
 	src, err := FromBackup(p)
 	if err != nil {

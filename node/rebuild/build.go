@@ -24,8 +24,8 @@ import (
 
 const op = "restore"
 
-// roomLeast is the disk space that a new data directory needs in addition to its rows: log segments, and the free space
-// required to start a node.
+// roomLeast is the disk space that a new data directory needs in addition to the space for its rows. It covers the Raft
+// log segments and the free space that a node requires to start.
 const roomLeast = 64 << 20
 
 // scratchDir is the subdirectory that holds the old Raft groups while their rows are redistributed to the new ones.
@@ -43,7 +43,8 @@ type Options struct {
 	FilesDir      string // the setting files.dir
 	LeaveInBucket bool   // do not copy attachments from the S3 bucket to the node
 
-	// amend optionally modifies the new Raft groups after they are loaded. It may store temporary files in scratch.
+	// amend is an optional function that modifies the new Raft groups after they are loaded. It may store temporary files in the directory
+	// `scratch`.
 	amend func(ctx context.Context, groups []*store.GroupState, scratch string) error
 }
 
@@ -186,8 +187,8 @@ func (r *building) regroups() bool {
 	return r.o.Groups != r.from.Groups || !slices.Equal(r.from.slots(), shard.Spread(r.o.Groups))
 }
 
-// place loads the source's rows into the Raft groups that own their slots. It tries a direct load first, and starts
-// over with a redistribution if it finds that slots have moved.
+// place loads the source's rows into the Raft groups that own the rows' slots. It first tries to load each Raft group
+// directly. If it finds that slots have moved between groups, it starts again and redistributes the rows.
 func (r *building) place(ctx context.Context, groups []*store.GroupState) error {
 	if r.regroups() {
 		return r.loadAndRegroup(ctx, groups)
@@ -217,7 +218,8 @@ func groupsOf(s *store.State, n int) (all []*store.GroupState, err error) {
 	return all, nil
 }
 
-// load calls one to load each Raft group that the source has, and then recreates the lost groups as empty ones.
+// load calls the function `one` to load each Raft group that the source has, and then recreates the lost groups as
+// empty groups.
 func (r *building) load(groups []*store.GroupState, one func(*store.GroupState) (fsm.Level, error)) error {
 	for _, g := range groups {
 		if !r.from.has(g.ID()) {

@@ -4,8 +4,8 @@
 // Invariants:
 //
 //	R1  A target directory that is in use or not empty is never modified.
-//	R2  A failed run removes everything that it wrote.
+//	R2  A failed command removes everything that it wrote.
 //	R3  The bootstrap plan, from which the next start creates the cluster, is written last.
-//	R4  The content of a source is never changed, so a run can be repeated with different options.
-//	R5  A row moves to another Raft group only if its slot is known. Otherwise the run fails.
+//	R4  The content of a source is never changed, so a command can be repeated with different options.
+//	R5  A row moves to another Raft group only if its slot is known. Otherwise the command fails.
 package rebuild

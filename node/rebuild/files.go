@@ -26,9 +26,9 @@ type LostFile struct {
 	Seq  chat.Seq    `json:"seq"`
 }
 
-// restoreFiles restores the attachments that a Raft group references. An attachment that was in the S3 bucket is stored
-// on the node and its row is updated, because the new cluster must not depend on objects that the old cluster may
-// delete.
+// restoreFiles restores the attachments that a Raft group references. An attachment that was in the S3 bucket is copied
+// to the node, and the attachment's row is updated. The copy is needed because the new cluster must not depend on
+// objects that the old cluster may delete.
 func (r *building) restoreFiles(ctx context.Context, state *store.GroupState) error {
 	group := uint32(state.ID())
 	for after := (rows.FileKey{}); ; {

@@ -10,13 +10,13 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Each Raft group in a source ends at a different point in time. If slots were moving, a slot can therefore appear in
-// two groups. It can also appear in none, if the group that gave it away ends later than the group that received it.
-// Each slot is restored from the copy with its latest rows, which may be the state of a group just before it released
-// the slot.
+// The data of each Raft group in a source ends at a different point in time. If slots were moving, a slot can therefore
+// appear in two groups. A slot can also appear in no group, if the data of its old group ends later than the data of
+// its new group. Each slot is restored from the copy that has the slot's latest rows. That copy may be the state of a
+// Raft group just before the group handed the slot over.
 
-// errMoved aborts a direct load of the Raft groups. Slots have moved, so the rows must be redistributed to match the
-// even assignment of a new cluster.
+// errMoved aborts the attempt to load each Raft group directly. It means that slots have moved, so the rows must be
+// redistributed: a new cluster spreads the slots evenly over its Raft groups.
 var errMoved = errors.New("slots have moved")
 
 // holder identifies the state of a Raft group at one point in its log.
@@ -34,7 +34,7 @@ type claim struct {
 // claims records the most recent copy of each slot.
 type claims [shard.Slots]claim
 
-// add records that by has a copy of the given slots, unless a more recent copy is known.
+// add records that the holder `by` has a copy of the given slots, unless a more recent copy is known.
 func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	for s := range slots.All() {
 		if h.Age() >= c[s].age {
@@ -43,11 +43,12 @@ func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	}
 }
 
-// takes reports whether slot s is restored from the given holder. A group that never took part in a move contains only
-// its own slots, so its rows are always used.
+// takes reports whether slot s is restored from the given holder. A Raft group that never took part in a slot move
+// contains only its own slots, so that group's rows are always used.
 func (c *claims) takes(from holder, s shard.Slot) bool { return c[s].holder == from || c[s].age == 0 }
 
-// released returns the holders that refer to an earlier state of a group, from just before it released slots.
+// released returns the holders that refer to an earlier state of a Raft group: the state just before the group handed
+// slots over to another group.
 func (c *claims) released() (all []holder) {
 	for _, one := range c {
 		if one.until != 0 && !slices.Contains(all, one.holder) {

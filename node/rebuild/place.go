@@ -31,7 +31,7 @@ func unusable(err error) error {
 	return chat.Plain(op, chat.Invalid, "cannot use the data directory (check its path and permissions): "+err.Error(), err)
 }
 
-// open locks a data directory that [vacant] accepted, and checks that it is still empty.
+// open locks a data directory that [vacant] accepted, and checks that the directory is still empty.
 func open(path string) (*store.Dir, error) {
 	dir, err := store.OpenDir(path)
 	if err != nil {
@@ -53,8 +53,8 @@ func notEmpty(path string) error {
 
 const lockFile = "LOCK"
 
-// ours reports whether a directory entry may belong to chatnode. Only lost+found, which a new file system contains,
-// does not.
+// ours reports whether a directory entry may belong to chatnode. This is true of every entry except lost+found, which a
+// new file system contains.
 func ours(name string) bool { return name != "lost+found" }
 
 // remove deletes the directories that [Build] created, if they are empty.

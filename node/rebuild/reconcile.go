@@ -11,8 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// reconcile repairs references between Raft groups, which can be inconsistent because each group ends at a different
-// time. It returns the ID of an administrator, if there is one.
+// reconcile repairs references between Raft groups. The references can be inconsistent because the data of each group
+// ends at a different time. reconcile returns the ID of an administrator, if there is one.
 func reconcile(groups []*store.GroupState) (admin chat.UserID, err error) {
 	all := allGroups{spread: shard.Spread(len(groups))}
 	defer all.close()

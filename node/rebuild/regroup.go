@@ -17,9 +17,9 @@ import (
 // moveBytes is the amount of row data to move between two commits.
 const moveBytes = 4 << 20
 
-// regroup moves the rows of the old Raft groups into the new groups that own their slots, and leaves the old groups
-// empty. Conversation heads and read positions store Raft log indexes, which readers compare to detect changes. Every
-// new group therefore starts at the highest index and term of the old groups.
+// regroup moves the rows of the old Raft groups into the new groups that own the rows' slots, and leaves the old groups
+// empty. The rows for conversation heads and read positions store Raft log indexes, which readers compare to detect
+// changes. Every new group therefore starts at the highest index and term of the old groups.
 func regroup(ctx context.Context, src Source, newest *claims, old, groups []*store.GroupState, level fsm.Level) error {
 	m := mover{newest: newest, to: groups, spread: shard.Spread(len(groups)), batches: make([]*store.Batch, len(groups)), hasFeeds: true}
 	defer m.close()
@@ -66,12 +66,12 @@ type mover struct {
 	index, term uint64
 	hasFeeds    bool // all old groups so far had finished their feed backfill
 
-	batches []*store.Batch // one for each group in to; nil if not open
+	batches []*store.Batch // one batch for each new Raft group; nil if the batch is not open
 	pending int            // bytes in the open batches
 	key     []byte
 }
 
-// empty moves the rows out of g, which is in the state identified by h, and then drops g.
+// empty moves all rows out of the old Raft group g, and then drops g. The holder h identifies the state that g is in.
 func (m *mover) empty(ctx context.Context, g *store.GroupState, h holder) error {
 	m.from = h
 	if err := m.move(ctx, g); err != nil {
@@ -85,7 +85,7 @@ func (m *mover) move(ctx context.Context, from *store.GroupState) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	g := uint32(from.ID())
 	hasFeeds, err := rows.HasFeeds(v, g)
 	if err != nil {
@@ -110,7 +110,7 @@ func (m *mover) put(key, val []byte) error {
 		return chat.Plain(op, chat.UnsupportedVer, fmt.Sprintf(
 			"this version cannot move records with key prefix %x to another Raft group: omit --groups", key[:min(len(key), 2)]), nil)
 	}
-	if !moves { // [describe] recreates group-wide rows; without its cursor, push rescans the last day but sends no duplicates
+	if !moves { // [describe] recreates group-wide rows. The push cursor is dropped: push then rescans the last day but sends no duplicates
 		return nil
 	}
 	if !m.newest.takes(m.from, slot) {
@@ -145,7 +145,8 @@ func (m *mover) close() {
 	m.pending = 0
 }
 
-// describe writes the group-wide rows of a new Raft group, which it derives from the rows moved into the group.
+// describe writes the rows that describe a new Raft group as a whole. It derives them from the rows that were moved
+// into the group.
 func describe(w fsm.Writer, group uint32, level fsm.Level, hasFeeds bool) error {
 	if level < fsm.Level2 {
 		return nil

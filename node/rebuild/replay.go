@@ -14,8 +14,9 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// loadGroup installs a Raft group's snapshot, replays the log entries after it, and returns the group's resulting
-// feature level. If held is not nil, it is called at each index at which the group has a slot ownership record.
+// loadGroup installs a Raft group's snapshot, replays the log entries that follow the snapshot, and returns the group's
+// resulting feature level. If the function `held` is not nil, loadGroup calls it for each log index at which the group
+// has a slot ownership record.
 func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.SlotOwnership) error) (fsm.Level, error) {
 	in, err := state.NewInstall()
 	if err != nil {
@@ -48,9 +49,9 @@ func loadGroup(ctx context.Context, src Source, state *store.GroupState, held fu
 	return r.level()
 }
 
-// writer writes to a snapshot installation, and fails once its context is canceled.
+// writer passes data to a snapshot that is being installed. Writes fail once the writer's context is canceled.
 type writer struct {
-	ctx context.Context //nolint:containedctx // io.Writer has no room for it
+	ctx context.Context //nolint:containedctx // io.Writer's Write method has no context parameter
 	in  *store.Install
 }
 
@@ -114,9 +115,9 @@ func (r replayer) add(cmd fsm.Command) error {
 	return r.apply(Entry{Index: index + 1, Term: max(term, 1), Batch: w.Finish(fsm.Stamp{TimeMS: time.Now().UnixMilli()})})
 }
 
-// replaceLost recreates lost Raft groups as empty ones. Users whose accounts were in those groups are still members of
-// conversations in other groups. Their names are therefore reserved: otherwise anyone could register such a name and
-// read that user's conversations.
+// replaceLost recreates lost Raft groups as empty groups. Users whose accounts were in the lost groups are still
+// members of conversations in other groups. The names of these users are therefore reserved. Otherwise anyone could
+// register such a name and read that user's conversations.
 func replaceLost(groups []*store.GroupState, lost, slots []shard.GroupID, level fsm.Level) error {
 	if len(lost) == 0 {
 		return nil
@@ -148,7 +149,7 @@ func eachMember(state *store.GroupState, fn func(chat.UserID) error) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	var last chat.UserID
 	g := uint32(state.ID())
 	return v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaMark), fsm.AppendPrefix(nil, g, fsm.AreaMark+1), false, func(key, _ []byte) (bool, error) {

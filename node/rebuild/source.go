@@ -16,8 +16,8 @@ type Source interface {
 	Origin() Origin
 	// Snapshot writes the state of a Raft group in the snapshot format of package store.
 	Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) error
-	// Tail calls apply for each log entry of g that follows its snapshot. The argument after is the snapshot's last
-	// index.
+	// Tail calls the function `apply` for each log entry of Raft group g that follows the group's snapshot. The argument `after` is the
+	// last log index in the snapshot.
 	Tail(ctx context.Context, g shard.GroupID, after uint64, apply func(Entry) error) error
 	// OpenFile opens an attachment or its preview. The caller verifies the hash. The file is treated as missing if the
 	// error is fs.ErrNotExist or has the code corrupt.

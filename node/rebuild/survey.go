@@ -45,8 +45,8 @@ type replica struct {
 	bytes, fileBytes uint64
 }
 
-// survey examines all surviving replicas of a Raft group. It returns the most up-to-date one as best, or nil if there
-// is none.
+// survey examines all surviving replicas of a Raft group. The result `best` is the most up-to-date replica, or nil if
+// there is none.
 func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best *replica, err error) {
 	f.Group = g.ID
 	var sound []shard.NodeID
@@ -78,15 +78,15 @@ func (s *Survivors) survey(ctx context.Context, g *shard.Group) (f Finding, best
 	if s.left.RolledBack {
 		return f, best, nil
 	}
-	// An acknowledged entry is stored on a majority, so any half of the voters includes a node that has it. Check the
-	// placement map too, because it may list newer voters than the replica knows.
+	// An acknowledged entry is stored on a majority of the voters, so any half of the voters includes a node that has the entry. Check the
+	// placement map too, because the map may list newer voters than the replica knows.
 	mapped := among(sound, g.Replicas)
 	f.Complete = f.Copies > 0 && 2*f.Copies >= f.Voters && 2*mapped >= len(g.Replicas)
 	f.quorum = 2*f.Copies > f.Voters && 2*mapped > len(g.Replicas)
 	return f, best, nil
 }
 
-// among returns how many of members are in list.
+// among returns how many of the nodes in `members` are also in `list`.
 func among(list, members []shard.NodeID) (n int) {
 	for _, id := range members {
 		if slices.Contains(list, id) {
@@ -121,7 +121,7 @@ func (r *replica) measure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	g := uint32(r.state.ID())
 	r.bytes = r.TailBytes
 	err = v.Scan(fsm.AppendPrefix(nil, g, fsm.AreaGroup), fsm.AppendPrefix(nil, g, fsm.AreaEnd), false, func(key, val []byte) (bool, error) {

@@ -22,8 +22,8 @@ import (
 
 const opRecover = "recover"
 
-// backupLead is how much later than a node's last log entry a backup must be to be considered newer. It allows for
-// clock skew.
+// backupLead is the margin that allows for clock skew when a backup is compared with a node's data. The backup is
+// considered newer only if it is later than the node's last log entry by more than this margin.
 const backupLead = time.Minute
 
 // Left lists the remaining data of a cluster to recover.
@@ -37,9 +37,9 @@ type Left struct {
 	RolledBack bool
 }
 
-// Survivors is a [Source] that reads surviving data directories. For each Raft group it uses the replica that would win
-// an election, with its whole log, which may include unacknowledged entries. It locks the directories until it is
-// closed.
+// Survivors is a [Source] that reads surviving data directories. For each Raft group, it uses the replica that would
+// win an election. It uses that replica's whole log, which may include unacknowledged entries. The directories stay
+// locked until [Survivors.Close] is called.
 type Survivors struct {
 	Map      *shard.Map // the latest placement map in the directories
 	Findings []Finding  // indexed by Raft group, starting with the meta group
@@ -204,8 +204,8 @@ func (s *Survivors) Tail(ctx context.Context, g shard.GroupID, after uint64, app
 	return raftgroup.EachEntry(r.log, after, r.Index, func(index, term uint64, batch []byte) error { return apply(Entry{index, term, batch}) })
 }
 
-// OpenFile implements [Source]. It searches all directories, including those whose replica of the Raft group was not
-// chosen.
+// OpenFile implements [Source]. It searches all data directories, not only the directory whose replica was chosen for
+// the Raft group.
 func (s *Survivors) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
 	roots := slices.Clone(s.left.FilesDirs)
 	for _, d := range s.dirs {

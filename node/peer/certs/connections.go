@@ -13,12 +13,12 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// connections tracks the inbound and outbound peer connections. It detects closed sockets by probing them instead of
-// wrapping them, because a wrapper would disable sendfile and writev on plaintext connections.
+// connections tracks the inbound and outbound peer connections. It detects closed sockets by probing them. It does not
+// wrap the sockets, because a wrapper would disable sendfile and writev on plaintext connections.
 type connections struct {
 	mu    sync.Mutex // guards the fields below
 	all   []connection
-	prune int // remove closed connections when all reaches this length
+	prune int // closed connections are removed when the field all reaches this length
 }
 
 type connection struct {
@@ -36,8 +36,8 @@ func (c connection) closed() bool {
 	return err != nil || raw.Control(func(uintptr) {}) != nil
 }
 
-// Track registers a TCP connection and the remote certificate, which is nil without TLS, so that [Keyring.Sweep] can
-// close it.
+// Track registers a TCP connection so that [Keyring.Sweep] can close it. Track also records the remote certificate,
+// which is nil if the connection has no TLS.
 func (k *Keyring) Track(c net.Conn, other *x509.Certificate) {
 	s, ok := c.(socket)
 	if !ok {
@@ -53,14 +53,15 @@ func (k *Keyring) Track(c net.Conn, other *x509.Certificate) {
 	o.all = append(o.all, connection{s, other})
 }
 
-// Sweep closes connections one at a time, so that the remaining ones carry the traffic while each is reopened.
+// Sweep closes connections one at a time, so that the other connections carry the traffic while a closed connection is
+// reopened.
 const (
 	sweepPause  = 20 * time.Millisecond
 	sweepWithin = 5 * time.Second
 )
 
-// Sweep closes the connections that the current trust settings would reject. It ignores certificate expiry, because the
-// remote process has renewed its certificate since it connected.
+// Sweep closes the connections that the current trust settings would reject. It ignores certificate expiry: if a
+// certificate has expired during a connection, the remote process has renewed it in the meantime.
 func (k *Keyring) Sweep(ctx context.Context) {
 	r, o := k.ring(), &k.open
 	var stale []connection

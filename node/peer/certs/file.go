@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Encode returns the certificate, the CA certificates and the private key as one PEM file, so that they can be replaced
-// atomically. It returns nil if there is no certificate yet.
+// Encode returns the certificate, the CA certificates and the private key as one PEM file, so that all of them can be
+// replaced atomically. It returns nil if there is no certificate yet.
 func (k *Keyring) Encode() ([]byte, error) {
 	r := k.ring()
 	if r.own == nil {
@@ -27,8 +27,9 @@ func (k *Keyring) Encode() ([]byte, error) {
 	return append(out, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...), err
 }
 
-// Load reads a file written by [Keyring.Encode], and fails if it is incomplete or belongs to another node. Call it
-// before following the first map. A node that has a certificate keeps requiring TLS even if its map is lost.
+// Load reads a file written by [Keyring.Encode], and fails if the file is incomplete or belongs to another node. Call
+// Load before the first call to [Keyring.Follow]. A node that has a certificate keeps requiring TLS even if its
+// placement map is lost.
 func (k *Keyring) Load(file []byte, cluster string, node shard.NodeID) error {
 	file, err := textfile.Decode(file)
 	if err != nil {

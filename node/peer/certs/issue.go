@@ -59,8 +59,8 @@ func NewKey() (key *ecdsa.PrivateKey, public []byte, err error) {
 	return key, public, err
 }
 
-// NewAuthority generates a CA. Its certificate has no expiry date (RFC 5280, section 4.1.2.5), so it is valid until it
-// is rotated.
+// NewAuthority generates a certificate authority (CA). The CA's certificate has no expiry date (RFC 5280, section
+// 4.1.2.5), so the CA is valid until it is rotated.
 func NewAuthority(cluster string) (a meta.Authority, err error) {
 	key, _, err := NewKey()
 	if err != nil {

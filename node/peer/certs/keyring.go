@@ -49,8 +49,8 @@ func (k *Keyring) change(fn func(*ring) error) error {
 	return err
 }
 
-// Require rejects plaintext connections before any placement map requires TLS, for example while a cluster is being
-// created.
+// Require makes the process reject plaintext connections even though no placement map requires TLS yet, for example
+// while a cluster is being created.
 func (k *Keyring) Require() {
 	_ = k.change(func(r *ring) error { r.strict = true; return nil }) // fn cannot fail
 }
@@ -111,8 +111,9 @@ func (r *ring) mode() shard.TLSMode {
 // Own returns this process's certificate, or nil if it has none. The certificate may have expired.
 func (k *Keyring) Own() *tls.Certificate { return k.ring().own }
 
-// RenewAt returns when the certificate is due for renewal, which is after two thirds of its lifetime. It returns the
-// zero time, meaning immediately, if the process has no certificate from the current signing CA.
+// RenewAt returns the time at which the certificate is due for renewal, which is after two thirds of the certificate's
+// lifetime. If the process has no certificate from the current signing CA, RenewAt returns the zero time, which means
+// that renewal is due immediately.
 func (k *Keyring) RenewAt() time.Time {
 	r := k.ring()
 	if r.own == nil {
@@ -161,8 +162,8 @@ func (k *Keyring) Valid(leaf *x509.Certificate, now time.Time) (Name, error) {
 	return name, err
 }
 
-// Member returns an error if n identifies a front-end or a removed node. A node that joined after the latest known map
-// is accepted, because the CA vouches for it.
+// Member returns an error if n identifies a front-end or a removed node. A node that joined too recently to appear in
+// the latest known placement map is accepted, because the CA signed its certificate.
 func (k *Keyring) Member(n Name) error {
 	switch {
 	case n.Frontend:
