@@ -9,7 +9,7 @@ import (
 )
 
 // Balance records the rebalancing and the slot reservations that operators have requested. With the zero value, the
-// placement loop starts no slot moves.
+// rebalancer (package placement) starts no slot moves.
 type Balance struct {
 	Wanted   bool          // move slots until the groups are balanced
 	Reserved []Reservation // sorted by slot
@@ -46,8 +46,8 @@ func (m *Map) SlotCounts() []int {
 	return counts
 }
 
-// check validates the reservations. At least one group must remain for the slots without a reservation. The count
-// groups includes the meta group.
+// check validates the reservations. At least one group must remain for the slots without a reservation. The argument
+// `groups` is the number of Raft groups, including the meta group.
 func (b *Balance) check(groups int) error {
 	if len(b.Reserved) > groups-2 {
 		return fmt.Errorf("%w: too many reserved groups (%d of %d)", errMap, len(b.Reserved), groups)

@@ -14,8 +14,8 @@ func slotSums(groups int, slots *[Slots]GroupID) []uint64 {
 	return sums
 }
 
-// SlotSum returns a checksum of the slots that the map assigns to a group, or 0 if the group has none. Nodes compare it
-// to find out whether their maps agree on that group.
+// SlotSum returns a checksum of the slots that the map assigns to a group, or 0 if the group has none. Nodes compare
+// these checksums to find out whether their placement maps assign the same slots to that group.
 func (m *Map) SlotSum(g GroupID) uint64 {
 	if int64(g) >= int64(len(m.sums)) {
 		return 0
@@ -28,8 +28,8 @@ func (m *Map) SameSlots(other *Map) bool {
 	return m == other || m != nil && other != nil && m.slots == other.slots
 }
 
-// Holders returns the Raft groups that own at least one slot. A query over all conversations or users must ask each of
-// them.
+// Holders returns the Raft groups that own at least one slot. A query over all conversations or users must be sent to
+// each of these groups.
 func (m *Map) Holders() []GroupID {
 	return slices.DeleteFunc(m.ConvGroups(), func(g GroupID) bool { return m.SlotSum(g) == 0 })
 }

@@ -1,8 +1,8 @@
 package shard
 
 // Load holds one node's measurements of the traffic and size of slots. Rates are moving averages over about a minute,
-// and count only the commands that the node accepted as a leader. Their sum over all nodes therefore does not change
-// when leadership or a slot moves.
+// and count only the commands that the node accepted as a leader. The sum of the rates over all nodes therefore stays
+// the same when a Raft group changes its leader or a slot moves to another group.
 type Load struct {
 	Rates  []float64   `json:"rates,omitempty"`  // commands per second for each group, according to this node's map
 	Stored []int64     `json:"stored,omitempty"` // bytes of history on this node's disk for each group; 0 without a replica

@@ -10,15 +10,15 @@ import (
 // MovesMax limits the number of concurrent slot moves in a cluster. Each Raft group is involved in at most one.
 const MovesMax = 4
 
-// MoveState is the state of a slot move as recorded by the meta group. The source and the target may already be one
-// step further.
+// MoveState is the state of a slot move as recorded by the meta group. The source and target Raft groups may already be
+// one step ahead of the recorded state.
 type MoveState uint8
 
 // The states of a slot move.
 const (
 	MoveCopying  MoveState = 1 // the source owns the slots
 	MoveSwitched MoveState = 2 // the target owns the slots, and the source is deleting its rows
-	MoveAborting MoveState = 3 // the move is being aborted, unless the target has already activated the slots
+	MoveAborting MoveState = 3 // the move is being aborted, unless the target has already started serving the slots
 )
 
 // Move is a transfer of slots from one Raft group to another. It stays in the map until both groups have deleted the
@@ -39,7 +39,7 @@ type MoveStatus struct {
 	Step       string  `json:"step"`                  // beginning, copying, paused, frozen, switching, aborting or cleaning
 	Bytes      int64   `json:"bytes,omitempty"`       // size of the rows that the target has received
 	BytesTotal int64   `json:"bytes_total,omitempty"` // size of all rows of the slots; 0 until they have been counted
-	PauseMS    int64   `json:"pause_ms,omitempty"`    // time from the freeze to the switch
+	PauseMS    int64   `json:"pause_ms,omitempty"`    // how long writes to the slots were paused for the change of owner
 	Waits      string  `json:"waits,omitempty"`       // why the move is blocked, if it is
 }
 

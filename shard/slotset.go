@@ -47,7 +47,7 @@ func (set SlotSet) Union(other SlotSet) SlotSet {
 	return set
 }
 
-// Minus returns the slots of set that are not in other.
+// Minus returns the slots that are in this set but not in the set `other`.
 func (set SlotSet) Minus(other SlotSet) SlotSet {
 	for i := range set {
 		set[i] &^= other[i]
@@ -66,7 +66,7 @@ func (set SlotSet) All() iter.Seq[Slot] {
 	}
 }
 
-// Runs returns an iterator over the first and last slot of each run of consecutive slots, in ascending order.
+// Runs returns an iterator over the first and last slot of each range of consecutive slots, in ascending order.
 func (set SlotSet) Runs() iter.Seq2[Slot, Slot] {
 	return func(yield func(first, last Slot) bool) {
 		for s := Slot(0); s < Slots; s++ {
@@ -97,7 +97,8 @@ func (set SlotSet) String() string {
 	return strings.Join(runs, ",")
 }
 
-// Append appends the encoded set: first u16 ‖ last u16 of each run, big-endian.
+// Append appends the encoded set. Each range of consecutive slots is encoded as its first and last slot, both as
+// big-endian 16-bit integers.
 func (set SlotSet) Append(dst []byte) []byte {
 	for first, last := range set.Runs() {
 		dst = binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(dst, uint16(first)), uint16(last))

@@ -8,9 +8,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// TLSMode is the stage that a cluster has reached in enabling mutual TLS between nodes with its own certificate
-// authority (CA). The mode only increases, one step at a time. Processes whose modes differ by one step can
-// communicate.
+// TLSMode is the stage that a cluster has reached in enabling mutual TLS between its nodes. The cluster uses its own
+// certificate authority (CA) for this. The mode only increases, one step at a time. Processes whose modes differ by one
+// step can communicate.
 type TLSMode uint8
 
 // The TLS modes, in the order in which a cluster goes through them.

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// Relay serves this binary's web client on a local address, and proxies only API requests to a remote server. The server's
-// operator therefore cannot modify the code that holds the end-to-end encryption keys. The argument host is the relay's own
-// HOST:PORT.
+// Relay serves this binary's web client on a local address, and proxies only API requests to a remote server. The
+// server's operator therefore cannot modify the code that holds the end-to-end encryption keys. The argument `host` is
+// the relay's own HOST:PORT.
 func Relay(pages *Pages, host string, service *url.URL) http.Handler {
 	api := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {

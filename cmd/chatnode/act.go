@@ -54,8 +54,9 @@ func (c *commands) act(ctx context.Context, conv chat.ConvID, name, rest string)
 	return err
 }
 
-// message returns the message that a slash command refers to, and the remaining text. If rest starts with #N, that is
-// message N. Otherwise it is the user's latest message if own is set, or the latest message from another user.
+// message returns the message that a slash command refers to, and the remaining text. If the text `rest` starts with
+// #N, the message is number N. Otherwise, if `own` is true, it is the user's own latest message, and if `own` is false,
+// it is the latest message from another user.
 func (c *commands) message(ctx context.Context, conv chat.ConvID, rest string, own bool) (seq chat.Seq, text string, err error) {
 	if number, found := strings.CutPrefix(strings.TrimLeft(rest, " "), "#"); found {
 		number, text, _ = strings.Cut(number, " ")

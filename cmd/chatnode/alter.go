@@ -30,7 +30,8 @@ func (a *app) inConversation(cmd *cobra.Command, id, advice string, fn func(*cli
 	return strange(c, conv, advice, fn(c, conv))
 }
 
-// conversationCommand sets up a command whose first argument is a conversation. run receives the remaining arguments.
+// conversationCommand sets up a command whose first argument is a conversation. The function `run` receives the
+// remaining arguments.
 func (a *app) conversationCommand(cmd *cobra.Command, run func(context.Context, *client.Client, chat.ConvID, []string) error) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return a.inConversation(cmd, args[0], "ask one of its admins to add or invite you", func(c *client.Client, conv chat.ConvID) error {
@@ -59,7 +60,7 @@ func (a *app) renameCommand() *cobra.Command {
 // milliseconds, but their flags accept durations.
 type settingFlag struct{ name, help string }
 
-// flagOf returns the flag for a setting. Name and help default to those in [chat.SettingFields].
+// flagOf returns the flag for a setting. The flag's name and help text default to the values in [chat.SettingFields].
 func flagOf(s chat.Setting) settingFlag {
 	name := strings.ReplaceAll(strings.TrimSuffix(s.Name, "_ms"), "_", "-")
 	return cmp.Or(map[string]settingFlag{

@@ -50,7 +50,7 @@ records.`,
 			err := c.poll(ctx, fmt.Sprintf("/v1/admin/audit?after=%d&since=%d", after, from), &page)
 			switch code := chat.CodeOf(err); {
 			case *follow && ctx.Err() != nil:
-				return nil //nolint:nilerr // an interrupt is how following ends
+				return nil //nolint:nilerr // an interrupt is the normal way to stop following the audit log
 			case *follow && begun && (code == chat.Unavailable || code == chat.Timeout || code == chat.NotLeader): // temporary error: poll again
 			case err != nil:
 				return err

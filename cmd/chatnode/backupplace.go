@@ -50,8 +50,8 @@ type listedBackup struct {
 	Last           time.Time `json:"last_increment,omitzero"`
 }
 
-// listBackups assigns each incremental backup to the full backup before it. It stops counting at a truncated
-// incremental backup, because later ones cannot be applied.
+// listBackups assigns each incremental backup to the full backup before it. It stops counting incremental backups when
+// it reaches a truncated one, because the incremental backups after that cannot be applied.
 func listBackups(c *backup.Catalog) []listedBackup {
 	list := make([]listedBackup, len(c.Fulls))
 	rest := c.Increments

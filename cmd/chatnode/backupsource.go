@@ -94,8 +94,8 @@ func (s *backupSource) Report(ctx context.Context, p tail.Progress) error {
 	return s.ask(func(c *caller, _ string) error { return c.post(ctx, admin.BackupProgressPath, p, &struct{}{}) })
 }
 
-// ask runs request against the current node, with a fresh token if it can sign one. If the request fails, the next call
-// uses the next node.
+// ask calls the function `request` for the current node. It first signs a fresh token if the token secret is available.
+// If the request fails, the next call uses the next node.
 func (s *backupSource) ask(request func(c *caller, cluster string) error) (err error) {
 	c := s.named
 	s.mu.Lock()

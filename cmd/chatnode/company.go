@@ -115,8 +115,8 @@ func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (str
 	verifier, path := rand.Text()+rand.Text(), sso.Path+url.PathEscape(p.ID)
 	back := make(chan url.Values, 1)
 	server := &http.Server{Handler: awaitBrowser(oidc.Challenge(verifier), back), ReadHeaderTimeout: time.Minute}
-	go server.Serve(l)   //nolint:errcheck // ends with Close
-	defer server.Close() //nolint:errcheck // nothing more is wanted of it
+	go server.Serve(l)   //nolint:errcheck // returns when the server is closed
+	defer server.Close() //nolint:errcheck // the server is no longer needed
 
 	_, port, _ := strings.Cut(l.Addr().String(), ":")
 	link := c.base + path + "?" + url.Values{"port": {port}, "challenge": {oidc.Challenge(verifier)}}.Encode()
@@ -135,8 +135,9 @@ func (a *app) ticketByBrowser(ctx context.Context, c *caller, p sso.Button) (str
 	}
 }
 
-// awaitBrowser returns the handler for the loopback redirect, which sends the query parameters to back. Any web page
-// can send requests to a loopback port, so the handler ignores requests that lack the challenge.
+// awaitBrowser returns the handler for the loopback redirect, which sends the redirect's query parameters to the
+// channel `back`. Any web page can send requests to a loopback port, so the handler ignores requests that lack the
+// challenge.
 func awaitBrowser(challenge string, back chan<- url.Values) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		answer, page := r.URL.Query(), "Done. You can close this tab and go back to the terminal.\n"

@@ -75,7 +75,7 @@ func reportSettings(cfg node.Config, loaded config.Loaded) []settingReport {
 		if kept := datadir.KeptID(cfg.DataDir); v.Key == "node_id" && (r.From == "default" || cfg.NodeID == node.AutoID) && kept != "" {
 			r.Value, r.From, r.Name = kept, "directory", cfg.DataDir
 		}
-		if text, _ := v.Value.(string); text != "" && v.Flag == "" { // string settings that have no flag are secrets
+		if text, _ := v.Value.(string); text != "" && v.Flag == "" { // a string setting that has no flag is a secret
 			r.Value = hidden
 		}
 		if d, ok := v.Value.(time.Duration); ok {

@@ -89,9 +89,11 @@ func (a *app) announceDev(n *node.Node, links string) {
 `, links, dir, at.ClientURL(), at.SocketURL(), name, secret, name, devConv, where)
 }
 
-// invocation returns the shell command that starts this program again, given the path that it was started with.
+// invocation returns the shell command that starts this program again, given the path with which the program was
+// started.
 func invocation(path string) string {
-	// go run starts the program from the build cache or from a temporary directory. Both have go-build in their name.
+	// The command "go run" starts the program from the build cache or from a temporary directory. The paths of both
+	// directories contain "go-build".
 	if strings.Contains(path, string(filepath.Separator)+"go-build") {
 		return "go run ./cmd/chatnode"
 	}

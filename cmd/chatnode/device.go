@@ -22,7 +22,7 @@ import (
 	"github.com/chatnode/chatnode/sealed"
 )
 
-// personWait is how long a device command waits, which includes the time for the user to reach the other device.
+// personWait is the timeout of a device command. It includes the time that the user needs to get to the other device.
 const personWait = 10 * time.Minute
 
 // devices holds the state of one chatnode device subcommand.

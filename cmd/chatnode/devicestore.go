@@ -18,8 +18,8 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/tui"
 )
 
-// deviceDir is a [client.KeyStore] that keeps a user's device keys in a local directory. Its path is set after the
-// server has identified the user. The directory is not accessed until a private conversation needs it.
+// deviceDir is a [client.KeyStore] that keeps a user's device keys in a local directory. The directory's path is set
+// after the server has identified the user. The directory is not accessed until a private conversation needs it.
 type deviceDir struct {
 	path    string
 	refusal error // if set, every operation fails with this error
@@ -27,8 +27,9 @@ type deviceDir struct {
 
 var unfitForFiles = regexp.MustCompile(`[^a-z0-9.-]+`)
 
-// devicePath returns the key directory for a user and server. Like sessions, it is keyed by server address and not by
-// cluster ID, because the cluster ID changes after a restore and a malicious server could claim any ID.
+// devicePath returns the key directory for a user and server. Like a saved session, the directory is selected by the
+// server's address. The cluster ID is not used, because it changes after a restore and a malicious server could claim
+// any cluster ID.
 func (a *app) devicePath(base string, user chat.UserID) string {
 	root, service := a.env("CHATNODE_DEVICE_DIR"), ""
 	if root == "" && a.configDir() == "" {
@@ -100,9 +101,9 @@ func (d *deviceDir) Delete(name string) error {
 	return s.Delete(name)
 }
 
-// asDevice configures the client's key store. Call the returned function with the user ID from the server's welcome. If
-// signedIn is set and differs from that ID, the key store is disabled: under another ID, this machine would start as a
-// new device that trusts whatever the server sends.
+// asDevice configures the client's key store. Call the returned function with the user ID from the server's welcome
+// frame. If `signedIn` is set and differs from that user ID, the key store is disabled. The reason is that under
+// another user ID, this machine would start as a new device that trusts whatever the server sends.
 func (a *app) asDevice(cfg *client.Config, base string, signedIn chat.UserID) (welcomed func(chat.UserID)) {
 	host, _ := os.Hostname() // the name is only for display
 	dir := new(deviceDir)
@@ -127,7 +128,7 @@ func (a *app) signedIn(cmd *cobra.Command, base string) chat.UserID {
 	return all[base].User
 }
 
-// ownDir returns the key directory for a client that [app.person] connected.
+// ownDir returns the directory with the device keys of a client. The client must have been created by [app.person].
 func (a *app) ownDir(cmd *cobra.Command, c *client.Client) *deviceDir {
 	base, _ := a.address(cmd) // already succeeded when the client connected
 	return &deviceDir{path: a.devicePath(base, c.Welcome().User)}

@@ -60,7 +60,8 @@ or restart the process.`,
 	return cmd
 }
 
-// turnTo points the caller at the node or front-end with the given ID, using the address in the cluster status.
+// turnTo directs later API requests to the node or front-end with the given ID. It looks up the address in the cluster
+// status.
 func (c *caller) turnTo(ctx context.Context, id shard.NodeID) error {
 	var r admin.ClusterReport
 	if err := c.get(ctx, "/v1/admin/status", &r); err != nil {

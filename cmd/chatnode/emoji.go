@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/emoji"
 )
 
-// withEmoji wraps complete so that shortcodes such as :tada: are expanded first. Only the full-screen client uses it,
-// because line mode also receives text from scripts, which must be sent unchanged.
+// withEmoji wraps the function `complete` so that shortcodes such as :tada: are expanded first. Only the full-screen
+// client uses withEmoji, because the line-by-line client also receives text from scripts, which must be sent unchanged.
 func withEmoji(complete func(context.Context, client.Message) client.Message) func(context.Context, client.Message) client.Message {
 	return func(ctx context.Context, m client.Message) client.Message {
 		m.Text = emoji.Expand(m.Text)

@@ -167,13 +167,14 @@ func (c *caller) export(ctx context.Context, query url.Values, to io.Writer) (s 
 }
 
 // lacksExportRoute reports whether the node is too old to support exports. An unknown route and an unknown conversation
-// both return not_found, so it probes with POST, which a node that has the route rejects with a different error.
+// both return not_found, so the function sends a POST request as a probe. A node that has the route rejects that
+// request with a different error.
 func (c *caller) lacksExportRoute(ctx context.Context) bool {
 	return chat.CodeOf(c.post(ctx, admin.ExportPath, nil, &struct{}{})) == chat.NotFound
 }
 
-// createWhole creates a file with mode 0600 atomically: fill writes to a temporary file, which is renamed to path on
-// success. It fails if path already exists.
+// createWhole creates a file with mode 0600 atomically. The function `fill` writes to a temporary file, which is
+// renamed to `path` on success. createWhole fails if `path` already exists.
 func createWhole(path string, fill func(io.Writer) error) error {
 	if _, err := os.Lstat(path); err == nil {
 		return humanize.New("export", chat.Exists, path+" already exists: choose another file name", nil)

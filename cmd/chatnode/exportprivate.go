@@ -64,7 +64,8 @@ because a deleted message can no longer be reported.`,
 	}, reported)
 }
 
-// disclosing sets up a command that exports the entries selected by choose from a private conversation, in plaintext.
+// disclosing sets up a command that exports entries of a private conversation in plaintext. The function `choose`
+// selects the entries.
 func (a *app) disclosing(cmd *cobra.Command, choose func(*cobra.Command, *client.Client, chat.ConvID, []string) (entries, error)) *cobra.Command {
 	asJSON := cmd.Flags().Bool("json", false, "print the export summary as JSON")
 	a.personFlags(cmd)
@@ -148,8 +149,8 @@ func reported(cmd *cobra.Command, c *client.Client, conv chat.ConvID, numbers []
 }
 
 // compareRoots checks the Merkle roots of an export against the server and returns a summary. A conversation that the
-// user cannot access is only counted. A missing key log is an error: key logs are visible to all users, so the file
-// must have forged it.
+// user cannot access is counted but not compared. The exception is a key log (the record of a user's devices and keys).
+// All users can read every key log, so one that the server does not show must be forged, and is reported as an error.
 func (a *app) compareRoots(cmd *cobra.Command, s *export.Summary) (string, error) {
 	c, err := a.person(cmd)
 	if err != nil {

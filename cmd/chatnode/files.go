@@ -105,7 +105,8 @@ func messageNumber(s string) (chat.Seq, bool) {
 	return chat.Seq(n), err == nil && n > 0
 }
 
-// find returns the attachments of the given messages, or of all messages, oldest first, if seqs is empty.
+// find returns the attachments of the given messages. If seqs is empty, it returns the attachments of all messages,
+// oldest first.
 func (l *listingFiles) find(seqs []chat.Seq) (all []sharedFile, err error) {
 	for _, seq := range seqs {
 		ctx, cancel := answer(l.cmd)

@@ -19,8 +19,8 @@ const (
 	reactorsMax = 500 // maximum number of users that /reactions lists
 )
 
-// typed adds mentions and a link preview request to a message that a user typed. Messages from scripts bypass it, so
-// that the server does not fetch their links.
+// typed adds mentions and a link preview request to a message that a user typed. Messages from scripts bypass this
+// function, so that the server does not fetch their links.
 func (c *commands) typed(ctx context.Context, m client.Message) client.Message {
 	if slices.Contains(c.c.Welcome().Features, "previews") && !chat.IsPrivate(m.Conv) {
 		m.Preview = client.FirstLink(m.Text)

@@ -14,8 +14,9 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// open creates the conversation if create is set and it does not exist, and adds users as members. fresh reports
-// whether it was created. left is a non-fatal error that lists the users who could not be added.
+// open creates the conversation if it does not exist and `create` is true, and adds the given users as members. The
+// result `fresh` reports whether the conversation was created. The result `left` is a non-fatal error that lists the
+// users who could not be added.
 func open(cmd *cobra.Command, c *client.Client, conv chat.ConvID, create bool, users []string) (fresh bool, left, err error) {
 	ctx, cancel := answer(cmd)
 	defer cancel()

@@ -92,7 +92,7 @@ func signInFlags(cmd *cobra.Command) {
 	cmd.Flags().String("password-file", "", "file containing the password (default: prompt, or read standard input)")
 }
 
-// signIn reads a password, authenticates at path and saves the session.
+// signIn reads a password, authenticates at the API route `path` and saves the session.
 func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]string) error {
 	base, err := a.address(cmd)
 	if err != nil {

@@ -95,7 +95,8 @@ func manOption(f *pflag.Flag) string {
 	return fmt.Sprintf(".TP\n\\fB%s\\fR \\fI%s\\fR\n%s\n", roff(name), roff(value), roff(usage))
 }
 
-// roff escapes text so that roff does not interpret it as requests or turn the hyphens of flags into typographic ones.
+// roff escapes text for a man page, so that the roff formatter neither interprets the text as commands nor turns the
+// hyphens of flags into typographic hyphens.
 func roff(text string) string {
 	var b strings.Builder
 	for i, r := range text {

@@ -40,8 +40,8 @@ func (a *app) mentioner(cmd *cobra.Command, c *client.Client) *mentioner {
 	return &mentioner{client: c, caller: func() (*caller, error) { return a.caller(cmd) }}
 }
 
-// fill returns msg with the mentions found in its text. It adds none if the cluster is at feature level 1, which would
-// reject them.
+// fill returns msg with the mentions found in its text. It adds no mentions if the cluster is at feature level 1,
+// because such a cluster would reject them.
 func (m *mentioner) fill(ctx context.Context, msg client.Message) client.Message {
 	if !strings.Contains(msg.Text, "@") || !hasFeature(m.client, "messages") {
 		return msg

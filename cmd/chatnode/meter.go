@@ -17,7 +17,7 @@ const (
 
 // meter tracks the progress of the current file transfer.
 type meter struct {
-	mu          sync.Mutex // guards all below
+	mu          sync.Mutex // guards the fields below
 	what        string     // "" if no transfer is active
 	done, total int64
 }
@@ -48,7 +48,7 @@ func (m *meter) String() string {
 	return fmt.Sprintf("%s: %d%%, %s of %s", m.what, 100*m.done/max(m.total, 1), bytesText(m.done), bytesText(m.total))
 }
 
-// showProgress periodically writes the meter's progress to standard error until stop is called.
+// showProgress periodically writes the meter's progress to standard error until the returned function `stop` is called.
 func (a *app) showProgress(m *meter) (stop func()) {
 	every, format := meterLogEvery, "chatnode: %s\n"
 	terminal := isTerminal(a.stderr)

@@ -104,8 +104,8 @@ func (a *app) claimPort(port int, base string) error {
 	}
 }
 
-// registrationAt reads the registration policy from the server's own web client. Nothing else from that response is
-// used.
+// registrationAt reads the registration policy from the HTML page of the web client that the remote server serves.
+// Nothing else from that page is used.
 func registrationAt(ctx context.Context, base string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base+"/", nil)
 	if err != nil {

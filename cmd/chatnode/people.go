@@ -105,7 +105,7 @@ func findPeople(ctx context.Context, c *client.Client, q client.PeopleQuery) (st
 	return cmp.Or(strings.Join(lines, "\n"), "no users found"), nil
 }
 
-// add runs /add. Its output lists the users who have no account yet and were therefore only invited.
+// add runs the slash command /add. The output lists the users who have no account yet and were therefore only invited.
 func (c *commands) add(ctx context.Context, conv chat.ConvID, users []string) (string, error) {
 	err := invite(ctx, c.c, conv, users)
 	found, _ := c.c.FindMembers(ctx, client.MemberQuery{Conv: conv, Limit: chat.InfoMembersMax}) // an error here does not affect the users who were added

@@ -47,8 +47,8 @@ func namedConv(cmd *cobra.Command, arg string) (chat.ConvID, error) {
 	return "", usageError(fmt.Sprintf("invalid private conversation name %q: use 1 to 61 characters from A-Z a-z 0-9 - _ . : @ +", arg))
 }
 
-// directWith returns the ID of the direct conversation with a user. It is the private one if --private is set or the
-// server allows only private conversations.
+// directWith returns the ID of the direct conversation with a user. The ID refers to the private (end-to-end encrypted)
+// conversation if --private is set or the server allows only private conversations.
 func directWith(cmd *cobra.Command, c *client.Client, to chat.UserID) chat.ConvID {
 	if me := c.Welcome().User; wantsPrivate(cmd) || hasFeature(c, "private_only") && to != me {
 		return chat.PrivateDirectID(me, to)
@@ -120,10 +120,10 @@ func createAgreed(ctx context.Context, c *client.Client, n client.Conversation) 
 	return made, err
 }
 
-// mayCreate reports whether a create-if-missing command should try to create conv. It checks for a private conversation
-// first, because the attempt can fail even though the conversation exists and is readable, for example when new ones
-// are not allowed. It returns an error if conv is unencrypted and a private conversation has the same name, since the
-// user probably forgot --private.
+// mayCreate reports whether a create-if-missing command should try to create conv. If conv is private, mayCreate first
+// checks whether it exists. An attempt to create an existing, readable private conversation can fail, for example when
+// the server allows no new private conversations. It returns an error if conv is unencrypted and a private conversation
+// has the same name, since the user probably forgot --private.
 func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, error) {
 	twin := chat.PrivateID(string(conv))
 	if !hasFeature(c, "sealed") || !chat.IsPrivate(conv) && !chat.IsPrivateGroup(twin) {
@@ -155,8 +155,8 @@ func (a *app) refuseMistaken(cmd *cobra.Command, c *client.Client, conv chat.Con
 	return err
 }
 
-// unlocked returns an error if conv is private and this device is not approved. Otherwise it prints any warnings about
-// the user's devices.
+// unlocked returns an error if conv is private and this device is not approved. Otherwise unlocked prints any warnings
+// about the user's devices.
 func (a *app) unlocked(cmd *cobra.Command, c *client.Client, conv chat.ConvID) error {
 	if !chat.IsPrivate(conv) {
 		return nil
@@ -180,8 +180,8 @@ func (a *app) sayAll(lines []string) {
 	}
 }
 
-// deviceNews returns warnings about the user's devices. A device that another device approved is reported once. A key
-// reset is reported every time.
+// deviceNews returns warnings about the user's devices. A newly approved device is reported only once. A key reset is
+// reported every time.
 func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	if st.Replaced {
 		return []string{"Your keys were reset from another device. If that was not you, run chatnode device dispute-reset and change your password."}
@@ -206,8 +206,8 @@ func deviceNews(dir *deviceDir, st *client.DeviceStatus) (news []string) {
 	return news
 }
 
-// removalOf returns the IDs to remove if d is not legitimate: d itself and the device that approved it, which the
-// attacker must also control.
+// removalOf returns the IDs of the devices to remove if the device d belongs to an attacker. These are d itself and the
+// device that approved d, because the attacker must control that device too.
 func removalOf(st *client.DeviceStatus, d sealed.Listed) string {
 	if slices.ContainsFunc(st.Devices, func(by sealed.Listed) bool { return by.ID == d.By }) {
 		return shortID(d.ID) + " " + shortID(d.By)
@@ -307,8 +307,9 @@ func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error
 	return strings.Join(slices.Insert(notes, 1, "Members who can read it: "+strings.Join(readers, ", ")+"."), "\n"), nil
 }
 
-// becomeFirstDevice registers this machine as the user's first device if they have none, so that others can send them
-// private messages. Errors are ignored, because the next command that needs keys tries again.
+// becomeFirstDevice registers this machine as the user's first device if the user has no device yet, so that other
+// users can send private messages to this user. Errors are ignored, because the next command that needs keys tries
+// again.
 func (a *app) becomeFirstDevice(ctx context.Context, base string, s client.Grant) {
 	ctx, cancel := context.WithTimeout(ctx, firstDeviceWait)
 	defer cancel()

@@ -136,7 +136,8 @@ func silent(base string, err error) error {
 // noteAfter is how long an operation may run before the user is told that it is still in progress.
 const noteAfter = 2 * time.Second
 
-// patiently calls do, and prints note to standard error if the call takes longer than noteAfter.
+// patiently calls the function `do`, and prints the text `note` to standard error if the call takes longer than
+// noteAfter.
 func (a *app) patiently(do func() error, note string) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()

@@ -15,7 +15,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// rebuildFlags declares the settings of the new node that restore and recover share.
+// rebuildFlags declares the flags that configure the new node. The commands chatnode restore and chatnode recover share
+// these flags.
 func rebuildFlags(fs *pflag.FlagSet) {
 	config.Declare(fs, node.Default(), func(key string) bool {
 		return slices.Contains([]string{"data_dir", "node_id", "storage.log", "files.dir", "cluster.groups"}, key)

@@ -152,8 +152,8 @@ func (r *recovery) refusal(ctx context.Context, left *rebuild.Survivors) error {
 // probeWait is how long an old node may take to accept a connection.
 const probeWait = 3 * time.Second
 
-// answering returns the old nodes whose peer address still accepts connections. Recovering while they run could cause a
-// split brain, with users writing to both clusters.
+// answering returns the old nodes whose peer address still accepts connections. Recovering while those nodes run could
+// cause a split brain, with users writing to both clusters.
 func answering(ctx context.Context, m *shard.Map) []string {
 	found := make([]string, len(m.Nodes))
 	var all sync.WaitGroup

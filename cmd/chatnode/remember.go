@@ -24,9 +24,9 @@ func (a *app) rememberAddress(base string) error {
 	return nil
 }
 
-// rememberedAddress returns the address of the last sign-in if its session is still saved. It returns "" if the command
-// has its own token, secret, data directory or CHATNODE_ADDR, because such a command may be meant for a local node and
-// must not silently go to another cluster.
+// rememberedAddress returns the address of the last sign-in if the session from that sign-in is still saved. It returns
+// "" if the command has its own token, secret, data directory or CHATNODE_ADDR. Such a command may be meant for a local
+// node and must not silently go to another cluster.
 func (a *app) rememberedAddress(cmd *cobra.Command) string {
 	given := []string{
 		flagText(cmd, "data-dir"), flagText(cmd, "token"), flagText(cmd, "auth-secret-file"),

@@ -92,7 +92,7 @@ func hashOfFile(root *os.Root, name string) string {
 	return hex.EncodeToString(sum.Sum(nil))
 }
 
-// reserveName creates an empty file under the first name that is free.
+// reserveName creates an empty file under the first candidate file name that is not in use.
 func reserveName(root *os.Root, wanted string) (string, error) {
 	for n := 1; n <= namesakesMax; n++ {
 		name := localName(wanted, n)

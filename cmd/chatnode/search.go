@@ -162,7 +162,8 @@ func describeHit(h *chat.Hit, bold bool, zone *time.Location) string {
 
 const hitsInChat = 10
 
-// search runs /search. It returns the latest messages that contain the words or words that start with them.
+// search runs /search. It returns the latest messages that match the search words. A search word also matches as a
+// prefix of a longer word.
 func (c *commands) search(ctx context.Context, conv chat.ConvID, text string) (string, error) {
 	if text == "" {
 		return "", errors.New("missing search words: use /search WORDS")

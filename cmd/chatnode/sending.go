@@ -41,7 +41,7 @@ type sending struct {
 // lineResult is the outcome of sending one line.
 type lineResult struct {
 	answered bool
-	seq      chat.Seq // 0 when it failed
+	seq      chat.Seq // 0 if the line could not be sent
 }
 
 func (s *sending) run(cmd *cobra.Command, args []string) (err error) {
@@ -187,7 +187,7 @@ func (s *sending) lines(parent context.Context) error {
 	return err
 }
 
-// line sends one line asynchronously, and calls stop if it fails.
+// line sends one line asynchronously, and calls the function `stop` if sending fails.
 func (s *sending) line(ctx context.Context, l typed, stop func()) {
 	m := s.m
 	m.Text, m.ID = l.text, s.id(l.number)
@@ -238,7 +238,8 @@ func (s *sending) fail(err error) {
 	}
 }
 
-// awaitAnswers waits for all outstanding acknowledgments. After ctx is canceled, it waits at most stopSends.
+// awaitAnswers waits for all outstanding acknowledgments. After ctx is canceled, it waits no longer than the timeout
+// stopSends.
 func (s *sending) awaitAnswers(ctx context.Context) {
 	answered := make(chan struct{})
 	go func() {
@@ -258,7 +259,8 @@ func (s *sending) awaitAnswers(ctx context.Context) {
 	}
 }
 
-// idsMax is how long line IDs are derived from the same base ID. The server rejects IDs that are seven days old.
+// idsMax is how long the message IDs of input lines are derived from one base ID before a new base ID is generated. The
+// server rejects IDs that are seven days old.
 const idsMax = 24 * time.Hour
 
 // id returns the message ID for a line. The same base ID and line number always produce the same ID, which makes

@@ -79,8 +79,8 @@ func (a *app) keepSession(base string, s client.Grant) error {
 	return nil
 }
 
-// sessionToken returns an access token from the saved session for base, and refreshes it if it is about to expire. If
-// user is not empty, the session must belong to that user.
+// sessionToken returns an access token from the saved session for the server URL `base`, and refreshes the token if it
+// is about to expire. If `user` is not empty, the session must belong to that user.
 func (a *app) sessionToken(ctx context.Context, base, user string) (string, error) {
 	all, err := a.readSessions()
 	if err != nil {

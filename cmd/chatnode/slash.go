@@ -104,7 +104,7 @@ func (c *commands) who(ctx context.Context, conv chat.ConvID) (string, error) {
 	return said, nil
 }
 
-// there describes the presence of the other members, or returns "" if none is available.
+// there describes the online status of the other members. It returns "" if no presence information is available.
 func (c *commands) there(ctx context.Context, conv chat.ConvID, members []chat.Member) string {
 	var others []chat.UserID
 	for _, m := range members {

@@ -32,8 +32,8 @@ func (c *commands) attachFile(ctx context.Context, conv chat.ConvID, rest string
 	return strings.Join(s.notes, "\n"), nil
 }
 
-// cutPath splits a path from the start of line, using shell quoting rules. Terminals add quotes or backslashes when a
-// file is dropped onto them.
+// cutPath splits a path from the start of the argument `line`, using shell quoting rules. Terminals add quotes or
+// backslashes when a file is dropped onto them.
 func (a *app) cutPath(line string) (path, rest string) {
 	var word strings.Builder
 	quote, escaped := rune(0), false
@@ -66,8 +66,8 @@ func (a *app) inHome(path string) string {
 	return path
 }
 
-// namedFiles returns the attachments of the message whose number starts line. Without a number, it uses the latest
-// message that has attachments.
+// namedFiles returns the attachments of the message whose number is at the start of the argument `line`. Without a
+// number, it uses the latest message that has attachments.
 func (c *commands) namedFiles(ctx context.Context, conv chat.ConvID, line string) (files []sharedFile, rest string, err error) {
 	first, rest, _ := strings.Cut(line, " ")
 	seq, ok := messageNumber(first)
@@ -142,6 +142,6 @@ func (a *app) browse(address string) error {
 	if err := browser.Start(); err != nil {
 		return err
 	}
-	go browser.Wait() //nolint:errcheck // only so that no zombie stays
+	go browser.Wait() //nolint:errcheck // reap the process, so that it does not become a zombie
 	return nil
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// slashOverview is the output of /help. On an 80x24 terminal, the full-screen client has 47 columns and 20 lines for
-// it. The same limit applies to each of [slashTopics].
+// slashOverview is the output of /help. On an 80x24 terminal, the full-screen client can show 47 columns and 20 lines
+// of this text. The same size limit applies to each of [slashTopics].
 const slashOverview = `Type a message and press Enter to send it.
 
 /reply TEXT     reply to the latest message

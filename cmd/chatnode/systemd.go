@@ -39,8 +39,8 @@ func (a *app) notifyStarted(status string) {
 	a.notify("READY=1\nSTATUS=" + strings.ReplaceAll(humanize.Printable(status), "\n", " ")) // sd_notify treats each line as a separate assignment
 }
 
-// watchdog sends keep-alive messages to systemd until ctx is canceled or stop is called. Once a node is running, it
-// sends them only while [node.Node.Pulse] reports progress.
+// watchdog sends keep-alive messages to systemd until ctx is canceled or the returned function `stop` is called. Once a
+// node is running, the messages are sent only while [node.Node.Pulse] reports progress.
 func (a *app) watchdog(ctx context.Context, log *slog.Logger, running *atomic.Pointer[service]) (stop func()) {
 	ctx, stop = context.WithCancel(ctx)
 	usec, err := strconv.ParseInt(a.env("WATCHDOG_USEC"), 10, 64)

@@ -30,7 +30,7 @@ func (c *commands) thread(ctx context.Context, conv chat.ConvID, rest string) (s
 	return said, err
 }
 
-// follow runs /follow if on is true, and /unfollow otherwise.
+// follow runs /follow if the argument `on` is true, and /unfollow otherwise.
 func (c *commands) follow(ctx context.Context, conv chat.ConvID, rest string, on bool) (string, error) {
 	seq, _, err := c.message(ctx, conv, strings.TrimSpace(rest), false)
 	if err != nil {

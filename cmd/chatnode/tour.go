@@ -27,8 +27,9 @@ const (
 		"- the details, at the top, have an **invitation link** for your colleagues"
 )
 
-// greet creates and fills the sample conversation of a dev node if it does not exist yet. The guide then leaves it, because a
-// member who never reads would prevent every message from being shown as read.
+// greet creates and fills the sample conversation of a dev node if it does not exist yet. The sample user who posts the
+// introduction then leaves the conversation, because a member who never reads would prevent every message from being
+// shown as read.
 func greet(ctx context.Context, base string, scheme *auth.HS256) error {
 	guide, err := dialAs(ctx, base, scheme, devHost)
 	if err != nil {
@@ -90,7 +91,7 @@ func tour(ctx context.Context, base string, scheme *auth.HS256, guide *client.Cl
 	return cmp.Or(reacted, pinned)
 }
 
-// uploadTiles draws a wall of quarter circles, as on the sign-in page, and uploads it.
+// uploadTiles draws a sample image with the quarter-circle pattern of the sign-in page, and uploads the image.
 func uploadTiles(ctx context.Context, c *client.Client) (chat.Attachment, error) {
 	const side, across, down = 80, 11, 5
 	glaze, cobalt := color.RGBA{0xd0, 0xe4, 0xfe, 0xff}, color.RGBA{0x1d, 0x4f, 0xb0, 0xff}

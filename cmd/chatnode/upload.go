@@ -92,7 +92,7 @@ func (s *fileSender) fingerprint(m *client.Message) (string, error) {
 }
 
 // resumableID returns the message ID stored by an earlier run with the same fingerprint, or stores and returns a new
-// one. record is the file that holds the ID, or "" if it could not be stored.
+// one. The result `record` is the path of the file that holds the ID, or "" if the ID could not be stored.
 func (a *app) resumableID(command string) (id chat.ClientID, record string) {
 	id = client.NewID()
 	if a.configDir() == "" {
@@ -159,7 +159,8 @@ func (s *fileSender) upload(ctx context.Context, path string, u client.Upload) (
 	return a, err
 }
 
-// attachmentName replaces the characters that a file name may contain but an attachment name may not.
+// attachmentName converts a file name to an attachment name by replacing the characters that attachment names do not
+// allow.
 func attachmentName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\\' || invisible(r) {
@@ -169,8 +170,9 @@ func attachmentName(name string) string {
 	}, name)
 }
 
-// preparePicture adds a thumbnail to an image upload, and removes its location or shrinks it as requested. It returns
-// the image's dimensions and blur placeholder. An image that cannot be decoded is sent without them.
+// preparePicture adds a thumbnail to an image upload, and removes the image's location metadata or shrinks the image as
+// requested. It returns the image's dimensions and blur placeholder. An image that cannot be decoded is sent without a
+// thumbnail, dimensions or placeholder.
 func (s *fileSender) preparePicture(u *client.Upload) (look chat.Attachment, err error) {
 	head := make([]byte, 16)
 	n, _ := u.Data.ReadAt(head, 0) // a read error will recur during the upload

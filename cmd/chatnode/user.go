@@ -114,8 +114,8 @@ func (a *app) granting(cmd *cobra.Command, path string, req *admin.UserRequest) 
 	})
 }
 
-// newPassword returns the password from --password-file, or generates one. drawn is set only for a generated password,
-// which must be printed. Both results are empty if link is true.
+// newPassword returns the password from --password-file, or generates one. The result `drawn` is set only for a
+// generated password, which the caller must print. Both string results are empty if the argument `link` is true.
 func newPassword(cmd *cobra.Command, link bool) (password, drawn string, err error) {
 	file := flagText(cmd, "password-file")
 	switch {
@@ -148,7 +148,7 @@ func (a *app) reveal(secret string) error {
 	return nil
 }
 
-// changeUser sets up a command that posts req to an admin route for the user given as its argument.
+// changeUser sets up a command that posts req to an admin route for the user who is named in the command's argument.
 func (a *app) changeUser(cmd *cobra.Command, route string, req *admin.UserRequest) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(1)
 	return a.calling(cmd, func(ctx context.Context, c *caller, args []string) error {

@@ -1,14 +1,15 @@
 // Package config loads a configuration struct from command-line flags, environment variables, a configuration file and
 // defaults, in that order of precedence.
 //
-// It only maps these sources to the struct's fields. The package that defines the struct decides which settings exist and
-// validates their values.
+// The package only maps these sources to the struct's fields. The package that defines the struct decides which
+// settings exist and validates their values.
 //
 // Invariants:
 //
 //	F1  Each key has one name with three spellings: log.level in a file, --log-level as a flag and
-//	    CHATNODE_LOG_LEVEL in the environment. The struct tag flag can override the flag's name.
+//	    CHATNODE_LOG_LEVEL in the environment. The struct tag `flag` can override the flag's name.
 //	F2  An unknown key is an error in a file, but only a warning in the environment, because container
 //	    platforms inject their own variables.
-//	F3  Secrets have no flag, because any user who can list processes can read their flags.
+//	F3  Secrets have no flag, because any user who can list processes can read the flags of those
+//	    processes.
 package config

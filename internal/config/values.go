@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// keyTag is the tag of a field that has its part of the key.
+// keyTag is the struct tag that holds a field's part of the setting's key, such as "level" in log.level.
 const keyTag = "json"
 
 // Value is one setting.
@@ -20,8 +20,9 @@ type Value struct {
 	Flag, Help string // "" if it has no flag
 }
 
-// Values returns every setting of a configuration struct, in the order of the fields. A field with the tag help has a
-// flag, which is named like the key unless the tag flag says otherwise.
+// Values returns every setting of a configuration struct, in the order of the fields. A field that has the struct tag
+// `help` also has a command-line flag. The flag's name is derived from the key, unless the struct tag `flag` overrides
+// it.
 func Values(cfg any) []Value { return values("", reflect.ValueOf(cfg)) }
 
 func values(prefix string, v reflect.Value) (all []Value) {
@@ -39,7 +40,8 @@ func values(prefix string, v reflect.Value) (all []Value) {
 	return all
 }
 
-// Declare adds the flags of the settings whose keys are wanted, with the values of def as defaults.
+// Declare adds a command-line flag for each setting whose key the caller selects. The values in the struct `def` become
+// the flags' defaults.
 func Declare(flags *pflag.FlagSet, def any, wanted func(key string) bool) {
 	for _, s := range Values(def) {
 		if s.Flag == "" || !wanted(s.Key) {

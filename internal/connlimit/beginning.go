@@ -6,9 +6,9 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// beginning tracks the connections that have been accepted but have not sent a request yet. Each may need a TLS handshake, and
-// thousands of concurrent handshakes would delay established clients, so excess connections wait in the kernel's accept queue. It
-// is guarded by the listener's mutex.
+// beginning tracks the connections that have been accepted but have not sent a request yet. Each may need a TLS
+// handshake, and thousands of concurrent handshakes would delay established clients, so excess connections wait in the
+// kernel's accept queue. The struct is guarded by the listener's mutex.
 type beginning struct {
 	count int
 	queue []*Conn // oldest first; may include connections that no longer count
@@ -29,8 +29,9 @@ func (b *beginning) end(c *Conn) {
 	}
 }
 
-// wait returns how long the next accept must wait because the limit most is reached (0 = unlimited). A connection counts only for
-// the duration each, so that an idle client cannot block others.
+// wait returns how long the listener must wait before it accepts another connection. The argument `most` is the maximum
+// number of connections that have not sent a request yet (0 = unlimited). A connection counts toward that limit only
+// for the duration `each`, so that an idle client cannot block others.
 func (b *beginning) wait(most int, each time.Duration) time.Duration {
 	for len(b.queue) > 0 && (!b.queue[0].begins || mono.Since(b.queue[0].since) >= each) {
 		b.end(b.queue[0])

@@ -8,8 +8,8 @@ import (
 
 type connKey struct{}
 
-// Bound configures s, which serves l, so that a connection is not evicted while it has an active request. At most requestsMax
-// requests are admitted at a time; see [Listener.Admit].
+// Bound configures the HTTP server s, which serves the listener l, so that a connection is not evicted while it has an
+// active request. At most requestsMax requests are admitted at a time; see [Listener.Admit].
 func (l *Listener) Bound(s *http.Server, requestsMax int) {
 	s.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, connKey{}, below(c))
@@ -31,8 +31,9 @@ func (l *Listener) Bound(s *http.Server, requestsMax int) {
 	})
 }
 
-// Admit reports whether a request may be served: either it is within the request limit, or always is set, as for health checks.
-// Otherwise the caller must immediately respond with a busy error.
+// Admit reports whether a request may be served. A request is admitted if it is within the request limit, or if the
+// argument `always` is true, as it is for health checks. Otherwise the caller must immediately respond with a busy
+// error.
 func (l *Listener) Admit(r *http.Request, always bool) bool {
 	c := r.Context().Value(connKey{}).(*Conn)
 	l.mu.Lock()

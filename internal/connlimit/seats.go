@@ -20,7 +20,8 @@ type Config struct {
 }
 
 const (
-	// silentLeast is the minimum idle time before a connection can be evicted. It allows the first bytes to arrive.
+	// silentLeast is the minimum idle time before a connection can be evicted. This delay gives a new client time to
+	// send its first bytes.
 	silentLeast = 250 * time.Millisecond
 	// reportEvery is the minimum interval between log messages.
 	reportEvery = 10 * time.Second
@@ -30,7 +31,7 @@ const (
 type Listener struct {
 	net.Listener
 	cfg    Config
-	freed  chan struct{} // capacity 1; signaled when a seat may have become free
+	freed  chan struct{} // capacity 1; signaled when there may be room for another connection
 	once   sync.Once
 	closed chan struct{}
 
@@ -61,7 +62,8 @@ func New(l net.Listener, cfg Config) *Listener {
 	return p
 }
 
-// Accept implements [net.Listener]. It waits for a connection, and then for a free seat.
+// Accept implements [net.Listener]. It waits for a connection, and then until the connection limit allows one more
+// connection.
 func (l *Listener) Accept() (net.Conn, error) {
 	raw, err := l.next()
 	if err != nil {
@@ -83,7 +85,8 @@ func (l *Listener) Accept() (net.Conn, error) {
 	}
 }
 
-// next waits until another new connection is allowed, and then accepts one that its client has not abandoned.
+// next waits until the limit on new connections allows another one, and then accepts a connection. It skips connections
+// that the client has already closed.
 func (l *Listener) next() (*net.TCPConn, error) {
 	for {
 		l.mu.Lock()
@@ -110,7 +113,8 @@ func (l *Listener) next() (*net.TCPConn, error) {
 	}
 }
 
-// pause waits until a seat may be free or d has passed. It returns false if the listener is closed.
+// pause waits until there may be capacity for another connection, or until the duration d has passed. It returns false
+// if the listener is closed.
 func (l *Listener) pause(d time.Duration) bool {
 	select {
 	case <-time.After(d):
@@ -121,8 +125,8 @@ func (l *Listener) pause(d time.Duration) bool {
 	return true
 }
 
-// enter gives c a seat. If it evicts a connection to do so, it returns that connection, which the caller must close. If no seat
-// is available, it returns how long to wait before trying again.
+// enter counts c toward the connection limit. If it evicts an idle connection to make room, it returns the evicted
+// connection, which the caller must close. If there is no room, it returns how long to wait before trying again.
 func (l *Listener) enter(c *Conn) (wait time.Duration, old *Conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -184,7 +188,7 @@ func (l *Listener) speak(c *Conn) {
 	l.silent--
 }
 
-// leave frees the seat of c. The caller must hold l.mu.
+// leave stops counting c toward the connection limit. The caller must hold l.mu.
 func (l *Listener) leave(c *Conn) {
 	l.begin.end(c)
 	switch c.state {
@@ -215,7 +219,7 @@ const (
 	gone
 )
 
-// Conn is a connection that holds a seat.
+// Conn is a connection that counts toward the connection limit of a [Listener].
 type Conn struct {
 	*net.TCPConn
 	l *Listener
@@ -247,7 +251,8 @@ func below(c net.Conn) *Conn {
 	}
 }
 
-// hold marks c as having a request, which is admitted if fewer than limit requests are active. It returns the new state.
+// hold marks c as having a request, which is admitted if the number of active requests is below `limit`. It returns the
+// connection's new state.
 func (c *Conn) hold(limit int) state {
 	c.l.mu.Lock()
 	defer c.l.mu.Unlock()

@@ -39,8 +39,8 @@ var all = sync.OnceValue(func() (signs []string) {
 })
 
 var (
-	// piece matches either Markdown code (even if unterminated) or a run of shortcodes at the start of a word. Times and URLs do
-	// not match, because other characters precede their colons.
+	// piece matches either Markdown code (even if unterminated) or a sequence of shortcodes at the start of a word.
+	// Times and URLs do not match, because other characters precede their colons.
 	piece = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`?|" + `(?:^|[\s(\p{So}\x{fe0f}])(?::[a-z\d_+-]+:)+[\w/:]?`)
 	name  = regexp.MustCompile(`:[a-z\d_+-]+:`)
 )

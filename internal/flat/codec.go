@@ -43,11 +43,11 @@ func (c *Codec) Bytes() []byte { return c.out }
 // OK reports whether every field was well-formed and no input is left.
 func (c *Codec) OK() bool { return !c.in.Bad && len(c.in.Rest) == 0 }
 
-// Require marks the record as malformed unless ok is true.
+// Require marks the record as malformed unless the argument `ok` is true.
 func (c *Codec) Require(ok bool) { c.in.Bad = c.in.Bad || !ok }
 
-// More reports whether the record has optional trailing fields. When decoding, it reports whether input remains. When encoding,
-// it returns needed.
+// More reports whether the record has optional trailing fields. When decoding, it reports whether input remains. When
+// encoding, it returns the argument `needed`.
 func (c *Codec) More(needed bool) bool {
 	if c.reads {
 		return len(c.in.Rest) > 0 && !c.in.Bad
@@ -97,7 +97,7 @@ func Uint[T ~uint64 | ~int64](c *Codec, v *T) {
 	}
 }
 
-// Count encodes or decodes a uvarint. A decoded value greater than most makes the record malformed.
+// Count encodes or decodes a uvarint. A decoded value greater than the limit `most` makes the record malformed.
 func Count[T ~int | ~uint32](c *Codec, v *T, most T) {
 	if c.reads {
 		*v = T(c.in.atMost(uint64(most)))

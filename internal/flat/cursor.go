@@ -57,7 +57,7 @@ func (c *Cursor[T]) Uvarint() uint64 {
 	return 0
 }
 
-// Count reads a uvarint that must not exceed most.
+// Count reads a uvarint that must not exceed the limit `most`.
 func (c *Cursor[T]) Count(most int) int { return int(c.atMost(uint64(most))) }
 
 // U32 reads a uvarint of up to 32 bits, which may not fit in an int.
@@ -75,7 +75,7 @@ func (c *Cursor[T]) atMost(most uint64) uint64 {
 // Str8 reads a string with a one-byte length prefix.
 func (c *Cursor[T]) Str8() T { return c.Take(int(c.U8())) }
 
-// Str reads a string with a uvarint length prefix. The length must not exceed most.
+// Str reads a string with a uvarint length prefix. The length must not exceed the limit `most`.
 func (c *Cursor[T]) Str(most int) T { return c.Take(c.Count(most)) }
 
 // AppendStr8 appends what [Cursor.Str8] reads.

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Garbage collection costs CPU time and delays requests that allocate. Its frequency depends on the load, so the heap is allowed
-// to grow with the load, within the machine's memory.
+// Garbage collection costs CPU time and delays requests that allocate. Collections become more frequent as the load
+// rises. To offset that, the heap is allowed to grow with the load, as far as the machine's memory permits.
 const (
 	interval   = 20 * time.Second // target time between collections, if memory permits
 	roomShare  = 16               // extra heap growth is limited to 1/roomShare of the memory
@@ -20,7 +20,8 @@ const (
 	calm       = 10 * time.Minute // duration of lower load before GOGC is reduced; reusing released memory is slow
 )
 
-// Run adjusts GOGC until ctx is canceled. It uses percent as the minimum and raises it under load.
+// Run adjusts GOGC until ctx is canceled. It uses the argument `percent` as the minimum value and raises GOGC under
+// load.
 func Run(ctx context.Context, percent int) {
 	room := min(memory()/roomShare, roomMax)
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}

@@ -15,7 +15,7 @@ func memory() uint64 {
 	if unix.Sysinfo(&info) != nil {
 		return 0
 	}
-	least := uint64(info.Totalram) * uint64(info.Unit) //nolint:unconvert // it has 32 bits on some machines
+	least := uint64(info.Totalram) * uint64(info.Unit) //nolint:unconvert // the field has only 32 bits on some architectures
 	limit := func(file string) {
 		b, err := os.ReadFile(file)
 		if err != nil {

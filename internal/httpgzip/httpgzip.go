@@ -13,7 +13,8 @@ import (
 	"sync"
 )
 
-// bytesMin is the smallest body to compress. It is about one packet; compressing less saves no time.
+// bytesMin is the smallest body to compress. The size is about one network packet, and compressing a smaller body saves
+// no time.
 const bytesMin = 1024
 
 var writers = sync.Pool{New: func() any {

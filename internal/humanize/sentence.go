@@ -45,7 +45,8 @@ func said(e *chat.Error) string {
 	return e.Msg
 }
 
-// New returns an error whose text consists of msg, the [Reason] of cause, and the code. The error wraps the full cause.
+// New returns an error whose text consists of msg, the [Reason] of the error `cause`, and the error code. The returned
+// error wraps `cause`.
 func New(op string, code chat.Code, msg string, cause error) *chat.Error {
 	if r := Reason(cause); r != "" {
 		msg += ": " + r

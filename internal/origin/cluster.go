@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A loaded web client outlives the process that served it, so an origin stays allowed for a while after it was last seen.
+// A browser tab with the web client can stay open after the node or front-end that served it has stopped. The origin of
+// that process therefore stays allowed for a while after the origin was last seen.
 const (
 	rememberFor = 24 * time.Hour
 	rememberMax = 4096

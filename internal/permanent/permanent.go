@@ -23,7 +23,8 @@ var (
 	errTransient = errors.New("transient")
 )
 
-// Mark returns an error with the same text as err that also matches the error as. It returns nil if err is nil.
+// Mark returns an error with the same text as err that also matches the marker error `as` in errors.Is. It returns nil
+// if err is nil.
 func Mark(err, as error) error {
 	if err == nil {
 		return nil
@@ -40,8 +41,8 @@ func Transient(err error) error { return Mark(err, errTransient) }
 // Marked reports whether err was marked with [Error].
 func Marked(err error) bool { return errors.Is(err, errPermanent) }
 
-// Is reports whether a node that exited with err will fail in the same way until an operator changes its settings, its data
-// directory or its cluster membership.
+// Is reports whether err is permanent. A node that exited with a permanent error will fail in the same way until an
+// operator changes the node's settings, data directory or cluster membership.
 func Is(err error) bool {
 	if errors.Is(err, errTransient) {
 		return false
@@ -50,7 +51,7 @@ func Is(err error) bool {
 	return Marked(err) || Refusal(err) || slices.Contains(damaged, chat.CodeOf(err))
 }
 
-// Refusal reports whether err is a rejection by another node that a retry will not change.
+// Refusal reports whether err is a permanent rejection by another node, so that a retry would be rejected too.
 func Refusal(err error) bool {
 	return slices.Contains([]chat.Code{chat.BadToken, chat.WrongClust, chat.Invalid, chat.Exists, chat.Conflict,
 		chat.Forbidden, chat.UnsupportedVer, chat.TooLarge},

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Proxies lists the networks of trusted reverse proxies, whose X-Forwarded-For headers are believed.
+// Proxies lists the networks of trusted reverse proxies, whose X-Forwarded-For headers are accepted as true.
 type Proxies []netip.Prefix
 
 // ParseProxies parses CIDR networks, such as 10.0.0.0/8, and single IP addresses.
@@ -31,8 +31,9 @@ func (p Proxies) trusts(a netip.Addr) bool {
 	return slices.ContainsFunc(p, func(net netip.Prefix) bool { return net.Contains(a) })
 }
 
-// Address returns the client IP address of a request. It starts with the connection's remote address and, while that is a trusted
-// proxy, takes the next address from the right of X-Forwarded-For. Addresses further left may be forged.
+// Address returns the client IP address of a request. It starts with the connection's remote address. As long as the
+// current address belongs to a trusted proxy, it moves to the next address in X-Forwarded-For, reading the header from
+// right to left. Addresses further left are ignored, because they may be forged.
 func (p Proxies) Address(r *http.Request) string {
 	at, ok := addrOf(r.RemoteAddr)
 	if !ok {
@@ -67,7 +68,8 @@ func Host(r *http.Request) string {
 	return r.RemoteAddr
 }
 
-// Network returns the rate limit key for an IP address. For IPv6 this is the /64 network, because one customer typically has all of it.
+// Network returns the rate limit key for an IP address. For IPv6 this is the /64 network, because one customer
+// typically controls an entire /64 network.
 func Network(address string) string {
 	a, err := netip.ParseAddr(address)
 	if err != nil || a.Is4() {

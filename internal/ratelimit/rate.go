@@ -31,8 +31,8 @@ type shard struct {
 	since      int64 // when the young generation was created, from mono.Now
 }
 
-// New returns a Rate that allows the given number of events per interval, in bursts of up to burst. It returns nil (no limit) if
-// events is not positive.
+// New returns a Rate that allows the given number of events per interval, in bursts of up to `burst` events. It returns
+// nil (no limit) if `events` is not positive.
 func New(events int, in time.Duration, burst int) *Rate {
 	if events <= 0 {
 		return nil

@@ -91,7 +91,7 @@ func (b *Bucket) do(ctx context.Context, r request) (*exchange, error) {
 	}
 }
 
-// send signs and sends the request. The result passing reports whether the error is transient.
+// send signs and sends the request. The result `passing` reports whether the error is transient.
 func (x *exchange) send() (passing bool, err error) {
 	keys, err := x.b.keys.GetWithContext(&credentials.CredContext{Client: &http.Client{Transport: x.b.transport, Timeout: x.b.patience}})
 	if err != nil {

@@ -23,10 +23,10 @@ func NoOrder() bool { return chosen == "noorder" }
 // NewField adds a field to the record of a node.
 func NewField() bool { return chosen == "newfield" }
 
-// FeedSkip omits some changes from the rows that conversation lists are read from.
+// FeedSkip omits some changes from the stored rows from which users' conversation lists are built.
 func FeedSkip() bool { return chosen == "feedskip" }
 
-// FeedToken makes a feed's sync token cover one more change than the response contains.
+// FeedToken makes the sync token of a conversation list skip one change that the response does not contain.
 func FeedToken() bool { return chosen == "feedtoken" }
 
 // MarkBack lets a read position move backwards.
@@ -56,7 +56,8 @@ func SilentSkip() bool { return chosen == "silentskip" }
 // KeepBody hides the deletion of a message from the storage layer, so that its body stays on disk.
 func KeepBody() bool { return chosen == "keepbody" }
 
-// EarlyActivate lets the target of a slot move activate the slots before the source has frozen them.
+// EarlyActivate lets the target of a slot move start serving the slots before the source has stopped accepting writes
+// to them.
 func EarlyActivate() bool { return chosen == "earlyactivate" }
 
 // FileLost stores an upload on only one replica, and prevents the others from fetching it.

@@ -28,7 +28,7 @@ type Tracer struct {
 	spans    otel.Tracer
 
 	tied  sync.Map     // maps the address of a command's first byte to its *Span
-	count atomic.Int64 // number of entries in tied; lookups are skipped while it is 0
+	count atomic.Int64 // number of entries in the map `tied`; lookups are skipped while it is 0
 
 	mu     sync.Mutex // guards the fields below
 	second int64
@@ -65,7 +65,7 @@ func (t *Tracer) Sampled(parent *Parent) bool {
 	return t.begun <= perSecondMax
 }
 
-// Serve starts the server span of a request that this process or the calling process has sampled.
+// Serve starts the server span for a request that either this process or the calling process has selected for tracing.
 func (t *Tracer) Serve(name string, parent *Parent) *Span {
 	if t == nil {
 		return nil
@@ -98,7 +98,8 @@ type Span struct {
 	span otel.Span
 }
 
-// Tie associates the span with a command until untie is called. The association applies to this byte slice only, not to copies of it.
+// Tie associates the span with a command until the returned function `untie` is called. The association applies to this
+// byte slice only, not to copies of it.
 func (s *Span) Tie(cmd []byte) (untie func()) {
 	key := unsafe.SliceData(cmd)
 	s.t.count.Add(1)
@@ -125,7 +126,7 @@ func (s *Span) Call(name, peer string) *Span {
 	return s.t.start(name, s.span.SpanContext(), otel.WithSpanKind(otel.SpanKindClient)).Text("chatnode.peer", peer)
 }
 
-// Past records a child span that has already ended, with counts as its attributes.
+// Past records a child span that has already ended, with the given counts as the span's attributes.
 func (s *Span) Past(name string, began, ended time.Time, counts map[string]int64) *Span {
 	past := s.t.start(name, s.span.SpanContext(), otel.WithTimestamp(began))
 	for key, n := range counts {

@@ -59,7 +59,8 @@ func (j *job) carry(ctx context.Context) error {
 }
 
 // beginSource starts the move in the source group and returns the source's state. If the move must be aborted and the
-// source was never frozen, the source aborts without contacting the target, which may be down.
+// source never froze the slots (stopped accepting writes to them), the source aborts without contacting the target,
+// which may be down.
 func (j *job) beginSource(ctx context.Context) (move.State, error) {
 	source, err := j.begin(ctx, j.From, fsm.Sending)
 	if err == nil && source.Step == fsm.Sending {
@@ -101,8 +102,8 @@ func (j *job) givenUp(why error) {
 	j.deps.Logger.Warn("aborting slot move", "move", j.ID, "from", uint32(j.From), "to", uint32(j.To), "err", why)
 }
 
-// switchOver completes a move after the target has activated the slots. It updates the placement map and then releases
-// the slots in the source.
+// switchOver completes a move after the target group has started serving the slots. It updates the placement map, and
+// then tells the source group to give up its ownership of the slots.
 func (j *job) switchOver(ctx context.Context, frozenAt int64) error {
 	j.enter(stepSwitching)
 	if err := j.tellMeta(ctx, meta.SwitchMove{ID: j.ID}); err != nil {
@@ -115,8 +116,8 @@ func (j *job) switchOver(ctx context.Context, frozenAt int64) error {
 	return err
 }
 
-// takeBack rolls a move back after the target has aborted. It thaws the source and then records the abort in the
-// placement map.
+// takeBack rolls a move back after the target has aborted. It makes the source group accept writes to the slots again,
+// and then records the abort in the placement map.
 func (j *job) takeBack(ctx context.Context, source fsm.Step) error {
 	if source == fsm.Sending || source == fsm.Frozen {
 		if _, err := j.advance(ctx, j.From, source, fsm.Thawed); err != nil {
@@ -126,10 +127,10 @@ func (j *job) takeBack(ctx context.Context, source fsm.Step) error {
 	return j.tellMeta(ctx, meta.AbortMove{ID: j.ID})
 }
 
-// dropRowBytes is the number of bytes that one deleted row counts as in the rate limit.
+// dropRowBytes is the cost in bytes that the rate limit charges for deleting one row.
 const dropRowBytes = 64
 
-// clean deletes the rows that the move has left over in the local group.
+// clean deletes the rows that the local Raft group no longer needs after the slot move.
 func (j *job) clean(ctx context.Context) error {
 	j.enter(stepCleaning)
 	for from := []byte(nil); ; {
@@ -189,7 +190,7 @@ func isAborting(m *shard.Map, mv shard.Move) bool {
 }
 
 // begin starts the move in group g in the given role, and returns the group's state. It has no effect if the group has
-// already started. If the move is being aborted, it prevents the group from starting.
+// already started the move. If the move is being aborted, begin instead prevents the group from starting the move.
 func (j *job) begin(ctx context.Context, g shard.GroupID, as fsm.Step) (move.State, error) {
 	if j.aborting() {
 		as = fsm.Cleaned

@@ -49,11 +49,11 @@ type Deps struct {
 	Local      Proposer // fails unless this node leads the group; later local views include the command
 	Propose    Proposer // forwards to the group's leader on any node
 
-	// MayFreeze is called when the rows have been copied. It returns an error to delay the freeze while data that is
-	// stored outside the rows, such as attachments, is not ready. It may be nil.
+	// MayFreeze is called when the rows have been copied, before writes to the slots are paused (frozen). It returns an
+	// error to delay that pause while data outside the rows, such as attachments, is not ready. MayFreeze may be nil.
 	MayFreeze func(ctx context.Context, mv shard.Move) error
-	// MayEnd is called after the target has taken over the slots. It returns an error to delay the end of the move for
-	// the same reason. It may be nil.
+	// MayEnd is called after the target has taken over the slots. It returns an error to delay the end of the move
+	// while data outside the rows is not ready. MayEnd may be nil.
 	MayEnd func(ctx context.Context, mv shard.Move) error
 
 	Logger *slog.Logger
@@ -65,9 +65,9 @@ type Mover struct {
 	deps Deps
 	wake chan struct{}
 
-	mu     sync.Mutex // guards jobs, and the status of each
+	mu     sync.Mutex // guards the field `jobs` and the status of each job
 	jobs   map[jobKey]*job
-	paceAt int64 // a mono.Now time until which the bytes already moved use up the rate limit
+	paceAt int64 // mono.Now time at which the rate limit allows more bytes to be moved
 }
 
 type jobKey struct {

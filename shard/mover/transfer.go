@@ -15,18 +15,20 @@ import (
 
 var errBehind = errors.New("the target is still catching up with writes made during the copy")
 
-// journalLookEvery is the number of pages between checks of the journal's size, while the copy has not caught up with
-// the journal.
+// journalLookEvery is the number of pages that are sent between two checks of the journal's size. The journal records
+// the writes to the moving slots during the copy. Its size is checked while the target has not caught up with those
+// writes.
 const journalLookEvery = 256
 
-// transfer is one attempt to copy the rows to the target and activate the slots there.
+// transfer is one attempt to copy the rows of the moving slots to the target group and make that group start serving
+// the slots.
 type transfer struct {
 	*job
 	source fsm.Step
 	target move.State
 
 	view     View     // the view that the last page was read from; nil if sum must be recomputed from all rows
-	sum      move.Sum // checksum of the moving slots' rows in view
+	sum      move.Sum // checksum of the moving slots' rows in the field `view`
 	clock    uint64   // the value for the Clock field of [move.Activate]
 	cleared  bool     // mayFreeze succeeded before the latest page, so the slots are frozen if that page completes the copy
 	followed []string // keys of journal records that the target has applied and that can be deleted
@@ -34,8 +36,8 @@ type transfer struct {
 	frozenAt int64    // mono.Now time of the freeze; 0 unless this attempt froze the slots
 }
 
-// decide drives the move until its outcome is decided. It returns nil once the target has either activated the slots or
-// aborted.
+// decide drives the move until its outcome is decided. It returns nil once the target group has either started serving
+// the slots or aborted the move.
 func (t *transfer) decide(ctx context.Context) error {
 	if t.target.Step != fsm.Receiving {
 		return nil
@@ -62,7 +64,8 @@ func hopeless(err error) bool {
 	return code == chat.Corrupt || code == chat.Invalid || code == chat.TooLarge || code == chat.UnsupportedVer
 }
 
-// copy sends pages until the target has activated or aborted, or until the move must be aborted.
+// copy sends pages of rows until the target group has started serving the slots or has aborted the move, or until the
+// move must be aborted.
 func (t *transfer) copy(ctx context.Context) error {
 	for t.target.Step == fsm.Receiving && (t.source == fsm.Sending || t.source == fsm.Frozen) && !t.aborting() {
 		var err error
@@ -84,8 +87,8 @@ func (t *transfer) copy(ctx context.Context) error {
 	return nil
 }
 
-// proceed sends one page. It freezes the slots once the target is up to date and the preconditions for a freeze have
-// been checked.
+// proceed sends one page of rows. It freezes the slots (pauses writes to them) once the target is up to date and the
+// preconditions for the freeze have been checked.
 func (t *transfer) proceed(ctx context.Context) error {
 	if !t.cleared { // skip this when a freeze is imminent, so as not to delay it
 		if err := t.dropFollowed(ctx, t.cfg.DropRows); err != nil {
@@ -120,8 +123,8 @@ func (t *transfer) proceed(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// dropFollowed deletes the journal records that the target has applied. It deletes them in batches until fewer than
-// least remain.
+// dropFollowed deletes the journal records that the target has applied. It deletes them in batches until the number of
+// remaining records is below the threshold `least`.
 func (t *transfer) dropFollowed(ctx context.Context, least int) error {
 	for len(t.followed) >= max(least, 1) {
 		n := min(len(t.followed), max(t.cfg.DropRows, 1))
@@ -162,7 +165,8 @@ func (t *transfer) freeze(ctx context.Context) error {
 	return err
 }
 
-// rest sends the remaining changes from before the freeze, and activates the slots once the target has them all.
+// rest sends the remaining changes that were made before writes to the slots were paused. Once the target group has all
+// those changes, rest tells it to start serving the slots.
 func (t *transfer) rest(ctx context.Context) error {
 	page, err := t.send(ctx)
 	if err != nil || !page.Complete {
@@ -179,8 +183,9 @@ func (t *transfer) activate(ctx context.Context) error {
 	return err
 }
 
-// idle runs one round of a paused move. It copies no new rows, but still replays the journal, so that deleted data is
-// also removed from the target and the journal does not grow without bound.
+// idle runs one round of a paused move. It copies no new rows, but still replays the journal of recent writes on the
+// target. This ensures that deleted data is also removed from the target, and that the journal does not grow without
+// bound.
 func (t *transfer) idle(ctx context.Context) error {
 	t.forget()
 	t.cleared = false
@@ -202,7 +207,7 @@ func (t *transfer) idle(ctx context.Context) error {
 	return errors.Join(err, ctx.Err())
 }
 
-// send opens a new view, updates the checksum to match it, and sends the next page from it.
+// send opens a new view, updates the checksum to match that view, and sends the next page of rows from the view.
 func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	s, v, err := t.read()
 	if err != nil {
@@ -217,7 +222,7 @@ func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	if err == nil {
 		err = t.deliver(ctx, &page)
 	}
-	// The target may have accepted a delayed page from a former leader instead of this one.
+	// The target may have accepted a delayed page from a former leader instead of the page that was just sent.
 	page.Complete = page.Complete && (page.Empty || t.target.At.Index == page.To.Index && move.AtEnd(t.target.At.Row))
 	t.tell(func(s *shard.MoveStatus) { s.Bytes, s.BytesTotal = int64(t.target.Sum.Bytes), int64(t.sum.Bytes) })
 	return page, err

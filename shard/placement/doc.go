@@ -2,22 +2,23 @@
 // replica leads it, and applies those decisions in small steps.
 //
 // [Plan] is a pure function that computes the next steps from the status that the nodes report. [Loop] runs on every
-// node, but acts only on the leader of the meta group, where it polls the nodes, plans, and executes the steps. The
-// loop keeps no essential state, so a new leader of the meta group continues from what it observes.
+// node, but acts only on the leader of the meta group, where it polls the nodes, plans, and executes the steps. [Loop]
+// keeps no essential state, so a new leader of the meta group continues from what it observes.
 //
-// A replica is added in four steps. The placement map assigns it to a node, which starts it empty. The group's leader
-// adds it as a non-voter. The replica catches up. Finally, it is promoted to a voter. A replica is removed first from
-// the group's Raft configuration and then from the map, after which its node deletes its data.
+// A replica is added in four steps. The placement map assigns the replica to a node, which starts an empty replica. The
+// group's leader adds the replica as a non-voter. The replica catches up. Finally, it is promoted to a voter. A replica
+// is removed first from the group's Raft configuration and then from the map, after which the node deletes the
+// replica's data.
 //
-// [PlanSlots] is also pure. It computes the slot moves that fulfil an operator's request to rebalance. The loop only
+// [PlanSlots] is also pure. It computes the slot moves that fulfil an operator's request to rebalance. [Loop] only
 // starts these moves, and the leader of each source group executes them.
 //
 // Invariants:
 //
 //	L1  Each round changes a group's configuration at most once. The group's leader makes the change, so
 //	    nothing changes while no leader reports.
-//	L2  No step leaves a group with fewer running voters than its resulting quorum. No step removes a
-//	    running voter while its replacement is temporarily down.
+//	L2  No step leaves a group with fewer running voters than the quorum of its new configuration. No
+//	    step removes a running voter while its replacement is temporarily down.
 //	L3  A node holds at most one replica of a group, which the map enforces. If there are enough zones,
 //	    a zone also holds at most one.
 //	L4  A replica is added to the map before the Raft configuration, and removed from the Raft
@@ -28,9 +29,10 @@
 //	    cluster has been stable for a while. Rebalancing therefore adds no further pauses right after a
 //	    crash.
 //	L7  The same status reports always produce the same steps.
-//	L8  The load of a node is computed as it will be after the replica moves in progress. A move does
-//	    not add back a node that it has dropped, so moves of other groups cannot reverse it.
-//	L9  Slots move only if the map records a request for it. Each move reduces the difference between
-//	    two groups, measured by weights that stay fixed during the rebalancing, so rebalancing
-//	    terminates.
+//	L8  The load of a node is computed as it will be after the replica moves in progress. A replica move
+//	    never returns to a node that it has already left, so the moves of other groups cannot reverse
+//	    it.
+//	L9  Slots move only if the map records an operator's request to move them. Each move reduces the
+//	    difference in weight between two groups. The weights of the slots stay fixed during the
+//	    rebalancing, so the rebalancing terminates.
 package placement

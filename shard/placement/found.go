@@ -9,8 +9,8 @@ import (
 )
 
 // Founders chooses the initial voters for count new Raft groups. Among the reachable nodes with free disk space, it
-// prefers those with the fewest replicas, in different zones if possible. Starting with all its voters means that a
-// group never depends on a single node.
+// prefers those with the fewest replicas, in different zones if possible. A new group starts with all its voters, so it
+// never depends on a single node.
 func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 	p := &planner{v: v, r: r}
 	p.measure()
@@ -33,9 +33,10 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 	return all, nil
 }
 
-// beginning reports whether a newly added group is still at epoch 1, at which each of its nodes bootstraps the group by
-// writing the first log entry. The group must leave that epoch before it receives slots, so that a replica that is
-// wiped later starts empty and without a vote.
+// beginning reports whether a newly added group is still at epoch 1, the first version of its placement. At that epoch,
+// each of the group's nodes bootstraps the group by writing the first Raft log entry. The group must move to a later
+// epoch before it receives slots. A replica whose disk is wiped later then starts empty and without a vote, instead of
+// bootstrapping again.
 func (p *planner) beginning(g *shard.Group) bool {
 	return g.ID != shard.Meta && g.Epoch == 1 && len(g.Replicas) > 1 && p.v.Map.SlotCounts()[g.ID] == 0
 }

@@ -25,7 +25,7 @@ const (
 // Meter measures the traffic and the size of slots on one node. The zero value is ready to use, and is safe for
 // concurrent use.
 type Meter struct {
-	counts [shard.Slots]atomic.Uint32 // samples per slot since the time in folded
+	counts [shard.Slots]atomic.Uint32 // samples per slot since the rates were last computed
 
 	mu     sync.Mutex // guards the fields below
 	rates  [shard.Slots]float64
@@ -73,9 +73,9 @@ func (t *Meter) Load(m *shard.Map, now time.Time) shard.Load {
 	return t.load
 }
 
-// MeasureSizes measures the size of each Raft group on this node and finds its large slots. The function size must
-// return the bytes that the slots from first to last occupy in a group. It is called at most a few hundred times per
-// group, because only large ranges are bisected.
+// MeasureSizes measures the size of each Raft group on this node and finds its large slots. The function `size` must
+// return the number of bytes that the slot range from `first` to `last` occupies in a group. That function is called at
+// most a few hundred times per group, because only large ranges are bisected.
 func (t *Meter) MeasureSizes(m *shard.Map, here []shard.GroupID, size func(g shard.GroupID, first, last shard.Slot) int64) {
 	stored := make([]int64, len(m.Groups))
 	var large []shard.SlotBytes

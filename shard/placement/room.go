@@ -6,9 +6,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// fits reports whether a node already holds a replica of g or has enough disk space for one. The node needs twice the
-// group's size above the reserve, so that it does not have to give up the replica again soon. Replicas that are still
-// being copied to the node count as used space.
+// fits reports whether a node already holds a replica of g or has enough disk space for one. The node's free space must
+// exceed its disk reserve by twice the group's size, so that the replica does not have to be moved away again soon.
+// Replicas that are still being copied to the node count as used space.
 func (p *planner) fits(id shard.NodeID, g *shard.Group) bool {
 	n := p.v.Nodes[id]
 	if g.ID == shard.Meta || g.Has(id) {
@@ -17,8 +17,8 @@ func (p *planner) fits(id shard.NodeID, g *shard.Group) bool {
 	return !n.Full && (n.FreeBytes == 0 || n.FreeBytes-p.coming[id] >= p.r.ReserveBytes+2*p.v.Group[g.ID].Bytes)
 }
 
-// expectBytes records how many bytes each node will receive when the replicas of g move to the nodes in keep, and which
-// nodes will lose a replica.
+// expectBytes records how many bytes each node will receive when the replicas of g move to the nodes listed in `keep`.
+// It also records which nodes will lose a replica.
 func (p *planner) expectBytes(g *shard.Group, keep []shard.NodeID) {
 	c := p.v.Group[g.ID]
 	for _, id := range keep {
@@ -32,7 +32,8 @@ func (p *planner) expectBytes(g *shard.Group, keep []shard.NodeID) {
 }
 
 // relief returns a node that can take over the replica of g from a node with a full disk, without reducing the number
-// of zones that the group spans. A full node gives up one replica at a time, because one may free enough space.
+// of zones that the group spans. A full node gives up one replica at a time, because removing a single replica may
+// already free enough space.
 func (p *planner) relief(keep []shard.NodeID, g *shard.Group) (shard.NodeID, bool) {
 	for i, full := range keep {
 		if g.ID == shard.Meta || !p.v.Nodes[full].Full || p.relieved[full] {

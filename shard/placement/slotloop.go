@@ -8,11 +8,11 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 )
 
-// againAfter is the minimum time before the loop proposes the same slot move again.
+// againAfter is the minimum time before the rebalancer proposes the same slot move again.
 const againAfter = 5 * time.Second
 
-// slotMemory is the state about slots that the loop keeps between rounds. It is not essential, and a new leader starts
-// without it.
+// slotMemory is the state about slots that the rebalancer keeps between planning rounds. The state is not essential,
+// and a new leader of the meta group starts without it.
 type slotMemory struct {
 	weights *Weights // fixed at the start of the rebalancing, so that changes in load cannot reverse moves
 	groups  int      // the number of groups when weights was computed

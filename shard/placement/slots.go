@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Limits for one slot move. The write pause of a move grows with the number of conversations and users in it.
+// Limits for one slot move. A move briefly pauses writes to its slots, and the pause grows with the number of
+// conversations and users in those slots.
 const (
 	moveSlotsMax = 64
 	moveBytesMax = 32 << 20 // on-disk size; a move of a single slot may exceed it
@@ -33,8 +34,8 @@ type SlotPlan struct {
 	Waits []string // reasons why needed moves cannot start yet
 }
 
-// PlanSlots returns the moves that bring reserved slots to their Raft groups. If balance is true, it also returns moves
-// that balance the other groups.
+// PlanSlots returns the moves that bring reserved slots to their Raft groups. If the argument `balance` is true, it
+// also returns moves that balance the other groups.
 func PlanSlots(v *View, r Rules, w *Weights, balance bool) SlotPlan {
 	p := newSlotPlanner(v, r, w)
 	for _, kept := range v.Map.Balance.Reserved {
@@ -113,8 +114,8 @@ func newSlotPlanner(v *View, r Rules, w *Weights) *slotPlanner {
 		}
 	}
 	slices.SortStableFunc(p.open, func(a, b *holder) int { return cmp.Compare(a.weight, b.weight) })
-	// A slot that weighs more than a group's share will get a group of its own. The other groups divide the remaining
-	// weight.
+	// A slot whose weight exceeds the target weight of a whole Raft group will get a group of its own. The remaining
+	// weight is divided among the other groups.
 	left := len(p.open)
 	for _, s := range heavy {
 		if left > 1 && w.Heavy[s] > total/float64(left) {
@@ -142,7 +143,7 @@ func (p *slotPlanner) isolate(kept shard.Reservation) {
 	}
 }
 
-// missing returns the number of ordinary slots that the underweight groups need to reach their shares.
+// missing returns the number of ordinary slots that the underweight groups need to reach their target weight.
 func (p *slotPlanner) missing() (slots int) {
 	for _, g := range p.open {
 		slots += int(max(p.share-g.weight, 0)/p.w.Light + rounding)
@@ -150,8 +151,8 @@ func (p *slotPlanner) missing() (slots int) {
 	return min(slots, shard.Slots)
 }
 
-// pairUp plans moves from the heaviest groups to the lightest, with the slots that pick chooses. Slots move only from a
-// group above its share to a group below it.
+// pairUp plans moves from the heaviest groups to the lightest, with the slots that the function `pick` chooses. Slots
+// move only from a group that is above its target weight to a group that is below its target weight.
 func (p *slotPlanner) pairUp(pick func(from, to *holder) []shard.Slot) {
 	for _, from := range slices.Backward(p.open) {
 		for _, to := range p.open {
@@ -165,7 +166,8 @@ func (p *slotPlanner) pairUp(pick func(from, to *holder) []shard.Slot) {
 	}
 }
 
-// bulk chooses slots that bring one of the two groups to its share: either one heavy slot or many ordinary slots.
+// bulk chooses slots to move so that either the source or the destination group reaches its target weight. It chooses
+// either one unusually heavy slot or many ordinary slots.
 func (p *slotPlanner) bulk(from, to *holder) []shard.Slot {
 	gap := min(from.weight-p.share, p.share-to.weight)
 	for i, s := range from.heavy {
@@ -176,8 +178,8 @@ func (p *slotPlanner) bulk(from, to *holder) []shard.Slot {
 	return p.last(from, int(gap/p.w.Light+rounding))
 }
 
-// single chooses one slot for a group that is still far from its share after bulk has found nothing. The slot may weigh
-// more than either group's distance from its share.
+// single chooses one slot to move when [slotPlanner.bulk] has found nothing and a group is still far from its target
+// weight. Moving that slot may take both groups past their target weight.
 func (p *slotPlanner) single(from, to *holder) []shard.Slot {
 	if max(from.weight-p.share, p.share-to.weight) <= max(p.w.Light, tolerance*p.share) {
 		return nil
@@ -192,18 +194,19 @@ func (p *slotPlanner) single(from, to *holder) []shard.Slot {
 	return slots
 }
 
-// closer reports whether moving the given weight reduces the difference between two groups. A sequence of such moves
-// cannot form a cycle.
+// closer reports whether moving the given weight reduces the difference in weight between two groups. A sequence of
+// such moves cannot form a cycle.
 func closer(from, to *holder, weight float64) bool { return weight < from.weight-to.weight-rounding }
 
-// last returns up to n of a group's highest ordinary slots, within the limits of one move. Adjacent slots are cheap to
-// move, because they form one key range.
+// last returns up to n ordinary slots of a group, choosing the highest slot numbers and staying within the limits of
+// one move. Adjacent slots are cheap to move, because they form one key range.
 func (p *slotPlanner) last(g *holder, n int) []shard.Slot {
 	n = min(n, len(g.light), moveSlotsMax, int(max(moveBytesMax/max(p.w.LightBytes, 1), 1)))
 	return g.light[len(g.light)-n:]
 }
 
-// crowded reports whether any node with a replica of either group has reached nodeMovesMax.
+// crowded reports whether any node with a replica of either group is already involved in the maximum number of slot
+// moves (nodeMovesMax).
 func (p *slotPlanner) crowded(from, to shard.GroupID) bool {
 	m := p.v.Map
 	return slices.ContainsFunc(slices.Concat(m.Groups[from].Replicas, m.Groups[to].Replicas), func(id shard.NodeID) bool {

@@ -4,8 +4,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// If the cluster's total rate or size is below these thresholds, that measure is too small to distinguish slots and is
-// ignored.
+// If the cluster's total rate or size is below these thresholds, the rate or size is too small to show real differences
+// between slots and is ignored.
 const (
 	rateMin   = 500 // commands per second
 	storedMin = 1 << 30
@@ -69,8 +69,8 @@ func Weigh(v *View) *Weights {
 			w.Stored[large.Slot] = max(w.Stored[large.Slot], large.Bytes)
 		}
 	}
-	// A slot is an outlier if it has at least 1/16 of a group's share and at least eight times the share of an average
-	// slot.
+	// A slot is an outlier if its load is at least 1/16 of the average load of a Raft group and at least eight times
+	// the average load of a slot.
 	notable := max(1/float64(16*(len(v.Map.Groups)-1)), 8.0/shard.Slots)
 	byRate, lightRate := shares(w.Rates, w.Rate, rateMin, notable)
 	byBytes, lightBytes := shares(w.Stored, stored, storedMin, notable)
@@ -84,7 +84,8 @@ func Weigh(v *View) *Weights {
 	return w
 }
 
-// shares returns the fraction of total that each outlier slot has, and the fraction that each of the other slots has.
+// shares returns the fraction of `total` that belongs to each outlier slot, and the fraction that belongs to each of
+// the other slots.
 func shares[T int64 | float64](measured map[shard.Slot]T, total, least T, notable float64) (heavy map[shard.Slot]float64, light float64) {
 	heavy, rest := map[shard.Slot]float64{}, 1.0
 	for s := range shard.Slot(shard.Slots) { // iterate in a fixed order, because floating-point sums depend on it

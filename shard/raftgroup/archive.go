@@ -12,9 +12,9 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A continuous backup reads the Raft logs, so log truncation treats it like a lagging replica, within the same limits
-// (ADR 0064). A backup counts as offline if it has not reported for archiveAway. After archiveGone, logs are no longer
-// kept for it.
+// A continuous backup reads the Raft logs, so nodes keep log entries for the backup as they do for a lagging replica,
+// within the same limits (ADR 0064). A backup counts as offline if it has not reported its progress for the duration
+// archiveAway. After the duration archiveGone, log entries are no longer kept for that backup.
 const (
 	archiveAway = 2 * time.Minute
 	archiveGone = 26 * time.Hour
@@ -32,7 +32,8 @@ func (a Archive) Gone() bool { return time.Since(a.Heard) > archiveGone }
 // KeepLogsFor sets the backups for which Raft logs are kept. The caller must not modify the slice afterward.
 func (h *Host) KeepLogsFor(archives []Archive) { h.archives.Store(&archives) }
 
-// archives yields, for each backup, the last log index that it has of this group and whether the backup is online.
+// archives yields, for each backup, the last log index of this Raft group that the backup has stored, and whether the
+// backup is online.
 func (g *group) archives(yield func(has uint64, follows bool) bool) {
 	all := g.host.archives.Load()
 	if all == nil || g.id == shard.Meta {
@@ -45,7 +46,7 @@ func (g *group) archives(yield func(has uint64, follows bool) bool) {
 	}
 }
 
-// archived returns the highest log index that all backups have.
+// archived returns the highest log index that every continuous backup has stored.
 func (g *group) archived() uint64 {
 	all := uint64(math.MaxUint64)
 	for has := range g.archives {
@@ -73,9 +74,10 @@ type Mark struct{ Index, Term uint64 }
 
 var errLogCut = chat.E("read log", chat.Expired, "the requested entries have been truncated from the Raft log", nil)
 
-// ReadLog calls visit for each batch that the local replica of g has applied after the given entry, until visit returns
-// false. visit may retain the batch. last is the last entry that was read, and all reports whether that is the last
-// applied entry. An error with the code expired means that the requested entries have been truncated.
+// ReadLog calls the function `visit` for each batch that the local replica of g has applied after the given entry. It
+// stops when `visit` returns false. The function `visit` may retain the batch. The result `last` is the last entry that
+// was read, and the result `all` reports whether that entry is the last applied one. An error with the code `expired`
+// means that the requested entries have been truncated.
 func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []byte) bool) (last Mark, all bool, err error) {
 	gr := h.group(g)
 	if gr == nil {
@@ -91,8 +93,8 @@ func (h *Host) ReadLog(g shard.GroupID, after Mark, visit func(at Mark, batch []
 	if applied <= after.Index {
 		return after, true, nil
 	}
-	// Right after a snapshot was installed, the log may still contain entries that were never committed. If the log has
-	// the state's last entry, it also agrees with the state on all earlier entries.
+	// Right after a snapshot was installed, the log may still contain entries that were never committed. If the log
+	// contains the last entry that was applied to the state, then all earlier log entries match the state too.
 	if e, err := read(applied); err != nil || e.Term != term {
 		return after, false, errLogCut
 	}

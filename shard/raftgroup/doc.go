@@ -11,9 +11,10 @@
 //	R2  If a proposal fails, either it is in no replica's log or the error wraps [ErrAmbiguous].
 //	R3  A group applies each log entry once, in order, and in the same transaction that records the
 //	    entry's index. If an entry cannot be applied, the process exits through Deps.Fatal. If the cause
-//	    is a corrupt table, only the replica halts.
-//	R4  A leader starts its duties (feeding the sink, accepting proposals and confirming reads) once it
-//	    has applied an entry of its own term. It stops them when it loses leadership.
+//	    is a corrupt table, only that replica halts and the process keeps running.
+//	R4  A leader starts its duties (passing the results of applied entries to the rest of the node,
+//	    accepting proposals and confirming reads) once it has applied an entry of its own term. It stops
+//	    them when it loses leadership.
 //	R5  A read is confirmed by a quorum round that started after the read was requested.
 //	R6  Log entries are truncated only after the state that contains their effects is durable.
 //	R7  After the first failed write, nothing more is acknowledged.

@@ -22,16 +22,16 @@ const (
 // and stand for election only after the other voters have had a chance to.
 func (h *Host) Retire() { h.retired.Store(true) }
 
-// abstains reports whether a retired replica is still waiting for another replica to be elected. The wait is limited,
-// because this replica may be the only one with a complete log.
+// abstains reports whether a replica on a node that is shutting down (see [Host.Retire]) is still waiting for another
+// replica to be elected. The wait is limited, because this replica may be the only one with a complete log.
 func (g *group) abstains() bool {
 	r := g.raft.Load()
 	return g.host.retired.Load() && r != nil && time.Since(r.LastContact()) < abstainFor*g.host.cfg.Heartbeat
 }
 
 // HandOver concurrently transfers the leadership of all groups that this node leads, while the node still serves
-// requests. Clients then see a pause of one round trip instead of an election. It uses at most a third of the time left
-// in ctx, to leave time for the rest of the shutdown.
+// requests. Clients then wait for one network round trip instead of a full election. HandOver uses at most a third of
+// the time left in ctx, to leave time for the rest of the shutdown.
 func (h *Host) HandOver(ctx context.Context) {
 	begin := time.Now()
 	if end, ok := ctx.Deadline(); ok {
@@ -64,8 +64,8 @@ func (h *Host) HandOver(ctx context.Context) {
 }
 
 // abandonAll asks another voter of every group that this node leads to start an election. It is used when the disk is
-// slow or hung. A regular Raft transfer would wait for the target's entries to be acknowledged, which in turn waits for
-// this disk.
+// slow or hung. A regular Raft leadership transfer would stall, because it waits for the target node to acknowledge the
+// log entries, and those acknowledgements wait for this node's disk.
 func (h *Host) abandonAll() {
 	var wg sync.WaitGroup
 	for g := range h.running {

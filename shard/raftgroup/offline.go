@@ -20,8 +20,8 @@ type OfflineState struct {
 	Damage      error          // set if the log is corrupt, in which case the replica may have had more entries
 }
 
-// Compare orders replicas by term and then by index, as a Raft election does. The greater replica has every committed
-// entry that the other has.
+// Compare orders replicas by term and then by index, as a Raft election does. The replica that compares as greater has
+// every committed entry that the other replica has.
 func (r *OfflineState) Compare(other *OfflineState) int {
 	return cmp.Or(cmp.Compare(r.Term, other.Term), cmp.Compare(r.Index, other.Index))
 }
@@ -54,8 +54,8 @@ func Examine(log store.GroupLog, state *store.GroupState, promise store.Watermar
 	return r, err
 }
 
-// EachEntry calls fn for each log entry with an index greater than after, up to and including last. batch is nil for an
-// entry that holds no commands.
+// EachEntry calls fn for each log entry whose index is greater than `after` and at most `last`. The batch passed to fn
+// is nil for an entry that holds no commands.
 func EachEntry(log store.GroupLog, after, last uint64, fn func(index, term uint64, batch []byte) error) error {
 	var e store.LogEntry
 	for i := after + 1; i <= last; i++ {

@@ -27,9 +27,9 @@ func (h *Host) Purge(ctx context.Context, g shard.GroupID, index uint64) error {
 	return nil
 }
 
-// CutBehind truncates the local replica's log up to and including index, even if the group is idle. A replica that is
-// missing one of those entries will need a snapshot. If patient is true, CutBehind therefore fails with the code busy
-// while a replica or a backup still needs them.
+// CutBehind truncates the local replica's log up to and including the given index, even if the group is idle. A replica
+// that is missing one of those entries will need a snapshot. To avoid that, set `patient` to true: CutBehind then fails
+// with the code `busy` while a replica or a backup still needs those entries.
 func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 	gr := h.group(g)
 	if gr == nil {
@@ -62,8 +62,8 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 	return gr.cutResting(index)
 }
 
-// cutResting removes the entries up to index from a log of which nothing has been applied since startup. Raft does not
-// compact such a log itself, because the on-disk state already included all its entries at startup.
+// cutResting truncates the log up to the given index, for a group that has applied no entries since the node started.
+// Raft does not compact such a log itself, because the on-disk state already included all its entries at startup.
 func (g *group) cutResting(index uint64) error {
 	select {
 	case g.compacting <- struct{}{}:

@@ -6,16 +6,16 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A new replica receives its group's whole log at once. These limits throttle it, so that it does not take a CPU core
-// away from the replicas that serve clients.
+// A new replica receives its group's whole log at once. These limits throttle the new replica, so that it does not take
+// a CPU core away from the replicas that serve clients.
 const (
 	restEntriesMin = appendEntriesMax / 2 // only a replica that is catching up applies this many entries at once
 	restMax        = 100 * time.Millisecond
 	restsMax       = 10 * time.Second // total sleep time, limited so that the replica also catches up with a busy group
 )
 
-// restWhileNew returns a function that throttles a replica that has never been a voter, by sleeping for as long as the
-// replica has just worked. Only one goroutine may call the function.
+// restWhileNew returns a function that throttles a new replica, which is one that has never been a voter. The function
+// sleeps for as long as the replica has just spent working. Only one goroutine may call the function.
 func (g *group) restWhileNew() func(began time.Time) {
 	left := restsMax
 	return func(began time.Time) {

@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 )
 
-// proposeTraced is like propose, but records a tracing span under parent.
+// proposeTraced is like the method propose, but also records a tracing span as a child of the span `parent`.
 func (p *proposer) proposeTraced(parent *trace.Span, cmd []byte, done func(fsm.Result, error)) {
 	span := parent.Child("propose")
 	end := func(r fsm.Result, err error) {
@@ -32,7 +32,8 @@ func (w *worker) trace(start time.Time, index uint64, o *outcome) {
 	}
 }
 
-// stamp records the start time of a transaction in its outcomes, and the current time as its end.
+// stamp records the start and end times of a transaction in each of the transaction's outcomes. The end time is the
+// current time.
 func stamp(outcomes []any, began time.Time) {
 	ended := time.Now()
 	for _, out := range outcomes {

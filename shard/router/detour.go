@@ -21,10 +21,11 @@ func movePause(waited int64) int64 {
 	return min(max(waited/movePauseShare, int64(movePauseLeast)), int64(movePauseMost))
 }
 
-// parkedSlot, also called a detour, holds the proposals for a slot that its group has rejected as moved, or that the
-// placement map assigns to another group. Once none of the slot's proposals is in flight, they are resent in order: to
-// the slot's new group, or to the old group if the move was aborted. To detect an abort, the router periodically sends
-// the oldest proposal as a probe. The group's mutex guards a parkedSlot.
+// parkedSlot, also called a detour, holds back the proposals for a slot that is moving. The router creates one when a
+// Raft group rejects a proposal with the result `moved`, or when the placement map assigns the slot to another group.
+// Once none of the slot's proposals is in flight, they are resent in order: to the slot's new group, or to the old
+// group if the move was aborted. To detect an abort, the router periodically sends the oldest proposal as a probe. The
+// group's mutex guards a parkedSlot.
 type parkedSlot struct {
 	parked         list
 	since, probeAt int64 // mono.Now times
@@ -32,7 +33,8 @@ type parkedSlot struct {
 	busy           bool  // a proposal for the slot was in flight when the keeper last checked
 }
 
-// divert returns the detour of a slot, creating it if necessary. The caller must hold g.mu.
+// divert returns the [parkedSlot] that holds back the proposals for a moving slot, and creates it if necessary. The
+// caller must hold g.mu.
 func (g *group) divert(slot shard.Slot) *parkedSlot {
 	d := g.detours[slot]
 	if d == nil {
@@ -46,7 +48,8 @@ func (g *group) divert(slot shard.Slot) *parkedSlot {
 	return d
 }
 
-// detourOf returns the detour for a proposal's slot, or nil if there is none. The caller must hold g.mu.
+// detourOf returns the [parkedSlot] that holds back the proposals for this proposal's slot, or nil if there is none.
+// The caller must hold g.mu.
 func (g *group) detourOf(p *proposal) *parkedSlot {
 	if !p.to.keyed {
 		return nil
@@ -54,14 +57,15 @@ func (g *group) detourOf(p *proposal) *parkedSlot {
 	return g.detours[p.to.slot]
 }
 
-// park moves a proposal from its current list to the detour of its slot. The caller must hold g.mu.
+// park moves a proposal from its current list to the [parkedSlot] of its slot, where the proposal waits until the slot
+// move has finished. The caller must hold g.mu.
 func (g *group) park(p *proposal) {
 	p.list.remove(p)
 	p.probe = false
 	g.divert(p.to.slot).parked.insert(p)
 }
 
-// followMap creates a detour for each slot that the new placement map assigns to a different group.
+// followMap starts holding back the proposals for each slot that the new placement map assigns to a different group.
 func (r *Router) followMap(m *shard.Map) {
 	var left []*group
 	for s := range shard.Slot(shard.Slots) {
@@ -81,7 +85,8 @@ func (r *Router) followMap(m *shard.Map) {
 	}
 }
 
-// tendDetours resends the parked proposals that are ready, and returns the time until it should be called again.
+// tendDetours resends the proposals that were held back during a slot move and are now ready, and returns the time
+// until it should be called again.
 func (g *group) tendDetours(now int64) time.Duration {
 	g.mu.Lock()
 	if len(g.detours) == 0 {
@@ -117,8 +122,8 @@ func (g *group) tendDetours(now int64) time.Duration {
 	return movePauseLeast / 2
 }
 
-// gather parks the waiting proposals whose slot has a detour, and marks the detours that still have a proposal in
-// flight.
+// gather moves each waiting proposal for a moving slot into that slot's [parkedSlot]. It also marks each parkedSlot
+// whose slot still has a proposal in flight.
 func (g *group) gather(m *shard.Map) {
 	for _, d := range g.detours {
 		d.busy = false
@@ -141,8 +146,8 @@ func (g *group) gather(m *shard.Map) {
 	}
 }
 
-// requeue puts a proposal into the waiting list, where the keeper sends it before all newer proposals. The caller must
-// hold g.mu.
+// requeue puts a proposal into the waiting list, from which the router's background goroutine sends it before all newer
+// proposals. The caller must hold g.mu.
 func (g *group) requeue(p *proposal, now int64) {
 	p.list.remove(p)
 	g.waiting.insert(p)
@@ -152,8 +157,9 @@ func (g *group) requeue(p *proposal, now int64) {
 	g.heldSince = since
 }
 
-// handOver routes a slot to another group and transfers its parked proposals there. It copies each proposal, because
-// responses to earlier attempts may still arrive for the original. The caller must hold g.mu.
+// handOver routes a slot to another group and transfers the proposals that were held back for the slot to that group.
+// It copies each proposal, because responses to earlier attempts may still arrive for the original. The caller must
+// hold g.mu.
 func (g *group) handOver(slot shard.Slot, to *group, now int64) {
 	d := g.detours[slot]
 	delete(g.detours, slot)
@@ -173,7 +179,7 @@ func (g *group) handOver(slot shard.Slot, to *group, now int64) {
 }
 
 // DoubtMap tells the router that its placement map may be outdated because a slot has moved. The router then fetches
-// the map from the leader of the meta group, instead of waiting several seconds for a ping to announce it.
+// the map from the leader of the meta group, instead of waiting several seconds for a ping to announce the new map.
 func (r *Router) DoubtMap() {
 	if r.deps.FetchMap == nil || r.Level() < fsm.Level3 {
 		return

@@ -2,34 +2,35 @@
 // a Raft group, and the group to its leader, which may be this node or another.
 //
 // The router tracks the leader of each group, retries proposals across leader changes, and performs linearizable reads.
-// It accesses the local Raft groups through [Local] and other nodes through [Remote]. One background goroutine per
-// router, the keeper, expires deadlines, detects new leaders and sends waiting proposals.
+// It accesses the local Raft groups through [Local] and other nodes through [Remote]. Each router has one background
+// goroutine, called the keeper, which expires deadlines, detects new leaders and sends waiting proposals.
 //
 // Invariants:
 //
-//	R1  The done callback of a proposal is called exactly once, at the latest shortly after the
+//	R1  The callback `done` of a proposal is called exactly once, at the latest shortly after the
 //	    deadline. The delay is at most one sweep interval, or a quarter of a second if the keeper was
 //	    idle.
 //	R2  A proposal is retried only with the same bytes. The exception is a proposal whose client ID the
 //	    state machine reports as already used: it is retried once in an equivalent encoding that the
 //	    original request may have had. The router returns its own rejections (busy, disk_full and
-//	    others) only if no attempt can have been appended. Otherwise it returns unavailable, with a
-//	    message that the outcome is unknown.
+//	    others) only if no attempt can have been appended. Otherwise it returns the code `unavailable`,
+//	    with a message that the outcome is unknown.
 //	R3  The proposals of one group are sent and retried in the order in which they reached this node.
-//	    While some wait for a leader, newer ones queue behind them. Strict ordering is enforced when the
-//	    command is applied, by its `after` field.
+//	    While some proposals wait for a leader, newer proposals queue behind them. Strict ordering is
+//	    enforced only when a command is applied, using the command's `after` field.
 //	R4  In-flight and waiting proposals together stay within ProposalsMax and BytesMax, and reads stay
-//	    within ReadsMax. One group can use no more of these limits than remains for the others. Requests
-//	    beyond the limits are rejected as busy.
+//	    within ReadsMax. A single group can use only as much of each limit as it leaves free for the
+//	    other groups. Requests beyond the limits are rejected as busy.
 //	R5  A proposal needs no goroutine and no timer of its own, except for a member change whose client
 //	    ID is already used.
 //	R6  A request that was forwarded by another node is served or rejected here. It is never forwarded
 //	    again.
 //	R7  Proposals for a slot that is moving wait until a placement map shows the slot's new group, and
-//	    are then sent there in order. A caller that proposes by key never receives the result moved.
-//	R8  A group serves a read that covers all its slots only if the requesting node's map and its own
-//	    node's map assign it the same slots.
+//	    are then sent there in order. A caller that proposes by key never receives the result `moved`.
+//	R8  A group serves a read that covers all its slots only if the placement maps of the requesting
+//	    node and the serving node assign the same slots to that group.
 //
 // Lock order: only one group.mu is held at a time, except by the keeper, which locks a slot's new group while it holds
-// the lock of the old group. done, Local and Remote are never called with a group.mu held.
+// the lock of the old group. The callback `done` and the methods of Local and Remote are never called with a group.mu
+// held.
 package router

@@ -46,19 +46,21 @@ type GroupRead struct {
 
 func (q GroupRead) open() bool { return !q.Answered && q.unknown == nil }
 
-// wire returns the peer protocol version that the leader must support: that of the request, but at least the one that
-// introduced [Router.ReadEach].
+// wire returns the peer protocol version that the leader must support. This is the version that the request needs, but
+// never lower than the version that introduced [Router.ReadEach].
 func (q GroupRead) wire() uint8 {
 	h, _, _ := fsm.CutReadHeader(q.Request) // the leader rejects a malformed header
 	return max(h.Wire, wireReadEach)
 }
 
-// ReadEach reads from the leaders of several Raft groups, with one request per node. It waits for at most wait, and
-// leaves the reads of groups that have not responded by then unanswered. If no group has responded, it retries with
-// twice the wait, until Config.Deadline. A permanent rejection by any group fails the whole call.
+// ReadEach reads from the leaders of several Raft groups, with one request per node. It waits no longer than the
+// duration `wait`. If a group has not responded by then, its read stays unanswered. If no group has responded, ReadEach
+// doubles the duration and retries, until Config.Deadline has passed. A permanent rejection by any group fails the
+// whole call.
 //
-// A read that its leader's version does not support stays unanswered, which is an error only if it applies to all
-// reads. A read with a key follows its slot to a new group. For reads without a key, see [WithStableMap].
+// A read also stays unanswered if the group's leader runs a version that does not support it. ReadEach returns an error
+// for this only if all reads are unsupported. A read with a key follows its slot to a new group. For reads without a
+// key, see [WithStableMap].
 func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Duration) error {
 	if len(reads) == 0 {
 		return nil
@@ -117,7 +119,7 @@ func keyOf(req []byte) string {
 }
 
 // readRound concurrently queries the leaders of all groups that have not responded yet, with one request per node and
-// protocol version. open reports whether any read should be retried.
+// protocol version. The result `open` reports whether any read should be retried.
 func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, err error) {
 	type request struct {
 		node shard.NodeID
@@ -152,7 +154,7 @@ func (r *Router) readRound(ctx context.Context, reads []GroupRead) (open bool, e
 	return slices.ContainsFunc(reads, GroupRead.open), err
 }
 
-// readNodeOf sends one node the reads for the groups that it leads.
+// readNodeOf sends a single request to a node, with the reads for all groups that the node leads.
 func (r *Router) readNodeOf(ctx context.Context, node shard.NodeID, version uint8, reads []*GroupRead) error {
 	h := fsm.ReadHeader{Wire: version, Kind: readEach, Level: wire.Leader}
 	m := r.m.Load()
@@ -240,7 +242,8 @@ func (r *Router) answerEach(ctx context.Context, dst, req []byte) ([]byte, error
 	return dst, err
 }
 
-// hasSum reports whether a group's slot checksum in this node's map equals sum, which comes from another node's map.
+// hasSum reports whether a group's slot checksum in this node's map equals the checksum `sum`, which comes from another
+// node's map.
 func (r *Router) hasSum(g shard.GroupID, sum uint64) bool {
 	m := r.m.Load()
 	if m == nil || m.SlotSum(g) != sum {

@@ -17,7 +17,7 @@ import (
 // first. Only if the state machine reports that the client ID was used for a different request does the router retry
 // once with an equivalent encoding.
 
-// Limits of the search for the entry that an earlier member change created.
+// Limits for searching a conversation's history for the entry of an earlier membership change.
 const (
 	rewordPages = 5 // history pages to read, starting from the latest entry
 	rewordsMax  = 4 // concurrent searches
@@ -133,15 +133,15 @@ func (r *Router) find(ctx context.Context, q reads.Query, is func(*chat.Entry) b
 	return nil
 }
 
-// sameChanges reports whether two lists contain the same changes in any order. One of them comes from a stored entry,
-// so it has no duplicate users.
+// sameChanges reports whether two lists contain the same changes in any order. One of the lists comes from a stored
+// entry, so it has no duplicate users.
 func sameChanges(a, b []chat.Change) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(c chat.Change) bool { return !slices.Contains(b, c) }) &&
 		!slices.ContainsFunc(b, func(c chat.Change) bool { return !slices.Contains(a, c) })
 }
 
-// taken is a command that was rejected because its client ID or conversation ID is already in use, together with that
-// rejection.
+// taken holds a rejected command and its rejection. The command was rejected because its client ID or conversation ID
+// is already in use.
 type taken struct {
 	to       target
 	cmd      []byte
@@ -150,8 +150,8 @@ type taken struct {
 	done     func(fsm.Result, error)
 }
 
-// background runs f in a goroutine that the router waits for when it closes. It returns false without running f if the
-// router is already closing.
+// background runs f in a new goroutine. The router waits for that goroutine when it closes. It returns false without
+// running f if the router is already closing.
 func (r *Router) background(f func()) bool {
 	r.workMu.Lock()
 	defer r.workMu.Unlock()

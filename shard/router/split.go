@@ -53,15 +53,15 @@ func bySlot[T any](items []T, key func(T) string, command func([]T) fsm.Command)
 	return cmds
 }
 
-// proposeApart splits a batching command and proposes the parts. When all parts have completed, it calls done with the
-// first failure, if any.
+// proposeApart splits a batching command and proposes the parts. When all parts have completed, it calls the function
+// `done` with the first failure, if any.
 func (r *Router) proposeApart(cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
 	parts, err := split(cmd)
 	if err != nil || len(parts) == 0 {
 		done(fsm.Result{}, err)
 		return
 	}
-	var mu sync.Mutex // guards first, failed and open
+	var mu sync.Mutex // guards the variables `first`, `failed` and `open`
 	var first fsm.Result
 	var failed error
 	open := len(parts)

@@ -14,8 +14,8 @@ const steadyTries = 16
 type Mapper interface{ Map() *shard.Map }
 
 // WithStableMap runs a read that selects Raft groups from the placement map or merges the responses of several groups.
-// It calls read again if a slot moved in the meantime, because the rows of that slot may have been read twice or
-// missed. Together with invariant R8, this ensures that the result covers each slot exactly once.
+// It calls the function `read` again if a slot moved in the meantime, because the rows of that slot may have been read
+// twice or missed. Together with invariant R8, this ensures that the result covers each slot exactly once.
 func WithStableMap[T any](maps Mapper, read func(m *shard.Map) (T, error)) (none T, err error) {
 	for range steadyTries {
 		m := maps.Map()

@@ -31,8 +31,8 @@ func (e *corruptError) Unwrap() []error {
 	return []error{ErrCorrupt, e.cause}
 }
 
-// Corrupt returns an error that wraps [ErrCorrupt] and describes what is corrupt. If cause identifies a Pebble file,
-// the file's path replaces place.
+// Corrupt returns an error that wraps [ErrCorrupt] and describes what is corrupt. If the error `cause` identifies a
+// Pebble file, the file's path is reported instead of the argument `place`.
 func Corrupt(place string, cause error) error {
 	if info := pebble.ExtractDataCorruptionInfo(cause); info != nil {
 		place = info.Path

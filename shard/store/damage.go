@@ -32,7 +32,8 @@ type damages struct {
 	blocking map[string]bool // by file
 }
 
-// note records a corrupt table, and reports whether it is newly found or has become blocking.
+// note records a corrupt table, and reports whether the corruption is newly found or has just started to block
+// compaction or the applying of log entries.
 func (d *damages) note(found Damage) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -58,8 +59,8 @@ func (e *Engine) found(file string, cause error) {
 	}
 }
 
-// leaveToRepair reports whether err was caused by a corrupt table that the owner will repair. If so, it marks the
-// corruption as blocking.
+// leaveToRepair reports whether err was caused by a corrupt table that the store's owner (the node) will repair. If so,
+// it sets [Damage.Blocking] for that table.
 func (e *Engine) leaveToRepair(err error) bool {
 	info := pebble.ExtractDataCorruptionInfo(err)
 	if info == nil || e.OnDamage == nil {
@@ -69,8 +70,9 @@ func (e *Engine) leaveToRepair(err error) bool {
 	return true
 }
 
-// LeaveToRepair classifies an error that has halted a group. If a corrupt table caused it and the owner repairs such
-// tables, it marks the corruption as blocking and returns true. The other groups can then keep running.
+// LeaveToRepair classifies an error that has halted a group. If a corrupt table caused the error and the store's owner
+// (the node) repairs such tables, LeaveToRepair sets [Damage.Blocking] for the table and returns true. The other groups
+// can then keep running.
 func (s *State) LeaveToRepair(err error) bool { return s.engine.leaveToRepair(err) }
 
 // Damaged returns the Raft groups that use a table in which corruption was found.
@@ -112,12 +114,13 @@ func (s *State) tablesInUse() (all []tableInUse) {
 	return all
 }
 
-// scrubBytesPerSec limits the read rate of a scrub. It leaves disk bandwidth for other work and still covers 700 GB per
-// day.
+// scrubBytesPerSec limits the read rate of [State.Scrub]. The limit leaves disk bandwidth for other work and still
+// covers 700 GB per day.
 const scrubBytesPerSec = 8 << 20
 
 // Scrub verifies the checksums of all tables, bypassing the block cache. Nothing else reads a follower's old history,
-// so corruption there would otherwise go unnoticed until it is the last copy. [State.Damaged] reports the findings.
+// so corruption there would otherwise go unnoticed until that follower has the only remaining copy. [State.Damaged]
+// reports the findings.
 func (s *State) Scrub(ctx context.Context) {
 	for _, t := range s.tablesInUse() {
 		switch err := s.verifyTable(ctx, t.file); {

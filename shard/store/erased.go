@@ -11,8 +11,8 @@ import (
 )
 
 // Erased data is no longer in any current row, but remains in older tables and in the Raft log until it is purged. The
-// key ranges that need purging are stored together with the rows that replaced the data. Each replica tracks them
-// separately, because it has its own files, and a replica that was offline has more to purge than the others.
+// key ranges that need purging are stored together with the rows that replaced the data. Each replica tracks these key
+// ranges separately, because it has its own files, and a replica that was offline has more to purge than the others.
 
 // erased is a range of rows whose old values still have to be purged.
 type erased struct {
@@ -22,7 +22,7 @@ type erased struct {
 	first, last []byte // keys without the group's prefix
 }
 
-// erasedMax limits the number of separate ranges. Beyond it, ranges are merged, which makes Purge do more work.
+// erasedMax limits the number of separate ranges. Beyond this limit, ranges are merged, which makes Purge do more work.
 const erasedMax = 512
 
 // Erase implements [fsm.Eraser].
@@ -36,7 +36,8 @@ func (b *Batch) Erase(first, last []byte, timeMS int64) {
 	})
 }
 
-// addErased returns all plus the ranges that a batch has erased. index is the batch's last log index.
+// addErased returns the ranges in the slice `all`, extended by the ranges that a batch has erased. The argument `index`
+// is the batch's last log index.
 func addErased(all, more []erased, index uint64) []erased {
 	all = slices.Clone(all) // a flush may still be reading the old slice
 	for _, e := range more {
@@ -46,8 +47,8 @@ func addErased(all, more []erased, index uint64) []erased {
 	if len(all) <= erasedMax {
 		return all
 	}
-	// A merged range cannot be purged before its newest part. Merge only the newer half, so that a group that erases
-	// continuously still finishes purging the older ranges.
+	// A merged range can be purged only when its most recently erased part can be purged. Merge only the newer half of
+	// the ranges, so that the older ranges are still purged even if the group erases data continuously.
 	joined, later := all[:erasedMax/2], all[erasedMax/2:]
 	slices.SortFunc(later, func(a, b erased) int { return bytes.Compare(a.first, b.first) })
 	for pair := range slices.Chunk(later, 2) {
@@ -87,8 +88,8 @@ func (g *GroupState) Erasures() (e Erasures) {
 }
 
 // Purge compacts the tables that contain data erased up to the given log index, and then removes those ranges from the
-// pending list. The caller must first truncate the Raft log past that index and purge it. Purge waits until earlier
-// views and snapshots are closed, because they keep the old tables on disk.
+// pending list. The caller must first truncate the Raft log past that index and purge the log. Purge waits until
+// earlier views and snapshots are closed, because they keep the old tables on disk.
 func (g *GroupState) Purge(ctx context.Context, index uint64) error {
 	if err := g.Barrier(); err != nil { // flush first, or the rows that replace the data would still be only in memory
 		return err

@@ -12,7 +12,7 @@ func (v *View) Holding() *fsm.SlotOwnership { return v.mem.holding }
 // ShowHidden makes the view include the rows that [fsm.SlotOwnership.Hides] would hide.
 func (v *View) ShowHidden() { v.hides = nil }
 
-// visible wraps fn so that it skips hidden rows.
+// visible wraps fn so that fn is not called for rows of slots that the group does not own.
 func (v *View) visible(fn func(k, v []byte) (bool, error)) func(k, v []byte) (bool, error) {
 	return func(key, val []byte) (bool, error) {
 		if v.hides.Hides(key) {

@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Identity records which node and cluster a data directory belongs to, and which feature level is needed to read it.
+// Identity records which node and cluster a data directory belongs to, and which feature level is needed to read the
+// directory.
 type Identity struct {
 	Cluster string // the cluster ID
 	Node    shard.NodeID
@@ -39,7 +40,7 @@ func IdentityAt(path string) (id Identity, ok bool) {
 }
 
 // Claim durably assigns the directory to a node of a cluster. It does nothing if the directory already has that
-// identity, and returns [ErrIdentity] if it has a different one.
+// identity, and returns [ErrIdentity] if the directory has a different identity.
 func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -62,7 +63,7 @@ func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 }
 
 // Raise durably records that the directory may contain data of the given feature level. Binaries that do not support
-// that level then refuse to open it. The recorded level never decreases.
+// that level then refuse to open the directory. The recorded level never decreases.
 func (d *Dir) Raise(to fsm.Level) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -26,7 +26,7 @@ func (g *GroupState) NewInstall() (*Install, error) {
 	if err := g.s.usable(); err != nil {
 		return nil, err
 	}
-	// Use the table options of the last level, because that is where these tables are ingested.
+	// Use the table options of Pebble's lowest LSM level, because that is where these tables are ingested.
 	last := len(g.s.opts.Levels) - 1
 	in := &Install{g: g, tables: tables{s: g.s, fs: g.s.fs, prefix: installPrefix, group: g.id, level: last}}
 	in.tables.room = in.room

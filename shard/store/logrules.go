@@ -2,8 +2,8 @@ package store
 
 import "fmt"
 
-// CheckAppend returns an error if an entry is too large, or if the entries do not consecutively follow a log that ends
-// at last (S1).
+// CheckAppend returns an error if an entry is too large, or if the entries' indexes do not continue without a gap from
+// `last`, the last index of the log (invariant S1).
 func CheckAppend(last uint64, entries []LogEntry) error {
 	for i := range entries {
 		e := &entries[i]
@@ -18,8 +18,8 @@ func CheckAppend(last uint64, entries []LogEntry) error {
 	return nil
 }
 
-// BoundsAfter returns the first and last index of a log after the entries low..high have been deleted. Both are 0 if
-// the log is then empty.
+// BoundsAfter returns the first and last index of a log after the entries low..high have been deleted. Both indexes are
+// 0 if the log is then empty.
 func BoundsAfter(first, last, low, high uint64) (uint64, uint64, error) {
 	switch {
 	case high < first || low > last || low > high:
@@ -34,7 +34,7 @@ func BoundsAfter(first, last, low, high uint64) (uint64, uint64, error) {
 	return 0, 0, fmt.Errorf("cannot delete entries %d..%d from the middle of the log %d..%d: %w", low, high, first, last, ErrOrder)
 }
 
-// CheckStable returns an error if the key or the value of a stable value is too large.
+// CheckStable returns an error if the key or the value of a Raft metadata item (a stable value) is too large.
 func CheckStable(key, val []byte) error {
 	if len(key) > StableKeyBytesMax || len(val) > StableValueBytesMax {
 		return fmt.Errorf("a Raft metadata value of %d bytes with a key of %d bytes exceeds the size limits: %w", len(val), len(key), ErrOrder)

@@ -15,15 +15,15 @@ const (
 	readersWait = time.Minute
 )
 
-// readers counts the open views and snapshots of a group in two alternating generations. A purge uses it to wait for
-// the readers that were opened earlier, because they keep old tables on disk.
+// readers counts the open views and snapshots of a group in two alternating generations. A purge uses the counts to
+// wait for the readers that were opened before the purge, because those readers keep old tables on disk.
 type readers struct {
 	turn atomic.Uint32
 	open [2]atomic.Int64
 }
 
-// enter registers a reader and returns the generation to pass to leave. The reader must call it before it accesses any
-// table.
+// enter registers a reader and returns the generation to pass to the method leave. The reader must call enter before
+// accessing any table.
 func (r *readers) enter() uint32 {
 	turn := r.turn.Load() & 1
 	r.open[turn].Add(1)

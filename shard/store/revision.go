@@ -12,9 +12,10 @@ type Revision struct {
 // Revision returns the revision of the rows in the view.
 func (v *View) Revision() Revision { return Revision{v.g, v.mem.seq, v.mem.snaps[0].Mark()} }
 
-// Changes calls fn with each key that was set or deleted between the revision since and the view, possibly more than
-// once. It reads the keys from the write buffer, so it adds no cost for writers. It returns false without calling fn if
-// the changes have already been flushed, if they exceed about bytesMax, or if the view is older than since.
+// Changes calls fn with each key that was set or deleted after the revision `since`, up to the revision of this view.
+// It may report a key more than once. It reads the keys from the write buffer, so it adds no cost for writers. It
+// returns false without calling fn if the changes have already been flushed, if their size exceeds about bytesMax, or
+// if the view is older than the revision `since`.
 func (v *View) Changes(since Revision, bytesMax int, fn func(key []byte)) bool {
 	now := v.Revision()
 	if since.group != now.group || since.layer != now.layer || since.end > now.end || int64(now.end-since.end) > int64(bytesMax) {

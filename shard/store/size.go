@@ -10,8 +10,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Bytes returns the approximate size of a snapshot of the group. It may be too high, because rows written since the
-// last exact count are included even if they replaced other rows.
+// Bytes returns the approximate size of a snapshot of the group. The estimate may be too high, because each row written
+// since the last exact count adds to it, even if the row replaced another row.
 func (g *GroupState) Bytes() int64 {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -32,8 +32,8 @@ func (g *GroupState) Recount(ctx context.Context) error {
 	return errors.Join(err, s.Close())
 }
 
-// HistoryBytes estimates the table space used by the conversations in the slots from first to last. It reads only table
-// indexes.
+// HistoryBytes estimates the table space used by the conversations in the slot range from `first` to `last`. It reads
+// only table indexes.
 func (g *GroupState) HistoryBytes(first, last shard.Slot) (int64, error) {
 	area := fsm.AppendPrefix(nil, uint32(g.id), fsm.AreaConv)
 	lower := binary.BigEndian.AppendUint16(slices.Clone(area), uint16(first)<<4)

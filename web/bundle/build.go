@@ -24,7 +24,7 @@ var (
 	sharedImport = regexp.MustCompile(`import(?:\{([^}]*)\}from)?"shared:([^"]+)";`)
 )
 
-// build returns the files of dist by name.
+// build returns the contents of the files for the web/dist directory, keyed by file name.
 func build(source string) (map[string]string, error) {
 	root, err := filepath.Abs(source)
 	if err != nil {
@@ -52,7 +52,7 @@ func build(source string) (map[string]string, error) {
 	return files, nil
 }
 
-// buildEntry compiles an entry point and its lazily loaded parts, and adds them to files.
+// buildEntry compiles an entry point and its lazily loaded modules, and adds the results to the map `files`.
 func buildEntry(root, entry string, files map[string]string) error {
 	alone, err := compile(root, entry, "", output{})
 	if err != nil {
@@ -111,7 +111,8 @@ func (o output) parts() (names []string) {
 	return names
 }
 
-// compile bundles one file with additional export statements, leaving out the modules that are in shared.
+// compile bundles one file with additional export statements, leaving out the modules that are listed in the argument
+// `shared`.
 func compile(root, name, exports string, shared output) (output, error) {
 	resolve := func(a api.OnResolveArgs) (api.OnResolveResult, error) {
 		module, err := filepath.Rel(root, filepath.Join(a.ResolveDir, a.Path))

@@ -89,8 +89,8 @@ func (m *model) listKey(k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// choose opens the selected conversation. If nothing matches the filter, it opens a direct conversation with the user
-// of that name.
+// choose opens the selected conversation. If nothing matches the filter text, choose treats that text as a user ID and
+// opens a direct conversation with that user.
 func (m *model) choose() tea.Cmd {
 	if shown := m.list.shown(); len(shown) > 0 {
 		r := shown[m.list.choice(shown)]

@@ -37,7 +37,7 @@ type list struct {
 	top    int      // index of the first visible row
 }
 
-// put adds rows, or replaces those of the same conversations.
+// put adds rows to the list. A new row replaces any existing row for the same conversation.
 func (l *list) put(rows ...row) {
 	for _, r := range rows {
 		if i := slices.IndexFunc(l.rows, func(old row) bool { return old.conv == r.conv }); i >= 0 {
@@ -99,7 +99,7 @@ func (l *list) shown() []row {
 	return out
 }
 
-// choice returns the index of the selected row in shown, or 0 if it is not there.
+// choice returns the index of the selected row in the slice `shown`, or 0 if the slice does not contain that row.
 func (l *list) choice(shown []row) int {
 	return max(0, slices.IndexFunc(shown, func(r row) bool { return r.conv == l.chosen }))
 }
@@ -113,7 +113,8 @@ func (l *list) move(by int) {
 	l.chosen = shown[min(max(l.choice(shown)+by, 0), len(shown)-1)].conv
 }
 
-// window returns at most height rows that include the selected row, and that row's index among them.
+// window returns the rows to display, which include the selected row and number at most `height`. It also returns the
+// index of the selected row among them.
 func (l *list) window(height int) (rows []row, chosen int) {
 	shown := l.shown()
 	if height <= 0 || len(shown) == 0 {

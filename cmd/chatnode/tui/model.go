@@ -22,7 +22,7 @@ const pageEntries = 60
 
 // model is the state of the user interface. Only the Bubble Tea event loop may modify it.
 type model struct {
-	ctx  context.Context //nolint:containedctx // the life of the screen
+	ctx  context.Context //nolint:containedctx // canceled when the client exits
 	o    Options
 	me   chat.UserID
 	tell func(tea.Msg) // sends a message to the event loop from another goroutine
@@ -136,8 +136,8 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-// told handles messages about the open conversation. It drops those about other conversations, except that it still
-// reports failed sends and commands.
+// told handles event loop messages about the open conversation. It ignores messages about other conversations, unless
+// they report a failed send or a failed command.
 func (m *model) told(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case pageMsg:
@@ -179,7 +179,8 @@ func (m *model) told(msg tea.Msg) tea.Cmd {
 
 func (m *model) isOpen(conv chat.ConvID) bool { return m.open != nil && m.open.conv == conv }
 
-// show opens a conversation. to is set for a direct conversation that may not exist yet.
+// show opens a conversation. The argument `to` is the recipient, and is set only for a direct conversation that may not
+// exist yet.
 func (m *model) show(conv chat.ConvID, to chat.UserID, title string) tea.Cmd {
 	if !m.isOpen(conv) {
 		m.leave()
@@ -203,7 +204,7 @@ func (m *model) leave() {
 	m.open = nil
 }
 
-// load fetches the page of entries before the given sequence number, or the latest page if it is 0.
+// load fetches the page of entries before the given sequence number, or the latest page if that number is 0.
 func (m *model) load(before chat.Seq) tea.Cmd {
 	q := client.Query{Conv: m.open.conv, Limit: pageEntries, Messages: true}
 	if before > 0 {
@@ -249,7 +250,7 @@ func (m *model) page(msg pageMsg) tea.Cmd {
 	return m.read()
 }
 
-// firstUnread returns the sequence number of the nth message from the end of entries.
+// firstUnread returns the sequence number of the nth message from the end of the given entries.
 func firstUnread(entries []chat.Entry, n uint64) (seq chat.Seq) {
 	for i := len(entries) - 1; i >= 0 && n > 0; i-- {
 		if entries[i].Type == chat.Message && !entries[i].Erased() {
@@ -343,7 +344,7 @@ func (m *model) read() tea.Cmd {
 		return nil
 	}
 	mark := wire.Mark{Conv: m.open.conv, Read: m.open.last}
-	// This client shows thread-only replies inline, so they count as read too.
+	// This client shows all thread replies in the main conversation view, so those replies count as read too.
 	r, listed := m.list.find(mark.Conv)
 	threads := r.threads || slices.ContainsFunc(m.open.entries, func(e chat.Entry) bool { return e.ThreadOnly && e.Seq > m.open.read })
 	m.open.read = mark.Read

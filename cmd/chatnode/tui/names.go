@@ -30,7 +30,7 @@ const (
 // concurrent use.
 type Names struct {
 	client *client.Client
-	wake   chan struct{} // signals that wanted is not empty
+	wake   chan struct{} // signals that the field `wanted` is not empty
 
 	mu     sync.Mutex // guards the fields below
 	labels map[chat.UserID]string
@@ -50,8 +50,8 @@ func (n *Names) forget() {
 	n.labels, n.tails, n.asked, n.wanted = map[chat.UserID]string{}, map[string]chat.UserID{}, map[chat.UserID]time.Time{}, nil
 }
 
-// Of returns the cached label for a user, sanitized for the terminal. If the name is missing or stale, it is queued for
-// [Names.Read].
+// Of returns the cached label for a user, sanitized for the terminal. If the name is missing or stale, the user is
+// queued, so that [Names.Read] fetches the name.
 func (n *Names) Of(u chat.UserID) string {
 	if n != nil {
 		n.mu.Lock()

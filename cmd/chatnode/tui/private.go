@@ -15,7 +15,8 @@ const (
 	unreadable = "this message cannot be decrypted on this device"
 )
 
-// Advice is a complete message for the user. [Advise] discards any errors that wrap it.
+// Advice is an error whose text is a complete message for the user. If other errors wrap an Advice, [Advise] returns
+// only the Advice.
 type Advice string
 
 func (a Advice) Error() string { return string(a) }

@@ -20,7 +20,8 @@ import (
 // needed.
 const entriesKept = 2000
 
-// sameBlock is the longest gap between two messages from one sender that are grouped under a single name.
+// sameBlock is the maximum time between two consecutive messages from one sender for them to be shown under a single
+// name heading.
 const sameBlock = 5 * time.Minute
 
 // talk is the open conversation.
@@ -32,9 +33,9 @@ type talk struct {
 	made    map[chat.Seq]*chat.Note // edits, reactions and reply counts, by message
 	last    chat.Seq                // the newest entry, shown or not
 	me      chat.UserID
-	unread  chat.Seq // the first entry that was unread when it was opened, 0 for none
+	unread  chat.Seq // the first unread entry at the time the conversation was opened; 0 if there was none
 	read    chat.Seq // read position last sent to the server
-	older   bool     // there are entries before the first
+	older   bool     // the server has entries older than those in memory
 	loading bool     // a history request is in progress
 	sending []outgoing
 	notes   []note
@@ -115,7 +116,7 @@ func (t *talk) addPage(p *client.Page) {
 	t.last = max(t.last, p.Head)
 }
 
-// learn stores the message summaries (notes) from a history page.
+// learn stores the summaries of each message's edits, replies and reactions that a history page contains.
 func (t *talk) learn(notes []chat.Note) {
 	for i := range notes {
 		t.made[notes[i].Seq] = &notes[i]
@@ -143,8 +144,8 @@ func (t *talk) add(entries ...chat.Entry) {
 	}
 }
 
-// keepPlace calls change, which may add or remove lines at the end. If the user has scrolled up, it adjusts the offset
-// so that the same lines stay visible.
+// keepPlace calls the function `change`, which may add or remove lines at the end of the conversation. If the user has
+// scrolled up, keepPlace adjusts the scroll offset so that the same lines stay visible.
 func (t *talk) keepPlace(change func()) {
 	before := len(t.draw(t.width))
 	change()
@@ -164,8 +165,8 @@ func (t *talk) addOlder(entries []chat.Entry, more bool) {
 	t.lines = nil
 }
 
-// scroll scrolls up by the given number of lines, or down if it is negative. It reports whether older entries should be
-// fetched.
+// scroll scrolls up by the given number of lines, or down if the number is negative. It reports whether older entries
+// should be fetched.
 func (t *talk) scroll(by, height int) (near bool) {
 	most := max(0, len(t.draw(t.width))-height)
 	t.up = min(max(t.up+by, 0), most)

@@ -24,8 +24,8 @@ func rightToLeft(r rune) bool {
 	return p.Class() == bidi.R || p.Class() == bidi.AL
 }
 
-// fitName is like [Name], but pads or truncates to exactly width cells. It truncates first, so that the closing isolate
-// is kept.
+// fitName is like [Name], but pads or truncates to exactly width cells. It truncates the name before adding the Unicode
+// isolate characters, so that the closing character is never cut off.
 func fitName(s string, width int) string { return fit(Name(fit(chat.CleanName(s), width)), width) }
 
 // dropLast removes the last grapheme cluster, such as a flag emoji or a letter with its accents.
@@ -40,5 +40,6 @@ func dropLast(s string) string {
 // tabSign represents a tab in the text input, which would convert a real tab to spaces.
 const tabSign = "␉"
 
-// pasted prepares text for the input by replacing tabs, and CRLF, which the input would turn into two line breaks.
+// pasted prepares pasted text for the input field. It replaces tabs, and it replaces CRLF line endings, which the input
+// field would turn into two line breaks.
 var pasted = strings.NewReplacer("\r\n", "\n", "\t", tabSign)

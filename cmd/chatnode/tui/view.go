@@ -180,7 +180,7 @@ func fit(s string, width int) string {
 	return s + strings.Repeat(" ", max(0, width-lipgloss.Width(s))) // truncating at a wide character leaves one cell to fill
 }
 
-// fill pads or truncates lines to exactly height lines.
+// fill pads or truncates a list of lines so that it has exactly `height` elements.
 func fill(lines []string, height, width int) []string {
 	for len(lines) < height {
 		lines = append(lines, strings.Repeat(" ", width))

@@ -17,7 +17,7 @@ const (
 	watchAgain = 5 * time.Second // retry delay after the list fails to load
 )
 
-// watch loads the conversation list and sends it and all later updates to the event loop.
+// watch loads the conversation list and sends the list, followed by all later updates, to the event loop.
 func (m *model) watch() {
 	for m.ctx.Err() == nil {
 		rows, pause := 0, watchAgain
@@ -43,7 +43,7 @@ func (m *model) watch() {
 	}
 }
 
-// Title returns the name of a conversation as the user me sees it.
+// Title returns the name of a conversation as it is shown to the user whose ID is `me`.
 func Title(r *wire.FeedRow, me chat.UserID) string {
 	if r.Conv == chat.SavedID(me) || r.Conv == chat.PrivateDirectID(me, me) {
 		return savedTitle
@@ -51,8 +51,8 @@ func Title(r *wire.FeedRow, me chat.UserID) string {
 	return cmp.Or(chat.CleanName(r.Title), string(chat.DirectPeer(r.Conv, me)), strings.TrimPrefix(string(r.Conv), string(chat.PrivateID(""))))
 }
 
-// Unread returns the unread count to display. It returns 0 for a conversation that the user has left, because older
-// nodes keep counting.
+// Unread returns the unread count to display. It returns 0 for a conversation that the user has left, because nodes
+// that run an older version keep counting unread messages for former members.
 func Unread(r *wire.FeedRow) uint64 {
 	if r.Role == chat.NoRole {
 		return 0

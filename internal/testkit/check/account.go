@@ -5,10 +5,10 @@ import "time"
 // endedAfter is how long a session may still be accepted after it is revoked.
 const endedAfter = int64(5 * time.Second)
 
-// accounts is K13.
+// accounts checks rule K13: a name is registered only once, and a revoked session is rejected.
 func accounts(rep *Report, ops []Op) {
 	owner := map[string]*Op{}
-	ended := map[string]int64{} // by session: when that was certain
+	ended := map[string]int64{} // for each session, the time at which its sign-out was acknowledged
 	for i := range ops {
 		op := &ops[i]
 		switch {

@@ -1,9 +1,9 @@
 package check
 
-// editsKept is how many of the newest edits of a message keep their texts.
+// editsKept is the number of a message's most recent edits whose text the server keeps.
 const editsKept = 256
 
-// erasures is K14.
+// erasures checks rule K14: deleted messages lose their text, and other entries keep theirs.
 func (c *conv) erasures() {
 	erased := map[uint64]uint64{} // message → the entry that erased it
 	for i := range c.log {
@@ -11,7 +11,7 @@ func (c *conv) erasures() {
 			erased[e.Erases] = e.Seq
 		}
 	}
-	edits := map[uint64]int{} // of a message, that are still to come
+	edits := map[uint64]int{} // for each message, the number of its edits that the scan has not reached yet
 	for i := range c.log {
 		edits[c.log[i].Edits]++
 	}

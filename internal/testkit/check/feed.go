@@ -11,7 +11,7 @@ import (
 // for the token.
 type feed struct {
 	op     *Op
-	before map[string]Row // with the token
+	before map[string]Row // the rows that the client already had for the sync token
 	view   map[string]Row
 }
 
@@ -37,7 +37,7 @@ func views(ops []Op) []*feed {
 	return all
 }
 
-// feedRows checks K10, and the unread counts of K11.
+// feedRows checks the rows of feed responses (rule K10) and their unread counts (rule K11).
 func (c *conv) feedRows() {
 	steps := c.certain(math.MaxInt64)
 	var shown []fact
@@ -74,7 +74,7 @@ func known(steps []fact, at int64) fact {
 	return steps[i-1]
 }
 
-// messages is how many there are up to seq.
+// messages returns the number of messages in the log up to the sequence number seq.
 func (c *conv) messages(seq uint64) uint64 {
 	if seq == 0 || seq > c.head() {
 		return 0
@@ -105,7 +105,7 @@ func (c *conv) row(op *Op, row Row) {
 	}
 }
 
-// readsBehind reports default reads that do not reach what a feed had shown before.
+// readsBehind reports linearizable reads that miss an entry that an earlier feed response had already shown.
 func (c *conv) readsBehind(steps, shown []fact) {
 	shown = rising(shown, math.MaxInt64)
 	for _, op := range c.ops {
@@ -129,7 +129,7 @@ func (c *conv) marks() {
 		case op.Outcome != OK:
 		case op.Kind == Mark:
 			read[op.User] = append(read[op.User], fact{op.Return, min(op.Upto, known(steps, op.Call).seq), "mark", op.ID})
-		case op.Kind == Append: // who writes has read
+		case op.Kind == Append: // sending a message also advances the sender's read position
 			read[op.User] = append(read[op.User], fact{op.Return, op.Seq, "message", op.ID})
 		}
 	}
@@ -154,7 +154,8 @@ func (c *conv) marks() {
 	}
 }
 
-// blocks checks K12 for the period from the response to a block until the call that removes the block.
+// blocks checks that a blocked user cannot send messages (rule K12). The rule applies from the time a block is
+// acknowledged until the request to remove the block is sent.
 func (c *conv) blocks() {
 	steps := c.certain(math.MaxInt64)
 	for _, b := range c.ops {
@@ -166,7 +167,7 @@ func (c *conv) blocks() {
 			if o.Kind != Set || o.Block || o.User != b.User || o.Outcome == Refused {
 				continue
 			}
-			if o.Outcome == Unknown || o.Return > b.Call { // it may have come later than b
+			if o.Outcome == Unknown || o.Return > b.Call { // the operation o may have taken effect after the block b
 				end = min(end, o.Call)
 			}
 		}
@@ -181,7 +182,7 @@ func (c *conv) blocks() {
 	}
 }
 
-// mayBeBlocked reports whether a block can be why a message was refused.
+// mayBeBlocked reports whether a message may have been rejected because its sender was blocked.
 func (c *conv) mayBeBlocked(op *Op) bool {
 	return slices.ContainsFunc(c.ops, func(b *Op) bool {
 		return b.Kind == Set && b.Block && b.User != op.User && b.Outcome != Refused && b.Call < op.Return

@@ -8,9 +8,9 @@ import (
 
 // The rules for files.
 const (
-	FileLost  Rule = "file_lost"  // an acknowledged file cannot be read, or is not on a majority of disks after the heal
-	FileLeak  Rule = "file_leak"  // its bytes went to a user who may not read its message
-	FileStays Rule = "file_stays" // a deleted one is still on a disk
+	FileLost  Rule = "file_lost"  // an acknowledged file cannot be read, or is not on a majority of disks after the faults end
+	FileLeak  Rule = "file_leak"  // a user downloaded a file without having access to its message
+	FileStays Rule = "file_stays" // a deleted file is still on a disk
 )
 
 // replicaAnswersAfter is how long a node waits for a leader before it serves a file based on its local replica, which may not
@@ -20,44 +20,44 @@ const replicaAnswersAfter = 2 * time.Second
 // Right says whether a user may read a file.
 type Right string
 
-// The rights.
+// The possible values of a [Right].
 const (
 	MayRead   Right = "may read"
-	NoLonger  Right = "may no longer read" // removed, or the message was erased
+	NoLonger  Right = "may no longer read" // the user was removed, or the message was deleted
 	NeverRead Right = "was never allowed to read"
 )
 
-// File is what happened to one file.
+// File records what happened to one uploaded file during a test run.
 type File struct {
 	Conv      string     `json:"conv"`
 	ID        string     `json:"id"`
-	Seq       uint64     `json:"seq"`     // of its message, 0 unless that was acknowledged
-	Erasing   bool       `json:"erasing"` // an erasure was asked for
-	Erased    bool       `json:"erased"`  // and acknowledged
+	Seq       uint64     `json:"seq"`     // sequence number of the file's message; 0 if the message was not acknowledged
+	Erasing   bool       `json:"erasing"` // deletion of the message was requested
+	Erased    bool       `json:"erased"`  // the deletion was acknowledged
 	Downloads []Download `json:"downloads"`
 
-	// The nodes whose disks have it at the end.
+	// The nodes that have the file on disk at the end of the test run.
 	Whole []string `json:"whole"`
-	Trace []string `json:"trace"` // whole or in part
+	Trace []string `json:"trace"` // nodes that have all or part of the file
 }
 
 // Download is one attempt to read a file.
 type Download struct {
 	User  string        `json:"user"`
-	Right Right         `json:"right"` // by all that was acknowledged before it began
+	Right Right         `json:"right"` // according to the operations that were acknowledged before the download began
 	Code  chat.Code     `json:"code"`
 	Bytes int64         `json:"bytes"`
 	Took  time.Duration `json:"took"`
 }
 
-// Settled reports whether the disks are as they should be for this file, given the number of replicas.
+// Settled reports whether the expected number of nodes have this file on disk, given the number of replicas.
 func (f *File) Settled(replicas int) bool { return !f.lost(replicas) && !f.stays() }
 
 func (f *File) lost(replicas int) bool { return f.Seq != 0 && !f.Erasing && len(f.Whole) <= replicas/2 }
 
 func (f *File) stays() bool { return f.Erased && len(f.Trace) > 0 }
 
-// Files checks the files of a run and adds any violations to the report.
+// Files checks the uploaded files of a test run and adds any violations to the report.
 func Files(r *Report, files []*File, replicas int) {
 	for _, f := range files {
 		r.Files++

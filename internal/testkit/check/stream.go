@@ -1,6 +1,7 @@
 package check
 
-// delivered checks K8 for subscriptions: entries and skips must cover every visible seq once, in order.
+// delivered checks rule K8 for subscriptions: each entry that the user may see must be either delivered or reported as
+// skipped, once and in order.
 func (c *conv) delivered() {
 	for _, s := range c.streams {
 		r := replay{conv: c, s: s, want: c.access.next(s.User, max(1, s.From), c.head())}
@@ -19,12 +20,12 @@ func (c *conv) delivered() {
 	}
 }
 
-// replay goes through one stream.
+// replay holds the state of the check of one subscription stream.
 type replay struct {
 	*conv
 	s       *Stream
 	covered uint64 // the newest seq that was delivered or skipped
-	want    uint64 // the next one that the user may see; 0 when there is none
+	want    uint64 // the next seq that the user may see; 0 when there is none
 }
 
 func (r *replay) entry(d Delivery) {

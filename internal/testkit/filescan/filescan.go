@@ -16,8 +16,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Find lists the files under dir whose content matches the function has. It searches raw bytes and table rows, including
-// compressed and overwritten rows. Files that are removed during the search are ignored.
+// Find lists the files under dir for whose content the function `has` returns true. It searches raw bytes and table
+// rows, including compressed and overwritten rows. Files that are removed during the search are ignored.
 func Find(dir string, has func([]byte) bool) (found []string, err error) {
 	err = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || err == nil && entry.IsDir() {
@@ -38,7 +38,7 @@ func Find(dir string, has func([]byte) bool) (found []string, err error) {
 	return found, err
 }
 
-// FilesWith lists the files below dir that have one of the texts.
+// FilesWith lists the files under dir that contain any of the given strings.
 func FilesWith(dir string, texts ...[]byte) ([]string, error) {
 	return Find(dir, func(b []byte) bool {
 		return slices.ContainsFunc(texts, func(text []byte) bool { return bytes.Contains(b, text) })
@@ -62,9 +62,9 @@ func fileHas(path string, has func([]byte) bool) (bool, error) {
 	o.EnsureDefaults()
 	r, err := sstable.NewReader(context.Background(), readable, o.MakeReaderOptions())
 	if err != nil {
-		return false, nil // it is being written: the next look finds it
+		return false, nil // the file is still being written, so the next search will cover it
 	}
-	defer r.Close() //nolint:errcheck // it was only read
+	defer r.Close() //nolint:errcheck // the file was only read
 	rows, err := r.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
 		return false, err

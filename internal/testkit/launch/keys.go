@@ -19,7 +19,7 @@ import (
 type Keys struct {
 	Secret     []byte
 	SecretFile string
-	TokenFile  string // with the join token
+	TokenFile  string // path of the file that contains the join token
 }
 
 // NewKeys generates random keys for a cluster and writes them to files in dir.
@@ -27,7 +27,7 @@ func NewKeys(dir string) (Keys, error) {
 	return WriteKeys(dir, random(32), random(20))
 }
 
-// WriteKeys writes given keys to files of dir.
+// WriteKeys writes the given keys to files in dir.
 func WriteKeys(dir, secret, joinToken string) (Keys, error) {
 	k := Keys{Secret: []byte(secret), SecretFile: filepath.Join(dir, "secret"), TokenFile: filepath.Join(dir, "join-token")}
 	return k, errors.Join(os.WriteFile(k.SecretFile, k.Secret, 0o600), os.WriteFile(k.TokenFile, []byte(joinToken), 0o600))
@@ -39,7 +39,7 @@ func random(n int) string {
 	return hex.EncodeToString(b)
 }
 
-// Flags returns the flags that every node needs. The arguments client and peer are HOST:PORT addresses.
+// Flags returns the flags that every node needs. The arguments `client` and `peer` are HOST:PORT addresses.
 func (k Keys) Flags(id, dataDir, client, peer string) []string {
 	return []string{
 		"--node-id", id, "--data-dir", dataDir, "--listen-client", client, "--listen-peer", peer,
@@ -54,7 +54,7 @@ func (k Keys) FrontendFlags(id, client string, peers ...string) []string {
 	}
 }
 
-// tokenLife is long enough for any run, including runs that shift clocks.
+// tokenLife is how long a token stays valid. It is long enough for any test run, including those that shift clocks.
 const tokenLife = 72 * time.Hour
 
 // Token signs an HS256 token for a user; scope is "" or "admin".
@@ -69,6 +69,6 @@ func tokenAt(secret []byte, user, scope string, now time.Time) string {
 	enc := base64.RawURLEncoding
 	text := enc.EncodeToString([]byte(`{"alg":"HS256","typ":"JWT"}`)) + "." + enc.EncodeToString(body)
 	mac := hmac.New(sha256.New, secret)
-	mac.Write([]byte(text)) // a hash never fails to take bytes
+	mac.Write([]byte(text)) // writing to a hash cannot fail
 	return text + "." + enc.EncodeToString(mac.Sum(nil))
 }

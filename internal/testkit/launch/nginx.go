@@ -11,11 +11,11 @@ import (
 	"strings"
 )
 
-// ErrNoNginx says that nginx is not installed.
+// ErrNoNginx is returned if nginx is not installed.
 var ErrNoNginx = errors.New("nginx is not installed (on Debian: apt-get install nginx-light)")
 
-// Nginx starts nginx with the given content of its http block, and waits until it listens at address. All that it
-// writes stays in dir. End it with [Process.Stop], which ends its workers, too.
+// Nginx starts nginx with the given content of its http block, and waits until it listens at the given address. nginx
+// writes files only in dir. Stop it with [Process.Stop], which also stops its worker processes.
 func Nginx(ctx context.Context, dir, address string, workers int, http string) (*Process, error) {
 	path, err := exec.LookPath("nginx")
 	if err != nil {
@@ -25,7 +25,7 @@ func Nginx(ctx context.Context, dir, address string, workers int, http string) (
 	}
 	var conf strings.Builder
 	if os.Getuid() == 0 {
-		conf.WriteString("user root;\n") // else the workers become nobody, who cannot enter dir
+		conf.WriteString("user root;\n") // otherwise the workers run as the user "nobody", which cannot access dir
 	}
 	fmt.Fprintf(&conf, "daemon off; worker_processes %d; pid nginx.pid; error_log stderr;\nevents {}\nhttp {\naccess_log off;\n", workers)
 	for _, module := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {

@@ -15,20 +15,20 @@ import (
 type Operator struct {
 	HTTP  *http.Client
 	Token string
-	Nodes func() []Address // whom to ask
+	Nodes func() []Address // returns the nodes to send requests to
 }
 
 // Address is where a node is reached.
 type Address struct{ Node, URL string }
 
-// Bounds of one call.
+// Timeouts for one API call.
 const (
 	answerBytesMax = 16 << 20
 	callMax        = 10 * time.Second
-	statusMax      = 3 * time.Second // with others to ask
+	statusMax      = 3 * time.Second // shorter, because other nodes can be tried
 )
 
-// Call asks one node. in and out may be nil.
+// Call sends an admin API request to one node. The request body `in` and the response target `out` may be nil.
 func (o *Operator) Call(ctx context.Context, method, url string, in, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, callMax)
 	defer cancel()
@@ -85,7 +85,7 @@ func (o *Operator) ask(ctx context.Context, limit time.Duration, method, path st
 	return errors.Join(errs...)
 }
 
-// Status contains the fields of a node's cluster status that the runs need.
+// Status contains the fields of a node's cluster status that tests and benchmarks need.
 type Status struct {
 	Epoch   uint64
 	Health  string
@@ -133,12 +133,12 @@ type Group struct {
 
 const statusPath = "/v1/admin/status"
 
-// Status asks the nodes how the cluster is.
+// Status returns the cluster status from the first node that responds.
 func (o *Operator) Status(ctx context.Context) (s Status, err error) {
 	return s, o.ask(ctx, statusMax, http.MethodGet, statusPath, nil, &s, "")
 }
 
-// StatusFrom asks one node, by its URL.
+// StatusFrom returns the cluster status from the node with the given URL.
 func (o *Operator) StatusFrom(ctx context.Context, url string) (s Status, err error) {
 	return s, o.Call(ctx, http.MethodGet, url+statusPath, nil, &s)
 }
@@ -184,7 +184,7 @@ func (o *Operator) Remove(ctx context.Context, id string) error {
 	})
 }
 
-// pollInterval is the time between two looks at a condition.
+// pollInterval is the time between two checks of a condition.
 const pollInterval = 20 * time.Millisecond
 
 // Until polls a condition until it returns nil. On failure, the error includes the condition's last error.
@@ -197,7 +197,7 @@ func Until(ctx context.Context, what string, ok func() error) error {
 		if err == nil {
 			return nil
 		}
-		if last == nil || ctx.Err() == nil { // and not that the wait is over
+		if last == nil || ctx.Err() == nil { // keep the condition's error rather than the timeout error
 			last = err
 		}
 		select {

@@ -11,8 +11,8 @@ import (
 	"syscall"
 )
 
-// Ports are taken below the range that the kernel gives to outgoing connections
-// by default, so that a node finds its port free at its start and after a restart.
+// Ports are chosen below the kernel's default ephemeral port range. Outgoing connections therefore cannot occupy a
+// node's port before the node starts or while it restarts.
 const (
 	portMin   = 12_000
 	portMax   = 30_000

@@ -18,25 +18,25 @@ import (
 // Process is a program that can be restarted, with at most one instance running. Its fields may be changed while it is not
 // running.
 type Process struct {
-	Name string // for messages
+	Name string // name of the process in error messages
 	Path string
 	Args []string
 	Env  []string // nil for the environment of this program
-	Log  string   // file that takes stdout and stderr of all runs, one after the other
-	// In, if set, runs start in the environment that the process needs, such as a network namespace. It must call start on the
-	// thread that it prepared.
+	Log  string   // file to which stdout and stderr are appended, across restarts
+	// In, if set, calls the function `start` in the environment that the process needs, such as a network namespace. It
+	// must make that call on the thread that it prepared.
 	In func(start func() error) error
 
 	mu  sync.Mutex
-	run *run // the last one; nil before the first start
+	run *run // the latest execution; nil before the first start
 }
 
-// run is the time from a start to the end.
+// run is one execution of the program, from its start to its exit.
 type run struct {
 	cmd  *exec.Cmd
-	from int64         // where its output begins in the log
-	done chan struct{} // closed when it has ended
-	err  error         // how; valid once done is closed
+	from int64         // offset in the log file at which the output of this execution begins
+	done chan struct{} // closed when the process has exited
+	err  error         // the exit error; valid once done is closed
 }
 
 func (r *run) ended() bool {
@@ -91,10 +91,10 @@ func (p *Process) Start() error {
 	return nil
 }
 
-// ErrEnded says that a process has ended before it was ready.
+// ErrEnded is returned if a process exits before it was ready.
 var ErrEnded = errors.New("ended before it was ready")
 
-// WaitReady waits until a node has printed that it serves.
+// WaitReady waits until a node has printed its ready line.
 func (p *Process) WaitReady(ctx context.Context) error {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
@@ -112,10 +112,10 @@ func (p *Process) WaitReady(ctx context.Context) error {
 	}
 }
 
-// ready begins the line that a node prints once it serves.
+// ready is the prefix of the line that a node prints when it starts serving requests.
 const ready = "ready client="
 
-// PID is the process id, 0 while it does not run.
+// PID returns the process ID, or 0 if the process is not running.
 func (p *Process) PID() int {
 	if r := p.last(); !r.ended() {
 		return r.cmd.Process.Pid
@@ -129,7 +129,7 @@ func (p *Process) Running() bool { return !p.last().ended() }
 // never stands in for the exit of a process that was never started, which counts as already exited.
 var never = func() chan struct{} { c := make(chan struct{}); close(c); return c }()
 
-// Done is closed when the process has ended.
+// Done returns a channel that is closed when the process has exited.
 func (p *Process) Done() <-chan struct{} {
 	if r := p.last(); r != nil {
 		return r.done
@@ -153,7 +153,7 @@ func (p *Process) ExitCode() int {
 	return -1
 }
 
-// Signal sends a signal; [os.ErrProcessDone] says that nothing runs.
+// Signal sends a signal to the process. It returns [os.ErrProcessDone] if the process is not running.
 func (p *Process) Signal(s os.Signal) error {
 	r := p.last()
 	if r.ended() {
@@ -165,14 +165,14 @@ func (p *Process) Signal(s os.Signal) error {
 // Kill ends the process as a crash would and waits until it is gone.
 func (p *Process) Kill() {
 	done := p.Done()
-	_ = p.Signal(syscall.SIGKILL) // fails only when it is gone already
+	_ = p.Signal(syscall.SIGKILL) // fails only if the process has already exited
 	<-done
 }
 
 // Pause stops the process (SIGSTOP) until Resume.
 func (p *Process) Pause() error { return p.Signal(syscall.SIGSTOP) }
 
-// Resume lets a paused process go on.
+// Resume continues a paused process.
 func (p *Process) Resume() error { return p.Signal(syscall.SIGCONT) }
 
 // Stop sends SIGTERM, kills the process after the grace period, and returns its exit error. It returns nil if the process is
@@ -190,7 +190,7 @@ func (p *Process) Stop(grace time.Duration) error {
 	}
 }
 
-// Output is what the last run has printed.
+// Output returns everything that the process has printed since it was last started.
 func (p *Process) Output() []byte {
 	r := p.last()
 	f, err := os.Open(p.Log)
@@ -198,7 +198,7 @@ func (p *Process) Output() []byte {
 		return nil
 	}
 	defer f.Close()
-	b, _ := io.ReadAll(io.NewSectionReader(f, r.from, math.MaxInt64-r.from)) // what can be read
+	b, _ := io.ReadAll(io.NewSectionReader(f, r.from, math.MaxInt64-r.from)) // after an error, return the part that was read
 	return b
 }
 

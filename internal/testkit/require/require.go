@@ -12,7 +12,8 @@ import (
 // installing the tools, so that a broken installation cannot silently disable tests.
 const Env = "CHATNODE_REQUIRE_TOOLS"
 
-// Missing skips the test because what is unavailable. If [Env] is set to 1, it fails the test instead.
+// Missing skips the test because a prerequisite is unavailable. The argument `what` describes the prerequisite. If
+// [Env] is set to 1, it fails the test instead.
 func Missing(tb testing.TB, what string) {
 	tb.Helper()
 	if os.Getenv(Env) == "1" {
@@ -31,8 +32,8 @@ func Program(tb testing.TB, name string) string {
 	return path
 }
 
-// Long skips the test under -short, which `make test` uses. Call it in tests that take several seconds or that depend on
-// real elections and timeouts. The integration tier runs them.
+// Long skips the test under -short, which `make test` uses. Call it in tests that take several seconds or that depend
+// on real elections and timeouts. `make test-integration` runs those tests.
 func Long(tb testing.TB) {
 	tb.Helper()
 	if testing.Short() {

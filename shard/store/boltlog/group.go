@@ -32,8 +32,8 @@ type group struct {
 	path string
 	db   atomic.Pointer[raftboltdb.BoltStore] // nil while there is no file
 
-	// first and last are changed with mu held but read without it, because the transport's read loops need them while a
-	// write may be waiting for the disk.
+	// The fields `first` and `last` are changed with mu held, but are read without the lock, because the transport's
+	// read loops need them while a write may be waiting for the disk.
 	first, last atomic.Uint64
 
 	closed atomic.Bool
@@ -89,8 +89,8 @@ func rewriteFile(path string) error {
 
 // rewriteMeta rewrites Bolt's two meta pages, which identify the last transaction. After a failed fsync, Linux keeps
 // the written page in its cache but marks it clean. Reads then return the new content while the disk still has the old
-// state, whose pages the next transaction would overwrite. All other pages are already durable when a meta page is
-// written.
+// state. The next transaction would overwrite pages that the old state on disk still uses. All other pages are already
+// durable when a meta page is written.
 func rewriteMeta(f interface {
 	io.ReaderAt
 	io.WriterAt
@@ -216,15 +216,15 @@ func (g *group) write(fn func(*raftboltdb.BoltStore) error) error {
 	return err
 }
 
-// commit runs the transaction fn, and retries it while the disk is full. That is safe if writing the pages failed,
+// commit runs the transaction fn, and retries it while the disk is full. Retrying is safe if writing the pages failed,
 // because Bolt then rolls the transaction back. A failed sync is never retried, whatever its cause, and makes the log
-// unusable. A shutdown that interrupts the wait for space does not.
+// unusable. If a shutdown interrupts the wait for disk space, the log stays usable.
 func commit(reserve *store.Reserve, fn func() error) error {
 	return reserve.Await(nil, "log", func() error {
 		err := fn()
 		var at *fs.PathError
 		if store.IsNoSpace(err) && (!errors.As(err, &at) || at.Op != "write") {
-			return fmt.Errorf("%v", err) //nolint:errorlint // not to be tried again
+			return fmt.Errorf("%v", err) //nolint:errorlint // this failure must not be retried
 		}
 		return err
 	})
@@ -265,7 +265,7 @@ func (g *group) Entry(index uint64, into *store.LogEntry) error {
 		return g.missing(db, index)
 	case errors.Is(err, bbolt.ErrDatabaseNotOpen), errors.Is(err, store.ErrCorrupt):
 		return err
-	case err != nil: // it cannot be decoded
+	case err != nil: // the entry cannot be decoded
 		return store.Corrupt(g.path, err)
 	}
 	e := store.LogEntry{Index: l.Index, Term: l.Term, Type: uint8(l.Type), Extensions: l.Extensions}

@@ -10,8 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// stopWrites is the maximum number of memtables. Pebble keeps one more than this many write-ahead log files for
-// recycling.
+// stopWrites is the maximum number of memtables. Pebble keeps stopWrites+1 write-ahead log files for recycling.
 const stopWrites = 4
 
 // Purge implements [store.Log].
@@ -31,8 +30,8 @@ func (l *pebbleLog) Purge() error {
 	return l.engine.Compact(context.Background(), nil, []byte{0xff})
 }
 
-// freshFS creates new files while fresh is set, where Pebble would recycle old ones. A recycled file would keep stale
-// data past the part that is overwritten.
+// freshFS is a file system that makes Pebble create new files instead of recycling old ones while the field `fresh` is
+// set. A recycled file would keep stale data past the part that is overwritten.
 type freshFS struct {
 	vfs.FS
 	fresh *atomic.Bool

@@ -5,7 +5,8 @@ import "encoding/binary"
 // Mark returns the position at which the snapshot ends.
 func (s *Snap) Mark() Mark { return s.limit }
 
-// KeysSince calls fn with the key of each row that was added after from, the mark of an earlier snapshot of the buffer.
+// KeysSince calls fn with the key of each row that was added after the position `from`, which is where an earlier
+// snapshot of the buffer ends.
 func (s *Snap) KeysSince(from Mark, fn func(key []byte)) {
 	if s.Empty() {
 		return

@@ -9,8 +9,8 @@ import (
 // log.
 const filesKept = 2
 
-// onDemand is the file of a rarely read segment, which is opened for each operation. A log with many groups can have
-// more segments than the process has file descriptors.
+// onDemand is the file of a rarely read segment. The file is opened and closed again for each operation. A log with
+// many groups can have more segments than the process has file descriptors.
 type onDemand struct {
 	fs   FS
 	path string
@@ -66,7 +66,7 @@ func (l *segLog) openOnDemand(s *segment) onDemand {
 }
 
 // closeOldSegments closes the files of the oldest segments until at most FilesMax remain open. It skips segments that a
-// reader or the writer is using, until the next call.
+// reader or the writer is using, and leaves them for the next call.
 func (l *segLog) closeOldSegments() error {
 	var files []File
 	l.mu.Lock()

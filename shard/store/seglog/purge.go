@@ -11,7 +11,7 @@ import (
 // A purge therefore continues the log in a new zero-filled file, copies the live entries there, and removes all older
 // files.
 
-// purge is a request that the cleaner's goroutine executes.
+// purge is a request to remove deleted entries from disk. The goroutine that cleans up old segments executes it.
 type purge struct {
 	err  error
 	done chan struct{}
@@ -74,7 +74,8 @@ func (l *segLog) freshFile() (string, error) {
 	return l.makeSpare()
 }
 
-// goOnIn redirects appends to the fresh file, and removes the existing spare files.
+// goOnIn continues the log in the new zero-filled file `fresh`, and removes the old segment files that were kept for
+// reuse.
 func (l *segLog) goOnIn(fresh string) error {
 	l.mu.Lock()
 	old := l.spares
