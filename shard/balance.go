@@ -80,7 +80,7 @@ func DecodeBalance(data []byte) (b Balance, err error) {
 			b.Wanted = v != 0
 		case 2:
 			if len(b.Reserved) == GroupsMax || v > math.MaxUint32 {
-				return fmt.Errorf("%w: too many reservations, or an invalid one", errMap)
+				return fmt.Errorf("%w: the list of reserved Raft groups is too long or has an invalid entry", errMap)
 			}
 			b.Reserved = append(b.Reserved, Reservation{Slot: Slot(v >> 16), Group: GroupID(v & 0xffff)})
 		}

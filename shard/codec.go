@@ -68,7 +68,7 @@ func AppendSlots(dst []byte, num protowire.Number, slots []GroupID) []byte {
 func AddRun(slots []GroupID, run uint64) ([]GroupID, error) {
 	n, g := run>>16, GroupID(run&0xffff)
 	if n == 0 || n > uint64(Slots-len(slots)) {
-		return nil, fmt.Errorf("%w: invalid run of %d slots", errMap, n)
+		return nil, fmt.Errorf("%w: a range of %d consecutive slots is empty or extends past the last slot", errMap, n)
 	}
 	for range n {
 		slots = append(slots, g)
@@ -79,7 +79,7 @@ func AddRun(slots []GroupID, run uint64) ([]GroupID, error) {
 // Decode reads an encoded map and checks it. The result shares no memory with b.
 func Decode(b []byte) (*Map, error) {
 	if len(b) > EncodedBytesMax {
-		return nil, fmt.Errorf("%w: invalid size of %d bytes", errMap, len(b))
+		return nil, fmt.Errorf("%w: the encoded map has %d bytes, which exceeds the size limit", errMap, len(b))
 	}
 	var m Map
 	slots := make([]GroupID, 0, Slots)

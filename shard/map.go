@@ -69,7 +69,7 @@ func Spread(groups int) []GroupID {
 // copies slots.
 func New(m Map, slots []GroupID) (*Map, error) {
 	if len(slots) != Slots {
-		return nil, fmt.Errorf("%w: %d slots, want %d", errMap, len(slots), Slots)
+		return nil, fmt.Errorf("%w: the map has %d slots, but must have %d", errMap, len(slots), Slots)
 	}
 	copy(m.slots[:], slots)
 	if err := m.check(); err != nil {
@@ -118,7 +118,7 @@ func (m *Map) check() error {
 func (m *Map) checkGroup(i int) error {
 	g := &m.Groups[i]
 	if g.ID != GroupID(i) || len(g.Replicas) > ReplicasMax {
-		return fmt.Errorf("%w: group %d at position %d with %d replicas has the wrong position or replica count", errMap, g.ID, i, len(g.Replicas))
+		return fmt.Errorf("%w: group %d (list position %d, %d replicas) is out of order or has too many replicas", errMap, g.ID, i, len(g.Replicas))
 	}
 	for j, id := range g.Replicas {
 		if slices.Contains(g.Replicas[:j], id) {

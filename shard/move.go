@@ -74,7 +74,7 @@ func (m *Map) checkMoves() error {
 		to, _ := m.MoveOf(mv.To)
 		switch {
 		case i >= MovesMax || mv.ID == 0 || mv.State < MoveCopying || mv.State > MoveAborting:
-			return fmt.Errorf("%w: invalid slot move %d", errMap, mv.ID)
+			return fmt.Errorf("%w: the slot move with ID %d is invalid", errMap, mv.ID)
 		case mv.From == mv.To || min(mv.From, mv.To) == Meta || int64(max(mv.From, mv.To)) >= int64(len(m.Groups)) || from != mv || to != mv:
 			return fmt.Errorf("%w: invalid source or target group in slot move %d", errMap, mv.ID)
 		case mv.Slots.Len() == 0 || mv.Slots.Minus(m.SlotsOf(holder)).Len() > 0:

@@ -152,7 +152,7 @@ opening it in a browser or by passing it to "chatnode accept".`,
 		Args: cobra.ExactArgs(1),
 	}
 	aliasFlags(cmd.Flags(), map[string]string{"take-back": "revoke"})
-	cmd.Flags().IntVar(&uses, "uses", 1, "number of users who can accept the invitation")
+	cmd.Flags().IntVar(&uses, "uses", 1, "maximum number of users who can accept the invitation")
 	cmd.Flags().DurationVar(&expires, "expires", 7*24*time.Hour, "how long the invitation stays valid")
 	cmd.Flags().BoolVar(&reader, "reader", false, "give invited users read-only access")
 	cmd.Flags().StringVar(&revoke, "revoke", "", "revoke this invitation link instead of creating one")

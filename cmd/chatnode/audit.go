@@ -31,7 +31,7 @@ records.`,
   chatnode audit --follow --json`,
 		Args: cobra.NoArgs,
 	}
-	since := cmd.Flags().Duration("since", 0, "show only records from this recent period, such as 24h (default: all records)")
+	since := cmd.Flags().Duration("since", 0, "show only records that are newer than this duration, such as 24h (default: all records)")
 	follow := cmd.Flags().BoolP("follow", "f", false, "keep running and print new records as they arrive")
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON object per line")
 	cmd.PreRunE = func(*cobra.Command, []string) error {

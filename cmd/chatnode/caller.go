@@ -45,7 +45,7 @@ func (a *app) callerFlags(fs *pflag.FlagSet) {
 	fs.String("addr", "", "address of a node (default: the node running in --data-dir, then $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)")
 	fs.String("token", "", "bearer token (prefer $CHATNODE_TOKEN, which does not appear in the process list)")
 	fs.String("auth-secret-file", "", "file containing the token secret, used to sign a short-lived token (or set $CHATNODE_AUTH_SECRET)")
-	fs.String("data-dir", "", "data directory of a local running node, to read its address and, for a dev node, its token secret")
+	fs.String("data-dir", "", "data directory of a node running on this machine; supplies the node's address and, for a dev node, the token secret")
 }
 
 // caller returns a caller for the node that the flags select. It authenticates with the first of these that is

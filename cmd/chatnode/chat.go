@@ -93,7 +93,7 @@ latest message. To choose another message, put its number first, as in
 	}
 	cmd.Flags().StringVar(&to, "to", "", toUsage)
 	cmd.Flags().StringSliceVar(&members, "member", nil, memberUsage)
-	cmd.Flags().IntVarP(&count, "lines", "n", 20, "number of recent entries to show at the start")
+	cmd.Flags().IntVarP(&count, "lines", "n", 20, "number of recent entries to show when the conversation opens")
 	privateFlag(cmd)
 	a.personFlags(cmd)
 	return cmd

@@ -49,7 +49,7 @@ verifies the stored state and checks only that no log is missing.`,
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	cmd.Flags().StringVar(&storage, "storage-log", "", "storage format of the Raft logs (default: detected automatically)")
-	cmd.Flags().StringVar(&filesDir, "files-dir", "", "directory of the node's uploaded files, as set by files.dir (default: DIR/files)")
+	cmd.Flags().StringVar(&filesDir, "files-dir", "", "directory of uploaded files, as set by files.dir (default: the \"files\" subdirectory of DIR)")
 	return cmd
 }
 

@@ -33,7 +33,7 @@ const personTokenTTL = time.Hour
 // personFlags declares the connection flags and the flags that identify the chat user.
 func (a *app) personFlags(cmd *cobra.Command) {
 	a.callerFlags(cmd.Flags())
-	cmd.Flags().String("user", "", "user to act as when signing a token with the secret (default: $CHATNODE_USER, then $USER)")
+	cmd.Flags().String("user", "", "user to act as when the command signs its own token with the token secret (default: $CHATNODE_USER, then $USER)")
 	cmd.Flags().String("device", "", "device ID for this connection (default: random)")
 	cmd.Flags().Duration("timeout", 30*time.Second, "timeout for connecting and for each request")
 }

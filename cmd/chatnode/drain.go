@@ -54,7 +54,7 @@ or restart the process.`,
 			return a.printf(said, name)
 		},
 	}
-	cmd.Flags().DurationVar(&over, "over", 0, "period over which clients are moved (default: at the rate set by drain.per_second, normally 1,000 per second)")
+	cmd.Flags().DurationVar(&over, "over", 0, "time to take for moving all clients (default: move drain.per_second clients per second, normally 1,000)")
 	cmd.Flags().BoolVar(&off, "off", false, "stop draining and accept clients again")
 	a.callerFlags(cmd.Flags())
 	return cmd

@@ -115,7 +115,7 @@ func (a *app) groupsChange(v groupsVerb) *cobra.Command {
 	var slot int
 	var wait bool
 	if v.slot {
-		cmd.Flags().IntVar(&slot, "slot", 0, "slot number to use instead of CONV")
+		cmd.Flags().IntVar(&slot, "slot", 0, "select the slot by its number instead of by the conversation ID CONV")
 	}
 	if cmd.Name() == "move" {
 		cmd.Flags().IntVar(&req.Count, "count", 1, fmt.Sprintf("number of consecutive slots to move (at most %d)", admin.MoveSlotsMax))

@@ -54,7 +54,7 @@ Without URL, print the URL of the current webhook.`,
 	}
 	aliasFlags(cmd.Flags(), map[string]string{"end": "delete", "notices": "notifications"})
 	cmd.Flags().BoolVar(&end, "delete", false, "delete the webhook")
-	cmd.Flags().BoolVar(&notices, "notifications", false, "send only push notifications, according to your notification settings, instead of every entry")
+	cmd.Flags().BoolVar(&notices, "notifications", false, "call the webhook only for messages that would notify you, instead of for every entry")
 	a.callerFlags(cmd.Flags())
 	return cmd
 }

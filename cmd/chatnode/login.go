@@ -82,7 +82,7 @@ func (a *app) registerCommand() *cobra.Command {
 		return a.signIn(cmd, "/v1/register", args[0], body)
 	}
 	signInFlags(cmd)
-	cmd.Flags().StringVar(&invitation, "invitation", "", "invitation code or link; a link to a conversation also makes you a member of it")
+	cmd.Flags().StringVar(&invitation, "invitation", "", "invitation code or link; an invitation link to a conversation also adds you to that conversation")
 	cmd.Flags().StringVar(&name, "name", "", "display name that other users see")
 	return cmd
 }

@@ -50,7 +50,7 @@ gets its own local port, which stays the same between runs.`,
 		const firstPort, ports = 17400, 10000 // stay below the ephemeral port range
 		return a.servePage(cmd.Context(), base, cmp.Or(int(port), firstPort+int(crc32.ChecksumIEEE([]byte(base))%ports)))
 	}
-	cmd.Flags().Uint16Var(&port, "port", 0, "local port on 127.0.0.1 (default: derived from the server's address)")
+	cmd.Flags().Uint16Var(&port, "port", 0, "port on 127.0.0.1 on which to serve the web client (default: derived from the server's address)")
 	return cmd
 }
 
@@ -91,7 +91,7 @@ func (a *app) servePage(ctx context.Context, base string, port int) error {
 // expose one server's session to another server.
 func (a *app) claimPort(port int, base string) error {
 	if a.configDir() == "" {
-		return errors.New("cannot determine where to record which server uses this port: set HOME or XDG_CONFIG_HOME")
+		return errors.New("cannot save the local port assignment, because there is no configuration directory: set HOME or XDG_CONFIG_HOME")
 	}
 	file := filepath.Join(a.configDir(), "pages", strconv.Itoa(port))
 	switch b, err := textfile.ReadFile(file); {

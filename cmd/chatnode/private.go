@@ -100,7 +100,7 @@ as "--private NAME" or by its ID, d~~NAME.`,
 	}
 	cmd.Flags().StringSliceVar(&members, "member", nil, "users to add as members (repeatable or comma-separated)")
 	cmd.Flags().StringVar(&title, "title", "", "display name of the conversation")
-	cmd.Flags().BoolVar(&fromJoin, "from-join", false, "hide earlier messages from members who are added later")
+	cmd.Flags().BoolVar(&fromJoin, "from-join", false, "let new members read only the messages that are sent after they join")
 	privateFlag(cmd)
 	a.personFlags(cmd)
 	return cmd

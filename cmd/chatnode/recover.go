@@ -67,9 +67,9 @@ the environment and the configuration file, as for "chatnode start".`,
 	rebuildFlags(fs)
 	identityFlag(fs)
 	fs.BoolVar(&r.acceptLoss, "accept-loss", false, "continue even if acknowledged messages may be lost")
-	fs.BoolVar(&r.RolledBack, "rolled-back", false, "declare that the directories are older snapshots or copies, whose nodes must not be restarted")
-	fs.StringVar(&r.backup, "backup", "", "backup destination to use for Raft groups and files that are missing or older in the directories")
-	fs.StringArrayVar(&r.FilesDirs, "old-files-dir", nil, "uploaded-files directory (files.dir) of an old node, if it was set (repeatable)")
+	fs.BoolVar(&r.RolledBack, "rolled-back", false, "declare that the data directories are outdated snapshots or copies, so their nodes must not be restarted")
+	fs.StringVar(&r.backup, "backup", "", "backup to restore Raft groups and files from if the old data directories lack them or have older versions")
+	fs.StringArrayVar(&r.FilesDirs, "old-files-dir", nil, "directory with the uploaded files of an old node, if that node had files.dir set (repeatable)")
 	fs.BoolVar(&r.noProbe, "no-probe", false, "skip the check that the old nodes are down, for example when testing recovery on copies")
 	fs.BoolVar(&r.asJSON, "json", false, "print the result as JSON")
 	return cmd

@@ -45,9 +45,9 @@ the environment and the configuration file, as for "chatnode start".`,
 	fs := cmd.Flags()
 	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON")
 	fs.StringVar(&f.at, "at", "", "point in time to restore, such as 2026-12-20T08:30:00Z (default: the latest state)")
-	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "with --at, also restore messages, conversations and users that were deleted after that time")
+	fs.BoolVar(&f.undoDeletions, "undo-deletions", false, "also restore messages, conversations and users that were deleted after the time given in --at")
 	fs.BoolVar(&f.dryRun, "dry-run", false, "show what would be restored without writing anything")
-	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "do not copy files that the old cluster stored in its S3 bucket to the new node")
+	fs.BoolVar(&f.leaveInBucket, "leave-in-bucket", false, "leave uploaded files in the old cluster's S3 bucket instead of copying them to the new node")
 	identityFlag(fs)
 	rebuildFlags(fs)
 	return cmd

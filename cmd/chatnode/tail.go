@@ -52,7 +52,7 @@ func (a *app) tailCommand() *cobra.Command {
 		})
 	}
 	fs := cmd.Flags()
-	fs.Uint64Var(&from, "from", 0, "start at this sequence number instead of near the end")
+	fs.Uint64Var(&from, "from", 0, "start at this sequence number instead of printing only the most recent entries")
 	fs.IntVarP(&count, "lines", "n", 10, "number of recent entries to print")
 	fs.BoolVarP(&follow, "follow", "f", false, "keep running and print new entries as they arrive")
 	fs.BoolVar(&asJSON, "json", false, "print one JSON object per entry")

@@ -38,7 +38,7 @@ command does not contact the cluster.`,
 		},
 	}
 	cmd.Flags().String("auth-secret-file", "", "file containing the token secret (or set $CHATNODE_AUTH_SECRET)")
-	cmd.Flags().String("data-dir", "", "data directory of a dev node, to use its generated token secret")
+	cmd.Flags().String("data-dir", "", "data directory of a dev node; the token is signed with that node's generated secret")
 	cmd.Flags().String("device", "", "restrict the token to this device ID")
 	cmd.Flags().BoolVar(&admin, "admin", false, "grant full administrator rights")
 	cmd.Flags().StringSlice("role", nil, roleUsage)

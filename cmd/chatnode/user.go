@@ -85,7 +85,7 @@ Each run of the command creates an additional key.`,
 // or an API key.
 func (a *app) granting(cmd *cobra.Command, path string, req *admin.UserRequest) *cobra.Command {
 	cmd.Flags().String("password-file", "", "file containing the password (default: generate and print a random password)")
-	cmd.Flags().BoolVar(&req.Ticket, "link", false, "print a single-use link, valid for one day, at which the user chooses a password")
+	cmd.Flags().BoolVar(&req.Ticket, "link", false, "print a link that lets the user choose a password; the link works once and is valid for one day")
 	var drawn string
 	cmd.PreRunE = func(*cobra.Command, []string) (err error) {
 		switch {

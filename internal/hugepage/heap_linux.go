@@ -33,7 +33,7 @@ var advised = sync.OnceValue(func() error {
 	return err
 })
 
-var errCounted = errors.New("strict overcommit is enabled (vm.overcommit_memory), so reserved memory would count as used")
+var errCounted = errors.New("strict overcommit is enabled (vm.overcommit_memory), so address space reserved for huge pages would count as used memory")
 
 // reservable reports why so many addresses are not to be had, for the runtime ends
 // the process when it gets none.

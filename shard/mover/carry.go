@@ -40,7 +40,7 @@ func (j *job) carry(ctx context.Context) error {
 	}
 	if t.target.Step == fsm.Aborted {
 		if target, err = j.begin(ctx, j.To, fsm.Receiving); err != nil || target.Step != fsm.Cleaned {
-			return errors.Join(err, fmt.Errorf("target group %d has not deleted its partial copy yet", j.To))
+			return errors.Join(err, fmt.Errorf("target group %d has not deleted its partial copy of the slots yet", j.To))
 		}
 	}
 	if t.target.Step == fsm.Activated && j.deps.MayEnd != nil {

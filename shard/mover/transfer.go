@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-var errBehind = errors.New("the target is still catching up with writes made during the copy")
+var errBehind = errors.New("the target Raft group is still catching up with writes made while the slots were copied")
 
 // journalLookEvery is the number of pages that are sent between two checks of the journal's size. The journal records
 // the writes to the moving slots during the copy. Its size is checked while the target has not caught up with those

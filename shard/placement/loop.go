@@ -52,7 +52,7 @@ func (c Config) Validate() error {
 	}
 	if c.Rules.Replicas < 1 || c.Rules.MetaVoters < 1 || c.Rules.MovesMax < 1 ||
 		c.Rules.Replicas >= shard.ReplicasMax || c.Rules.MetaVoters >= shard.ReplicasMax {
-		errs = append(errs, fmt.Errorf("replicas and voters must be between 1 and %d, and moves must be at least 1", shard.ReplicasMax-1))
+		errs = append(errs, fmt.Errorf("the replica and voter counts must be between 1 and %d, and the move limit must be at least 1", shard.ReplicasMax-1))
 	}
 	return errors.Join(errs...)
 }
@@ -133,7 +133,7 @@ func (l *Loop) turn(ctx context.Context) time.Duration {
 	}
 	next, err := l.Round(ctx)
 	if err != nil && ctx.Err() == nil {
-		l.log.DebugContext(ctx, "placement round failed", "err", err)
+		l.log.DebugContext(ctx, "a round of replica rebalancing failed", "err", err)
 	}
 	return next
 }

@@ -25,7 +25,7 @@ var (
 	errNoGroup   = chat.E("raft group", chat.NotLeader, "this node has no replica of the Raft group", nil)
 	errEmpty     = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group has not received any data yet", nil)
 	errStopping  = chat.E("raft group", chat.NotLeader, "this node's replica of the Raft group is stopping", nil)
-	errOutcome   = errors.New("applying a Raft log entry returned a different number of results than it has commands")
+	errOutcome   = errors.New("the number of results from applying a Raft log entry differs from the number of commands in the entry")
 	errReadLost  = chat.E("read", chat.NotLeader, "a quorum did not confirm that this node is still the leader", nil)
 	errReadBusy  = &chat.Error{Op: "read", Code: chat.Busy, Msg: "too many reads are queued for the Raft group: try again later", RetryAfter: busyRetry}
 )

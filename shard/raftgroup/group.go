@@ -117,7 +117,7 @@ func (g *group) reconcile() error {
 		return err
 	}
 	if end := log.LastIndex(); last < end {
-		g.log.Warn("discarding the Raft log because it ends before the applied state or conflicts with it", "last", end, "applied", applied)
+		g.log.Warn("discarding the Raft log because the log is behind the applied state or conflicts with that state", "last", end, "applied", applied)
 		if err := state.Barrier(); err != nil {
 			return err
 		}

@@ -214,7 +214,7 @@ func (h *Host) Remove(g shard.GroupID) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.groups[g].Load() != nil {
-		return fmt.Errorf("group %d was restarted while it was being removed", g)
+		return fmt.Errorf("the local replica of group %d was restarted while it was being removed", g)
 	}
 	return wipeGroup(h, g)
 }

@@ -51,7 +51,7 @@ func (h *Host) CutBehind(g shard.GroupID, index uint64, patient bool) error {
 			return proposeError(err)
 		}
 	default:
-		return chat.E("truncate log", chat.Busy, "the leader has not appended a newer log entry yet", nil)
+		return chat.E("truncate log", chat.Busy, "the Raft log cannot be truncated until the leader appends a newer entry", nil)
 	}
 	if err := gr.compact(index + 1); err != nil {
 		return err

@@ -97,7 +97,7 @@ func (g *group) promiseIn(c raft.Configuration) error {
 	}
 	g.promiseVoter(term)
 	if g.host.deps.Watermarks != nil && !g.promised.Load() {
-		return errors.New("cannot record this voter in the promises file")
+		return errors.New("cannot record in the promises file that this replica is a voter")
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func judge(err error) verdict {
 var ErrOlder = errors.New("the other node uses an older peer protocol version")
 
 // errNoRoom is why nothing was sent to another node, which may well lead.
-var errNoRoom = errors.New("too many requests to that node are in flight")
+var errNoRoom = errors.New("too many requests to the destination node are in flight")
 
 func errUnavailable(maybe bool) error {
 	e := chat.E("propose", chat.Unavailable, "no leader responded in time and the write was not applied: try again", nil)

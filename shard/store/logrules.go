@@ -8,10 +8,10 @@ func CheckAppend(last uint64, entries []LogEntry) error {
 	for i := range entries {
 		e := &entries[i]
 		if e.Index == 0 || last != 0 && e.Index != last+1 {
-			return fmt.Errorf("cannot append index %d after index %d: %w", e.Index, last, ErrOrder)
+			return fmt.Errorf("cannot append Raft log entry %d after entry %d: %w", e.Index, last, ErrOrder)
 		}
 		if n := len(e.Data) + len(e.Extensions); n > EntryBytesMax {
-			return fmt.Errorf("entry of %d bytes exceeds the limit of %d: %w", n, EntryBytesMax, ErrOrder)
+			return fmt.Errorf("a Raft log entry of %d bytes exceeds the limit of %d bytes: %w", n, EntryBytesMax, ErrOrder)
 		}
 		last = e.Index
 	}

@@ -40,7 +40,7 @@ func (r *readers) wait(ctx context.Context) error {
 		turn := r.turn.Add(1) & 1
 		for r.open[turn^1].Load() > 0 {
 			if !mono.Sleep(ctx, readersPoll) {
-				return chat.E("purge", chat.Busy, "readers are still using an older view of the state", nil)
+				return chat.E("purge", chat.Busy, "cannot finish purging deleted data, because readers are still using an older view of the state", nil)
 			}
 		}
 	}

@@ -97,7 +97,7 @@ func (r *Reserve) Poll() error {
 	full := free < r.cfg.BytesMin || was && free < r.cfg.BytesMin+r.cfg.BytesMin/8
 	if full != was {
 		r.full.Store(full)
-		r.cfg.Logger.Warn("free disk space crossed the reserve threshold; writes are rejected while it is below",
+		r.cfg.Logger.Warn("free disk space crossed the reserve threshold; writes are rejected while free space is below the threshold",
 			"full", full, "free_bytes", free, "reserve_bytes", r.cfg.BytesMin)
 	}
 	return nil

@@ -60,7 +60,7 @@ func (r *Reserve) Room(bytes uint64, s Share) error {
 	if err != nil || free >= bytes+keep {
 		return nil //nolint:nilerr // the disk itself will tell
 	}
-	return fmt.Errorf("%d bytes are free, but %d must stay free after writing %d: %w", free, keep, bytes, syscall.ENOSPC)
+	return fmt.Errorf("%d bytes are free, but %d bytes must stay free after a write of %d bytes: %w", free, keep, bytes, syscall.ENOSPC)
 }
 
 // Await calls write until it no longer lacks space, and gives its outcome. Meanwhile the

@@ -27,9 +27,9 @@ func (c *conv) intruders() {
 		if i == 0 {
 			c.access.all = e.All
 		} else if e.Message && roles[e.Sender] < RoleWriter {
-			c.bad(Intruder, "seq %d is a message of %s, whose role is %d at that place", e.Seq, e.Sender, roles[e.Sender])
+			c.bad(Intruder, "seq %d is a message from %s, who had role %d at that point in the log", e.Seq, e.Sender, roles[e.Sender])
 		} else if _, in := roles[e.Sender]; !in && !c.takesBack(e) {
-			c.bad(Intruder, "seq %d was made by %s, who is no member at that place", e.Seq, e.Sender)
+			c.bad(Intruder, "seq %d was written by %s, who was not a member at that point in the log", e.Seq, e.Sender)
 		}
 		for _, ch := range e.Changes {
 			_, in := roles[ch.User]
@@ -126,7 +126,7 @@ func (c *conv) denials() {
 			continue
 		}
 		if s, ok := c.member(steps, op); ok && (op.Kind == Read || s.low >= RoleWriter) {
-			c.bad(Denied, "op %d (%s) of %s, a member from seq %d on, was refused with %s", op.ID, op.Kind, op.User, s.from, op.Code)
+			c.bad(Denied, "op %d (%s) of %s, a member since seq %d, was rejected with %s", op.ID, op.Kind, op.User, s.from, op.Code)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func accounts(rep *Report, ops []Op) {
 	for i := range ops {
 		op := &ops[i]
 		if at, ok := ended[op.Device]; ok && op.Kind == Act && op.Outcome == OK && op.Call > at+endedAfter {
-			rep.add(Account, op.User, "op %d was done by a session that had ended %v before", op.ID, time.Duration(op.Call-at))
+			rep.add(Account, op.User, "op %d was accepted for a session that had been revoked %v earlier", op.ID, time.Duration(op.Call-at))
 		}
 	}
 }

@@ -22,9 +22,9 @@ func (c *conv) erasures() {
 		dropped := e.Edits > 0 && edits[e.Edits] >= editsKept
 		switch at := by(e); {
 		case at > 0 && !e.Erased:
-			c.bad(KeptText, "seq %d has its text, which seq %d erased", e.Seq, at)
+			c.bad(KeptText, "seq %d still has its text, although seq %d deleted it", e.Seq, at)
 		case at == 0 && e.Erased && !dropped:
-			c.bad(KeptText, "seq %d has lost its text, which nobody erased", e.Seq)
+			c.bad(KeptText, "seq %d has lost its text, although no entry deleted it", e.Seq)
 		}
 		if e.Erased {
 			c.rep.Erased++
@@ -36,7 +36,7 @@ func (c *conv) erasures() {
 				continue
 			}
 			if at := by(&c.log[e.Seq-1]); at > 0 && at <= op.Head {
-				c.bad(KeptText, "read %d with head %d showed the text of seq %d, which seq %d erased", op.ID, op.Head, e.Seq, at)
+				c.bad(KeptText, "read %d with head %d showed the text of seq %d, although seq %d had deleted it", op.ID, op.Head, e.Seq, at)
 			}
 		}
 	}

@@ -46,9 +46,9 @@ func (c *conv) feedRows() {
 			if row.Conv == c.name {
 				c.row(f.op, row)
 				if was := f.before[c.name]; row.Head < was.Head {
-					c.bad(FeedLost, "feed %d of %s has head %d, the one of its token had %d", f.op.ID, f.op.User, row.Head, was.Head)
+					c.bad(FeedLost, "feed %d of %s has head %d, but the feed that issued its token had head %d", f.op.ID, f.op.User, row.Head, was.Head)
 				} else if row.Read < was.Read {
-					c.bad(MarkLost, "feed %d has %s at mark %d, the one of its token had %d", f.op.ID, f.op.User, row.Read, was.Read)
+					c.bad(MarkLost, "feed %d has %s at read position %d, but the feed that issued its token had %d", f.op.ID, f.op.User, row.Read, was.Read)
 				}
 				shown = append(shown, fact{f.op.Return, row.Head, "feed", f.op.ID})
 			}
@@ -85,22 +85,22 @@ func (c *conv) messages(seq uint64) uint64 {
 // row compares one row with the log.
 func (c *conv) row(op *Op, row Row) {
 	if row.Head == 0 || row.Head > c.head() || row.Read > c.head() {
-		c.bad(FeedAhead, "feed %d showed head %d and mark %d, the final log ends at %d", op.ID, row.Head, row.Read, c.head())
+		c.bad(FeedAhead, "feed %d showed head %d and read position %d, but the final log ends at %d", op.ID, row.Head, row.Read, c.head())
 		return
 	}
 	e := &c.log[row.Head-1]
 	if t, ok := c.called[key(e.Sender, e.MsgID)]; ok && t > op.Return {
-		c.bad(FeedAhead, "feed %d showed head %d before that was sent", op.ID, row.Head)
+		c.bad(FeedAhead, "feed %d showed head %d before that entry was sent", op.ID, row.Head)
 	}
 	// The entry that removes a member is the last entry that the member can see.
 	in := slices.ContainsFunc(c.access.spans[op.User], func(s interval) bool {
 		return s.from <= row.Head && (s.to == 0 || row.Head <= s.to) && s.asked <= op.Return
 	})
 	if !in {
-		c.bad(FeedLeak, "feed %d showed head %d to %s, who is no member there", op.ID, row.Head, op.User)
+		c.bad(FeedLeak, "feed %d showed head %d to %s, who was not a member at that entry", op.ID, row.Head, op.User)
 	}
 	if row.MsgNo != e.MsgNo || row.ReadNo != c.messages(row.Read) {
-		c.bad(Unread, "feed %d of %s counts %d messages up to seq %d and %d up to its mark %d, the log has %d and %d",
+		c.bad(Unread, "feed %d of %s counts %d messages up to seq %d and %d up to its read position %d, but the log has %d and %d",
 			op.ID, op.User, row.MsgNo, row.Head, row.ReadNo, row.Read, e.MsgNo, c.messages(row.Read))
 	}
 }
@@ -149,7 +149,8 @@ func (c *conv) marks() {
 			continue
 		}
 		if due := known(read[f.op.User], f.op.Call); f.view[c.name].Read < due.seq {
-			c.bad(MarkLost, "feed %d has %s at mark %d after %s %d had put it at %d", f.op.ID, f.op.User, f.view[c.name].Read, due.what, due.id, due.seq)
+			c.bad(MarkLost,
+				"feed %d has %s at read position %d after %s %d had set it to %d", f.op.ID, f.op.User, f.view[c.name].Read, due.what, due.id, due.seq)
 		}
 	}
 }
@@ -176,7 +177,7 @@ func (c *conv) blocks() {
 			sent, ok := c.called[key(e.Sender, e.MsgID)]
 			seen, certain := firstSight(steps, e.Seq)
 			if e.Message && e.Sender != b.User && ok && sent > b.Return && (end == math.MaxInt64 || certain && seen < end) {
-				c.bad(Blocked, "seq %d of %s was sent after op %d, by which %s blocks him", e.Seq, e.Sender, b.ID, b.User)
+				c.bad(Blocked, "seq %d of %s was sent after op %d, in which %s blocked the sender", e.Seq, e.Sender, b.ID, b.User)
 			}
 		}
 	}

@@ -62,10 +62,10 @@ func Files(r *Report, files []*File, replicas int) {
 	for _, f := range files {
 		r.Files++
 		if f.lost(replicas) {
-			r.add(FileLost, f.Conv, "file %s of seq %d is whole on %q only", f.ID, f.Seq, f.Whole)
+			r.add(FileLost, f.Conv, "file %s of seq %d is complete only on the nodes %q", f.ID, f.Seq, f.Whole)
 		}
 		if f.stays() {
-			r.add(FileStays, f.Conv, "file %s of the erased seq %d is on %q", f.ID, f.Seq, f.Trace)
+			r.add(FileStays, f.Conv, "file %s of the deleted seq %d is still on the nodes %q", f.ID, f.Seq, f.Trace)
 		}
 		for _, d := range f.Downloads {
 			r.Downloads++

@@ -250,7 +250,7 @@ func Porcupine(h *History, finals []Final, budget time.Duration, rep *Report, pa
 			rep.Undecided++
 		case porcupine.Illegal:
 			rep.Sampled += len(ops)
-			rep.add(NonLin, f.Conv, "no order of its %d operations explains what they saw", len(ops))
+			rep.add(NonLin, f.Conv, "the conversation's %d operations are not linearizable", len(ops))
 			if page != nil {
 				page(f.Conv, info)
 			}

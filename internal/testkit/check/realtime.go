@@ -8,7 +8,7 @@ import (
 // shows compares the entries that readers saw with the log. It checks K3 for readers, and the "future" rule of K7.
 func (c *conv) shows(what string, id int64, e Seen, at int64) {
 	if e.Seq == 0 || e.Seq > c.head() {
-		c.bad(Lost, "%s %d showed seq %d, the final log ends at %d", what, id, e.Seq, c.head())
+		c.bad(Lost, "%s %d showed seq %d, but the final log ends at %d", what, id, e.Seq, c.head())
 		return
 	}
 	l := &c.log[e.Seq-1]
@@ -17,7 +17,7 @@ func (c *conv) shows(what string, id int64, e Seen, at int64) {
 		sum = c.sums[key(l.Sender, l.MsgID)]
 	}
 	if sum != e.Sum || l.TimeMS != e.TimeMS || e.Erased && !l.Erased {
-		c.bad(Body, "%s %d showed another entry at seq %d than the final log holds", what, id, e.Seq)
+		c.bad(Body, "%s %d showed an entry at seq %d that differs from the final log", what, id, e.Seq)
 	}
 	if t, ok := c.called[key(l.Sender, l.MsgID)]; ok && t > at {
 		c.bad(Future, "%s %d showed seq %d before it was sent", what, id, e.Seq)
@@ -36,10 +36,10 @@ func (c *conv) reads() {
 			}
 		}
 		if op.Head > c.head() {
-			c.bad(Lost, "read %d named head %d, the final log ends at %d", op.ID, op.Head, c.head())
+			c.bad(Lost, "read %d reported head %d, but the final log ends at %d", op.ID, op.Head, c.head())
 		}
 		if n := len(op.Entries); n > 0 && op.From > 0 && c.access.constant(op.User) && op.Entries[0].Seq != op.From {
-			c.bad(Gap, "read %d asked from %d and began at %d", op.ID, op.From, op.Entries[0].Seq)
+			c.bad(Gap, "read %d requested entries from seq %d but began at seq %d", op.ID, op.From, op.Entries[0].Seq)
 		}
 		c.whole(op)
 		if op.MinSeq > 0 && c.access.constant(op.User) && newest(op) < op.MinSeq {

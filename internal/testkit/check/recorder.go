@@ -157,20 +157,20 @@ func (h *History) take(l line, ops, streams map[int64]int) error {
 	case l.Deliver != nil:
 		i, ok := streams[l.Deliver.Stream]
 		if !ok {
-			return fmt.Errorf("stream %d delivers before it was opened", l.Deliver.Stream)
+			return fmt.Errorf("stream %d delivers an entry before the stream was opened", l.Deliver.Stream)
 		}
 		h.Streams[i].Got = append(h.Streams[i].Got, l.Deliver.Got)
 	case l.Skip != nil:
 		i, ok := streams[l.Skip.Stream]
 		if !ok {
-			return fmt.Errorf("stream %d skips before it was opened", l.Skip.Stream)
+			return fmt.Errorf("stream %d skips entries before the stream was opened", l.Skip.Stream)
 		}
 		s := &h.Streams[i]
 		s.Skips = append(s.Skips, Skip{From: l.Skip.From, To: l.Skip.To, After: len(s.Got)})
 	case l.Live != 0:
 		i, ok := streams[l.Live]
 		if !ok {
-			return fmt.Errorf("stream %d lives before it was opened", l.Live)
+			return fmt.Errorf("stream %d becomes live before the stream was opened", l.Live)
 		}
 		h.Streams[i].Live = true
 	case l.Note != nil:

@@ -44,7 +44,7 @@ func (r *replay) entry(d Delivery) {
 func (r *replay) skip(k Skip) {
 	switch {
 	case !r.s.MaySkip:
-		r.bad(Gap, "stream %d skipped seq %d to %d and had asked for everything", r.s.ID, k.From, k.To)
+		r.bad(Gap, "stream %d skipped seq %d to %d although it had requested every entry", r.s.ID, k.From, k.To)
 	case k.To > r.head():
 		r.bad(Future, "stream %d skipped up to seq %d, and the log ends at %d", r.s.ID, k.To, r.head())
 	case k.From <= r.covered:

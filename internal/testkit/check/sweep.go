@@ -150,7 +150,7 @@ func (c *conv) replicas(f Final) {
 	if n := len(c.log); n > 0 && c.log[n-1].Root != "" {
 		for _, name := range names {
 			if r, ok := f.Roots[name]; ok && r != c.log[n-1].Root {
-				c.bad(Replicas, "%s states root %s, its entries give %s", name, r, c.log[n-1].Root)
+				c.bad(Replicas, "%s reports root %s, but its entries hash to %s", name, r, c.log[n-1].Root)
 			}
 		}
 	}
@@ -176,7 +176,7 @@ func (c *conv) dense() {
 	for i := range c.log {
 		e := &c.log[i]
 		if e.Seq != uint64(i+1) {
-			c.bad(Dense, "place %d holds seq %d", i+1, e.Seq)
+			c.bad(Dense, "log position %d holds seq %d", i+1, e.Seq)
 		}
 		if e.Message {
 			msgs++
@@ -209,14 +209,14 @@ func (c *conv) acks() {
 		at, in := c.byID[key(op.User, op.MsgID)]
 		switch {
 		case op.Outcome == Refused && in && !c.ackedElsewhere(op):
-			c.bad(RefusedR, "op %d (%s) was refused with %s and is at seq %d", op.ID, op.Kind, op.Code, at)
+			c.bad(RefusedR, "op %d (%s) was rejected with %s but is in the log at seq %d", op.ID, op.Kind, op.Code, at)
 		case op.Outcome == Refused:
 		case !in:
 			c.bad(Lost, "op %d (%s %s of %s) was acknowledged at seq %d and is not in the log", op.ID, op.Kind, op.MsgID, op.User, op.Seq)
 		case op.Seq == c.log[at-1].Erases && c.takesBack(&c.log[at-1]): // a former member is told the place of the message
 			c.ackRoot(op)
 		case at != op.Seq:
-			c.bad(Ack, "op %d (%s) was acknowledged at seq %d and is at %d", op.ID, op.MsgID, op.Seq, at)
+			c.bad(Ack, "op %d (%s) was acknowledged at seq %d but is at seq %d", op.ID, op.MsgID, op.Seq, at)
 		default:
 			c.ackFields(op, &c.log[at-1])
 		}
@@ -225,13 +225,13 @@ func (c *conv) acks() {
 
 func (c *conv) ackFields(op *Op, e *Entry) {
 	if op.Sum != e.Sum && !e.Erased {
-		c.bad(Body, "seq %d holds another body than op %d sent", e.Seq, op.ID)
+		c.bad(Body, "seq %d has a body that differs from what op %d sent", e.Seq, op.ID)
 	}
 	if op.MsgNo != 0 && op.MsgNo != e.MsgNo {
-		c.bad(Ack, "op %d was acknowledged with msg_no %d, the log says %d", op.ID, op.MsgNo, e.MsgNo)
+		c.bad(Ack, "op %d was acknowledged with msg_no %d, but the log has %d", op.ID, op.MsgNo, e.MsgNo)
 	}
 	if op.TimeMS != 0 && op.TimeMS != e.TimeMS {
-		c.bad(Ack, "op %d was acknowledged with time %d, the log says %d", op.ID, op.TimeMS, e.TimeMS)
+		c.bad(Ack, "op %d was acknowledged with time %d, but the log has %d", op.ID, op.TimeMS, e.TimeMS)
 	}
 	c.ackRoot(op)
 }
@@ -242,10 +242,10 @@ func (c *conv) ackRoot(op *Op) {
 	switch {
 	case op.Root == "":
 	case op.Size < op.Seq || op.Size > uint64(len(c.log)):
-		c.bad(Ack, "op %d was acknowledged at seq %d under a root of %d entries, the log has %d", op.ID, op.Seq, op.Size, len(c.log))
+		c.bad(Ack, "op %d was acknowledged at seq %d under a root of %d entries, but the log has %d", op.ID, op.Seq, op.Size, len(c.log))
 	default:
 		if e := &c.log[op.Size-1]; e.Root != "" && op.Root != e.Root {
-			c.bad(Ack, "op %d was acknowledged under root %s of %d entries, the log gives %s", op.ID, op.Root, op.Size, e.Root)
+			c.bad(Ack, "op %d was acknowledged under root %s of %d entries, but the log hashes to %s", op.ID, op.Root, op.Size, e.Root)
 		}
 	}
 }

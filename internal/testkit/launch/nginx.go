@@ -42,7 +42,7 @@ func Nginx(ctx context.Context, dir, address string, workers int, http string) (
 	if err := p.Start(); err != nil {
 		return nil, err
 	}
-	err = Until(ctx, "nginx does not listen", func() error {
+	err = Until(ctx, "nginx is not listening yet", func() error {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 		if err != nil && p.Running() {
 			return err

@@ -56,7 +56,7 @@ func (o *Operator) Call(ctx context.Context, method, url string, in, out any) er
 		return fmt.Errorf("%s: %w", url, err)
 	}
 	if resp.StatusCode/100 != 2 {
-		return fmt.Errorf("%s answered %d: %.300s", url, resp.StatusCode, bytes.TrimSpace(b))
+		return fmt.Errorf("%s responded with status %d: %.300s", url, resp.StatusCode, bytes.TrimSpace(b))
 	}
 	if out == nil {
 		return nil
@@ -69,7 +69,7 @@ func (o *Operator) Call(ctx context.Context, method, url string, in, out any) er
 
 // ask tries the nodes in order, each with a timeout, until one succeeds.
 func (o *Operator) ask(ctx context.Context, limit time.Duration, method, path string, in, out any, but string) error {
-	errs := []error{errors.New("no node does it")}
+	errs := []error{errors.New("the request failed on every node")}
 	for _, n := range o.Nodes() {
 		if n.Node == but {
 			continue
@@ -164,7 +164,7 @@ func (o *Operator) Groups(ctx context.Context, verb string, req map[string]any) 
 // Remove removes a node from the cluster and waits until it is gone from the placement map. It retries the request, because
 // there may temporarily be no leader.
 func (o *Operator) Remove(ctx context.Context, id string) error {
-	asked := errors.New("nobody was asked")
+	asked := errors.New("there is no node to send the request to")
 	return Until(ctx, "remove "+id, func() error {
 		s, err := o.Status(ctx)
 		if err != nil {
@@ -180,7 +180,7 @@ func (o *Operator) Remove(ctx context.Context, id string) error {
 		if asked != nil {
 			asked = o.ask(ctx, callMax, http.MethodPost, "/v1/admin/remove", map[string]any{"node": id}, nil, id)
 		}
-		return errors.Join(errors.New("it is still in the map"), asked)
+		return errors.Join(errors.New("the node is still in the placement map"), asked)
 	})
 }
 

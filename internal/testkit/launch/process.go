@@ -62,7 +62,7 @@ func (p *Process) Start() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.run.ended() {
-		return fmt.Errorf("%s runs already", p.Name)
+		return fmt.Errorf("%s is already running", p.Name)
 	}
 	log, err := os.OpenFile(p.Log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {

@@ -209,7 +209,7 @@ func decodeAppend(b []byte, from raft.RPCHeader) (*raft.AppendEntriesRequest, er
 	m.Term, m.PrevLogEntry, m.PrevLogTerm, m.LeaderCommitIndex = c.u64(), c.u64(), c.u64(), c.u64()
 	first, n := c.u64(), int(c.u32())
 	if n > AppendEntriesMax || n*entryFixed > len(c.b) {
-		return nil, fmt.Errorf("invalid entry count %d: %w", n, errFrame)
+		return nil, fmt.Errorf("invalid number of Raft log entries (%d) in a frame: %w", n, errFrame)
 	}
 	if n > 0 {
 		logs := make([]raft.Log, n)
@@ -225,7 +225,7 @@ func decodeAppend(b []byte, from raft.RPCHeader) (*raft.AppendEntriesRequest, er
 			}
 			l.Data = c.take(data)
 			if l.Type > raft.LogConfiguration {
-				return nil, fmt.Errorf("invalid entry type %d: %w", l.Type, errFrame)
+				return nil, fmt.Errorf("invalid Raft log entry type %d: %w", l.Type, errFrame)
 			}
 			if l.Type == raft.LogConfiguration && !validConfiguration(l.Data) {
 				return nil, fmt.Errorf("invalid configuration entry: %w", errFrame)

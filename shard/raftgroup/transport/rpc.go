@@ -34,7 +34,7 @@ func (c *syncCall) decode(k kind, payload []byte) (err error) {
 	case k == kindError:
 		return errors.New(string(payload[:min(len(payload), errorBytesMax)]))
 	case k != c.want:
-		return fmt.Errorf("unexpected response kind %d: %w", k, errFrame)
+		return fmt.Errorf("the peer responded with the unexpected frame type %d: %w", k, errFrame)
 	case k == kindAppendResp:
 		err = decodeAppendResp(payload, header(c.from), &c.appended)
 	case k == kindVoteResp, k == kindPreVoteResp:

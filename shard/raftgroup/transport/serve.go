@@ -78,7 +78,7 @@ func (in *inbound) handle(f frame) error {
 		return in.refuse(f, noGroup)
 	}
 	if (f.kind == kindVote || f.kind == kindPreVote) && g.opts.Stranger != nil && g.opts.Stranger(in.from) {
-		return in.refuse(f, "the candidate has no replica of this Raft group")
+		return in.refuse(f, "the node that requests a vote has no replica of this Raft group")
 	}
 	switch f.kind {
 	case kindVerify:

@@ -274,7 +274,7 @@ func (g *group) Entry(index uint64, into *store.LogEntry) error {
 	}
 	n := len(l.Data) - 4
 	if n < 0 || l.Index != index || entrySum(&e, l.Data[:n]) != binary.BigEndian.Uint32(l.Data[n:]) {
-		return store.Corrupt(g.path, fmt.Errorf("checksum mismatch in entry %d", index))
+		return store.Corrupt(g.path, fmt.Errorf("checksum mismatch in Raft log entry %d", index))
 	}
 	e.Data = l.Data[:n:n]
 	*into = e
@@ -291,7 +291,7 @@ func (g *group) missing(db *raftboltdb.BoltStore, index uint64) error {
 		if errors.Join(err1, err2) != nil || index <= first || index >= last || db.GetLog(index, new(raft.Log)) == nil {
 			return store.ErrNotFound
 		}
-		return store.Corrupt(g.path, fmt.Errorf("entry %d is missing", index))
+		return store.Corrupt(g.path, fmt.Errorf("Raft log entry %d is missing", index))
 	})
 }
 

@@ -86,7 +86,7 @@ func (g *group) encode(b *pebble.Batch, entries []store.LogEntry) (size int, err
 		copy(op.Key, entryKey(key[:0], g.id, e.Index))
 		putEntry(op.Value, op.Key, e)
 		if err := op.Finish(); err != nil {
-			return 0, fmt.Errorf("append: %w", err)
+			return 0, fmt.Errorf("append to the Raft log: %w", err)
 		}
 	}
 	return size, nil
@@ -162,7 +162,7 @@ func (g *group) vanished(index uint64) error {
 	if index < g.first || index > g.last {
 		return store.ErrNotFound
 	}
-	return store.Corrupt(fmt.Sprintf("entry %d of group %d is missing", index, g.id), nil)
+	return store.Corrupt(fmt.Sprintf("Raft log entry %d of group %d is missing", index, g.id), nil)
 }
 
 // DeleteRange implements [store.GroupLog].
@@ -177,7 +177,7 @@ func (g *group) DeleteRange(minIndex, maxIndex uint64) error {
 	b := g.l.db.NewBatch()
 	defer g.l.release(b)
 	if err := b.DeleteRange(entryKey(nil, g.id, lo), entryKey(nil, g.id, hi+1), nil); err != nil {
-		return fmt.Errorf("delete: %w", err)
+		return fmt.Errorf("delete Raft log entries: %w", err)
 	}
 	g.l.mu.Lock()
 	err = g.shrink(first, last)
@@ -243,7 +243,7 @@ func (g *group) Set(key, val []byte) error {
 	b := g.l.db.NewBatch()
 	defer g.l.release(b)
 	if err := b.Set(k, v, nil); err != nil {
-		return fmt.Errorf("set: %w", err)
+		return fmt.Errorf("write Raft metadata value: %w", err)
 	}
 	g.l.turn.Lock()
 	err := g.l.apply(b)

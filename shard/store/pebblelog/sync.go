@@ -174,7 +174,7 @@ func (l *pebbleLog) Drop(id shard.GroupID) error {
 	lower := binary.BigEndian.AppendUint32(nil, uint32(id))
 	upper := binary.BigEndian.AppendUint32(nil, uint32(id)+1)
 	if err := b.DeleteRange(lower, upper, nil); err != nil {
-		return fmt.Errorf("drop: %w", err)
+		return fmt.Errorf("delete the Raft log of a group: %w", err)
 	}
 	l.turn.Lock()
 	l.mu.Lock()

@@ -139,7 +139,7 @@ func (l *segLog) Group(id shard.GroupID) (store.GroupLog, error) {
 		return nil, err
 	}
 	if len(l.groups) >= groupsMax {
-		return nil, fmt.Errorf("a log can hold at most %d groups", groupsMax)
+		return nil, fmt.Errorf("the log store can hold at most %d Raft groups", groupsMax)
 	}
 	return l.group(id), nil
 }

@@ -235,7 +235,7 @@ func (r *replay) finish() error {
 		g := r.l.groups[id]
 		for i := range g.at {
 			if g.at[i].seg == nil {
-				return store.Corrupt(fmt.Sprintf("entry %d of group %d is missing", g.first+uint64(i), id), nil)
+				return store.Corrupt(fmt.Sprintf("Raft log entry %d of group %d is missing", g.first+uint64(i), id), nil)
 			}
 			g.at[i].seg.live += int64(g.at[i].n)
 		}
@@ -267,7 +267,7 @@ func (r *replay) record(rec *record, at pos) error {
 		}
 	case kindBounds:
 		if !g.setBounds(e.Index, e.Term) {
-			return bad("log bounds out of order")
+			return bad("the recorded first and last log indexes are out of order")
 		}
 	case kindStable:
 		key, val, ok := readStable(e.Data)

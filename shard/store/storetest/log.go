@@ -333,11 +333,11 @@ func testDurable(t *testing.T, open Opener) {
 		select {
 		case d := <-told:
 			if d <= last || d > 3 {
-				t.Fatalf("told of %d after %d", d, last)
+				t.Fatalf("notified of durable index %d after index %d", d, last)
 			}
 			last = d
 		case <-deadline:
-			t.Fatal("never told that 3 is durable")
+			t.Fatal("never notified that index 3 is durable")
 		}
 	}
 	if d := g.DurableIndex(); d != 3 {

@@ -76,6 +76,6 @@ func RunPurge(t *testing.T, dir string, open Opener) {
 	check(l)
 	mustClose(t, l)
 	if err := l.Purge(); err == nil {
-		t.Error("a closed log was purged")
+		t.Error("Purge succeeded on a closed log")
 	}
 }

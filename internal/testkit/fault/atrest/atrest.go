@@ -43,7 +43,7 @@ func Flip(rnd *rand.Rand, path string, lo, hi float64) (string, error) {
 	defer func() { _ = f.Close() }()
 	n, err := used(f)
 	if err != nil || n == 0 {
-		return "", errors.Join(err, fmt.Errorf("%s holds nothing", path))
+		return "", errors.Join(err, fmt.Errorf("%s contains no data to corrupt", path))
 	}
 	at := int64((lo + rnd.Float64()*(hi-lo)) * float64(n))
 	at = min(at, n-1)
