@@ -81,7 +81,7 @@ The following forms do not need a running cluster:
 	fs.Var(&f.every, "every", "interval between incremental backups (requires --follow)")
 	fs.Var(&f.fullEvery, "full-every", "interval between full backups (requires --follow)")
 	fs.Var(&f.keep, "keep", "how far back restores must stay possible, such as 14d; backups not needed for that are deleted (default: keep all)")
-	fs.Var(&f.rate, "rate", "maximum bytes per second to read from the cluster, such as 50MiB (0 = unlimited)")
+	fs.Var(&f.rate, "rate", "maximum bytes per second for reading snapshots and files from the cluster, such as 50MiB (0 = unlimited)")
 	fs.StringArrayVar(&f.recipients, "recipient", nil, "encrypt the backup to this age public key, or to the keys in this file (repeatable)")
 	fs.BoolVar(&f.deep, "deep", false, "with \"backup verify\", also run a test restore and check every restored conversation")
 	identityFlag(fs)

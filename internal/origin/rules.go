@@ -70,8 +70,8 @@ func (r *Rules) add(text string) error {
 	case err != nil:
 		return advise(text, err)
 	case o.scheme == "ws" || o.scheme == "wss":
-		return advise("http"+strings.TrimPrefix(o.String(),
-			"ws"), errors.New("an origin must use the scheme of the web page (http or https), not the WebSocket scheme (ws or wss)"))
+		return advise("http"+strings.TrimPrefix(o.String(), "ws"),
+			errors.New("an origin must use the scheme of the web page (http or https), not the WebSocket scheme (ws or wss)"))
 	case strings.Contains(o.host, "*"):
 		return errors.New("the wildcard * can replace only the whole host or its first label, as in https://*.example.com")
 	}
