@@ -31,10 +31,10 @@ const (
 // Registrations returns the valid values of the auth.registration setting.
 func Registrations() []string { return []string{Open, Invite, Closed} }
 
-// accessTTL is the lifetime of an access token. Its session is still checked on every use.
+// accessTTL is the lifetime of an access token. The token's session is still checked every time the token is used.
 const accessTTL = 10 * time.Minute
 
-// proposeWait is the timeout for changing an account, including leader changes.
+// proposeWait is the timeout for changing an account, including the time spent waiting for a new Raft leader.
 const proposeWait = 10 * time.Second
 
 // Store gives access to the replicated state. A node's router implements it.
@@ -73,7 +73,7 @@ type Service struct {
 	names       nameCache
 	circles     *lru.Cache[reads.CircleQuery, circle]
 	invitations invitationLimits
-	unseen      chan chat.UserID // the users of externally issued tokens whose accounts are due to be checked
+	unseen      chan chat.UserID // the users with externally issued tokens who are waiting for an account check
 }
 
 // New returns a Service.
@@ -131,7 +131,7 @@ func (s *Service) readAll(ctx context.Context, op string, reads []router.GroupRe
 	return nil
 }
 
-// do proposes a command to the Raft group that owns key, and waits for the result. A rejection is returned as an error.
+// do proposes a command to the Raft group that owns `key`, and waits for the result. A rejection is returned as an error.
 func (s *Service) do(ctx context.Context, op, key string, cmd fsm.Command) (fsm.Result, error) {
 	type answer struct {
 		r   fsm.Result
@@ -202,7 +202,7 @@ func (s *Service) grant(a *user.Account, opened user.Session) (Grant, error) {
 	}, err
 }
 
-// Login signs a device in with a password. name is a user name or one of the user's email addresses.
+// Login signs a device in with a password. The argument `name` is a user name or one of the user's email addresses.
 func (s *Service) Login(ctx context.Context, name, password string, d Device) (Grant, error) {
 	u, err := s.named(ctx, name, wire.Linearizable)
 	if err != nil {
@@ -236,10 +236,10 @@ func (s *Service) attempt(ctx context.Context, u chat.UserID, password, address 
 	return a, err
 }
 
-// candidate reads the account for a user name from a sign-in form. The name may be invalid.
+// candidate reads the account for a user name from a sign-in form. The caller does not have to validate the name first.
 func (s *Service) candidate(ctx context.Context, u chat.UserID, level wire.Level) (user.Known, error) {
 	if !user.ValidName(u) {
-		_, err := ask(ctx, s, user.AccountQuery{User: "nobody", Level: level}) // take as long as for a valid name
+		_, err := ask(ctx, s, user.AccountQuery{User: "nobody", Level: level}) // an invalid name must take as long as a valid one
 		return user.Known{}, err
 	}
 	return ask(ctx, s, user.AccountQuery{User: u, Level: level})
@@ -289,8 +289,8 @@ func (s *Service) End(ctx context.Context, u chat.UserID, device chat.DeviceID, 
 	return err
 }
 
-// ended is called after an attempt to revoke sessions of a user. It invalidates the cache even if err is not nil, because the
-// attempt may still have succeeded.
+// ended is called after an attempt to revoke sessions of a user. It invalidates the session cache even if the attempt returned an error,
+// because the revocation may still have been applied.
 func (s *Service) ended(u chat.UserID, err error) {
 	s.recent.forget(u)
 	if err == nil && s.deps.SignedOut != nil {
@@ -319,9 +319,9 @@ func (s *Service) HasPassword(ctx context.Context, u chat.UserID) (bool, error) 
 	return known.Password != "", err
 }
 
-// ChangePassword sets a new password, and revokes the sessions of all other devices. A user who signed in with a link and has
-// no password yet can omit the old one. An externally issued token is not sufficient for that, because the password would
-// outlive the token.
+// ChangePassword sets a new password, and revokes the sessions of all other devices. A user who signed in with a link and has no password
+// yet can omit the old one. A user who signed in with an externally issued token cannot omit it, because the new password would outlive
+// that token.
 func (s *Service) ChangePassword(ctx context.Context, who auth.Principal, was, password, address string) error {
 	if may, err := s.MayHavePassword(ctx, who.User); !may {
 		return cmp.Or[error](err, errNoPasswords)
@@ -352,7 +352,7 @@ func (s *Service) confirm(ctx context.Context, who auth.Principal, password, add
 	return a, err
 }
 
-// randomID returns a version 4 UUID. It has no timestamp, so it never expires as a client ID.
+// randomID returns a version 4 UUID. Such a UUID has no timestamp, so it never expires when it is used as an idempotency key.
 func randomID() (id chat.ClientID) {
 	_, _ = rand.Read(id[:]) // never fails
 	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// Add creates an account on behalf of an operator. If the name is already in use with external tokens, Add gives that user the
-// password. If password is "", the user cannot sign in with a password yet.
+// Add creates an account on behalf of an operator. If a user already connects under this name with externally issued tokens, Add sets the
+// password for that user. If password is "", the user cannot sign in with a password yet.
 func (s *Service) Add(ctx context.Context, name, password string, admin bool) (*user.Account, error) {
 	u := chat.UserID(strings.ToLower(name))
 	var flags user.Flags

@@ -25,7 +25,7 @@ const (
 	leaveEvery   = 10 * time.Second
 	leaveAtMost  = time.Minute // the time limit per user in one round
 	leaveDevice  = conv.DeletedDevice
-	successorAsk = 3 // the number of attempts to leave, because membership can change concurrently
+	successorAsk = 3 // the maximum attempts to leave a conversation whose members keep changing
 )
 
 // Delete permanently deletes an account and removes the user from their conversations. The name can never be registered again.
@@ -51,8 +51,8 @@ func (s *Service) DeleteOwn(ctx context.Context, who auth.Principal, password, a
 	return s.Delete(ctx, who.User)
 }
 
-// FinishDeletions periodically completes deletions that were interrupted, by removing the deleted users from their
-// conversations. It runs until ctx is canceled. led returns the Raft groups that this node leads.
+// FinishDeletions periodically completes deletions that were interrupted, by removing the deleted users from their conversations. It runs
+// until ctx is canceled. The function `led` returns the Raft groups that this node leads.
 func (s *Service) FinishDeletions(ctx context.Context, led func() []shard.GroupID) {
 	for range mono.Ticks(ctx, leaveEvery) {
 		if s.deps.Store.Level() < fsm.LevelOf(fsm.TagDeleteUser) {
@@ -112,9 +112,9 @@ func (s *Service) leaveGroup(ctx context.Context, u chat.UserID, g shard.GroupID
 	}
 }
 
-// memberships returns the conversations in a Raft group that a deleted user still has to leave. A direct conversation cannot be
-// left, so it is blocked instead. Below feature level 3 it is skipped, because a block would prevent the other user from
-// deleting messages.
+// memberships returns the conversations in a Raft group that a deleted user still has to leave. A direct conversation cannot be left, so it
+// is blocked instead. Below feature level 3, direct conversations are skipped, because a block would prevent the other user from deleting
+// messages.
 func (s *Service) memberships(ctx context.Context, u chat.UserID, g shard.GroupID) (all []chat.ConvID, err error) {
 	for q, more := (reads.FeedQuery{User: u}), true; more; {
 		parts, err := s.askGroups(ctx, opDelete, []shard.GroupID{g}, q.Request)

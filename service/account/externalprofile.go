@@ -52,8 +52,8 @@ func (s *Service) Provision(ctx context.Context, u chat.UserID, c ExternalProfil
 		_, err := s.do(ctx, "provision", string(u), user.SetIdentity{User: u, Identity: id})
 		return err
 	}
-	// Record administrator rights before granting them, and clear the record after revoking them. A failure in between then never
-	// leaves rights that the provider cannot revoke.
+	// Record that the provider granted administrator rights before granting them, and clear that record only after revoking them. A failure
+	// between the two steps then never leaves rights that the provider cannot revoke.
 	id.Known, id.Admin = true, id.Admin || c.Admin != nil && *c.Admin
 	if err := save(); err != nil {
 		return err
@@ -141,13 +141,14 @@ func (s *Service) followAddress(ctx context.Context, u chat.UserID, address stri
 
 // reserve creates an account for a user who is being disabled before their first sign-in.
 func (s *Service) reserve(ctx context.Context, u chat.UserID) error {
-	// An operator who enters an email address means its owner, and would wrongly believe that the owner is locked out.
+	// An operator who enters an email address wants to disable the user who owns that address. Disabling a new account with the address as
+	// its ID would make the operator believe that this user is locked out.
 	if owner, err := s.named(ctx, string(u), wire.Linearizable); err != nil {
 		return err
 	} else if !strings.EqualFold(string(owner), string(u)) {
 		return chat.E("disable", chat.NotFound, "no account has this ID, but it is an email address of the user "+string(owner)+"; disable that user instead", nil)
 	}
-	// The same applies to a name with uppercase letters, because sign-in ignores case.
+	// A name with uppercase letters would mislead the operator in the same way, because sign-in ignores case.
 	if lower := chat.UserID(strings.ToLower(string(u))); lower != u {
 		if known, err := s.account(ctx, lower); err != nil {
 			return err

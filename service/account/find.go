@@ -18,8 +18,8 @@ const (
 
 	findWait = 3 * time.Second // how long to wait for the Raft groups; longer than an election
 
-	// The users who share a conversation with the caller are cached briefly, so that only the first keystroke of a search reads
-	// them.
+	// The list of users who share a conversation with the caller is cached briefly, so that only the first keystroke of a search has to
+	// read it.
 	circleLife      = 10 * time.Second
 	circlesBytesMax = 32 << 20
 )
@@ -32,7 +32,7 @@ type Search struct {
 	Limit int         // at most [usersearch.FoundMax]
 }
 
-// FindPeople returns the best matches. partial is true if a Raft group did not respond, so that matches may be missing.
+// FindPeople returns the best matches. The result `partial` is true if a Raft group did not respond, so that matches may be missing.
 func (s *Service) FindPeople(ctx context.Context, search Search) (found []usersearch.Person, partial bool, err error) {
 	if err := s.needLevel3(opFind); err != nil {
 		return nil, false, err
@@ -50,8 +50,8 @@ func (s *Service) FindPeople(ctx context.Context, search Search) (found []userse
 	return found, partial || c.partial, err
 }
 
-// Addresses returns the email addresses that identity providers supplied for the given users. It includes only users with
-// opaque IDs whom everyone may find. The addresses only help to tell users apart, so read errors are ignored.
+// Addresses returns the email addresses that identity providers supplied for the given users. A user is included only if the user's ID is
+// opaque and everyone may find the user. The addresses only help to tell users apart, so read errors are ignored.
 func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.UserID]string {
 	if s.deps.Findable != usersearch.Everyone || s.needLevel3(opFind) != nil {
 		return nil
@@ -109,7 +109,8 @@ func byGroup(m *shard.Map, keys []fsm.UserKey) map[shard.GroupID][]fsm.UserKey {
 	return all
 }
 
-// readSome sends the queries that ask builds from the placement map, and calls take for each response that arrives in time.
+// readSome sends the queries that the function `ask` builds from the placement map. It calls the function `take` for each response that
+// arrives in time.
 func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.GroupRead, error), take func(answer []byte) error) (partial bool, err error) {
 	parts, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) {
 		parts, err := ask(m)
@@ -131,7 +132,8 @@ func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.G
 	return partial, nil
 }
 
-// circle is the union of the [reads.Circle] results of all Raft groups, with sorted lists.
+// circle holds the users who share a conversation with the caller or have blocked the caller. It is the union of the [reads.Circle] results
+// of all Raft groups, with sorted lists.
 type circle struct {
 	reads.Circle
 	partial bool

@@ -16,8 +16,8 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// The values of the auth.inviters setting. If registration requires an invitation, this setting determines whose conversation
-// invitations can also create accounts.
+// The values of the auth.inviters setting. If registration requires an invitation, this setting determines which users can invite a person
+// who has no account yet. An invitation to a conversation from such a user can also create an account.
 const (
 	Members = "members" // any user who may invite others to a conversation
 	Admins  = "admins"  // only the administrators of the cluster
@@ -26,11 +26,12 @@ const (
 const (
 	opInvitation = "invitation"
 
-	// Rate limits for invitation lookups per IP address. They allow a whole office to open the same link at the same time.
+	// Rate limits for invitation lookups per IP address. The limits are high enough for a whole office to open the same link at the same
+	// time.
 	previewsPerSecond, previewsAtOnce = 10, 200
 	wrongCodesPerMinute               = 30
 
-	seatTriesMax = 64 // matches the number of password hashes that may be queued
+	seatTriesMax = 64 // equals the number of password hash computations that may be queued
 )
 
 // invitationLimits limit the reads that unauthenticated callers can cause.
@@ -121,14 +122,14 @@ func (s *Service) admitByLink(ctx context.Context, link Link, address string) (a
 	}
 }
 
-// takeSeat reserves one use of a link for a new account, and returns the handle that records the reservation. The conversation
-// counts a use only when the account joins, so without a reservation many users could register concurrently with a single-use
-// link. Seats are numbered downward from the remaining uses, and each is assigned once.
+// takeSeat reserves one use of a link for a new account, and returns the name of the row (the handle) that records the reservation. The
+// conversation counts a use only when the account joins, so without a reservation many users could register concurrently with a single-use
+// link. The reservations (seats) are numbered downward from the number of remaining uses, and each number is assigned only once.
 func (s *Service) takeSeat(ctx context.Context, link Link, left uint32, u chat.UserID) (string, error) {
 	sum := sha256.Sum256([]byte(string(link.Conv) + "/" + link.Code))
 	for seat := left; left-seat < seatTriesMax; seat-- {
 		handle := fmt.Sprintf("join:%x:%d", sum[:16], seat)
-		if seat == 1 { // the last seat can be taken over from a failed attempt
+		if seat == 1 { // the last reservation can be taken over from a failed registration
 			return handle, s.claim(ctx, handle, u)
 		}
 		if _, err := s.do(ctx, "register", handle, user.ClaimHandle{Handle: handle, User: u}); chat.CodeOf(err) != chat.Exists {
@@ -138,7 +139,7 @@ func (s *Service) takeSeat(ctx context.Context, link Link, left uint32, u chat.U
 	return "", &chat.Error{Op: "register", Code: chat.Busy, Msg: "too many people are using this invitation right now; try again", RetryAfter: time.Second}
 }
 
-// join adds a new user to the link's conversation and returns its ID, or "" on failure. The account is kept in either case.
+// join adds a new user to the link's conversation and returns the conversation's ID, or "" on failure. The account is kept in either case.
 func (s *Service) join(ctx context.Context, link Link, u chat.UserID, device chat.DeviceID) chat.ConvID {
 	_, err := s.do(ctx, "join", string(link.Conv), conv.Accept{Conv: link.Conv, User: u, Device: device, ClientID: randomID(), Hash: link.hash()})
 	if err != nil && chat.CodeOf(err) != chat.AlreadyMember {

@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// The device ID of an API key is "key-" followed by random hexadecimal digits. Its length distinguishes keys from release
-// 0.2.0, which can be derived from the secret and the session, from later keys, which cannot.
+// The device ID of an API key is "key-" followed by random hexadecimal digits. The length of the device ID shows whether release 0.2.0
+// issued the key. Keys from that release can be derived from the token secret and the session, but later keys cannot.
 const (
 	keyDevice         = "key-"
 	keyDeviceBytes    = 5
@@ -23,8 +23,8 @@ const (
 	keepKeysEvery = 2 * time.Second
 )
 
-// keyHandle returns the name of the row that records an issued API key. Such rows (handles) exist at feature level 2 or later,
-// like bots.
+// keyHandle returns the name of the row that records an issued API key. These rows are called handles. Like bots, they require feature
+// level 2 or later.
 func (s *Service) keyHandle(key string) string { return "key:" + auth.KeyDigest(s.deps.Cluster, key) }
 
 // openKey creates a session for a bot and returns its API key.
@@ -56,8 +56,8 @@ func (s *Service) noteHandle(ctx context.Context, op, handle string, u chat.User
 	return err
 }
 
-// KeyKept reports whether this cluster has issued an API key, regardless of the secret that signed it. It is the Kept function
-// of [auth.Verifier].
+// KeyKept reports whether this cluster has issued an API key, regardless of which token secret signed the key. It is the Kept function of
+// [auth.Verifier].
 func (s *Service) KeyKept(key string) (bool, error) {
 	if s.deps.Store.Level() < fsm.Level2 {
 		return false, nil
@@ -71,7 +71,7 @@ func (s *Service) KeyKept(key string) (bool, error) {
 	return u != "", nil
 }
 
-// KeepKeys records the API keys that nodes of release 0.2.0 have issued, until ctx is canceled. It scans at startup, when the
+// KeepKeys records the API keys that nodes of release 0.2.0 have issued, until ctx is canceled. It scans for such keys at startup, when the
 // feature level rises, and when the secret is rotated. After a rotation it uses the previous secret too.
 func (s *Service) KeepKeys(ctx context.Context) {
 	secrets, done := []*auth.HS256{s.deps.Secret()}, fsm.Level(0)
@@ -109,8 +109,8 @@ func (s *Service) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) 
 	return failed
 }
 
-// keepReleased records the API key of one session. It does so only once, because keys derived from later secrets were never
-// issued.
+// keepReleased records the API key that release 0.2.0 issued for one session. It does so only once per session, because a key derived from
+// a later token secret was never issued.
 func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets []*auth.HS256) error {
 	const op = "keep a key"
 	done := fmt.Sprintf("key-kept:%s:%s:%d", t.User, t.Device, t.Epoch)

@@ -68,8 +68,8 @@ func (s *Service) EndCheck(ctx context.Context, c user.EndCheck) error {
 	return err
 }
 
-// EndLinked revokes all SSO sessions whose link has the given name and was issued no later than issuedS. It returns the
-// affected users.
+// EndLinked revokes the SSO sessions that have the given link name, which identifies a user or a sign-in at the identity provider. Only
+// sessions issued no later than issuedS are revoked. It returns the affected users.
 func (s *Service) EndLinked(ctx context.Context, name []byte, issuedS int64) (users []chat.UserID, err error) {
 	if err := s.AllowsProviders(); err != nil {
 		return nil, err
@@ -93,8 +93,8 @@ var errNoPasswords = chat.E("sign in", chat.Forbidden, "password sign-in is disa
 // TakesPasswords reports whether password sign-in is enabled.
 func (s *Service) TakesPasswords() bool { return !s.deps.NoPasswords }
 
-// MayHavePassword reports whether a user may set a password. Users of an identity provider may not, because the password would
-// keep working after the provider removed them.
+// MayHavePassword reports whether a user may set a password. Users of an identity provider may not, because the password would keep working
+// after the provider removed the user.
 func (s *Service) MayHavePassword(ctx context.Context, u chat.UserID) (bool, error) {
 	if s.deps.NoPasswords {
 		return false, nil
@@ -103,5 +103,5 @@ func (s *Service) MayHavePassword(ctx context.Context, u chat.UserID) (bool, err
 	if err != nil || !id.Known {
 		return err == nil, err
 	}
-	return s.HasPassword(ctx, u) // unless an operator has given the user one
+	return s.HasPassword(ctx, u) // unless an operator has already set a password for the user
 }

@@ -29,7 +29,7 @@ const (
 	unseenAgain    = time.Second // the delay after a failed check
 )
 
-// [Service.Watch] pauses between batches. Processing 10,000 connections without a pause would delay messages by several
+// [Service.Watch] pauses between batches of connections. Processing 10,000 connections without a pause would delay messages by several
 // milliseconds.
 const (
 	watchAtOnce = 256
@@ -37,7 +37,8 @@ const (
 	watchSpread = watchEvery / 8 // the maximum total of the pauses in one round
 )
 
-// recent caches whether sessions are valid. It has two generations; when the young one is full, the old one is discarded.
+// recent caches whether sessions are valid. The cache has a young and an old generation. When the young generation is full, the old
+// generation is discarded.
 type recent struct {
 	mu         sync.Mutex // guards both maps
 	young, old map[user.SessionID]seen
@@ -113,7 +114,7 @@ func (s *Service) Live(p auth.Principal) error {
 	return nil
 }
 
-// live reads which of the given sessions, all in one Raft group, are still valid.
+// live reads which of the given sessions are still valid. All of the sessions must belong to one Raft group.
 func (s *Service) live(ctx context.Context, ids []user.SessionID) ([]bool, error) {
 	at := s.deps.Now()
 	live, err := ask(ctx, s, user.LiveQuery{Sessions: ids})
@@ -159,8 +160,8 @@ func (s *Service) Watch(ctx context.Context, sockets Sockets) {
 	}
 }
 
-// strangerDue reports whether a user with an external token should be included in this round's batched check. A user's first
-// check, which also reserves the name, and all checks below feature level 3 use separate reads instead.
+// strangerDue reports whether a user with an external token should be included in this round's batched check. A user's first check, which
+// also reserves the user name, uses a separate read instead. So do all checks below feature level 3.
 func (s *Service) strangerDue(sockets Sockets, id user.SessionID) bool {
 	now := s.deps.Now()
 	last, known := s.recent.last(id)
@@ -176,7 +177,8 @@ func (s *Service) strangerDue(sockets Sockets, id user.SessionID) bool {
 	return false
 }
 
-// check closes the connections of those sessions, all in one Raft group, that have been revoked.
+// check closes the connections of the given sessions if those sessions have been revoked. All of the sessions must belong to one Raft
+// group.
 func (s *Service) check(ctx context.Context, sockets Sockets, ids []user.SessionID) {
 	ctx, cancel := context.WithTimeout(ctx, liveWait)
 	defer cancel()
@@ -238,8 +240,8 @@ func (s *Service) lookLater(u chat.UserID) {
 	}
 }
 
-// LookAtUsers checks the accounts of users with external tokens until ctx is canceled. It caches whether they are disabled, and
-// reserves their names.
+// LookAtUsers checks the accounts of users with external tokens until ctx is canceled. It caches whether each user is disabled, and
+// reserves the user's name so that no one else can register it.
 func (s *Service) LookAtUsers(ctx context.Context) {
 	var wg sync.WaitGroup
 	for range unseenInFlight {

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// Display names are stored with their users, across all Raft groups. The names in a large channel are cached briefly, so that
-	// only the first keystroke of a search reads them.
+	// Each display name is stored in its user's Raft group, so the names of a channel's members are spread over all groups. The names in a
+	// large channel are cached briefly, so that only the first keystroke of a search reads them.
 	namesLife = 30 * time.Second
 	namesMax  = 1 << 16
 
@@ -31,14 +31,14 @@ type Member struct {
 	User chat.UserID
 	Role chat.Role
 	Name string
-	// Invited is true if no one has registered this user name yet. Registering it does not make that user a member.
+	// Invited is true if no one has registered this user name yet. A user who registers the name later does not become a member.
 	Invited bool
 
 	key string // the normalized text for searching and sorting
 }
 
-// FindMembers returns the members whose display name or ID contains every word of text, and the total number of members. Owners
-// and admins come first, and each role is sorted by name. Case and accents are ignored.
+// FindMembers returns the members whose display name or ID contains every word of `text`, and the total number of members. Owners and
+// admins come first, and members with the same role are sorted by name. Case and accents are ignored.
 func (s *Service) FindMembers(ctx context.Context, conv chat.ConvID, asker chat.UserID, text string) (found []Member, count int, err error) {
 	if err := s.needLevel3("members"); err != nil {
 		return nil, 0, err

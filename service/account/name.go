@@ -48,8 +48,8 @@ func FitName(given string) string {
 	}), " ")
 }
 
-// lookAlikes maps each alphabet to the letters of the other two that look like its own. Latin i is not listed for Cyrillic,
-// because users type it when their keyboard has no Ukrainian і or Caucasian ӏ.
+// lookAlikes maps each of the Latin, Greek and Cyrillic alphabets to the letters from the other two alphabets that look like its own
+// letters. Latin i is not listed for Cyrillic, because users type it when their keyboard has no Ukrainian і or Caucasian ӏ.
 var lookAlikes = map[*unicode.RangeTable]string{
 	unicode.Latin:    "аеорсухіјѕһԁԛԝӏАВЕКМНОРСТХУІЈЅӀ" + "ονιρυαΑΒΕΖΗΙΚΜΝΟΡΤΥΧ",
 	unicode.Cyrillic: "aeopcyxABEKMHOPCTX" + "οΑΒΓΕΗΚΜΟΠΡΤΦΧ",
@@ -77,7 +77,7 @@ func disguised(word string) bool {
 	return false
 }
 
-// label normalizes the name of a device, an API key or a contact. It rejects a name that is too long with the code tooLong.
+// label normalizes the name of a device, an API key or a contact. If the name is too long, it returns an error with the code `tooLong`.
 func (s *Service) label(of, given string, tooLong chat.Code) (string, error) {
 	name := cleanName(given)
 	switch bytesMax := user.NameBytesMax(s.deps.Store.Level()); {

@@ -13,9 +13,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A session cannot be created or refreshed while its user's Raft group has no quorum. An administrator then gets a pass
-// instead, which is checked against any reachable replica. That replica may be out of date, so a pass only allows viewing the
-// cluster's health (ADR 0031).
+// A session cannot be created or refreshed while its user's Raft group has no quorum. An administrator then gets a restricted token
+// instead, called a pass, which is checked against any reachable replica. That replica may be out of date, so a pass only allows viewing
+// the cluster's health (ADR 0031).
 const (
 	passPrefix = "cno_"
 	passTTL    = time.Hour
@@ -32,7 +32,7 @@ type pass struct {
 // Trust returns an error if the reachable replicas of a user's account may be too far out of date.
 type Trust func(context.Context, chat.UserID) error
 
-// IsPass reports whether a bearer token has the format of a pass.
+// IsPass reports whether a bearer token has the format of a pass, the restricted token that administrators get while there is no quorum.
 func IsPass(token string) bool { return strings.HasPrefix(token, passPrefix) }
 
 // PassByPassword returns a pass for an administrator, or "" if the quorum is available and [Service.Login] should be used.
@@ -112,7 +112,7 @@ func (s *Service) issue(ctx context.Context, p pass) (string, error) {
 	return token, nil
 }
 
-// quorumLost reports whether the linearizable reads that a sign-in with this name needs are failing.
+// quorumLost reports whether a sign-in with this name is impossible because its linearizable reads are failing.
 func (s *Service) quorumLost(ctx context.Context, name string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, quorumWait)
 	defer cancel()

@@ -14,9 +14,9 @@ func (s *Service) Profile(ctx context.Context, u chat.UserID) ([]byte, error) {
 	return ask(ctx, s, user.ProfileQuery{User: u})
 }
 
-// Unknown reports whether the user by should be told that no one has signed in with the name u, which may be a typo. To prevent
-// user enumeration, each caller is told about only a few names and is then throttled. The name can still belong to a user of an
-// identity provider who has never connected.
+// Unknown reports whether the caller `by` should be told that no one has signed in with the name `u`, which may be a typo. To prevent user
+// enumeration, each caller is told about only a few names and is then throttled. An unknown name can still belong to a user of an identity
+// provider who has never connected.
 func (s *Service) Unknown(ctx context.Context, by, u chat.UserID) bool {
 	if !user.ValidName(u) {
 		return false
@@ -25,8 +25,8 @@ func (s *Service) Unknown(ctx context.Context, by, u chat.UserID) bool {
 	return err == nil && !known.Exists && s.MayTellUnknown(by, u)
 }
 
-// MayTellUnknown reports whether the user by may be told that the name u has no account. If so, it counts toward that user's
-// throttling.
+// MayTellUnknown reports whether the caller `by` may be told that the name `u` has no account. A true result counts toward the caller's
+// throttling limit.
 func (s *Service) MayTellUnknown(by, u chat.UserID) bool {
 	if !user.ValidName(u) {
 		return false
@@ -57,7 +57,7 @@ func (s *Service) SetSetting(ctx context.Context, u chat.UserID, name string, va
 	return err
 }
 
-// Contacts returns up to [user.ListMax] of a user's contacts, starting after the ID after.
+// Contacts returns up to [user.ListMax] of a user's contacts, starting after the user ID given in `after`.
 func (s *Service) Contacts(ctx context.Context, u, after chat.UserID) ([]user.Contact, error) {
 	return ask(ctx, s, user.ContactsQuery{User: u, After: after})
 }

@@ -76,8 +76,8 @@ func (s *Service) isRetry(ctx context.Context, u chat.UserID, request chat.Clien
 	return err == nil && known.Exists && known.Request == request
 }
 
-// admission consumes an invitation for a user name, and returns the handle that records this. It is nil if no invitation is
-// needed.
+// admission consumes an invitation for a user name, and returns the handle (a stored row) that records the use. The handle is nil if no
+// invitation is needed.
 type admission func(ctx context.Context, u chat.UserID) (handle string, err error)
 
 // allows checks that a registration is permitted, without consuming its invitation yet.
@@ -161,8 +161,9 @@ func (s *Service) add(ctx context.Context, u chat.UserID, r Registration, flags 
 	return &user.Account{User: u, Flags: flags, Password: hash}, err
 }
 
-// useInvitation consumes an invitation, if one is needed, and returns its handle. Two concurrent requests for the same name can
-// both hold that handle, so each also records a handle of its own for [Service.giveBack].
+// useInvitation consumes an invitation, if one is needed, and returns the handle (a stored row) that records the use. Two concurrent
+// requests for the same user name can both hold that handle, so each request also stores a handle of its own, which [Service.giveBack]
+// checks.
 func (s *Service) useInvitation(ctx context.Context, admit admission, u chat.UserID, request chat.ClientID) (string, error) {
 	if admit == nil {
 		return "", nil
@@ -182,8 +183,8 @@ func usedBy(invitation string, request chat.ClientID) string {
 	return invitation + ":" + request.String()
 }
 
-// giveBack releases the invitation of a request that lost the name to a concurrent request, unless the winner used the same
-// invitation. If this fails, the invitation stays consumed.
+// giveBack releases a request's invitation after a concurrent request has registered the same user name first. The invitation stays
+// consumed if the other request used it too, or if the release fails.
 func (s *Service) giveBack(ctx context.Context, invitation string, u chat.UserID) {
 	winner, err := s.account(ctx, u)
 	if err != nil {
@@ -227,17 +228,16 @@ func (s *Service) claim(ctx context.Context, invitation string, u chat.UserID) e
 	}
 }
 
-// used reports whether a name without an account has sent a message or created a conversation. That happens if the user
-// connected with an external token so recently that [Service.LookAtUsers] has not reserved the name yet. Receiving messages
-// does not count. During an upgrade the error is busy, because existing names are protected only once all conversations have
-// been indexed.
+// used reports whether a name without an account has sent a message or created a conversation. That happens if the user connected with an
+// external token so recently that [Service.LookAtUsers] has not reserved the name yet. Receiving messages does not count. During an
+// upgrade, the function fails with the code `busy`, because existing names are protected only once all conversations have been indexed.
 func (s *Service) used(ctx context.Context, u chat.UserID) (bool, error) {
 	q := reads.FeedQuery{User: u}
 	parts, err := s.askAll(ctx, "register", q.Request)
 	if err != nil {
 		return false, err
 	}
-	var passive rows.MarkFlags // the flags that other users' actions can set
+	var passive rows.MarkFlags // the flags that can be set without any action by this user
 	if s.deps.Store.Level() >= fsm.Level3 {
 		passive = rows.Mentioned
 	}

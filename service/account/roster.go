@@ -34,8 +34,8 @@ func (r *Roster) Read(ctx context.Context, q user.RosterQuery) (user.RosterPage,
 	return ask(ctx, r.s, q)
 }
 
-// Set adds a record, or replaces one that has not changed since it was read, and updates its Stamp. If Set returns nil, the
-// change has been applied to the account.
+// Set adds a record, or replaces an existing record if that record has not changed since it was read. It also updates the record's Stamp.
+// If Set returns nil, the change has been applied to the account.
 func (r *Roster) Set(ctx context.Context, l *user.Record) error {
 	stamp, err := r.change(ctx, user.SetRecord{Roster: r.name, Record: *l})
 	if err == nil {
@@ -81,7 +81,7 @@ func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 		err = r.s.Provision(ctx, o.User, ExternalProfile{Name: o.Name, Address: o.Address})
 	}
 	switch chat.CodeOf(err) {
-	case chat.OK, chat.Conflict: // Conflict means that a later order was applied first
+	case chat.OK, chat.Conflict: // Conflict means that a later SCIM change was applied first
 	case chat.NotFound, chat.Forbidden, chat.Exists, chat.Invalid, chat.TooLarge:
 		r.s.deps.Log.Warn("failed to apply a SCIM change to an account", "user", o.User, "reason", err)
 	default:
@@ -105,7 +105,7 @@ func (s *Service) releaseAddress(ctx context.Context, u chat.UserID) error {
 	return err
 }
 
-// Run periodically applies the orders that were left pending by a failure, until ctx is canceled. led returns the Raft groups
+// Run periodically applies the SCIM changes that a failure left pending, until ctx is canceled. The function `led` returns the Raft groups
 // that this node leads.
 func (r *Roster) Run(ctx context.Context, led func() []shard.GroupID) {
 	for range mono.Ticks(ctx, ordersEvery) {

@@ -16,9 +16,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Failed sign-ins are counted in the memory of the node that leads the Raft group of the user name or IP address, where all
-// processes can query them. The updates are sent as reads, so that unauthenticated callers cannot write to a Raft log (ADR
-// 0060).
+// Failed sign-ins are counted per user name and per IP address. Each count is kept in the memory of the node that leads the Raft group for
+// that name or address, and all processes query that node. The updates are sent as read requests, so that unauthenticated callers cannot
+// write to a Raft log (ADR 0060).
 
 // GuessKind is the [fsm.ReadHeader] kind of the reads that count failed sign-ins.
 const GuessKind = 23
@@ -99,13 +99,13 @@ func (g *LoginThrottle) Answer(dst, req []byte, now time.Time) ([]byte, error) {
 	return fsm.Write(dst, d), nil
 }
 
-// beginGuess registers a password attempt, or rejects it while its user name or IP address is throttled. The caller must call
-// done with the outcome. This process also keeps local counts, which apply if the leader is unreachable or runs release 0.2.0.
+// beginGuess registers a password attempt, or rejects it while its user name or IP address is throttled. The caller must call the function
+// `done` with the outcome. This process also keeps local counts, which apply if the leader is unreachable or runs release 0.2.0.
 func (s *Service) beginGuess(ctx context.Context, u chat.UserID, address string, level wire.Level) (done func(auth.Outcome), err error) {
 	if level == wire.Stale {
 		return s.failures.Begin(s.deps.Now(), string(u), address)
 	}
-	ctx = context.WithoutCancel(ctx) // a caller must not be able to force the local counts by disconnecting
+	ctx = context.WithoutCancel(ctx) // disconnecting must not let a caller force the fallback to local counts
 	g := guess{name: string(u), address: address}
 	if !user.ValidName(u) {
 		g.name = digest(g.name)

@@ -41,7 +41,7 @@ func (s *Service) UseTicket(ctx context.Context, use Use, d Device) (Grant, erro
 	if c.Request.IsZero() {
 		_, _ = rand.Read(c.Request[:]) // never fails
 	}
-	if d.ID == "" { // derive the ID, so that a retry gets the same one
+	if d.ID == "" { // derive the device ID from the request ID, so that a retry gets the same device
 		d.ID = chat.DeviceID("d-" + hex.EncodeToString(c.Request[8:]))
 	}
 	var err error

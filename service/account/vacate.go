@@ -12,7 +12,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// vacateRounds limits how often a registration repeats vacate because an admin changed the name's role concurrently.
+// vacateRounds limits how often a registration retries [Service.vacate]. A retry is needed when a conversation admin concurrently changes
+// the role of the user name.
 const vacateRounds = 4
 
 // registrable reports whether a user name without an account could be claimed through self-service registration.
@@ -20,8 +21,8 @@ func (s *Service) registrable(u chat.UserID) bool {
 	return s.deps.Registration != Closed && user.ValidName(u)
 }
 
-// vacate revokes all access that was granted to a user name before it was registered (invariant N5). It runs before the account
-// is created, so that a failure never leaves an account with that access.
+// vacate revokes all access that was granted to a user name before the name was registered (invariant N5). This function runs before the
+// account is created, so that a failure never leaves an account with that access.
 func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagVacate) {
 		return nil
@@ -32,8 +33,8 @@ func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 		if err != nil || len(held) == 0 {
 			return err
 		}
-		// If the account still does not exist, the listed access cannot belong to its user. Otherwise, the Register command decides who
-		// owns the name.
+		// If the account still does not exist, the listed access was granted before registration and can be revoked. Otherwise, the
+		// Register command decides who owns the name.
 		if known, err := s.account(ctx, u); err != nil || known.Exists {
 			return err
 		}
@@ -50,7 +51,7 @@ func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 	}
 }
 
-// held returns the conversations in which the owner of a user name could read something, except those in without.
+// held returns the conversations in which the owner of a user name could read something, except the conversations in the set `without`.
 func (s *Service) held(ctx context.Context, u chat.UserID, without map[chat.ConvID]bool) (all []reads.Held, err error) {
 	q := reads.HeldQuery{User: u}
 	parts, err := s.askAll(ctx, "register", q.Request)

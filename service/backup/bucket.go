@@ -45,7 +45,7 @@ func (b *inBucket) locate(name string) string { return b.url + name }
 
 func (b *inBucket) close() { b.bucket.Close() }
 
-// again reports whether a request should be retried after its try-th failure. If so, it waits for the backoff delay first.
+// again reports whether a request should be retried after failure number `try`. If so, it waits for the backoff delay first.
 func (b *inBucket) again(ctx context.Context, try int, err error) bool {
 	if err == nil || errors.Is(err, s3.ErrRefused) || try >= bucketTriesMax || ctx.Err() != nil {
 		return false

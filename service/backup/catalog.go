@@ -157,7 +157,7 @@ func (c *Catalog) newest() *Full {
 	return nil
 }
 
-// firstBehind returns the index of the first incremental backup that may contain log entries missing from the full backup f.
+// firstBehind finds the first incremental backup that may contain log entries newer than the full backup f, and returns its index.
 // Timestamps only give a starting point for the search, because the backups may come from machines with different clocks.
 func (p *Repository) firstBehind(ctx context.Context, c *Catalog, f *Full) (int, error) {
 	i, _ := slices.BinarySearchFunc(c.Increments, f.Started, func(inc Increment, t time.Time) int { return inc.Time.Compare(t) })

@@ -82,9 +82,9 @@ func trimLines(content []byte) (out []byte) {
 	return out
 }
 
-// Key holds the salt for one set of recipients. The salt hides attachment hashes, which would otherwise let anyone who has a file
-// confirm that it was sent in this cluster. It also changes the object names when the recipients change, so that attachments are
-// encrypted again for the new recipients.
+// Key holds the salt for one set of recipients. The salt hides attachment hashes, which would otherwise let anyone who has a file confirm
+// that it was sent in this cluster. The salt also changes the object names when the recipients change, so that attachments are encrypted
+// again for the new recipients.
 type Key struct {
 	ID     string `json:"id"`     // a prefix of the salt's hash
 	Sealed []byte `json:"sealed"` // the salt, encrypted

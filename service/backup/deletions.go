@@ -28,9 +28,9 @@ import (
 // restoreDevice is the device ID recorded in the entries that reapply a deletion.
 const restoreDevice chat.DeviceID = "restore"
 
-// Deletions reapplies to a restored state the deletions that users made after the restore point. It finds them by comparing the
-// restored state with the latest state in the repository. The log alone is not enough: it does not record which commands were
-// rejected, and it may have gaps (ADR 0065).
+// Deletions reapplies the deletions that users made after the restore point, so that deleted data does not reappear in a restored state. It
+// finds the deletions by comparing the restored state with the latest state in the repository. The log alone is not enough: it does not
+// record which commands were rejected, and it may have gaps (ADR 0065).
 type Deletions struct {
 	Messages      int `json:"messages"`
 	Conversations int `json:"conversations"`
@@ -40,8 +40,8 @@ type Deletions struct {
 	since  time.Time // the restored state includes everything before this time
 }
 
-// LaterDeletions prepares to reapply the deletions made after the restore point. If a later incremental backup is corrupt,
-// deletions from then on are skipped and a note is reported.
+// LaterDeletions prepares to reapply the deletions made after the restore point. If a later incremental backup is corrupt, the deletions in
+// that backup and all later backups are skipped, and the operator is told.
 func (pt *Point) LaterDeletions(ctx context.Context) (*Deletions, error) {
 	p := pt.place
 	newest, err := p.plan(ctx, pt.catalog, time.Time{})
@@ -73,9 +73,9 @@ func newMachine(g shard.GroupID) fsm.Machine {
 	return fsm.New(uint32(g), conv.New(), user.New(), move.New())
 }
 
-// Repeat applies the deletions to the restored Raft groups. The slice must hold all groups, starting at group 1, with slots
-// assigned as by [shard.Spread]. Repeat builds the latest state of each backed-up group, one at a time, in a temporary directory
-// under scratch.
+// Repeat applies the deletions to the restored Raft groups. The slice must hold all groups, starting at group 1, with slots assigned as by
+// [shard.Spread]. Repeat builds the latest state of each backed-up group, one at a time, in a temporary directory under the directory
+// `scratch`.
 func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, scratch string) error {
 	if d.newest == nil {
 		return nil
@@ -86,7 +86,7 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 		if err != nil {
 			return err
 		}
-		defer then.Close() //nolint:errcheck // a view holds nothing that could be lost
+		defer then.Close() //nolint:errcheck // closing a read-only view cannot lose data
 		all[i] = &repeating{Deletions: d, group: uint32(state.ID()), state: state, machine: newMachine(state.ID()), then: then, tried: map[string]bool{}}
 	}
 	for g := range shard.GroupID(d.newest.Groups()) {
@@ -100,9 +100,9 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 	return nil
 }
 
-// repeatFrom reapplies the deletions found in the latest state of Raft group g. Any restored group may own its slots. Slots that
-// g moved away are examined as they were when the move froze them, because the backed-up log of the receiving group may end too
-// early.
+// repeatFrom reapplies the deletions found in the latest state of Raft group g. In the restored cluster, the slots of g may belong to any
+// group. If a slot moved from g to another group, it is examined as it was when the move stopped writes to it, because the backed-up log of
+// the receiving group may end too early.
 func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, of func(shard.Slot) *repeating) (err error) {
 	dir, err := os.MkdirTemp(scratch, "newest-")
 	if err != nil {
@@ -136,13 +136,13 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch str
 	return repeatSlots(ctx, newest, all, of)
 }
 
-// repeatSlots reapplies the deletions that state contains in the given slots.
+// repeatSlots reapplies the deletions that the view `state` records for the given slots.
 func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotSet, of func(shard.Slot) *repeating) error {
 	later, err := state.View()
 	if err != nil {
 		return err
 	}
-	defer later.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer later.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	g := uint32(state.ID())
 	for first, last := range slots.Runs() {
 		for next := binary.BigEndian.AppendUint16(fsm.AppendPrefix(nil, g, fsm.AreaConv), uint16(first)<<4); ; {
@@ -177,7 +177,8 @@ type laterConv struct {
 	prefix *rows.Prefix
 }
 
-// build restores the point into an empty state. It calls passed after the snapshot and after each replayed log entry.
+// build restores the restore point into an empty state. It calls the function `passed` after loading the snapshot and after each replayed
+// log entry.
 func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func(h *fsm.SlotOwnership, timeMS int64) error) error {
 	in, err := state.NewInstall()
 	if err != nil {
@@ -327,7 +328,7 @@ func (r *repeating) deleteConversation(p *rows.Prefix, later laterConv, then *ro
 	return r.trim(then, 0, head+1) // purge now, so that the conversation's attachments are not restored
 }
 
-// trim purges the message bodies of the entries in the range (after, last], as far as they have expired.
+// trim purges the bodies of the expired messages whose sequence numbers are in the range (after, last].
 func (r *repeating) trim(c *rows.Conv, after, last chat.Seq) (err error) {
 	for ok := true; ok && err == nil && after < last; {
 		after = min(after+conv.TrimMax, last)

@@ -27,7 +27,7 @@ const (
 type directory struct {
 	root string
 
-	mu   sync.Mutex // held while creating or removing directories; guards made
+	mu   sync.Mutex // held while creating or removing directories; guards the `made` field
 	made []string   // the root and its parents, if this process created them; innermost first
 }
 

@@ -25,8 +25,8 @@ import (
 )
 
 const (
-	damagedTriesMax = 3  // attempts to fetch a corrupt attachment, each from a different node
-	missingNotesMax = 10 // missing attachments that are reported individually to the operator
+	damagedTriesMax = 3  // maximum attempts to fetch a corrupt attachment, each from a different node
+	missingNotesMax = 10 // maximum number of missing attachments that are reported individually
 	previewSuffix   = ".preview"
 )
 
@@ -41,8 +41,8 @@ func (n *FileCount) add(more FileCount) {
 	n.Files, n.Bytes, n.Missing = n.Files+more.Files, n.Bytes+more.Bytes, n.Missing+more.Missing
 }
 
-// CopiesOf returns the copies (the file and any preview) that a backup stores for an attachment, whether the cluster keeps it on
-// nodes or in S3.
+// CopiesOf returns the copies that a backup stores for an attachment: the file itself and any preview. It makes no difference whether the
+// cluster keeps the attachment on nodes or in S3.
 func CopiesOf(f *rows.File) []files.Copy {
 	onNodes := *f
 	if f.Where == rows.InBucket {
@@ -51,7 +51,8 @@ func CopiesOf(f *rows.File) []files.Copy {
 	return files.Wanted(&onNodes)
 }
 
-// nameOf returns the object name for a copy. Senders generate previews, so identical files do not share a preview object.
+// nameOf returns the object name for a copy. Each sender generates its own preview, so two identical files can have different previews and
+// do not share a preview object.
 func (s salt) nameOf(c files.Copy) string {
 	if !c.Preview {
 		return s.nameOfSum(c.Sum[:])
@@ -65,8 +66,8 @@ func (s salt) nameOfSum(sum []byte) string {
 	return filesDir + name[:2] + "/" + name
 }
 
-// surveyRows returns a survey that validates the snapshot stream of a Raft group. It calls visit for each attachment row, and
-// sets *holding if the stream has a slot ownership record.
+// surveyRows returns a validator for the snapshot stream of a Raft group. The validator calls the function `visit` for each attachment row,
+// and sets *holding if the stream records which slots the group owns.
 func surveyRows(g shard.GroupID, visit func(rows.File), holding **fsm.SlotOwnership) *store.Survey {
 	want := fsm.HoldingKey(uint32(g))
 	return store.NewSurvey().Visit(func(key, val []byte) error {
@@ -202,7 +203,7 @@ func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
 	return ofPlace(err)
 }
 
-// checkedWriter fails the final write of a corrupt copy, so that the source switches to another node.
+// checkedWriter fails the final write of a corrupt copy, so that the [Source] switches to another node.
 type checkedWriter struct {
 	to      io.Writer
 	want    files.Copy
@@ -245,7 +246,8 @@ func (p *Repository) readNames(ctx context.Context, dir string, parts []Part) ([
 // previewBytesMax limits the size of a preview read from a backup. It is far above the size that nodes accept.
 const previewBytesMax = 16 << 20
 
-// openFile opens a backed-up attachment. A corrupt attachment fails with the code corrupt, at the latest when the reader reaches its end.
+// openFile opens a backed-up attachment. A corrupt attachment fails with the error code `corrupt`, at the latest when the reader reaches
+// the end of the attachment.
 func (p *Repository) openFile(ctx context.Context, o object, s salt) (io.ReadCloser, error) {
 	raw, err := p.objects.open(ctx, o.name, 0, o.size)
 	if err != nil {
@@ -274,7 +276,7 @@ func (p *Repository) openFile(ctx context.Context, o object, s salt) (io.ReadClo
 // fileReader reads an attachment and verifies that its hash matches the object name.
 type fileReader struct {
 	raw    io.ReadCloser
-	failed error // I/O error from raw, which does not indicate corruption
+	failed error // I/O error from the `raw` reader; it does not indicate corruption
 	plain  io.Reader
 	name   string
 	salt   salt

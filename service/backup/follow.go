@@ -20,7 +20,7 @@ const (
 	holdEvery      = 30 * time.Second // maximum interval between progress reports, even during a long snapshot
 	lastRoundLimit = 20 * time.Second
 	fullRetryMax   = 10 * time.Minute
-	remindEvery    = time.Minute // interval between notes about an ongoing failure
+	remindEvery    = time.Minute // interval between reminders to the operator about an ongoing failure
 )
 
 // Schedule configures a continuous backup.
@@ -32,7 +32,7 @@ type Schedule struct {
 	Began     func()        // called when incremental backups begin
 }
 
-// follower adds incremental backups to a repository. Only one goroutine runs rounds.
+// follower adds incremental backups to a repository. Each incremental backup is taken in one round, and only one goroutine runs the rounds.
 type follower struct {
 	*Repository
 	src     Source
@@ -46,10 +46,10 @@ type follower struct {
 	full    time.Time // start time of the latest full backup
 	owed    []upload
 	held    map[shard.GroupID]held
-	retaken int          // number of held snapshots that had to be discarded
+	retaken int          // number of snapshots that were held back and then had to be discarded
 	groups  atomic.Int64 // number of Raft groups that the cluster is known to have
 
-	mu sync.Mutex // guards writes to at, and reads of at outside the rounds
+	mu sync.Mutex // guards all writes to the `at` field, and reads of it outside a round
 	at []section  // backed-up log position of each Raft group
 }
 
@@ -91,8 +91,8 @@ func (p *Repository) Follow(ctx context.Context, src Source, s Schedule) error {
 	}))
 }
 
-// following determines the last backed-up log positions and calls run. While run executes, the nodes retain their Raft logs from
-// those positions on.
+// following determines the last backed-up log positions and calls the function `run`. While that function executes, the nodes retain their
+// Raft logs from those positions on.
 func (p *Repository) following(ctx context.Context, src Source, took func(*Full), run func(*follower) error) error {
 	if err := p.Prunable(); err != nil { // a continuous backup must be pruned eventually
 		return err
@@ -188,8 +188,8 @@ func (f *follower) progress() tail.Progress {
 	return p
 }
 
-// hold reports progress periodically, so that the nodes keep retaining their logs, and discovers new nodes and Raft groups. It
-// ignores errors, because the rounds report them.
+// hold reports progress periodically, so that the nodes keep retaining their logs, and discovers new nodes and Raft groups. It ignores
+// errors, because the incremental backups report the same errors.
 func (f *follower) hold(ctx context.Context) {
 	for mono.Sleep(ctx, holdEvery) {
 		_ = report(ctx, f.src, f.progress())
@@ -199,7 +199,7 @@ func (f *follower) hold(ctx context.Context) {
 	}
 }
 
-// catchUp runs rounds until one is not cut short by the size limit, and returns that round.
+// catchUp takes incremental backups until one of them is not cut short by the size limit, and returns the round for that backup.
 func (f *follower) catchUp(ctx context.Context) (*round, error) {
 	for {
 		r, err := f.round(ctx)
@@ -245,7 +245,8 @@ func (f *follower) makeRounds(ctx context.Context, every time.Duration) error {
 	}
 }
 
-// takeFulls takes a full backup whenever the latest one is too old, regardless of which process took it, and then prunes.
+// takeFulls takes a full backup whenever the latest full backup is too old, regardless of which process took that backup. It then prunes
+// old backups.
 func (f *follower) takeFulls(ctx context.Context, s Schedule) {
 	for due := f.full.Add(s.FullEvery); mono.Sleep(ctx, min(due.Sub(f.now()), s.FullEvery)); {
 		newest, err := f.takeFull(ctx, s)

@@ -9,9 +9,9 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// A new snapshot supersedes everything that the repository has for its Raft group, but does not contain the slots that the group
-// has moved away. It is therefore held back from the incremental backups until the groups that received those slots are backed up
-// to a later time (B8). Until then, a restore uses the group's earlier state.
+// A new snapshot supersedes everything that the repository has for its Raft group, but it does not contain the slots that have moved to
+// other groups. No incremental backup therefore references the snapshot until the groups that received those slots are backed up to a later
+// time than the snapshot (invariant B8). While the snapshot is held back in this way, a restore uses the group's earlier state.
 
 // held is a snapshot that is stored in the repository but not yet referenced by an incremental backup.
 type held struct {
@@ -25,7 +25,7 @@ func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	for _, earlier := range r.held {
 		all = all.Union(earlier.shown)
 	}
-	maps.DeleteFunc(r.held, func(g shard.GroupID, _ held) bool { // drop a snapshot if its group has since received a slot that no held snapshot contains
+	maps.DeleteFunc(r.held, func(g shard.GroupID, _ held) bool { // drop a snapshot if its group has since received a slot that is in no held-back snapshot
 		lacks := m.SlotsOf(g).Minus(all).Len() > 0
 		if lacks {
 			r.retaken++
@@ -35,8 +35,8 @@ func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	r.held[s.Group] = held{s, h.Shown()}
 }
 
-// release adds the held snapshots to the incremental backup, provided that all other Raft groups were read after the snapshots
-// were taken and are up to date.
+// release adds the held-back snapshots to the incremental backup. It does so only if all other Raft groups are up to date and were read
+// after the snapshots were taken.
 func (r *round) release(ctx context.Context) error {
 	if r.retaken >= copyRoundsMax*len(r.Groups) {
 		r.retaken, r.behind, r.failed = 0, false, errSlotsTooFast
@@ -55,7 +55,7 @@ func (r *round) release(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if len(left) < len(one.Snapshot.Parts)+len(one.Snapshot.Names) { // the snapshot was held so long that it was pruned
+		if len(left) < len(one.Snapshot.Parts)+len(one.Snapshot.Names) { // the snapshot was held back for so long that pruning removed it
 			delete(r.held, g)
 			return nil
 		}

@@ -56,9 +56,9 @@ type header struct {
 	Format  int       `json:"format"`
 	Cluster string    `json:"cluster"`
 	Level   uint32    `json:"level"`
-	Started time.Time `json:"started"` // taken before the first Raft group was read
+	Started time.Time `json:"started"` // the time just before the first Raft group was read
 	Ended   time.Time `json:"ended"`
-	Groups  []section `json:"groups"` // lists every group, so that a missing increment is detected in the next one
+	Groups  []section `json:"groups"` // lists every group, so that the next backup reveals a missing incremental backup
 	Files   FileCount `json:"files,omitzero"`
 	Names   []string  `json:"names,omitempty"` // attachment objects that this increment references
 	Key     *Key      `json:"key,omitempty"`
@@ -162,7 +162,7 @@ func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment
 	return h, err
 }
 
-// eachHeader reads the headers of the listed incremental backups and passes them to use, in order.
+// eachHeader reads the headers of the listed incremental backups and passes them to the function `use`, in order.
 func (p *Repository) eachHeader(ctx context.Context, l repoConfig, list []Increment, use func(Increment, *header, error) error) error {
 	return inOrder(ctx, objectsAhead, list, func(ctx context.Context, inc Increment) (*header, error) { return p.readHeader(ctx, l, inc) }, use)
 }

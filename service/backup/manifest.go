@@ -22,8 +22,8 @@ const (
 
 // Limits of a backup.
 const (
-	// PartBytes is the uncompressed size of one part of a snapshot stream. The stream stalls while a part is being stored, and a
-	// node closes a stream that stalls for a minute, so larger parts would fail on slow links.
+	// PartBytes is the uncompressed size of one part of a snapshot stream. The stream stalls while a part is being stored, and a node
+	// closes a stream that stalls for a minute. With a larger part size, backups would therefore fail on slow links.
 	PartBytes        = 16 << 20
 	storedBytesMax   = 128 << 20 // maximum size of a part, compressed or not; release 0.2.0 wrote 64 MiB parts
 	manifestBytesMax = 256 << 20
@@ -69,7 +69,7 @@ const namesSeries = "names"
 
 func partName(series string, i int) string { return fmt.Sprintf("%s/%06d.part", series, i) }
 
-// sumLine is the length of a manifest's opening, which holds the SHA-256 of the rest of the manifest.
+// sumLine is the length in bytes of the fixed start of a manifest, which holds the SHA-256 of the rest of the manifest.
 const (
 	sumHead = "{\n  \"sha256\": \""
 	sumTail = "\",\n"
@@ -96,7 +96,7 @@ func sealed(rest []byte) []byte {
 	return append([]byte(sumHead+hex.EncodeToString(sum[:])+sumTail), rest...)
 }
 
-// unseal verifies the leading checksum of b and decodes its JSON. It reports whether both succeeded.
+// unseal verifies the leading checksum of b and decodes its JSON. It reports whether both steps succeeded.
 func unseal(b []byte, into any) bool {
 	return len(b) >= sumLine && len(b) <= manifestBytesMax && bytes.Equal(b, sealed(b[sumLine:])) && json.Unmarshal(b, into) == nil
 }
@@ -115,7 +115,8 @@ func DecodeManifest(b []byte) (m Manifest, err error) {
 	return m, nil
 }
 
-// sound reports whether the manifest is valid: it must list every Raft group from 1 on, and its parts must have the expected names.
+// sound reports whether the manifest is valid: it must list every Raft group starting at group 1, and the manifest's parts must have the
+// expected names.
 func (m *Manifest) sound() bool {
 	if m.Format < 1 || !shard.ValidCluster(m.Cluster) || m.Level < 1 || len(m.Groups) < 1 || len(m.Groups) > shard.GroupsMax {
 		return false

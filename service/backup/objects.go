@@ -13,13 +13,14 @@ import (
 
 // objects is the storage backend of a repository. Object names are slash-separated paths. Its methods are safe for concurrent use.
 type objects interface {
-	// create starts writing an object. Committing the draft replaces any existing object with that name.
+	// create starts writing an object. Committing the returned draft replaces any existing object with that name.
 	create(name string) (draft, error)
-	// open reads length bytes starting at offset. It returns [os.ErrNotExist] if the object does not exist.
+	// open reads `length` bytes of an object, starting at `offset`. It returns [os.ErrNotExist] if the object does not exist.
 	open(ctx context.Context, name string, offset, length int64) (io.ReadCloser, error)
 	// list returns the objects whose names begin with prefix, sorted by name. The prefix must end in a slash.
 	list(ctx context.Context, prefix string) ([]object, error)
-	// top returns the [placeFile] object if it exists. Otherwise it reports whether the destination contains anything else.
+	// top returns the repository's configuration object ([placeFile]) if it exists. Otherwise it reports whether the destination contains
+	// any other object.
 	top(ctx context.Context) (place *object, others bool, err error)
 	// remove deletes an object. Removing an object that does not exist is not an error.
 	remove(ctx context.Context, name string) error
@@ -86,7 +87,7 @@ func (p *Repository) get(ctx context.Context, name string, offset, length int64)
 	return b, err
 }
 
-// spoolBytesMax is how much of an object is buffered in memory. It is enough for any part.
+// spoolBytesMax is how much of an object is buffered in memory. The limit is large enough for any part of a snapshot.
 const spoolBytesMax = PartBytes + PartBytes/8
 
 // spool buffers an object for backends that need its size in advance. Data beyond spoolBytesMax goes to an unlinked temporary file.

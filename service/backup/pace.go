@@ -19,8 +19,8 @@ import (
 // elect a new leader and to detect a failed node.
 const triesMax = 12
 
-// retry calls do until it succeeds, fails with an error that is not retryable, or reaches triesMax attempts. Use it for requests
-// that may reach a node that has just failed.
+// retry calls the function `do` until it succeeds, fails with an error that is not retryable, or reaches triesMax attempts. Use it for
+// requests that may reach a node that has just failed.
 func (p *Repository) retry(ctx context.Context, what string, do func() error) error {
 	for try := 1; ; try++ {
 		err := do()
@@ -53,7 +53,7 @@ type pacer struct {
 	rate int64 // bytes per second; 0 for no limit
 
 	mu   sync.Mutex // guards next
-	next time.Time  // when the bytes written so far will be within the rate limit
+	next time.Time  // the time at which the bytes written so far no longer exceed the rate limit
 }
 
 // paceBurst is the maximum idle time that a stream may make up for by bursting.
@@ -83,7 +83,7 @@ type writerFunc func(p []byte) (int, error)
 // Write implements [io.Writer].
 func (w writerFunc) Write(p []byte) (int, error) { return w(p) }
 
-// serial returns a function that serializes calls to note, which may be nil.
+// serial returns a function that serializes calls to the callback `note`, which may be nil.
 func serial(note func(string)) func(string) {
 	var mu sync.Mutex
 	return func(text string) {
@@ -104,8 +104,8 @@ const (
 
 var errEnough = errors.New("no further data is needed")
 
-// inOrder fetches up to ahead items concurrently and passes the results to use in the order of items. It stops when use fails or
-// returns [errEnough].
+// inOrder fetches items concurrently, at most `ahead` at a time, and passes the results to the function `use` in the original order. It
+// stops when `use` fails or returns [errEnough].
 func inOrder[In, Out any](ctx context.Context, ahead int, items []In, fetch func(context.Context, In) (Out, error), use func(In, Out, error) error) error {
 	type result struct {
 		out Out

@@ -13,7 +13,8 @@ func hexSum(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// pack compresses plain. If secret is set and there are recipients, it also encrypts the data. The result may share memory with scratch.
+// pack compresses the data in `plain`. If `secret` is set and there are recipients, it also encrypts the data. The result may share memory
+// with the buffer `scratch`.
 func (p *Repository) pack(scratch, plain []byte, secret bool) ([]byte, error) {
 	packed := p.zip.EncodeAll(plain, scratch[:0])
 	if !secret {
@@ -82,7 +83,7 @@ func (p *Repository) copyStream(ctx context.Context, s stream, to io.Writer) err
 
 // partWriter splits a stream into parts. It compresses and stores one part while the next is being filled.
 type partWriter struct {
-	ctx    context.Context //nolint:containedctx // Write has no parameter for it
+	ctx    context.Context //nolint:containedctx // stored here because Write has no context parameter
 	place  *Repository
 	dir    string
 	series string // prefix of the part names
@@ -93,7 +94,7 @@ type partWriter struct {
 	storing chan error // result of the part being stored; nil if there is none
 }
 
-// partBuffer is the reusable memory for one part. Allocating it for each part would take a third of a backup's time.
+// partBuffer is the reusable memory for one part. Allocating new memory for each part would take a third of a backup's time.
 type partBuffer struct{ plain, packed []byte }
 
 func (p *Repository) partBuffer() *partBuffer {

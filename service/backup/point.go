@@ -39,7 +39,7 @@ type groupPoint struct {
 	snapshot Group
 	stream   stream
 	sections []section
-	index    uint64    // last log index that the snapshot and sections cover
+	index    uint64    // last log index that the snapshot and the incremental backups cover
 	until    time.Time // like Point.Until, for this group
 	done     bool      // true if later incremental backups are not needed for this group
 }
@@ -69,8 +69,8 @@ func (pt *Point) unlock() error {
 	return nil
 }
 
-// plan selects the backups for a restore point. It needs no secret key. If two full backups ran concurrently, the incremental
-// backups may continue only from the earlier one, so plan falls back to that one.
+// plan selects the backups for a restore point. It needs no secret key. If two full backups ran concurrently, the incremental backups may
+// continue only from the earlier one, so plan falls back to the earlier full backup.
 func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point, error) {
 	var cut []string
 	var failed error
@@ -154,7 +154,7 @@ func (p *Repository) planFrom(ctx context.Context, c *Catalog, base *Full, at ti
 	}
 	err = p.eachHeader(ctx, c.label, c.Increments[first:], func(inc Increment, h *header, err error) error {
 		late := !at.IsZero() && inc.Time.After(at)
-		if err == nil && late { // this increment is optional, so verify it now rather than fail halfway through the restore
+		if err == nil && late { // this incremental backup is optional, so verify it now, not halfway through the restore
 			err = p.checkSections(ctx, h)
 		}
 		if err == nil {
@@ -197,10 +197,10 @@ func (p *Repository) checkSections(ctx context.Context, h *header) error {
 	return nil
 }
 
-// add adds the next incremental backup to the point. A late one was written after the requested time, but may contain entries
-// from before it.
+// add adds the next incremental backup to the restore point. If `late` is set, that backup was written after the requested time, but it may
+// still contain entries from before that time.
 func (pt *Point) add(inc Increment, h *header, late bool) error {
-	for len(pt.groups) < len(h.Groups) { // a new group owned no slots up to the previous increment
+	for len(pt.groups) < len(h.Groups) { // a new group owned no slots at the time of the previous incremental backup
 		pt.groups = append(pt.groups, groupPoint{until: pt.reached()})
 	}
 	for i := len(h.Groups); i < len(pt.groups); i++ { // a group that this increment does not list owned no slots yet
@@ -270,8 +270,8 @@ func (pt *Point) Snapshot(ctx context.Context, g shard.GroupID, to io.Writer) er
 	return pt.place.broken(time.UnixMilli(pt.groups[g-1].snapshot.TimeMS), err)
 }
 
-// Tail calls apply for each log entry that follows a Raft group's snapshot. The argument after must be the snapshot's index. Tail
-// stops before the first entry whose leader timestamp is later than the requested time.
+// Tail calls the function `apply` for each log entry that follows a Raft group's snapshot. The argument `after` must be the snapshot's
+// index. Tail stops before the first entry whose leader timestamp is later than the requested time.
 func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply func(tail.Entry) error) error {
 	g := &pt.groups[id-1]
 	if after != g.snapshot.Index {
@@ -300,8 +300,8 @@ func (pt *Point) Tail(ctx context.Context, id shard.GroupID, after uint64, apply
 		})
 }
 
-// OpenFile opens an attachment or its preview. It returns [fs.ErrNotExist] if the backup does not contain it, and an error with
-// the code corrupt if it is corrupt. It is not safe for concurrent use.
+// OpenFile opens an attachment or its preview. It returns [fs.ErrNotExist] if the backup does not contain the file, and an error with the
+// code `corrupt` if the file is corrupt. OpenFile is not safe for concurrent use.
 func (pt *Point) OpenFile(ctx context.Context, c files.Copy) (io.ReadCloser, error) {
 	if pt.files == nil {
 		list, err := pt.place.objects.list(ctx, filesDir)

@@ -26,9 +26,9 @@ type pruning struct {
 	named    map[string]bool // attachment objects and snapshot directories that are still referenced
 }
 
-// Prune removes the backups that are not needed to restore any time within the retention period keep. If keep is 0, it keeps all
-// backups. It then removes attachments that no backup references, unless a backup is in progress (the error has the code busy) or
-// cannot be read.
+// Prune removes the backups that are not needed to restore any time within the retention period `keep`. If `keep` is 0, it keeps all
+// backups. It then removes the attachments that no backup references. No attachments are removed if a backup cannot be read or is still in
+// progress; in the second case, the error has the code `busy`.
 func (p *Repository) Prune(ctx context.Context, keep time.Duration) (Pruned, error) {
 	if err := p.Prunable(); err != nil {
 		return Pruned{}, err
@@ -100,7 +100,8 @@ func (r *pruning) removeBackups(ctx context.Context, from time.Time) error {
 	if oldest == nil {
 		return nil
 	}
-	// If two full backups ran concurrently, the incremental backups may continue only from the earlier one, so keep it.
+	// If two full backups ran concurrently, the incremental backups may continue only from the earlier one, so keep the earlier full backup
+	// too.
 	if i := slices.IndexFunc(r.Fulls, func(f *Full) bool { return f.Whole() && f.Ended.After(oldest.Started) && !f.Ended.After(from) }); i >= 0 {
 		oldest = r.Fulls[i]
 	}
@@ -114,7 +115,7 @@ func (r *pruning) removeBackups(ctx context.Context, from time.Time) error {
 			kept = append(kept, f)
 			continue
 		}
-		if err := r.objects.remove(ctx, f.dir()+manifestFile); err != nil { // remove the manifest first, so that the remains never look complete
+		if err := r.objects.remove(ctx, f.dir()+manifestFile); err != nil { // remove the manifest first, so that a partly removed backup never looks complete
 			return err
 		}
 		if err := r.drop(ctx, f.objects); err != nil {
@@ -163,8 +164,8 @@ func (r *pruning) findNamed(ctx context.Context) error {
 	})
 }
 
-// removeSnapshots removes the snapshots that no incremental backup references. A snapshot in progress is not referenced yet and
-// may depend on any attachment, so it makes pruning fail with the code busy.
+// removeSnapshots removes the snapshots that no incremental backup references. A snapshot in progress is not referenced yet and may depend
+// on any attachment, so pruning fails with the error code `busy` while such a snapshot exists.
 func (r *pruning) removeSnapshots(ctx context.Context) error {
 	list, err := r.objects.list(ctx, snapshotsDir)
 	if err != nil {

@@ -150,7 +150,7 @@ func (p *Repository) openLabel(ctx context.Context, op string) (repoConfig, erro
 	return l, err
 }
 
-// admit returns an error if the repository belongs to another cluster, or if it is encrypted and this backup is not, or the reverse.
+// admit returns an error if the repository belongs to another cluster, or if only one of the repository and the new backup is encrypted.
 func (p *Repository) admit(ctx context.Context, cluster string) (want repoConfig, labelled bool, err error) {
 	want = repoConfig{formatPlain, cluster}
 	if len(p.o.Recipients) > 0 {

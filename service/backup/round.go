@@ -21,10 +21,10 @@ import (
 
 // Limits of an incremental backup.
 const (
-	roundBytes   = 64 << 20 // approximate log bytes per round; the next round starts immediately if there are more
+	roundBytes   = 64 << 20 // approximate limit on log bytes per round; if more remain, the next round starts immediately
 	groupsAtOnce = 4
-	owedMax      = 10_000           // attachments queued for retry; the next full backup copies any beyond this limit
-	idleEvery    = 10 * time.Minute // interval of empty increments, which show that the backup is still running
+	owedMax      = 10_000           // maximum attachments queued for retry; the next full backup copies the rest
+	idleEvery    = 10 * time.Minute // interval between empty incremental backups, which show that the backup is running
 )
 
 // round holds the state for taking one incremental backup.
@@ -36,7 +36,7 @@ type round struct {
 	news     bool
 	moves    bool  // slots may have moved to a Raft group that the backup does not know yet
 	copied   bool  // a group involved in slot moves got a snapshot, possibly after other groups were read
-	released bool  // this increment includes the held snapshots
+	released bool  // this incremental backup includes the snapshots that were held back
 	behind   bool  // a group has more log entries than fit into this round
 	failed   error // first error that deferred a group or an attachment to the next round
 }
@@ -88,7 +88,7 @@ func (f *follower) round(ctx context.Context) (*round, error) {
 	return r, nil
 }
 
-// twice retries do once after a retryable error, so that the source can switch to another node.
+// twice retries the function `do` once after a retryable error, so that the source can switch to another node.
 func twice(do func() error) error {
 	err := do()
 	if _, here := errors.AsType[placeError](err); err != nil && !here && retryable(err) {
@@ -161,8 +161,8 @@ func (r *round) addSegment(s *section, segment *tail.Segment) error {
 	return nil
 }
 
-// scan inspects a batch for feature level changes, slot moves and attachments. The log does not record whether a message was
-// accepted, so scan collects the attachments of all messages.
+// scan inspects a batch of Raft commands for feature level changes, slot moves and attachments. The log does not record whether a message
+// was accepted, so scan collects the attachments of all messages.
 func (r *round) scan(payload []byte) {
 	batch, _ := fsm.ReadBatch(payload) // tail.Decode has validated the batch
 	for _, cmd, ok := batch.Next(); ok; _, cmd, ok = batch.Next() {
@@ -217,7 +217,7 @@ func (r *round) copyUploads(ctx context.Context) (owed []upload, err error) {
 	return owed, err
 }
 
-// addSnapshot takes a new snapshot of a Raft group whose log cannot be continued.
+// addSnapshot takes a new snapshot of a Raft group whose log cannot be backed up from the last backed-up position.
 func (r *round) addSnapshot(ctx context.Context, s *section) (err error) {
 	if s.After > 0 {
 		r.o.Note(fmt.Sprintf("the log of Raft group %d was truncated beyond entry %d, the last one backed up; taking a new snapshot of the group", s.Group, s.After))

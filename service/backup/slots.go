@@ -9,12 +9,13 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// copyRoundsMax limits how often a full backup copies Raft groups again because slots moved to them after they were copied.
+// copyRoundsMax limits how often a full backup repeats the copying of Raft groups. A group must be copied again if a slot moved to it after
+// it was copied.
 const copyRoundsMax = 8
 
-// copyGroups copies all Raft groups and returns the placement map as of the end. Each group is copied at a different time, so a
-// slot that moves during the backup can end up in two snapshots or in none. If it is in two, a restore uses the newer one. If it
-// is in none, its group is copied again (B8).
+// copyGroups copies all Raft groups and returns the placement map as of the end of the backup. Each group is copied at a different time, so
+// a slot that moves during the backup can end up in two snapshots or in none. If the slot is in two snapshots, a restore uses the newer
+// snapshot. If the slot is in no snapshot, its group is copied again (invariant B8).
 func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
 	var shown []shard.SlotSet // the slots that each snapshot contains
 	due := m.ConvGroups()
@@ -50,7 +51,7 @@ func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, fi
 var errSlotsTooFast = fault(opTake, chat.Busy,
 	"slots are moving between Raft groups faster than the groups can be copied: run chatnode groups pause, then run the backup again")
 
-// lacking returns the Raft groups that must be copied: new groups, and groups that own a slot that is in no snapshot.
+// lacking returns the Raft groups that must be copied: new groups, and the owners of any slots that no snapshot contains.
 func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
 	var all shard.SlotSet
 	for _, slots := range shown {

@@ -27,16 +27,16 @@ type Source interface {
 	Map(ctx context.Context) (*shard.Map, error)
 	// Copy writes a snapshot of a Raft group that includes every write acknowledged before the call.
 	Copy(ctx context.Context, g shard.GroupID, to io.Writer) error
-	// CopyFile writes an attachment or its preview. It fails with the code expired if no copy remains.
+	// CopyFile writes an attachment or its preview. It fails with the error code `expired` if no copy remains.
 	CopyFile(ctx context.Context, f rows.File, preview bool, to io.Writer) error
-	// Log writes an encoded [tail.Segment]. It fails with the code expired if the entries have been truncated from all logs.
+	// Log writes an encoded [tail.Segment]. It fails with the error code `expired` if the entries have been truncated from all logs.
 	Log(ctx context.Context, ask tail.Ask, to io.Writer) error
 	// Report sends the backup's progress to the nodes.
 	Report(ctx context.Context, p tail.Progress) error
 }
 
-// A backup in progress has a marker object, which it rewrites every markerEvery. A backup that has written nothing for the
-// duration abandoned is considered to have crashed.
+// A backup in progress has a marker object, which it rewrites every markerEvery. A backup that has written nothing for longer than the
+// constant `abandoned` is considered to have crashed.
 const (
 	markerPrefix = "begun-"
 	markerEvery  = 10 * time.Minute
@@ -161,7 +161,7 @@ func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 	return "", fault(opTake, chat.Busy, "too many backups are starting in %s at the same time: try again", t.Repository)
 }
 
-// nextStamp returns a backup name based on the current time. The name always sorts after last, even if the clock was set back.
+// nextStamp returns a backup name based on the current time. The name always sorts after the name `last`, even if the clock was set back.
 func nextStamp(now time.Time, last string) string {
 	now = now.UTC()
 	if before, err := time.Parse(stampLayout, last); err == nil && !now.Truncate(time.Second).After(before) {
@@ -186,8 +186,8 @@ func (t *taking) keepMarking(ctx context.Context) (stop func()) {
 	}
 }
 
-// undo removes what a failed backup created. It leaves objects that other runs have added, and ignores removal errors, because a
-// backup without a manifest is harmless.
+// undo removes what a failed backup created. It leaves objects that other backups have added, and ignores removal errors, because a backup
+// without a manifest is harmless.
 func (t *taking) undo(ctx context.Context) {
 	if t.tar != nil {
 		_ = t.tar.undo()
@@ -206,8 +206,8 @@ func (t *taking) undo(ctx context.Context) {
 	_ = t.objects.remove(ctx, placeFile)
 }
 
-// fill copies all Raft groups and completes the manifest. It uses the placement map from the end of the backup, because no group
-// may be at a higher feature level than the manifest records.
+// fill copies all Raft groups and completes the manifest. It uses the placement map from the end of the backup, because the feature level
+// in the manifest must be at least as high as the level of every copied group.
 func (t *taking) fill(ctx context.Context, m *shard.Map, out *Manifest) error {
 	key, salt, err := t.newKey(m.Cluster)
 	if err != nil {

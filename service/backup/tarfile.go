@@ -34,7 +34,7 @@ type tarFile struct {
 	file    *os.File   // nil if the file does not exist yet
 	members map[string]member
 	end     int64 // offset after the last complete member
-	began   int64 // value of end when the current backup started
+	began   int64 // value of the `end` field when the current backup started
 	flaw    error // corruption found in the tar structure, outside the members' contents
 	broken  bool  // true if more members may follow the corruption
 }
@@ -56,7 +56,7 @@ func openTar(path string) (*tarFile, error) {
 	return t, t.index(f)
 }
 
-// index scans f for members and keeps it open. It skips a truncated final member.
+// index scans f for tar members and keeps the file open. It skips a truncated final member.
 func (t *tarFile) index(f *os.File) error {
 	t.close()
 	t.file, t.members, t.end, t.flaw, t.broken = f, map[string]member{}, 0, nil, false

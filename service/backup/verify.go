@@ -61,7 +61,7 @@ func (v *verifying) found(err error) error {
 	return nil
 }
 
-// frame checks the parts of the repository that belong to no backup: its configuration and the tar structure.
+// frame checks the two things in a repository that belong to no backup: the configuration and the tar structure.
 func (v *verifying) frame(ctx context.Context) error {
 	if _, text, err := v.readLabel(ctx, opRead); err != nil {
 		return err
@@ -165,7 +165,8 @@ func (v *verifying) increments(ctx context.Context) error {
 	})
 }
 
-// section verifies a section, and checks that it continues from an earlier section or from a full backup.
+// section verifies one Raft group's section of an incremental backup. It also checks that the section continues from an earlier section or
+// from a full backup.
 func (v *verifying) section(ctx context.Context, inc Increment, h *header, s *section, reached uint64) (err error) {
 	begins := func(f *Full) bool { return int(s.Group) <= len(f.Groups) && f.Groups[s.Group-1].Index == s.After }
 	switch {

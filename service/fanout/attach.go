@@ -44,7 +44,7 @@ func (h *Hub) attach(t *topic) {
 	}
 }
 
-// attached reads the conversation's head once per attachment to a leader (F3).
+// attached reads the conversation's latest sequence number once after each subscription to a leader (invariant F3).
 func (h *Hub) attached(t *topic, attachment uint64) {
 	t.mu.Lock()
 	outdated := attachment != t.attachment || t.synced >= attachment
@@ -81,8 +81,8 @@ func (h *Hub) tellRemoved(e *chat.Entry) {
 	}
 }
 
-// Heard returns a number that stays the same as long as Deps.Removed has been called for every member removed from the
-// conversation. It returns 0 if no local client has the conversation open.
+// Heard lets a caller detect missed member removals. It returns a number that stays the same as long as Deps.Removed has been called for
+// every member removed from the conversation. It returns 0 if no local client has the conversation open.
 func (h *Hub) Heard(conv chat.ConvID) uint64 {
 	t := h.topic(conv)
 	if t == nil {
@@ -116,8 +116,8 @@ func (h *Hub) Lost(conv chat.ConvID) {
 	signal(h.retry) // retry after a delay, because the new leader may not be known yet
 }
 
-// catchUp reads the entries that the fan-out stream did not deliver. Only one catch-up runs per topic. A call during a catch-up
-// makes it run once more.
+// catchUp reads the entries that the fan-out stream did not deliver. Only one catch-up runs per topic. If catchUp is called while a
+// catch-up is running, the running catch-up repeats once more.
 func (h *Hub) catchUp(t *topic) {
 	t.mu.Lock()
 	if t.closed || h.ctx.Err() != nil {

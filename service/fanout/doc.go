@@ -14,11 +14,12 @@
 //	    reports a gap in the affected conversations.
 //	F2  A conversation's tail is contiguous. An entry is appended only if its sequence number is last+1. An older entry
 //	    is dropped, and a later one makes the hub read the missing entries.
-//	F3  The hub relies on the fan-out stream only for speed. After every attach and every gap it reads the head once, so
-//	    that it misses nothing that was appended while it was not attached.
+//	F3  The hub relies on the fan-out stream only for speed. After every attach and every gap, the hub reads the conversation's latest
+//	    sequence number once. It therefore misses no entry that was appended while it was not attached.
 //	F4  A conversation is attached exactly once while at least one session has it open.
-//	F5  Sessions see a conversation up to its last delivery round. With few watchers, every entry is a round. With many,
-//	    there is a pause between rounds, after which all watchers that have not been notified since are notified.
-//	F6  A large audience is notified in slices, so that other conversations never wait behind more than a few hundred
-//	    writes per CPU core.
+//	F5  Entries are delivered in rounds, and sessions see a conversation up to its last round. With few watchers (subscribed sessions), every
+//	    entry gets its own round. With many watchers, there is a pause between rounds. After the pause, the hub notifies every watcher that
+//	    has not been notified of the new entries.
+//	F6  A large set of watchers is notified in batches (slices), so that other conversations never wait behind more than a few hundred writes
+//	    per CPU core.
 package fanout

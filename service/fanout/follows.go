@@ -34,8 +34,9 @@ func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
 	return &Follows{local: local, others: others, again: make(chan struct{}, 1), users: make(map[chat.UserID]map[*func(shard.GroupID)]struct{})}
 }
 
-// Open subscribes to a user's feed until stop is called. It calls moved immediately, and then whenever the feed may have changed
-// in a Raft group. The argument [shard.Meta] stands for any group. The callback must not block.
+// Open subscribes to a user's feed until the returned function `stop` is called. It calls the callback `moved` immediately, and then
+// whenever the feed may have changed in a Raft group. If the callback receives [shard.Meta], the feed may have changed in any group. The
+// callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
 	f.mu.Lock()
 	if f.users[user] == nil {

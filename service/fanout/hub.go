@@ -11,9 +11,9 @@ import (
 
 // Config holds the limits of a hub. Start from [DefaultConfig].
 type Config struct {
-	ReadsMax      int           // concurrent catch-up reads; the same number again is allowed for reads after a timeout
+	ReadsMax      int           // maximum concurrent catch-up reads; retries after a timeout have a separate, equal limit
 	FirstReadWait time.Duration // timeout of the first read
-	ReadWait      time.Duration // timeout of a read that follows a timeout
+	ReadWait      time.Duration // timeout for a read that is retried after an earlier timeout
 	RetryWait     time.Duration // delay before retrying an attach or a read
 	PageMax       int           // maximum number of entries per read
 }
@@ -44,8 +44,8 @@ type Hub struct {
 	mu     sync.Mutex // guards closed; never held together with another lock
 	closed bool
 
-	reads     readSlots     // slots for the first read of a catch-up
-	slowReads readSlots     // slots for reads that follow a timeout
+	reads     readSlots     // limits the concurrent first attempts of catch-up reads
+	slowReads readSlots     // limits the concurrent reads that are retried after a timeout
 	leaders   chan struct{} // signaled when Raft leaders change
 	retry     chan struct{} // signaled when a topic could not be attached and needs a retry
 	ctx       context.Context
@@ -54,9 +54,9 @@ type Hub struct {
 	stop      func()
 }
 
-// readSlots limits the number of concurrent reads. A read from a Raft group without a quorum blocks until it times out, and there
-// may be thousands of them. After one timeout a topic therefore uses a separate set of slots, so that it delays other topics only
-// briefly.
+// readSlots limits the number of concurrent reads. A read from a Raft group without a quorum blocks until it times out, and there may be
+// thousands of such reads. After one timeout, a topic's reads therefore count against a separate limit, so that they delay other topics
+// only briefly.
 type readSlots struct {
 	tokens chan struct{} // holds one token per running read
 	wait   time.Duration // timeout of one read
@@ -96,8 +96,8 @@ func (h *Hub) Close() {
 	}
 }
 
-// Open subscribes to a conversation. Set live if the subscriber needs only the latest entries and may skip older ones. The
-// callback moved is called, from any goroutine, after the head has advanced. It must not block or call methods of the watch.
+// Open subscribes to a conversation. Set `live` if the subscriber needs only the latest entries and may skip older ones. The callback
+// `moved` is called, from any goroutine, after the head has advanced. The callback must not block or call methods of the watch.
 func (h *Hub) Open(conv chat.ConvID, live bool, moved func()) *Watch {
 	if t := h.topic(conv); t != nil {
 		if w := t.open(live, moved); w != nil {
@@ -158,8 +158,8 @@ func (h *Hub) leave(w *Watch) {
 	}
 }
 
-// reattach attaches a conversation again if it was reopened while its previous topic was being detached, because that detach may
-// have removed the new subscription.
+// reattach subscribes a conversation to its leader again if a client reopened the conversation while its previous topic was being detached.
+// The detach may have removed the new subscription.
 func (h *Hub) reattach(conv chat.ConvID) {
 	if t := h.topic(conv); t != nil {
 		t.mu.Lock()

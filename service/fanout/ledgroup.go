@@ -16,7 +16,7 @@ import (
 const (
 	readAtOnce = 100
 	readShare  = 4   // loading uses at most 1/readShare of a core
-	addAtOnce  = 256 // conversations added per lock acquisition; applying entries may wait for that lock
+	addAtOnce  = 256 // conversations added per lock acquisition, kept small because applying entries waits for the lock
 )
 
 // ledGroup is the state that [Moves] keeps for a Raft group that this node leads. It is guarded by Moves.mu.
@@ -25,11 +25,11 @@ type ledGroup struct {
 	index   uint64 // Raft log index of the latest change seen
 	members memberships
 	moved   map[uint32]struct{} // indexes of the conversations that have changed
-	told    map[uint32]struct{} // numbers of the users to notify, in addition to the members of moved
+	told    map[uint32]struct{} // numbers of the users to notify, besides the members of the conversations in `moved`
 	resting map[uint32]int64    // for each large conversation, when it may next trigger notifications
 
 	begun  bool
-	gained bool                // the group has received slots since unread was filled
+	gained bool                // the group has received slots since the `unread` queue was filled
 	unread []*followed         // users whose memberships still have to be loaded
 	left   map[uint32]struct{} // users who left a conversation during the current load
 	rested int64               // when loading may continue, from mono.Now
@@ -71,9 +71,8 @@ func (m *Moves) readAll(g *ledGroup) {
 	g.unread, g.gained = slices.Collect(maps.Values(m.users)), false
 }
 
-// Gained records that a Raft group has received slots, and with them conversations whose members are unknown here. The
-// memberships of all users are loaded again, but only after the current queue is done, because slot moves often come in quick
-// succession.
+// Gained records that a Raft group has received slots, and with them conversations whose members this node has not loaded. The memberships
+// of all users are loaded again, but only after the current queue is done, because slot moves often come in quick succession.
 func (m *Moves) Gained(id shard.GroupID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -138,7 +137,7 @@ func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ c
 	}
 }
 
-// take returns the users to notify of the changes up to index, and clears the pending set.
+// take returns the users who must be notified, and the Raft log index of the latest change. It clears the set of pending notifications.
 func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -218,8 +217,8 @@ func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	time.AfterFunc(rest, func() { signal(m.wake) })
 }
 
-// add records the first addAtOnce of a user's conversations, given as hashes, and returns the rest. If loading failed or the user
-// left a conversation meanwhile, it queues the user to be loaded again.
+// add records a user's memberships in the first addAtOnce conversations of a list of conversation hashes, and returns the rest of the list.
+// If loading failed or the user has left a conversation in the meantime, add queues the user to be loaded again.
 func (m *Moves) add(g *ledGroup, u *followed, convs []uint64, failed bool) (rest []uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

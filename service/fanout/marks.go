@@ -11,7 +11,8 @@ import (
 // queuedMarksMax limits the number of read positions queued in a bus.
 const queuedMarksMax = 16 << 10
 
-// Marked sends a member's read position to the receivers of a conversation. It is delivered after the entries that were appended before it.
+// Marked sends a member's read position to the receivers of a conversation. The read position is delivered after all entries that were
+// appended before it changed.
 func (b *Bus) Marked(id chat.ConvID, m reads.Mark) {
 	if m.Read == 0 && m.Delivered == 0 || !b.Listens(id) {
 		return
@@ -60,8 +61,9 @@ func (k *marks) reset() {
 	k.begins, k.list = k.last, nil
 }
 
-// Marks returns the read positions that changed after the cursor after, which comes from an earlier call, and the next cursor. If
-// ok is false, some changes are no longer available: the caller must load all read positions and then continue from next.
+// Marks returns the read positions that changed since the cursor `after`, which comes from an earlier call. It also returns the next
+// cursor. If `ok` is false, some changes are no longer available. The caller must then load all read positions and continue from the cursor
+// `next`.
 func (w *Watch) Marks(after uint64) (list []reads.Mark, next uint64, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// membershipsMax limits the memberships tracked per Raft group. Each uses about ten bytes. Beyond the limit, users are treated as
-// members of anyConv.
+// membershipsMax limits the memberships tracked per Raft group. Each membership uses about ten bytes. Beyond the limit, users are treated
+// as members of all conversations (anyConv).
 const membershipsMax = 4_000_000
 
 // anyConv is the conversation index that stands for all conversations.

@@ -14,7 +14,7 @@ import (
 
 const (
 	movesGather  = 10 * time.Millisecond // changes within this window are combined into one notification
-	largeFollows = 500                   // a conversation with more subscribed members notifies them only every largeRest
+	largeFollows = 500                   // a conversation with more subscribed members than this notifies them only once per largeRest
 	largeRest    = 5 * time.Second
 	keepFollowed = time.Minute // how long to keep a user without subscribers, in case the user reconnects
 )
@@ -27,15 +27,15 @@ type Follower interface {
 
 // Source reads the Raft groups that this node leads.
 type Source interface {
-	// Conversations calls fn for each conversation in the Raft group that one of the users is a member of, passing the user's
-	// index in users. The callback must not retain conv.
+	// Conversations calls fn for each conversation in the Raft group that has one of the given users as a member. It passes that user's
+	// index in `users`. The callback must not retain conv.
 	Conversations(g shard.GroupID, users []chat.UserID, fn func(user int, conv []byte)) error
 	// WaitApplied blocks until the Raft log entry at index is visible to reads of the group.
 	WaitApplied(ctx context.Context, g shard.GroupID, index uint64) error
 }
 
-// Moves notifies subscribers when a conversation that this node leads changes a user's conversation list (feed). It loads a
-// user's memberships on the first subscription, and then keeps them current from join and leave events.
+// Moves notifies subscribers when a user's conversation list (feed) changes in a Raft group that this node leads. It loads a user's
+// memberships on the first subscription, and then keeps them current from join and leave events.
 type Moves struct {
 	source Source
 	wake   chan struct{} // holds one token while there is work

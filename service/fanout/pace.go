@@ -7,15 +7,15 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Notifying a watcher only queues its connection for a writer goroutine, and all other writes wait behind it. A large audience is
-// therefore notified in slices, with pauses between them.
+// Notifying a watcher only queues its connection for a writer goroutine, and all other writes wait behind the queued connections. A
+// conversation with many watchers therefore notifies them in batches (slices), with a pause after each slice.
 const (
-	slicePerProc = 16 // watchers per slice and CPU core
+	slicePerProc = 16 // watchers in one slice, for each CPU core
 	slicesAtOnce = 16 // an audience of up to this many slices is notified without pauses
 	paceFactor   = 8  // one audience may use at most 1/paceFactor of the writers' time
 
-	// Bounds on the estimated time to serve one watcher. The upper bound prevents a node that is slow for other reasons from
-	// delaying small audiences.
+	// Bounds on the estimated time to serve one watcher. The upper bound keeps small audiences from being delayed when the node is slow for
+	// unrelated reasons.
 	costLeast = 250 * time.Nanosecond
 	costMost  = 12 * time.Microsecond
 )
@@ -28,7 +28,7 @@ type pace struct {
 
 	calledAt int64 // when the last slice was notified, from mono.Now
 	called   int   // number of watchers in that slice
-	served   int   // number of watchers that have fetched entries since then
+	served   int   // number of watchers that have fetched entries since calledAt
 }
 
 func newPace(now int64) pace {

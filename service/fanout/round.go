@@ -8,14 +8,14 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A conversation with many watchers is delivered in rounds. Each round carries all entries since the previous one, because a
-// delivery costs one write regardless of its size.
+// A conversation with many watchers is delivered in rounds. Each round carries all entries since the previous round, because a delivery to
+// a watcher costs one write regardless of how many entries it contains.
 const (
 	roundsFrom = 50          // minimum number of watchers for delivery in rounds
 	roundMax   = time.Second // maximum duration of a round, from its start until the next may start
-	tailFactor = 8           // how much the tail may grow to hold the entries of the last two rounds
+	tailFactor = 8           // factor by which the entry buffer may grow to hold the last two rounds
 
-	livePerSec = 20 // entries per second for live watchers; also the burst size
+	livePerSec = 20 // entries per second for watchers that may skip entries; also the burst size
 )
 
 // audience is a set of watchers of one conversation that are served in the same way. It is guarded by the topic's lock.
@@ -30,7 +30,7 @@ type audience struct {
 	pace     pace
 	frames   []roundFrame
 
-	live    bool     // skip to the latest entries when lagging or above livePerSec
+	live    bool     // the watchers skip to the latest entries when they lag or the rate exceeds livePerSec
 	allowed float64  // token bucket: the number of entries allowed as of roundAt
 	skipped chat.Seq // entries up to this one are skipped
 }
@@ -52,7 +52,7 @@ func (a *audience) functions() []func() {
 	return a.moved
 }
 
-// behind reports whether any watcher has not yet been notified of the entries up to last.
+// behind reports whether any watcher has not yet been notified of the entries up to the sequence number `last`.
 func (a *audience) behind(last chat.Seq) bool { return len(a.uncalled) > 0 || a.told != last }
 
 // dueAt returns when the current round continues or the next one starts.
@@ -64,7 +64,7 @@ func (a *audience) dueAt() int64 {
 	return at
 }
 
-// begin starts a round for a tail that holds the entries in the range (base, last].
+// begin starts a delivery round. The buffer of recent entries holds the sequence numbers in the range (base, last].
 func (a *audience) begin(base, last chat.Seq, now int64) {
 	if a.live {
 		a.allowed = min(livePerSec, a.allowed+time.Duration(now-a.roundAt).Seconds()*livePerSec)
@@ -81,11 +81,11 @@ func (a *audience) begin(base, last chat.Seq, now int64) {
 	a.frames = slices.DeleteFunc(a.frames, func(f roundFrame) bool { return f.last <= a.before })
 }
 
-// next returns the callbacks to run now: one slice of the round, or all remaining watchers.
+// next returns the callbacks to run now: those of the round's next batch of watchers, or those of all remaining watchers.
 func (a *audience) next(now int64, all bool) []func() {
 	n := len(a.uncalled)
 	if !all && a.size > a.pace.atOnce() {
-		// Timers fire late on a busy node. The slices then grow, so that the round still finishes in time.
+		// Timers fire late on a busy node. The batches of watchers then grow, so that the round still finishes in time.
 		late := int(time.Duration(now-a.roundAt).Seconds()/roundMax.Seconds()*float64(a.size)) - (a.size - n)
 		n = min(n, max(a.pace.slice, late), a.pace.atOnce())
 	}
@@ -117,7 +117,7 @@ func (t *topic) rounds() (moved []func()) {
 	return moved
 }
 
-// plan schedules a call of rounds no later than the given time. The caller must hold t.mu.
+// plan schedules a call of the method `rounds` no later than the given time. The caller must hold t.mu.
 func (t *topic) plan(at, now int64) {
 	if t.planned && t.plannedAt <= at {
 		return
@@ -151,7 +151,8 @@ func (t *topic) plannedRound() {
 	}
 }
 
-// audience returns the audience of live watchers, or that of watchers who receive every entry. The caller must hold t.mu.
+// audience returns one of the topic's two audiences: the live watchers, which may skip entries, or the watchers that receive every entry.
+// The caller must hold t.mu.
 func (t *topic) audience(live bool) *audience {
 	if !live {
 		return t.audiences[0]
@@ -164,18 +165,18 @@ func (t *topic) audience(live bool) *audience {
 	return t.audiences[1]
 }
 
-// filling reports whether an audience must be notified early. Otherwise entries would drop out of the tail before they are
-// delivered, and every watcher would have to read them from storage. The caller must hold t.mu.
+// filling reports whether an audience must be notified early. Otherwise entries would drop out of the buffer of recent entries (the tail)
+// before they are delivered, and every watcher would have to read them from storage. The caller must hold t.mu.
 func (t *topic) filling(a *audience) bool {
 	return !a.live && t.over(tailFactor/2) && (len(a.uncalled) > 0 || int(t.last-a.told) > len(t.tail)/2)
 }
 
-// delivered reports whether no round needs the oldest entry of the tail any more. The caller must hold t.mu.
+// delivered reports whether the oldest buffered entry is no longer needed by any delivery round. The caller must hold t.mu.
 func (t *topic) delivered() bool {
 	return !slices.ContainsFunc(t.audiences, func(a *audience) bool { return t.base >= max(a.before, a.skipped) })
 }
 
-// over reports whether the tail exceeds factor times its normal size limit. The caller must hold t.mu.
+// over reports whether the buffer of recent entries is larger than its normal size limit multiplied by `factor`. The caller must hold t.mu.
 func (t *topic) over(factor int) bool {
 	return len(t.tail) > factor*TailEntriesMax || t.bytes > factor*TailBytesMax && len(t.tail) > 1
 }

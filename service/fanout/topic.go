@@ -25,13 +25,13 @@ type topic struct {
 	mu      sync.Mutex // guards the fields below; never acquire another lock while holding it
 	tail    []tailEntry
 	bytes   int
-	dropped int      // bytes of entries removed from tail but still in its backing array
+	dropped int      // bytes of entries removed from `tail` but still in its backing array
 	base    chat.Seq // sequence number of the entry before the first one in tail
 	last    chat.Seq // base + len(tail), or more while entries are missing
 	removal chat.Seq // the latest known entry that removes members; 0 if there is none
-	access  chat.Seq // the latest entry that may have revoked access, or that the tail never held
+	access  chat.Seq // the latest entry that may have revoked access, or that was never buffered
 	known   bool     // base and last are valid
-	heard   int64    // since when no entry has been missed, from mono.Now
+	heard   int64    // the time since which no entry has been missed, from mono.Now
 
 	marks marks
 
@@ -45,7 +45,7 @@ type topic struct {
 	feed       Feed   // nil if the topic must be attached again
 	attachedTo Feed   // the stream that must be detached when the topic moves or closes
 	attachment uint64 // counts attach attempts, so that responses to older ones are ignored
-	synced     uint64 // the latest attach attempt after which the head was read
+	synced     uint64 // the latest attach attempt that was followed by a read of the head
 	reading    bool   // a catch-up is running
 	readAgain  bool   // the running catch-up must run once more
 	closed     bool   // no client has the conversation open any more
@@ -80,14 +80,14 @@ func (t *topic) deliver(e *chat.Entry) (moved []func(), missing bool) {
 	return t.rounds(), false
 }
 
-// jump empties the tail and restarts it after the entry last. The caller must hold t.mu.
+// jump empties the buffer of recent entries and restarts it after the sequence number `last`. The caller must hold t.mu.
 func (t *topic) jump(last chat.Seq) {
 	t.tail, t.bytes, t.dropped = nil, 0, 0
 	t.known, t.base, t.last, t.access, t.heard = true, last, last, last, mono.Now()
 }
 
-// forget drops the tail up to the last entry that contains text of a deleted message. Watchers that still need those entries read
-// them from storage. The rest of the tail is kept, because otherwise every deletion would send the whole audience to storage. The
+// forget drops the buffered entries up to the last entry that contains text of a deleted message. Watchers that still need those entries
+// read them from storage. Later entries stay buffered, because otherwise every deletion would make all watchers read from storage. The
 // caller must hold t.mu.
 func (t *topic) forget(message chat.Seq) {
 	for _, a := range t.audiences {
@@ -122,8 +122,8 @@ func (t *topic) push(e *chat.Entry) {
 	if e.Type == chat.Edit {
 		entry.edits = e.Target
 	}
-	// A substring match is needed because the edit may change other settings too. It is safe because the quotes would be escaped
-	// inside a title.
+	// A substring match is needed because the edit may change other settings too. The match cannot be triggered by a conversation title,
+	// because quotes inside a title are escaped.
 	entry.closes = e.Type == chat.Edit && e.Target == 1 && (strings.Contains(e.Body.Text, `"open":false`) || e.Body.Text == `{"deleted":true}`)
 	if entry.closes || entry.removed != nil {
 		t.access = e.Seq
@@ -139,14 +139,14 @@ func (t *topic) push(e *chat.Entry) {
 		t.tail = t.tail[1:]
 	}
 	if t.dropped > max(t.bytes, TailBytesMax)/2 {
-		// Dropped entries cannot be cleared, because readers may still use them. After copying the tail, they are garbage
-		// collected when the last reader is done.
+		// Dropped entries cannot be cleared, because readers may still use them. Once the buffer has been copied, the dropped entries are
+		// garbage collected when the last reader is done.
 		t.tail, t.dropped = append(make([]tailEntry, 0, 2*len(t.tail)), t.tail...), 0
 	}
 }
 
-// addRead adds the result of a catch-up read: the entries after the last known one, and the head at the time of the read. The
-// argument known is the value of t.known when the read started.
+// addRead adds the result of a catch-up read: the entries after the last known one, and the head at the time of the read. The argument
+// `known` is the value of t.known when the read started.
 func (t *topic) addRead(entries []chat.Entry, head chat.Seq, known bool) (moved []func(), more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -164,11 +164,11 @@ func (t *topic) addRead(entries []chat.Entry, head chat.Seq, known bool) (moved 
 		}
 	}
 	if t.last < head && (len(entries) == 0 || head-t.last > TailEntriesMax) {
-		// The gap is longer than the tail, so skip it. Sessions read it from storage.
+		// The gap is larger than the buffer of recent entries, so skip the missing entries. Sessions read them from storage.
 		t.jump(head)
 	}
 	if t.last == before {
-		return nil, !known && t.last < head // a late entry from an earlier stream started the tail during the read
+		return nil, !known && t.last < head // during the read, a late entry from an earlier stream became the first buffered entry
 	}
 	return t.rounds(), t.last < head
 }

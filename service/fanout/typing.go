@@ -16,8 +16,8 @@ func (b *Bus) Typing(conv chat.ConvID, user chat.UserID) {
 	}
 }
 
-// typingWatchersMax is the largest audience that receives typing indicators. Notifying a larger one would cost as much as a
-// delivery round, without the pacing.
+// typingWatchersMax is the maximum number of watchers that a conversation may have and still send typing indicators. Notifying more
+// watchers would cost as much as a delivery round, but would not be paced like one.
 const typingWatchersMax = 500
 
 // Typing implements [TypingReceiver].

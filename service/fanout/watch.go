@@ -20,8 +20,8 @@ func (w *Watch) Head() chat.Seq {
 	return w.a.told
 }
 
-// HeadFor returns the latest known sequence number that user may see. The user was a member at since and has received the entries
-// up to after. If a later entry removes the user, HeadFor returns that entry's sequence number.
+// HeadFor returns the latest known sequence number that the user may see. The user was a member at the sequence number `since`, and has
+// received the entries up to the sequence number `after`. If a later entry removes the user, HeadFor returns that entry's sequence number.
 func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	t := w.t
 	t.mu.Lock()
@@ -40,8 +40,9 @@ func (w *Watch) HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq {
 	return told
 }
 
-// Append appends the entries that follow after to dst, as comma-separated JSON, up to about bytesMax bytes. It stops after an
-// entry later than since that removes user. The result ok is false if the next entry must be read from storage instead.
+// Append appends the entries with sequence numbers greater than `after` to dst, as comma-separated JSON, up to about bytesMax bytes. It
+// stops after an entry that removes the user, if that entry is later than the sequence number `since`. The result `ok` is false if the next
+// entry must be read from storage instead.
 func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, bytesMax int) (out []byte, last chat.Seq, removed, ok bool) {
 	t := w.t
 	t.mu.Lock()
@@ -77,8 +78,9 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 	return dst, last, false, true
 }
 
-// Skip returns the last entry that a live watcher skips, given that it has received the entries up to after. The result ok is
-// false if only storage can determine whether a user who was a member at since still has access.
+// Skip returns the last entry that a live watcher should skip, given that the watcher has received the entries up to the sequence number
+// `after`. The user was a member at the sequence number `since`. The result `ok` is false if only a read from storage can determine whether
+// the user still has access.
 func (w *Watch) Skip(after, since chat.Seq) (to chat.Seq, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
@@ -97,16 +99,16 @@ func (w *Watch) skip(after chat.Seq) chat.Seq {
 // framesKept is the number of shared frames that an audience caches for slow watchers.
 const framesKept = 8
 
-// roundFrame is an encoded frame shared by all watchers that have received the entries up to after.
+// roundFrame is an encoded frame shared by all watchers that have received the entries up to the sequence number `after`.
 type roundFrame struct {
 	after, last chat.Seq
 	full        bool // the frame reached the size limit
 	text        []byte
 }
 
-// Frame returns an encoded frame of up to about bytesMax bytes with the entries that follow after. All watchers at the same
-// position share it. The result more reports whether further entries follow last. Frame returns nil if the audience is small or a
-// member may have been removed.
+// Frame returns an encoded frame of up to about bytesMax bytes with the entries that follow the sequence number `after`. All watchers at
+// the same position share the frame. The result `more` reports whether further entries follow `last`, the final entry in the frame. Frame
+// returns nil if the audience is small or a member may have been removed.
 func (w *Watch) Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool) {
 	t, a := w.t, w.a
 	t.mu.Lock()
@@ -129,7 +131,7 @@ func (w *Watch) Frame(after, since chat.Seq, bytesMax int) (text []byte, last ch
 	return f.text, f.last, f.last < a.told
 }
 
-// build encodes the frame with the entries that follow after. The caller must hold the topic's lock.
+// build encodes the frame with the entries that follow the sequence number `after`. The caller must hold the topic's lock.
 func (w *Watch) build(after chat.Seq, bytesMax int) roundFrame {
 	t, told := w.t, w.a.told
 	from := w.skip(after)

@@ -3,8 +3,9 @@
 //
 // Invariants:
 //
-//	L1  A cached list equals what [reads.ReadList] returns for the caller's view. It is updated from the keys that the
-//	    store has written since, and read again if the store cannot list them. Raft leadership is irrelevant.
+//	L1  A cached list equals what [reads.ReadList] returns for the caller's view. The list is updated from the keys that the store has
+//	    written since the list was cached. If the store cannot report those keys, the list is read again. This holds whether or not the node
+//	    is the Raft leader.
 //	L2  All lists together use at most about bytesMax.
 //
 // The cache must never add work to the write path. Readers do all the work.

@@ -20,7 +20,7 @@ import (
 
 // Options configures a [Dir]. The zero value sets no limits.
 type Options struct {
-	UserBytes int64                 // limit on the total size of one user's unsent uploads; 0 = unlimited
+	UserBytes int64                 // limit on the total size of one user's unsent uploads; 0 means unlimited
 	Room      func() (int64, error) // returns the free disk space that may be used, in bytes
 	Buffered  bool                  // never use O_DIRECT
 }
@@ -38,7 +38,7 @@ type Dir struct {
 	mu      sync.Mutex // guards the fields below; acquire it after an upload's lock
 	uploads map[Key]*upload
 	unsent  map[chat.UserID]unsent
-	slots   map[uint16]bool // slots whose directories are known to be synced to disk
+	slots   map[uint16]bool // the slots whose directories are known to be synced to disk
 }
 
 type unsent struct {
@@ -124,7 +124,7 @@ func (d *Dir) loadUpload(key Key) error {
 	if !ok || errPart != nil || r.Key != key || info.Size() < r.Mark.Offset {
 		return d.removeUploadFiles(key)
 	}
-	// Claims are not persisted, so after a restart every finished upload is treated as claimed.
+	// A claim, which reserves an upload for a message, is not persisted, so after a restart every finished upload is treated as claimed.
 	d.uploads[key] = &upload{State: r, touched: info.ModTime(), claimed: r.Done}
 	d.count(&r.Upload, +1)
 	return nil
@@ -178,8 +178,8 @@ func (d *Dir) remove(u *upload) error {
 	return err
 }
 
-// Stat returns this node's state of an upload. The uploader sets claim when a message is about to reference the upload. A claimed
-// upload can no longer be discarded.
+// Stat returns this node's state of an upload. The uploader sets `claim` when a message is about to reference the upload. A claimed upload
+// can no longer be discarded.
 func (d *Dir) Stat(_ context.Context, key Key, by chat.UserID, claim bool) (State, error) {
 	u := d.lock(key)
 	if u == nil {
@@ -273,7 +273,7 @@ func (d *Dir) makeSlot(slot uint16) (string, error) {
 	return dir, nil
 }
 
-// checkRoom returns ENOSPC if writing that many bytes would use the disk's free-space reserve.
+// checkRoom returns ENOSPC if writing the given number of bytes would use the disk's free-space reserve.
 func (d *Dir) checkRoom(bytes int64) error {
 	if d.opts.Room == nil {
 		return nil

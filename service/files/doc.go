@@ -14,6 +14,6 @@
 //
 //	F1  The bytes before a checkpoint are on disk before the checkpoint is written.
 //	F2  A finished upload, including its name and state, is on disk before it is acknowledged, and is never modified.
-//	F3  An upload has one writer: the most recent one.
+//	F3  An upload has only one writer at a time. A new writer replaces the previous one.
 //	F4  A stored copy gets its final name only if its size and hash match the attachment's row.
 package files

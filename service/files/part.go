@@ -20,8 +20,8 @@ import (
 type Writer interface {
 	// Write appends a piece of at most [PieceBytes]. The piece is not durable until Sync succeeds.
 	Write(piece []byte) error
-	// Sync makes all written pieces durable. The caller hashes the pieces and passes the checkpoint at their end. A checkpoint at
-	// the upload's full length finishes the upload.
+	// Sync makes all written pieces durable. The caller hashes the pieces and passes the checkpoint for the end of the last piece. A
+	// checkpoint at the upload's full length finishes the upload.
 	Sync(m Mark) (State, error)
 	Close()
 }
@@ -30,7 +30,7 @@ type Writer interface {
 const (
 	PieceBytes = 256 << 10
 	blockBytes = 4096     // O_DIRECT requires buffers, offsets and lengths aligned to this size
-	directFrom = 1 << 20  // smaller files use the page cache, because they will be read soon
+	directFrom = 1 << 20  // files below this size use the page cache, because they will be read soon
 	aheadBytes = 64 << 20 // preallocation size, so that direct writes rarely change file metadata
 )
 
@@ -48,8 +48,8 @@ func (p *Pieces) Get() *[PieceBytes]byte {
 // Put returns a buffer to the pool.
 func (p *Pieces) Put(b *[PieceBytes]byte) { p.pool.Put(b) }
 
-// Begin makes the caller the only writer of an upload, and creates the upload if it is new. The argument from must be this node's
-// last checkpoint, or zero to start over.
+// Begin makes the caller the only writer of an upload, and creates the upload if it is new. The argument `from` must be this node's last
+// checkpoint, or zero to start over.
 func (d *Dir) Begin(_ context.Context, want Upload, from Mark) (Writer, error) {
 	u, isNew, err := d.lockOrAdd(want)
 	if err != nil {
@@ -255,7 +255,8 @@ func (p *part) Sync(m Mark) (s State, err error) {
 		if s.Done {
 			s.Info = sniff.At(p.file)
 		}
-		// An unfinished state need not be synced: if a power failure loses it, the previous checkpoint is still valid.
+		// The state file of an unfinished upload need not be synced. If a power failure loses the update, the previous checkpoint is still
+		// valid.
 		return p.setState(s, s.Done)
 	})
 	return s, err

@@ -19,7 +19,7 @@ type Mark struct {
 	Hash   string
 }
 
-// MarkOf returns the checkpoint for a hash that has consumed offset bytes.
+// MarkOf returns the checkpoint for a hash that has consumed `offset` bytes.
 func MarkOf(h hash.Hash, offset int64) Mark {
 	if offset == 0 {
 		return Mark{}

@@ -27,13 +27,13 @@ func errDamaged() error {
 
 func (d *Dir) storedPath(n Name) string { return filepath.Join(d.root, n.Path()) }
 
-// is reports whether the upload is finished and has the content of c.
+// is reports whether the upload is finished and has the content that the copy c identifies.
 func (u *upload) is(c Copy) bool {
 	return u.Done && u.Length == c.Size && (c.Preview || u.Mark.Sum() == c.Sum)
 }
 
-// Open opens a copy at an offset. It returns the file itself, so that it can be served with sendfile. The caller must stop
-// reading after length bytes.
+// Open opens a copy at an offset. It returns the file itself, so that it can be served with sendfile. The caller must stop reading after
+// `length` bytes.
 func (d *Dir) Open(_ context.Context, c Copy, offset, length int64) (io.ReadCloser, error) {
 	f, err := d.open(c, offset+length)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -49,7 +49,7 @@ func (d *Dir) Open(_ context.Context, c Copy, offset, length int64) (io.ReadClos
 }
 
 func (d *Dir) open(c Copy, end int64) (*os.File, error) {
-	// Check the upload first: it can become the stored copy at any moment, but never the reverse.
+	// Check the upload first, because an upload can become the stored copy at any moment, whereas a stored copy never becomes an upload.
 	if u := d.lock(c.Key); u != nil {
 		defer u.mu.Unlock()
 		if u.is(c) || c.Sum == (chat.Hash{}) && end <= u.Mark.Offset {
@@ -67,8 +67,8 @@ func (d *Dir) open(c Copy, end int64) (*os.File, error) {
 	return f, nil
 }
 
-// Adopt reports whether the directory has a copy that a row references. If the content is still stored as an upload, Adopt
-// renames it to its final name.
+// Adopt reports whether the directory has the given copy, which an attachment row references. If the content is still stored as an upload,
+// Adopt renames it to its final name.
 func (d *Dir) Adopt(c Copy) (has bool, err error) {
 	if u := d.lock(c.Key); u != nil {
 		defer u.mu.Unlock()
@@ -121,7 +121,7 @@ func (d *Dir) Put(c Copy, r io.Reader) (err error) {
 	return diskError(cmp.Or(syncDir(dir), d.Drop(c.Key)))
 }
 
-// Verify checks the size and hash of a stored copy. It reads the copy through pace, which may limit the rate.
+// Verify checks the size and hash of a stored copy. It reads the copy through the wrapper `pace`, which may limit the rate.
 func (d *Dir) Verify(c Copy, pace func(io.Reader) io.Reader) error {
 	f, err := os.Open(d.storedPath(c.Name()))
 	if errors.Is(err, fs.ErrNotExist) {

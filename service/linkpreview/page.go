@@ -101,7 +101,7 @@ func (m metadata) addMeta(z *html.Tokenizer) {
 		m.add(charsetName, charsetOf(content))
 	}
 	m.add(charsetName, attributes["charset"])
-	for _, attribute := range [...]string{"property", "name"} { // sites use the two interchangeably
+	for _, attribute := range [...]string{"property", "name"} { // sites use these two attributes interchangeably
 		if name := strings.ToLower(strings.TrimSpace(attributes[attribute])); !strings.HasPrefix(name, "<") {
 			m.add(name, content)
 		}

@@ -47,7 +47,7 @@ type result struct {
 	until   time.Time
 }
 
-// New returns a service that fetches at most perMinute pages per user and minute. It stops when ctx is canceled.
+// New returns a service that fetches at most perMinute pages per minute for each user. It stops when ctx is canceled.
 func New(ctx context.Context, guard *provider.Guard, perMinute int) *Service {
 	s := &Service{
 		transport: newTransport(*guard), fetchTime: fetchTime, perUser: ratelimit.New(perMinute, time.Minute, min(perMinute, userBurst)),
@@ -76,8 +76,8 @@ func (s *Service) Lookup(user chat.UserID, link string) (p chat.LinkPreview, kno
 	return r.preview, true
 }
 
-// Fetch fetches the preview of a link and calls done once with it, or with the zero value if the link has none. If Fetch returns
-// an error, it does not call done. Fetch does not block, and done must not block either.
+// Fetch fetches the preview of a link and calls the callback `done` once with the preview, or with the zero value if the link has none. If
+// Fetch returns an error, it does not call `done`. Fetch does not block, and `done` must not block either.
 func (s *Service) Fetch(user chat.UserID, link string, done func(chat.LinkPreview)) error {
 	if p, known := s.Lookup(user, link); known {
 		done(p)

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	devicesMax = 16               // devices per user; the oldest is evicted beyond this
+	devicesMax = 16               // maximum devices per user; beyond this, the oldest device is evicted
 	unknownFor = 3 * time.Second  // how long a new owner shows unreported users as unknown rather than offline
 	saveSeen   = 15 * time.Minute // interval for saving the last-seen time of a user who stays online
 )
@@ -28,7 +28,7 @@ type home struct {
 	users  map[chat.UserID]*record
 	fronts map[uint64]*reporter
 	due    queue
-	seen   map[chat.UserID]uint64 // last-seen minutes waiting to be written to the Raft log
+	seen   map[chat.UserID]uint64 // last-seen times, in minutes, that are waiting to be written to the Raft log
 }
 
 // record is a user's entry in the table. It exists while the user is online, has recently left, or is being watched.
@@ -36,9 +36,9 @@ type record struct {
 	person
 	user     chat.UserID
 	watchers []*reporter
-	known    bool // reach and lastSeen have been loaded from storage
+	known    bool // the `reach` and `lastSeen` fields have been loaded from storage
 	reach    Reach
-	met      bool   // a tracker has reported the user, which supersedes any claim
+	met      bool   // a tracker has reported the user's sessions, which overrides the states that watchers show
 	lastSeen uint64 // in minutes since the Unix epoch
 	saved    uint64 // the value of lastSeen that was last queued for writing
 	save     int64  // when to save lastSeen next, while the user is online
@@ -47,8 +47,8 @@ type record struct {
 	place int   // index in the queue
 }
 
-// reporter holds what one tracker has reported for the Raft group. It outlives a broken stream for as long as it has sessions, so
-// that the tracker can reconnect and resume.
+// reporter holds what one tracker has reported for the Raft group. After the stream breaks, the reporter is kept for as long as it has
+// sessions, so that the tracker can reconnect and resume.
 type reporter struct {
 	home     *home
 	id       uint64
@@ -56,7 +56,7 @@ type reporter struct {
 	sessions map[uint64]*record
 	watched  map[chat.UserID]*record
 
-	// During a resync, these hold what the tracker reported earlier and has not repeated yet. Otherwise they are nil.
+	// During a resync, these fields hold what the tracker reported earlier and has not reported again yet. Otherwise they are nil.
 	sessionsBefore map[uint64]*record
 	watchedBefore  map[chat.UserID]*record
 }
@@ -94,7 +94,8 @@ func (r *reporter) synced(now int64) {
 	r.stream.Put(Item{Kind: Synced, Group: r.home.group})
 }
 
-// broken handles the end of a tracker's stream. Its devices stay online for one more limit, because they may have been active until now.
+// broken handles the end of a tracker's stream. The tracker's devices stay online for another [Config.Limit], because they may have been
+// active until now.
 func (r *reporter) broken(now int64) {
 	h := r.home
 	r.abandon()
@@ -165,7 +166,7 @@ func (h *home) down(r *reporter, it *Item, rec *record, now int64) {
 	h.step(rec, now)
 }
 
-// end sets when a session expires, and advances the user's last-seen time to minute.
+// end sets when a session expires, and advances the user's last-seen time to the value `minute`.
 func (h *home) end(r *reporter, session uint64, rec *record, until int64, minute uint64) {
 	for i := range rec.devices {
 		if d := &rec.devices[i]; d.front == r && d.session == session {
@@ -175,13 +176,13 @@ func (h *home) end(r *reporter, session uint64, rec *record, until int64, minute
 	}
 }
 
-// minute returns the current time minus ago, in minutes since the Unix epoch.
+// minute returns the current time minus the duration `ago`, in minutes since the Unix epoch.
 func (h *home) minute(ago time.Duration) uint64 {
 	return uint64(max(time.Now().Add(-ago).Unix()/60, 0))
 }
 
-// watch records that a tracker watches a user. The state that the tracker already shows is a claim, which a new owner accepts if
-// it has no report about the user yet.
+// watch records that a tracker watches a user. The tracker also sends the state that it currently shows for the user (a claim). A new owner
+// accepts that state if no tracker has reported the user's sessions yet.
 func (h *home) watch(r *reporter, it *Item, f *Facts, now int64) {
 	rec := h.find(it.User, now)
 	if rec == nil {
@@ -211,7 +212,7 @@ func (h *home) watch(r *reporter, it *Item, f *Facts, now int64) {
 	}
 	r.watched[it.User] = rec
 	delete(r.watchedBefore, it.User)
-	// A tracker that has no state yet needs the visibility setting, even while the state is unknown.
+	// If the tracker has no state for the user yet, it needs the user's visibility setting, even while the state is unknown.
 	if !h.step(rec, now) && (rec.shown != wire.StateUnknown || it.State == wire.StateUnknown) {
 		r.stream.Put(h.item(rec))
 	}

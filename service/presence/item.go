@@ -14,7 +14,7 @@ type Kind uint8
 const (
 	Open    Kind = 1 // starts a resync of the tracker's state for a group; Session identifies the tracker
 	Up      Kind = 2 // a device is connected
-	End     Kind = 3 // a device expires after Left; State is offline or invisible if the user chose that
+	End     Kind = 3 // a device expires after the time Left; State is offline or invisible if the user chose that
 	Watch   Kind = 4 // a client watches a user; State is what the tracker currently shows
 	Unwatch Kind = 5
 	Synced  Kind = 6 // ends a resync; the owner echoes it after sending the requested states
@@ -26,7 +26,7 @@ const (
 type Item struct {
 	Kind    Kind
 	Group   shard.GroupID
-	Session uint64 // for Watch and Tell: 0, [visibilityChanged] or [nudged]
+	Session uint64 // for Watch and Tell items: 0, [visibilityChanged] or [nudged]
 	User    chat.UserID
 	Device  chat.DeviceID // set for Up
 	State   State
@@ -61,6 +61,6 @@ func ParseReach(s string) (Reach, bool) {
 	return Everyone, s == ""
 }
 
-// Stream delivers items to the other side, in order. Put never blocks and never calls back, so it may be called with a lock held.
-// If the stream cannot accept an item, it closes, and the closing is reported.
+// Stream delivers items to the other side, in order. Put never blocks and never calls back, so it may be called with a lock held. If the
+// stream cannot accept an item, the stream closes and reports that it has closed.
 type Stream interface{ Put(it Item) }

@@ -12,9 +12,9 @@ import (
 
 // Intervals for rechecking which watched users a client may still see.
 const (
-	lookAgain  = 5 * time.Minute // the default; a removal that is reported takes effect immediately
+	lookAgain  = 5 * time.Minute // the default interval; a reported member removal takes effect immediately
 	lookDirect = time.Hour       // for direct conversations, where [Tracker.Blocked] reports changes
-	lookSoon   = time.Second     // first retry if some users could not be checked; doubles each time
+	lookSoon   = time.Second     // the first retry delay if some users could not be checked; it doubles each time
 	lookLatest = time.Minute     // upper bound of that backoff
 )
 
@@ -24,10 +24,10 @@ type list struct {
 	users   []chat.UserID
 	open    []chat.UserID // users whose permission check has no result yet
 	asking  int           // number of requests in progress
-	removed []chat.UserID // users removed from the conversation during those requests
+	removed []chat.UserID // users who were removed from the conversation while requests were in progress
 	heard   uint64        // the value of FrontDeps.Heard before the last check
 	due     int64         // time of the next check
-	pause   time.Duration // current backoff, while open is not empty
+	pause   time.Duration // the current retry delay, used while the `open` field is not empty
 }
 
 // Turn is a client's request to watch users in a conversation.
@@ -68,8 +68,8 @@ func (t *Turn) Skip() {
 	t.over()
 }
 
-// over ends a request. It deletes an empty list once no earlier request can still fill it. It may be called twice for a request
-// whose response did not fit.
+// over ends a request. It deletes an empty watch list once no earlier request can still fill the list. It may be called twice for the same
+// request if the response did not fit.
 func (t *Turn) over() {
 	l := t.v.lists[t.conv]
 	if l == nil {
@@ -85,8 +85,8 @@ func (t *Turn) over() {
 	}
 }
 
-// Watch replaces the client's watch list for the conversation and returns the users' states. The client is allowed to see all of
-// users. The check for the users in open has no result yet, so their states are pushed later if it succeeds.
+// Watch replaces the client's watch list for the conversation and returns the users' states. The client is allowed to see everyone in
+// `users`. The permission check for the users in `open` has no result yet, so their states are pushed later if that check succeeds.
 func (t *Turn) Watch(ctx context.Context, users, open []chat.UserID) ([]wire.Presence, error) {
 	v, f := t.v, t.v.front
 	f.mu.Lock()
@@ -198,7 +198,7 @@ func (v *Viewer) wake() {
 	}
 }
 
-// lookNow rechecks, for each list that is due, which users the client may still see.
+// lookNow rechecks which users the client may still see, for each watch list whose permission check is due.
 func (v *Viewer) lookNow() {
 	f := v.front
 	ctx, cancel := context.WithTimeout(context.Background(), lookAgain)
@@ -320,8 +320,8 @@ func (v *Viewer) forgetAll(conv chat.ConvID) {
 	}
 }
 
-// Removed reports that a user is no longer a member of a conversation. The user disappears from its watch lists, and the user's
-// own lists for it are cleared.
+// Removed reports that a user is no longer a member of a conversation. The user disappears from the conversation's watch lists, and the
+// user's own watch lists for the conversation are cleared.
 func (f *Tracker) Removed(conv chat.ConvID, user chat.UserID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// closedFor is how long a user stays online after closing the web client, which may only be reloading.
+// closedFor is how long a user stays online after closing the web client. The delay is needed because the page may only be reloading.
 const closedFor = 10 * time.Second
 
 // Member is a connected device.
@@ -21,7 +21,7 @@ type Member struct {
 	session  uint64
 
 	heard atomic.Int64 // when the device was last heard from, as of the last check
-	quiet atomic.Bool  // not heard from for longer than the limit; changed only under the tracker's lock
+	quiet atomic.Bool  // silent for longer than Config.Limit; changed only under the tracker's lock
 
 	// The fields below are guarded by the tracker's lock.
 	state State // the state that the client chose: online, idle, offline or invisible
@@ -133,8 +133,8 @@ func (m *Member) Heard(at int64) {
 	m.change(m.front.cfg.Now(), func() { m.quiet.Store(quiet) })
 }
 
-// Leave reports that the connection has ended. Set closed if the client closed it deliberately, as a browser does when the page
-// is closed or reloaded.
+// Leave reports that the connection has ended. Set `closed` if the client closed it deliberately, as a browser does when the page is closed
+// or reloaded.
 func (m *Member) Leave(closed bool) {
 	if m == nil {
 		return

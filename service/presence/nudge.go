@@ -2,17 +2,17 @@ package presence
 
 import "github.com/chatnode/chatnode/chat"
 
-// Values of [Item.Session] in Watch and Tell items. The owner forwards them to all trackers that watch the user.
+// Values of [Item.Session] in Watch and Tell items. The owner forwards these values to all trackers that watch the user.
 const (
 	visibilityChanged = 1 // the user's block list or contacts have changed
 	nudged            = 2
 )
 
-// Nudge asks all of a user's listening devices, on any tracker, to reload the data that they share.
+// Nudge tells a user's devices to reload the data that they share. It reaches every device that uses [Tracker.Listen], on any tracker.
 func (f *Tracker) Nudge(user chat.UserID) { f.tell(user, nudged) }
 
-// Listen calls fn after each [Tracker.Nudge] for a user, and whenever a nudge may have been missed, until stop is called. The
-// callback runs under the tracker's lock, so it must not block or call the tracker.
+// Listen calls fn after each [Tracker.Nudge] for a user, and whenever such a call may have been missed. It continues until the returned
+// function `stop` is called. The callback runs under the tracker's lock, so it must not block or call the tracker.
 func (f *Tracker) Listen(user chat.UserID, fn func()) (stop func()) {
 	if f == nil {
 		return func() {}

@@ -25,8 +25,8 @@ type HomesDeps struct {
 	Leads func(g shard.GroupID) bool // reports whether this node currently leads g
 	// Facts reads a user's stored presence data.
 	Facts func(g shard.GroupID, user chat.UserID) (Facts, error)
-	// Save writes users' last-seen minutes to the Raft group's log. It does not wait for the commit. A lost update is made up for
-	// when the user goes offline.
+	// Save writes users' last-seen times, in minutes, to the Raft group's log. It does not wait for the commit. If an update is lost, the
+	// time is written again when the user goes offline.
 	Save func(g shard.GroupID, seen map[chat.UserID]uint64)
 	// Arrived returns when a user's slot moved to the Raft group, on the clock of Config.Now. It may be nil, and is called under
 	// a table's lock.
@@ -208,8 +208,8 @@ func (c *Caller) Receive(it Item) {
 	}
 }
 
-// unknown reports whether a user's [Facts] must be read: either they have not been read yet, or the tracker repeats its watch
-// because they have changed.
+// unknown reports whether a user's [Facts] must be read from storage. That is the case if they have not been read yet, or if the tracker
+// sends its Watch item again because they have changed.
 func (h *home) unknown(r *reporter, user chat.UserID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

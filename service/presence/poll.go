@@ -11,11 +11,11 @@ import (
 type poller struct {
 	member  *Member
 	waiting int         // number of open poll requests
-	end     *time.Timer // expires the device unless another request arrives
+	end     *time.Timer // timer that expires the device unless another request arrives
 }
 
-// Poll registers a user's long-poll request. Call answered when the response is sent. The user stays online for the duration of
-// the limit after that.
+// Poll registers a user's long-poll request. Call the returned function `answered` when the response is sent. The user then stays online
+// for another [Config.Limit].
 func (f *Tracker) Poll(user chat.UserID) (answered func()) {
 	if f == nil {
 		return func() {}
@@ -52,7 +52,8 @@ func (f *Tracker) endPoll(p *poller) {
 	}
 }
 
-// SignedOut ends the presence that a user has through long polling. Another device that still polls restores it.
+// SignedOut ends the presence that a user has through long polling. If another of the user's devices is still polling, its next request
+// brings the user back online.
 func (f *Tracker) SignedOut(user chat.UserID) {
 	f.pollsMu.Lock()
 	defer f.pollsMu.Unlock()

@@ -12,7 +12,7 @@ func (f *Tracker) Regroup(m *shard.Map) {
 	defer f.mu.Unlock()
 	f.deps.GroupOf = func(user chat.UserID) (shard.GroupID, error) { return m.GroupOfKey(string(user)), nil }
 	now := f.cfg.Now()
-	for _, old := range f.groups { // a group added during the loop may be skipped, because nothing in it moves
+	for _, old := range f.groups { // the loop may skip a newly added group, because none of that group's users move
 		for _, member := range old.sessions {
 			if m.GroupOfKey(string(member.user)) != old.group {
 				f.moveMember(member, now)
@@ -44,13 +44,13 @@ func (f *Tracker) moveSubject(s *subject) {
 	s.district, d.watched[s.user] = d, s
 	f.reach(d)
 	d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state})
-	if s.asked != 0 { // the old owner may have got the change after other trackers had left it
+	if s.asked != 0 { // the old owner may have received the change after other trackers switched owners
 		d.put(Item{Kind: Watch, Group: d.group, User: s.user, State: s.state, Session: visibilityChanged})
 	}
 	s.nudge()
 }
 
-// since returns when this node became a user's owner. For a while after that, not every tracker has reported the user yet.
+// since returns when this node became a user's owner. For a while after that time, some trackers may not have reported the user yet.
 func (h *home) since(user chat.UserID) int64 {
 	if h.deps.Arrived == nil {
 		return h.begun

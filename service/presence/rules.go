@@ -14,23 +14,23 @@ type State = wire.PresenceState
 // Timing of state announcements, which dampens flapping.
 const (
 	onlineAfter = 3 * time.Second // how long a user must stay connected before being shown as online
-	changesIn   = 5 * time.Minute // a fifth change within this window starts a hold
-	holdFor     = 2 * time.Minute // during a hold, no lower state is announced unless the user hides or signs out
+	changesIn   = 5 * time.Minute // a fifth state change within this window starts a hold (see holdFor)
+	holdFor     = 2 * time.Minute // during a hold, a drop to idle or offline is not announced unless the user hides or signs out
 )
 
 // person is the state machine that decides a user's visible state.
 type person struct {
 	devices   []device
 	shown     State    // the last announced state
-	rising    int64    // since when a user who is shown as offline has been connected; 0 if not connected
-	hold      int64    // neither a lower state nor the first state is announced before this time
+	rising    int64    // when a user who is still shown as offline connected; 0 if the user is not connected
+	hold      int64    // before this time, neither the initial state nor a drop to idle or offline is announced
 	withdrawn bool     // the user has hidden or signed out since the last step
 	told      [4]int64 // times of the last four announcements
 }
 
 // device is one connection of a user.
 type device struct {
-	front   *reporter // nil for a claim: a tracker showed the user as present, but no session is known yet
+	front   *reporter // nil if a tracker showed the user as present but no session has been reported yet
 	session uint64    // the tracker's session number
 	name    chat.DeviceID
 	until   int64 // when the device expires; 0 while the tracker reports it as connected
@@ -82,7 +82,8 @@ func (p *person) notBefore(wish State) (at int64) {
 	return at
 }
 
-// announce makes a state visible, and starts a hold if the user has been flapping.
+// announce makes a state visible, and starts a hold, which delays drops to idle or offline, if the user's state has been changing too
+// often.
 func (p *person) announce(state State, now int64) {
 	if p.shown != wire.StateUnknown { // the first state does not count as a change
 		flapping := p.told[0] != 0 && now-p.told[0] < int64(changesIn)
@@ -95,7 +96,7 @@ func (p *person) announce(state State, now int64) {
 	p.rising, p.shown = 0, state
 }
 
-// wish returns the highest state of all devices, and when the next device expires. A device in its grace period keeps a user
+// wish returns the most active state among the user's devices, and when the next device expires. A device in its grace period keeps a user
 // online, but cannot bring an offline user online.
 func (p *person) wish() (wish State, next int64) {
 	wish = wire.StateOffline

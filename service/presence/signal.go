@@ -6,7 +6,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// checksMax limits the signals that are waiting for a visibility check. Further signals are dropped.
+// checksMax limits the [Tracker.IfShown] callbacks that are waiting for a visibility check. Further callbacks are dropped.
 const checksMax = 4096
 
 // Public reports whether a user's presence is known to be visible to everyone. It never blocks.
@@ -20,8 +20,8 @@ func (f *Tracker) Public(user chat.UserID) bool {
 	return len(s) == 1 && s[0].reach == Everyone
 }
 
-// Shows reports whether a user's visibility setting allows viewer to see the user's presence. An empty viewer stands for any
-// user. Shows waits briefly for the user's owner, and returns false if it does not respond.
+// Shows reports whether a user's visibility setting allows the user `viewer` to see the user's presence. An empty viewer stands for any
+// user. Shows waits briefly for the leader of the user's Raft group (the owner), and returns false if that node does not respond.
 func (f *Tracker) Shows(ctx context.Context, user, viewer chat.UserID, knows Knows) bool {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
@@ -38,7 +38,7 @@ func (f *Tracker) Shows(ctx context.Context, user, viewer chat.UserID, knows Kno
 	return reach == Everyone || reach == Contacts && viewer != "" && knows(ctx, user, viewer)
 }
 
-// IfShown calls signal if [Tracker.Shows] returns true. It never blocks, so signal may run later in another goroutine.
+// IfShown calls the function `signal` if [Tracker.Shows] returns true. It never blocks, so `signal` may run later in another goroutine.
 func (f *Tracker) IfShown(user, viewer chat.UserID, knows Knows, signal func()) {
 	if f.Public(user) {
 		signal()

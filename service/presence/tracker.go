@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	keepWatched = time.Minute // how long a user stays watched after the last viewer left, so that scrolling is free
+	keepWatched = time.Minute // how long a user stays watched after the last viewer left, so that scrolling back needs no request
 	retryAfter  = time.Second // delay before trying again to reach an owner
 )
 
@@ -20,8 +20,8 @@ const (
 type FrontDeps struct {
 	GroupOf func(user chat.UserID) (shard.GroupID, error) // replaced by [Tracker.Regroup]
 	Leader  func(g shard.GroupID) (shard.NodeID, bool)    // the group's leader, as far as this process knows
-	// Heard returns a number that stays the same as long as [Tracker.Removed] has been called for every member removed from the
-	// conversation. It returns 0 if removals are not being reported. It may be nil.
+	// Heard lets the tracker detect missed member removals. It returns a number that stays the same as long as [Tracker.Removed] has been
+	// called for every member removed from the conversation. It returns 0 if removals are not being reported. The function may be nil.
 	Heard func(conv chat.ConvID) uint64
 }
 
@@ -46,15 +46,15 @@ type Tracker struct {
 // groupState holds a tracker's sessions and watches for one Raft group.
 type groupState struct {
 	group    shard.GroupID
-	home     Stream // the stream to the owner that was sent the full state; nil if there is none
+	home     Stream // the stream to the owner that received the tracker's full state; nil if there is none
 	synced   bool   // the owner has confirmed the resync
-	lost     int64  // since when there has been no synced owner
+	lost     int64  // the time since which the tracker has not been synchronized with an owner
 	retry    int64  // do not look for an owner before this time
 	sessions map[uint64]*Member
 	watched  map[chat.UserID]*subject
 }
 
-// subject is a user whom a client of this tracker watches, or watched recently.
+// subject is a watched user. A client of this tracker is watching the user's presence, or did so recently.
 type subject struct {
 	user      chat.UserID
 	district  *groupState
@@ -77,7 +77,7 @@ func NewFront(cfg Config, deps FrontDeps) *Tracker {
 	}
 }
 
-// Linked reports that a stream to a node's owners has opened.
+// Linked reports that a stream to the [Owners] of a node has opened.
 func (f *Tracker) Linked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	f.links[node] = s
@@ -85,7 +85,8 @@ func (f *Tracker) Linked(node shard.NodeID, s Stream) {
 	f.LeadersChanged()
 }
 
-// Unlinked reports that a stream to a node's owners has closed. The states received from it remain until another owner replaces them.
+// Unlinked reports that a stream to the [Owners] of a node has closed. The states received over that stream remain until another owner
+// replaces them.
 func (f *Tracker) Unlinked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -217,7 +218,7 @@ func (f *Tracker) Receive(s Stream, it Item) {
 
 // show stores a user's new state and notifies the user's viewers.
 func (f *Tracker) show(s *subject, it *Item) {
-	if it.Session != 0 || s.told != nil { // nudges before the owner's first response may have been missed
+	if it.Session != 0 || s.told != nil { // a Nudge sent before the owner's first response may have been missed
 		s.nudge()
 	}
 	if it.Session == visibilityChanged {
@@ -252,7 +253,8 @@ func (f *Tracker) Blocked(user chat.UserID) { f.tell(user, visibilityChanged) }
 // ContactChanged reports that a user has added or removed a contact, which may change who can see the user.
 func (f *Tracker) ContactChanged(user chat.UserID) { f.tell(user, visibilityChanged) }
 
-// tell sends a Watch item for a user to the owner again. If change is not 0, the owner forwards it to all trackers that watch the user.
+// tell sends a Watch item for a user to the owner again. If `change` is not 0, the owner forwards that value to all trackers that watch the
+// user.
 func (f *Tracker) tell(user chat.UserID, change uint64) {
 	if f == nil {
 		return
@@ -266,7 +268,7 @@ func (f *Tracker) tell(user chat.UserID, change uint64) {
 	}
 }
 
-// stale reports whether a Raft group has had no synced owner for longer than the limit.
+// stale reports whether the tracker has not been synchronized with a Raft group's owner for longer than [Config.Limit].
 func (f *Tracker) stale(d *groupState) bool {
 	return d.lost != 0 && f.cfg.Now()-d.lost > int64(f.cfg.Limit)
 }

@@ -13,14 +13,14 @@ import (
 
 const (
 	pushEvery  = time.Second // minimum interval between presence updates to a client
-	answerWait = time.Second // how long a response waits for owners; later states are pushed as updates
+	answerWait = time.Second // how long a response waits for states from the owners; later states are pushed as updates
 )
 
-// Knows reports whether contact is among the contacts of user.
+// Knows reports whether `user` has `contact` in their contact list.
 type Knows func(ctx context.Context, user, contact chat.UserID) bool
 
-// May checks which of the users a viewer may see in a conversation. An empty conversation ID stands for direct conversations. It
-// returns the permitted users in seen, and those that could not be checked in open.
+// May checks which of the users a viewer may see in a conversation. An empty conversation ID stands for direct conversations. It returns
+// the permitted users in `seen`, and the users that could not be checked in `open`.
 type May func(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []chat.UserID) (seen, open []chat.UserID, err error)
 
 // Viewer is a client that watches the presence of users.
@@ -36,10 +36,10 @@ type Viewer struct {
 	lists   map[chat.ConvID]*list // the key "" holds the list for direct conversations
 	turns   uint64                // number of watch requests so far
 	changed map[chat.UserID]bool  // users whose state changed since the last push
-	hidden  map[chat.UserID]bool  // users hidden by their setting, for whom the client has no state
+	hidden  map[chat.UserID]bool  // users whose visibility setting hides them, so that the client has no state for them
 	pushed  int64
 	planned bool
-	gone    []chat.UserID // users who are no longer visible, and whom the client must forget
+	gone    []chat.UserID // users who are no longer visible; the client must forget them
 	look    *time.Timer   // timer for the next permission check; nil before the first list
 	closed  bool
 }
@@ -52,7 +52,7 @@ func (f *Tracker) View(user chat.UserID, knows Knows, may May, push func([]wire.
 	}
 }
 
-// Look returns the current states of users whom the viewer may see, without subscribing to changes.
+// Look returns the current states of the given users, as far as the viewer may see them. It does not subscribe to changes.
 func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.UserID, knows Knows) []wire.Presence {
 	f.mu.Lock()
 	subjects := f.subjects(users)
@@ -60,7 +60,8 @@ func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.Use
 	return f.answer(ctx, &Viewer{front: f, user: viewer, knows: knows}, subjects)
 }
 
-// subjects returns the subjects for users, and starts watching new ones at their owners. The caller must hold the tracker's lock.
+// subjects returns the [subject] for each of the given users. For each user who was not watched before, it sends a watch request to the
+// user's owner. The caller must hold the tracker's lock.
 func (f *Tracker) subjects(users []chat.UserID) []*subject {
 	all := make([]*subject, 0, len(users))
 	for _, u := range users {

@@ -19,16 +19,17 @@ const (
 	fullWait    = time.Second // retry delay when the concurrency limit is reached
 )
 
-// Shares of the concurrency limit, as divisors: for one fast host, for one slow or new host, and for all slow hosts together.
+// Divisors of the total concurrency limit. They give the share that one fast host, one slow or new host, and all slow hosts together may
+// use.
 const (
 	promptPart = 4
 	slowPart   = 32
 	slowsPart  = 2
 )
 
-// Breaker is a per-host circuit breaker and concurrency limit. It keeps failing or slow hosts from delaying deliveries to other
-// hosts. After several subscriptions of a host have failed in a row, deliveries to the host are paused. A single probe request
-// then decides whether they resume.
+// Breaker is a per-host circuit breaker and concurrency limit. It keeps failing or slow hosts from delaying deliveries to other hosts.
+// After several subscriptions of a host have failed in a row, deliveries to the host are paused. A single probe request then decides
+// whether deliveries resume.
 type Breaker struct {
 	most     int           // maximum number of concurrent requests
 	restMost time.Duration // maximum pause for a failing host
@@ -68,7 +69,7 @@ func (b *Breaker) Rests(name string) time.Duration {
 	return wait
 }
 
-// Do calls send to make a request to a host, and updates the host's state from the outcome. If the host is paused or at its
+// Do calls the function `send` to make a request to a host, and updates the host's state from the outcome. If the host is paused or at its
 // limit, Do returns [Later] with the time to wait instead.
 func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 	r, refused := b.enter(name)
@@ -110,7 +111,7 @@ func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 	}
 	if r.probe || h.failures == failuresMax { // other failures are from requests that started before the pause
 		h.rest = min(max(2*h.rest, restLeast), b.restMost)
-		h.until = time.Now().Add(min(max(h.rest, o.After), b.restMost)) // a longer Retry-After may apply to only one subscription
+		h.until = time.Now().Add(min(max(h.rest, o.After), b.restMost)) // a longer Retry-After may apply to only one subscription, not to the whole host
 	}
 	o.After = max(o.After, time.Until(h.until))
 	return o
@@ -123,7 +124,7 @@ type request struct {
 	probe bool
 }
 
-// enter admits a request. If it cannot, r.host is nil and refused gives the reason.
+// enter admits a request to a host. If the request is not admitted, r.host is nil and the result `refused` gives the reason.
 func (b *Breaker) enter(name string) (r request, refused Outcome) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

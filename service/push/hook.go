@@ -43,7 +43,7 @@ type hook struct {
 	group   shard.GroupID
 	cursors map[chat.ConvID]chat.Seq
 	known   map[shard.GroupID]uint64      // the log index up to which each Raft group has been read
-	rows    map[chat.ConvID]reads.FeedRow // conversations that have entries after their cursors
+	rows    map[chat.ConvID]reads.FeedRow // conversations with entries that have not been delivered yet
 	late    map[chat.ConvID]pause         // backoff of conversations that could not be read or were rejected
 	failing time.Time                     // when the webhook started failing; zero while it works
 	rest    pause                         // backoff of the whole webhook
@@ -55,7 +55,7 @@ type pause struct {
 	failures int
 }
 
-// extend returns the backoff after one more failure. The delay is at least asked, the wait that the endpoint requested.
+// extend returns the backoff after one more failure. The delay is at least `asked`, which is the wait that the endpoint requested.
 func (p pause) extend(asked time.Duration) pause {
 	return pause{time.Now().Add(max(asked, min(hookRetry<<min(p.failures, 6), hookLook))), p.failures + 1}
 }
@@ -123,7 +123,7 @@ func (w *Worker) readHook(h *hook) (there bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	all, err := user.ReadTargets(v, uint32(h.group), h.id.user)
 	at := slices.IndexFunc(all, func(t user.Target) bool { return t.Device == h.id.device })
 	if err != nil || at < 0 {

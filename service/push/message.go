@@ -18,7 +18,7 @@ import (
 
 const (
 	newestMax      = 10      // messages or mentions per read
-	pagesMax       = 20      // pages of deleted messages to skip before stopping
+	pagesMax       = 20      // maximum pages of deleted messages to skip before the search stops
 	textRunes      = 300     // characters of a message included in a notification
 	sealedBytesMax = 2 << 10 // providers limit the whole payload to 4 KB
 )
@@ -90,8 +90,9 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 	return nil, err
 }
 
-// newest returns the latest message up to seq that the user has neither read nor been notified of, with its current text. It
-// returns nil if there is none. Thread-only replies are skipped, unless the message at seq is addressed to the user.
+// newest returns the latest message that the user has neither read nor been notified of, with its current text. It considers only messages
+// up to the sequence number `seq`, and returns nil if there is none. Replies that appear only in a thread are skipped, unless the message
+// at `seq` is addressed to the user.
 func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Seq, addressed bool) (*present, error) {
 	q := reads.Query{Conv: n.Conv, User: u, Mode: reads.Before, Seq: seq + 1, Limit: newestMax, Freshness: reads.Freshness{Level: wire.Leader}}
 	timeline := !addressed && n.Erased > 0 // otherwise the older query, supported at every feature level, is enough

@@ -36,7 +36,7 @@ type Sealed struct {
 	Sender chat.UserID `json:"sender"`
 	Type   string      `json:"type"` // "message" or "edit"
 	Target chat.Seq    `json:"target"`
-	Seq    chat.Seq    `json:"seq"` // the entry that holds the text; for an edit, the edit rather than its message
+	Seq    chat.Seq    `json:"seq"` // the entry that holds the text; for an edited message, this is the edit entry
 }
 
 // Line returns the text that a device shows below the title.

@@ -26,8 +26,8 @@ type feed struct {
 	partial bool // some Raft groups did not respond
 }
 
-// readFeed reads a user's conversations from all Raft groups. If known is not nil, it reads only the changes since those log
-// indexes, and advances them.
+// readFeed reads a user's conversations from all Raft groups. If `known` is not nil, it holds a log index for each group. readFeed then
+// reads only the changes after those indexes, and advances the indexes.
 func readFeed(ctx context.Context, r Reader, u chat.UserID, known map[shard.GroupID]uint64) (feed, error) {
 	var reached map[shard.GroupID]uint64
 	f, err := router.WithStableMap(r, func(m *shard.Map) (feed, error) {

@@ -96,7 +96,7 @@ func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s 
 	defer s.mu.Unlock()
 	all, err := readFeed(ctx, w.deps.Reader, u, nil)
 	whole := err == nil && !all.partial
-	state, _ := w.read(g, u) // has no subscriptions if another node now leads the group
+	state, _ := w.read(g, u) // the state has no subscriptions if another node now leads the group
 	active := w.deps.Active(g, u)
 	maps.DeleteFunc(s.shown, func(at sent, old shown) bool {
 		i := slices.IndexFunc(state.targets, func(to target) bool { return to.device == at.device && to.retracts() })

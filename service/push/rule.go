@@ -28,7 +28,7 @@ func (s *state) choice(r *reads.FeedRow) chat.Notify {
 	return r.Notify.In(kind, s.groups)
 }
 
-// wanted returns the number of unread messages in a conversation that may notify the user. A thread counts once. The web client
+// wanted returns how many of a conversation's unread messages may trigger a notification for the user. A thread counts once. The web client
 // counts in the same way.
 func (s *state) wanted(r *reads.FeedRow) uint64 {
 	if r.Role == chat.NoRole || r.Flags&rows.Hidden != 0 || r.MutedUntilMS > time.Now().UnixMilli() {

@@ -23,7 +23,7 @@ type news struct {
 	waits    bool        // at least one subscription must be retried
 }
 
-// late is the retry state of a subscription whose notifications are delayed.
+// late holds the retry state of a subscription whose notifications are delayed.
 type late struct {
 	kind     string
 	until    time.Time // earliest time of the next attempt
@@ -45,8 +45,8 @@ func (t *task) wants(to *target, n *news) bool {
 	return !n.over && n.TimeMS >= to.setMS && t.sent[sent{to.device, n.Conv}] < n.MsgNo
 }
 
-// send notifies all of a user's subscriptions concurrently, so that none waits for another. Each subscription gets its
-// notifications in order. The result again is the delay until the next retry.
+// send notifies all of a user's subscriptions concurrently, so that none waits for another. Each subscription gets its notifications in
+// order. The result `again` is the delay until the next retry.
 func (w *Worker) send(ctx context.Context, t *task, targets []target, all []news, badge uint64) (again time.Duration, failure error) {
 	began := time.Now()
 	rests := func(to *target) bool { return began.Before(t.lateOf(to).until) }

@@ -23,11 +23,11 @@ type target struct {
 // state is a user's push state, as stored in the user's Raft group.
 type state struct {
 	items   []user.DueItem             // pending notification records
-	told    map[chat.ConvID]chat.MsgNo // the last message notified in each conversation
+	told    map[chat.ConvID]chat.MsgNo // for each conversation, the last message that the user was notified of
 	targets []target
 	hooks   []chat.DeviceID
 	groups  chat.Notify   // default preference for group conversations
-	later   time.Duration // delay until the check for messages since the subscription was registered; 0 = none
+	later   time.Duration // delay before checking for messages sent since the subscription was registered; 0 for no check
 }
 
 // tell sends a user's pending notifications. It returns the delay until the user must be processed again, or 0 if nothing is left to do.
@@ -43,7 +43,7 @@ func (w *Worker) tell(ctx context.Context, t *task) time.Duration {
 	}
 	if len(s.targets) == 0 || len(s.items) == 0 {
 		if s.later == 0 && !t.missed && (len(s.targets) > 0 || len(s.hooks) == 0) {
-			t.missed = true // the announced record may not be visible yet
+			t.missed = true // the pending record that was just announced may not be visible to reads yet
 			return readTime
 		}
 		return s.later
@@ -102,7 +102,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	if err != nil {
 		return s, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	all, err := user.ReadTargets(v, uint32(g), u)
 	if err != nil {
 		return s, err
@@ -130,7 +130,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 			continue
 		}
 		if i.Conv == "" {
-			if i.Pushed+1 == i.No { // pending only to mark that the user has a webhook; see choose
+			if i.Pushed+1 == i.No { // this pending record only marks that the user has a webhook; see the method choose
 				continue
 			}
 			if s.later = time.Until(time.UnixMilli(i.TimeMS).Add(w.cfg.FirstTime)); s.later > 0 {
@@ -167,8 +167,8 @@ func (w *Worker) postponed(t *task, waiting map[chat.DeviceID]late) {
 	t.late = waiting
 }
 
-// choose returns the conversations that a user must be notified about, and the pending records that are no longer needed. The
-// result missing is true if some could not be decided because a Raft group did not respond.
+// choose returns the conversations that a user must be notified about, and the pending records that are no longer needed. The result
+// `missing` is true if some conversations could not be decided because a Raft group did not respond.
 func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News, missing bool) {
 	for _, i := range s.items {
 		if i.Conv == "" {

@@ -37,7 +37,8 @@ func (w *Worker) Waiting() map[string]Waiting {
 	return all
 }
 
-// Behind returns how overdue the next user in the queue is. It grows while notifications arrive faster than the worker's rate limit.
+// Behind returns how long the next user in the queue has been overdue. This delay grows while notifications arrive faster than the worker's
+// rate limit allows it to send them.
 func (w *Worker) Behind() time.Duration {
 	if w == nil {
 		return 0

@@ -97,12 +97,12 @@ type scan struct{ place []byte }
 // task is the scheduling state of a user who has pending notifications.
 type task struct {
 	group   shard.GroupID
-	home    shard.GroupID // the Raft group for the next run; the user's slot may move during this one
+	home    shard.GroupID // the Raft group for the task's next run; the user's slot may move during the current run
 	user    chat.UserID
 	at      time.Time           // time of the next run
 	place   int                 // index in the queue; -1 while running
-	again   bool                // a new message arrived during the current run
-	missed  bool                // the first run found no pending record
+	again   bool                // a new message arrived while the task was running
+	missed  bool                // the task's first run found no pending record
 	waited  bool                // the user has been given time to read on another device
 	retries int                 // consecutive failed reads or writes
 	sent    map[sent]chat.MsgNo // what has been delivered to some subscriptions but not yet to all
@@ -137,7 +137,7 @@ func (w *Worker) Due(group uint32, u chat.UserID) {
 	w.plan(shard.GroupID(group), u, time.Now().Add(readTime))
 }
 
-// plan schedules a run for a user. The caller must hold w.mu.
+// plan schedules the processing of a user's pending notifications. The caller must hold w.mu.
 func (w *Worker) plan(g shard.GroupID, u chat.UserID, at time.Time) {
 	t := w.tasks[u]
 	switch {
@@ -264,7 +264,7 @@ func (w *Worker) waiting(g shard.GroupID, place []byte) ([]chat.UserID, []byte, 
 	if err != nil {
 		return nil, nil, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	return user.ReadWaiting(v, uint32(g), place, rowsAtOnce)
 }
 
@@ -283,7 +283,7 @@ func (w *Worker) next() (*task, time.Duration) {
 	return t, 0
 }
 
-// done schedules a user's next run after the given delay. A delay of 0 removes the task.
+// done schedules the next run of a user's task after the given delay. A delay of 0 removes the task.
 func (w *Worker) done(t *task, after time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

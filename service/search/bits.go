@@ -87,7 +87,7 @@ func (r *bitReader) gamma() int {
 	return int(1<<n | v>>(n+1)&(1<<n-1))
 }
 
-// passOnes advances past the next n one bits.
+// passOnes advances past the next n bits that are set to 1.
 func (r *bitReader) passOnes(n int) {
 	for n > 0 && !r.ended() {
 		v := r.peek() & (1<<peekBits - 1)

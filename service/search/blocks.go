@@ -13,14 +13,15 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// blockEntries is the number of entries that are indexed together in a block. The most recent entries are kept in a separate row,
-// the tail, until there are tailEntries of them.
+// blockEntries is the number of entries that are indexed together in a block. The postings of the most recent entries are kept in a
+// separate row, called the tail, until the tail covers tailEntries entries.
 const (
 	blockEntries = 1 << entryBits
 	tailEntries  = blockEntries / 4
 )
 
-// A block or tail with more postings than this, which takes very long texts, is not indexed. Searches always read its messages.
+// A block or tail that has more postings than this limit is not indexed, and searches always read its messages. Only very long texts reach
+// the limit.
 const (
 	postingsMax     = 1 << 20
 	tailPostingsMax = 32 << 10
@@ -56,8 +57,8 @@ func (u *update) change(ctx context.Context, s *store.GroupState, fn func() erro
 	})
 }
 
-// forget rewrites the oldest blocks if message retention has removed texts from them. The result more reports whether further
-// blocks may need it.
+// forget rewrites the oldest blocks if message retention has removed texts from those blocks. The result `more` reports whether further
+// blocks may need to be rewritten.
 func (u *update) forget() (more bool, err error) {
 	in := rows.Interval{From: u.first, To: min(u.seen, u.first+partEntries)}
 	last, err := reads.FirstText(u.view, uint32(u.group), u.place, in)
@@ -94,7 +95,7 @@ func (u *update) writeNewer(to chat.Seq) error {
 	}
 	old := u.standing
 	u.seen, u.high = to, max(u.high, to/blockEntries*blockEntries)
-	if to >= u.high+tailEntries { // too many for a tail, so write them as a partial block
+	if to >= u.high+tailEntries { // too many entries for the tail row, so write them as a partial block
 		u.high = to
 	}
 	grown := u.high > old.high
@@ -116,7 +117,8 @@ func (u *update) writeNewer(to chat.Seq) error {
 	return cmp.Or(err, u.writeTail(u.high+1))
 }
 
-// stale returns the blocks that the new entries up to the given sequence number invalidate, and whether they invalidate the tail.
+// stale returns the blocks that are invalidated by the new entries up to the given sequence number. It also reports whether those entries
+// invalidate the tail, the row for the most recent entries.
 func (u *update) stale(to chat.Seq) (blocks map[uint64]bool, tail bool, err error) {
 	blocks = make(map[uint64]bool)
 	err = reads.ScanChanged(u.view, uint32(u.group), u.place, rows.Interval{From: u.seen + 1, To: to}, func(seq chat.Seq) {
@@ -143,8 +145,8 @@ func (u *update) writeOlder() error {
 	return nil
 }
 
-// rewriteBlock replaces a block whose messages have changed. The old postings may come from deleted text, so they are purged from
-// disk, together with the tails that preceded the full block.
+// rewriteBlock replaces a block whose messages have changed. The old postings may come from deleted text, so they are purged from disk,
+// together with the tail rows that held the block's entries before the block was full.
 func (u *update) rewriteBlock(block uint64) error {
 	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), time.Now().UnixMilli())
 	for part := range byte(partCount) {
@@ -189,7 +191,8 @@ func (u *update) collect(in rows.Interval) error {
 	})
 }
 
-// dropTail deletes the tail that follows the entry high. If it indexed deleted text, it is also purged from disk.
+// dropTail deletes the tail row, which indexes the entries after the sequence number `high`. If the row indexed deleted text, the row is
+// also purged from disk.
 func (u *update) dropTail(high chat.Seq, erased bool) error {
 	key := tailKey(u.group, u.place, high)
 	if erased {
@@ -198,7 +201,7 @@ func (u *update) dropTail(high chat.Seq, erased bool) error {
 	return u.batch.Delete(key)
 }
 
-// writeTail adds the entries starting at from to the tail, which holds the entries that are not in a block yet.
+// writeTail adds the entries starting at the sequence number `from` to the tail row, which indexes the entries that are not in a block yet.
 func (u *update) writeTail(from chat.Seq) error {
 	key := tailKey(u.group, u.place, u.high)
 	if from > u.seen {

@@ -16,7 +16,7 @@ import (
 // ReadKind is the read kind that identifies search requests. See [fsm.ReadHeader].
 const ReadKind = 13
 
-// The wire version that each read requires. A new field raises it only for the requests that use that field.
+// The wire format version that each kind of read requires. A new field raises the version only for the requests that use that field.
 const (
 	queryWire  = 2
 	prefixWire = 3

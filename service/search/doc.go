@@ -3,10 +3,10 @@
 // It parses queries, tokenizes text, and maintains an inverted index next to a node's replicas, so that a search need not read
 // most of the history.
 //
-// The index stores no message text. For each block of [blockEntries] entries of a conversation, it stores postings: which
-// messages contain a word, and approximately where. A word is represented by a number derived from its first letters. The index
-// only yields candidates. They are read from the conversation's rows and compared word by word, as are all messages that are not
-// indexed yet.
+// The index stores no message text. For each block of [blockEntries] entries of a conversation, it stores postings: which messages contain
+// a word, and approximately where. In the index, a word is represented by a number derived from its first letters. The index only yields
+// candidates. The candidates are read from the conversation's rows and compared with the query word by word, as are all messages that are
+// not indexed yet.
 //
 // Invariants:
 //

@@ -15,8 +15,8 @@ import (
 // Limits on what one request reads from a Raft group. They keep a request within tens of milliseconds.
 const (
 	readMessagesMax = 16 << 10
-	readBlocksMax   = 32 << 10 // index blocks, counted once per word
-	readBytes       = 4 << 10  // each readBytes of text counts as one more message
+	readBlocksMax   = 32 << 10 // maximum index blocks to read; a block counts once for each word of the query
+	readBytes       = 4 << 10  // a long message counts as one more message for each readBytes of text
 	openCost        = 16       // cost of a seek, in messages
 )
 
@@ -76,8 +76,8 @@ func (x *Index) Find(v reads.FeedView, g shard.GroupID, q Query) (Found, error) 
 	return s.result(), nil
 }
 
-// searching is the state of one request to one Raft group. It merges the conversations by time, always advancing the one whose
-// next message may be the most recent.
+// searching is the state of one request to one Raft group. It merges the conversations by time, always continuing in the conversation that
+// may have the most recent remaining hit.
 type searching struct {
 	*matcher
 	query *Query
@@ -106,14 +106,14 @@ type walk struct {
 
 	entered   bool
 	low, seen chat.Seq            // the entries in the range (low, seen] are indexed
-	high      chat.Seq            // the indexed entries after this one are in the tail
+	high      chat.Seq            // indexed entries after this one are in the tail row, not in a block
 	changed   map[uint64]struct{} // blocks for which the index is out of date
 	looked    chat.Seq            // the index has been examined down to this entry
 	found     []chat.Seq          // candidates from the examined blocks, most recent first
 
 	head   chat.Seq // the latest entry that the user may see
 	next   chat.Seq // all entries after this one have been searched
-	timeMS int64    // upper bound on the timestamps of next and all earlier entries
+	timeMS int64    // upper bound on the timestamps of the entry `next` and all earlier entries
 }
 
 func (w *walk) place() Place { return Place{w.timeMS, w.conv, w.next} }
@@ -154,7 +154,8 @@ func (s *searching) begin() error {
 	return nil
 }
 
-// admit starts walks until no waiting conversation can have a more recent message than the first walk.
+// admit starts searching the waiting conversations, until no remaining conversation can have a more recent message than the walk at the top
+// of the heap.
 func (s *searching) admit() {
 	for ; len(s.waiting) > 0; s.waiting = s.waiting[1:] {
 		c := s.waiting[0]
@@ -218,8 +219,8 @@ func (s *searching) openTexts(w *walk) error {
 	return nil
 }
 
-// step advances a walk by some index blocks or some messages. A conversation is opened only when the index yields a candidate or
-// does not cover the entries.
+// step advances the search of one conversation by some index blocks or some messages. The conversation is opened only when the index yields
+// a candidate or does not cover the entries.
 func (s *searching) step(w *walk) error {
 	if w.later {
 		return s.begun(w)
@@ -239,7 +240,8 @@ func (s *searching) step(w *walk) error {
 	case w.texts == nil:
 		return s.begun(w)
 	}
-	// Start with a small read, because other conversations may have more recent hits than all but the first of these messages.
+	// Start with a small read. Only the first of these messages may be needed, because other conversations may have more recent hits than
+	// the rest.
 	w.part = min(max(2*w.part, partLeast), blockEntries)
 	if indexed {
 		w.next = w.found[0]
@@ -252,10 +254,11 @@ func (s *searching) step(w *walk) error {
 	return s.read(w, from+1)
 }
 
-// nearEntries is the largest gap between two candidates that is read through, because that is faster than another seek.
+// nearEntries is the largest gap, in entries, between two candidates that are read in one scan. Reading across such a gap is faster than
+// another seek.
 const nearEntries = 8
 
-// run returns the oldest candidate that is read in the same scan as the most recent one.
+// run returns the oldest candidate that is read in the same scan as the most recent candidate.
 func (w *walk) run() (from chat.Seq) {
 	from = w.found[0]
 	for _, seq := range w.found[1:] {
@@ -278,7 +281,7 @@ func (s *searching) pass(w *walk) error {
 	return err
 }
 
-// read matches the messages from w.next down to the entry from against the query.
+// read compares messages with the query, starting at w.next and going back to the sequence number `from`.
 func (s *searching) read(w *walk, from chat.Seq) error {
 	hits := 0
 	s.messages -= int(w.next-from) + 1 + openCost

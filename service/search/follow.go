@@ -25,7 +25,7 @@ type follower struct {
 	packer   packer
 	value    []byte
 	whole    map[shard.GroupID]bool    // the group's history is fully indexed
-	kept     map[shard.GroupID]holding // slot ownership when the group's departed slots were last purged
+	kept     map[shard.GroupID]holding // the group's slots at the last purge of slots that had moved away
 }
 
 // moved is a conversation with new entries.
@@ -34,8 +34,8 @@ type moved struct {
 	head  chat.Seq
 }
 
-// Follow indexes a Raft group's new entries, and then one more range of each conversation's history, most recent first. The
-// result more reports whether unindexed history remains.
+// Follow indexes a Raft group's new entries, and then one more range of each conversation's history, most recent first. The result `more`
+// reports whether unindexed history remains.
 func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err error) {
 	s, err := x.state.Group(g)
 	if err != nil {
@@ -108,14 +108,14 @@ func (x *Index) look(g shard.GroupID, fn func(v View) error) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	return fn(v)
 }
 
 // followConversation indexes a conversation's new entries, and reindexes the blocks whose messages have changed.
 func (x *Index) followConversation(ctx context.Context, g shard.GroupID, s *store.GroupState, c moved) error {
 	st, err := readStanding(s, g, c.place)
-	if st.seen == 0 && c.head > partEntries { // index only the recent entries now, and leave the history to older
+	if st.seen == 0 && c.head > partEntries { // index only the recent entries now; the method `older` indexes the history
 		st.seen = (c.head - partEntries) / blockEntries * blockEntries
 		st.low, st.high = st.seen, st.seen
 		x.whole[g] = false
@@ -159,13 +159,13 @@ func (x *Index) older(ctx context.Context, g shard.GroupID, s *store.GroupState)
 	return more, err
 }
 
-// unfinished lists the conversations after the given key prefix whose history is not fully indexed.
+// unfinished lists the conversations whose history is not fully indexed, starting after the given key prefix.
 func unfinished(s *store.GroupState, g shard.GroupID, behind reads.Place) (list []reads.Place, more bool, err error) {
 	v, err := s.View()
 	if err != nil {
 		return nil, false, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	err = v.Scan(append(standingKey(g, behind), 0), fsm.AppendPrefix(nil, uint32(g), fsm.AreaFeed+1), false, func(k, val []byte) (bool, error) {
 		st, err := openStanding(k, val)
 		if st.low > 0 {

@@ -39,7 +39,7 @@ type Index struct {
 	Deps
 	follower
 	damaged atomic.Bool // the index must be rebuilt
-	anew    bool        // a rebuild has not completed yet, so a corruption error may come from a message
+	anew    bool        // a rebuild is in progress, so a corruption error may come from a message, not from the index
 	stuck   atomic.Bool // a write has failed, so indexing has stopped
 
 	current atomic.Int64 // everything written before this time is indexed; from mono.Now
@@ -47,7 +47,7 @@ type Index struct {
 
 	summaries *lru.Cache[reads.Place, summary]
 
-	mu    sync.RWMutex // read-locked while state is in use, write-locked while it is replaced
+	mu    sync.RWMutex // read-locked while `state` is in use, write-locked while `state` is replaced
 	state *store.State // nil if the index could not be opened
 }
 
@@ -129,8 +129,8 @@ func (x *Index) Run(ctx context.Context) {
 	}
 }
 
-// pass runs one indexing pass over all Raft groups. The result more reports whether another pass should follow immediately. The
-// result ok is false if the index can no longer be written.
+// pass runs one indexing pass over all Raft groups. The result `more` reports whether another pass should follow immediately. The result ok
+// is false if the index can no longer be written.
 func (x *Index) pass(ctx context.Context) (more, ok bool) {
 	if x.damaged.Swap(false) && !x.anew || x.state != nil && len(x.state.Damaged()) > 0 {
 		x.renew()

@@ -22,7 +22,7 @@ type lookup struct {
 	blocks []blockPlaces // results for the current window of blocks
 	at     places        // scratch space for one term's positions in one block; cleared after each use
 
-	tail    []byte // the tail that belongs to the window's last block
+	tail    []byte // the tail row that belongs to the last block of the window
 	hasTail bool
 
 	summarized int // bytes of postings read for summaries so far
@@ -56,8 +56,8 @@ func (x *Index) lookup(g shard.GroupID) (*lookup, func()) {
 	return nil, func() {}
 }
 
-// enter determines which entries of a conversation are indexed, and which blocks have changed since. If the index lags too far
-// behind, it is not used for the conversation.
+// enter determines which entries of a conversation are indexed, and which blocks have changed since they were indexed. If the index lags
+// too far behind, the index is not used for the conversation.
 func (l *lookup) enter(s *searching, w *walk) error {
 	w.entered = true
 	if l == nil {
@@ -93,7 +93,7 @@ func (l *lookup) look(s *searching, w *walk) error {
 	last := blockOf(w.next)
 	first := max(last+1, s.window) - s.window
 	first = max(first, uint64(w.low/blockEntries))
-	if w.looked < w.seen { // the first window is free, or a search of very many conversations would never advance
+	if w.looked < w.seen { // the first window is not charged to the budget, or a search of many conversations could not advance
 		s.blocks -= int(last-first+1) * s.terms
 	}
 	w.looked = chat.Seq(first * blockEntries)
@@ -128,7 +128,7 @@ func (l *lookup) look(s *searching, w *walk) error {
 	return nil
 }
 
-// readTail loads a conversation's tail if it belongs to the last block of the window.
+// readTail loads a conversation's tail row, which indexes its most recent entries, if that row belongs to the last block of the window.
 func (l *lookup) readTail(w *walk, last uint64) (err error) {
 	l.hasTail = false
 	if w.high < w.seen && blockOf(w.high+1) == last {
@@ -163,7 +163,7 @@ func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	return nil
 }
 
-// findTerm reads the positions of a clause's term i in the blocks from first to last.
+// findTerm reads the positions of a clause's term i in the blocks from `first` to `last`.
 func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) error {
 	t := c.terms[i].termRange
 	part, tail := t.first.part(), l.hasTail
@@ -198,7 +198,7 @@ func (b *blockPlaces) wants(c *clause, i int) bool {
 	return b.may != [len(b.may)]uint64{} && (c.any || b.terms == i)
 }
 
-// join merges the positions of a clause's term i into the block's result, and clears at.
+// join merges the positions of a clause's term i into the block's result, and clears the scratch space `at`.
 func (b *blockPlaces) join(at *places, c *clause, i int) {
 	if b.terms == 0 {
 		for k := range b.places {

@@ -94,7 +94,7 @@ func (t Terms) compile() (*matcher, error) {
 	return m, nil
 }
 
-// addPhrase adds the words of a text as a phrase, unless there are none. If unfinished is set, the last word may be a prefix.
+// addPhrase adds the words of a text as a phrase, unless there are none. If `unfinished` is set, the last word may be a prefix.
 func (m *matcher) addPhrase(text []byte, unfinished bool) {
 	var phrase []sought
 	words := m.split.split(text)
@@ -109,8 +109,8 @@ func (m *matcher) addPhrase(text []byte, unfinished bool) {
 	}
 }
 
-// addClauses builds the index clauses for the phrases. A single letter counts as a prefix only if the query also has a longer
-// word, which limits the number of messages to read.
+// addClauses builds the index clauses for the phrases. A single letter counts as a prefix only if the query also has a longer word, because
+// the longer word limits the number of messages to read.
 func (m *matcher) addClauses() {
 	longer := slices.ContainsFunc(slices.Concat(m.phrases...), func(s sought) bool { return !s.initial() })
 	for _, phrase := range m.phrases {
@@ -132,7 +132,7 @@ func (m *matcher) addClauses() {
 	}
 }
 
-// match returns the spans of text that match the phrases. The result ok is false if the sender or any phrase does not match.
+// match returns the spans of `text` that match the phrases. The result ok is false if the sender or any phrase does not match.
 func (m *matcher) match(sender, text []byte) (marks []chat.Span, ok bool) {
 	if len(m.Senders) > 0 && !slices.ContainsFunc(m.Senders, func(u chat.UserID) bool { return strings.EqualFold(string(u), string(sender)) }) {
 		return nil, false

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// On an idle node, the indexer may use half of one CPU core, so that it catches up quickly after an import. Its share shrinks as
+// On an idle node, the indexer may use half of one CPU core, so that it catches up quickly after an import. The indexer's share shrinks as
 // the load grows. Indexing each message on arrival costs more than storing it, whereas indexing many together is cheap.
 const (
 	idleParts    = 2

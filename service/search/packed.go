@@ -22,7 +22,8 @@ type scope struct {
 	bits  int
 }
 
-// tailScope is the scope of a tail. It is empty, because a tail has terms from all parts.
+// tailScope is the scope of a tail row, which indexes a conversation's most recent entries. The scope is empty, because a tail row has
+// terms from all partitions.
 var tailScope scope
 
 func partScope(part byte) scope { return scope{term(part) << (termBits - partBits), partBits} }
@@ -35,9 +36,9 @@ func digitAt(bit int) (digit int) {
 	return digit
 }
 
-// slotBits returns the number of position bits per slot, and the number of low bits per gap, for a term with count postings. A
-// word that occurs once in a block needs no position, because it yields only one candidate. A tail keeps positions anyway,
-// because it grows.
+// slotBits returns the number of position bits per slot, and the number of low bits per gap, for a term with `count` postings. A word that
+// occurs once in a block needs no position, because it yields only one candidate. A tail row keeps the position anyway, because more
+// entries will be added to that row.
 func (in scope) slotBits(t term, count int) (place, low int) {
 	if count > 1 || t&aloneBit != 0 || in == tailScope {
 		place = t.placeBits()
@@ -86,7 +87,7 @@ type unpacker struct {
 	term           term
 	count          int // number of the current term's postings
 	placeBits, low int // see [scope.slotBits]
-	passed         int // postings, up to and including the current term's, whose high bits are unread
+	passed         int // number of postings whose high bits are unread, up to and including the current term's
 }
 
 func unpack(row []byte, in scope) unpacker {
@@ -134,7 +135,7 @@ func (u *unpacker) likeFirst() uint32 {
 	return [placeBits + 1]uint32{0xffffffff, 0x55555555, 0x11111111, 0x01010101, 0x00010001, 1}[u.placeBits]
 }
 
-// appendTail decodes a tail and appends its postings to dst.
+// appendTail decodes a tail row and appends its postings to dst.
 func appendTail(dst []posting, tail []byte) []posting {
 	for u := unpack(tail, tailScope); u.next(); {
 		u.postings(func(entry, place int) { dst = append(dst, postingOf(u.term, entry, place)) })

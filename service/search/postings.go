@@ -12,7 +12,7 @@ type posting uint64
 
 const (
 	entryBits  = 8
-	placeBits  = 5 // position bits for single-character words, as in Chinese, where real words are phrases of them
+	placeBits  = 5 // position bits for single-character words; in Chinese, a real word is a phrase of these
 	placeCount = 1 << placeBits
 
 	wordPlaceBits = 2 // position bits for other words, which are rarely searched as phrases
@@ -34,7 +34,7 @@ const (
 
 func (t term) part() byte { return byte(t >> (termBits - partBits)) }
 
-// appendPostings appends the postings of one message. The argument entry is the message's index within its block.
+// appendPostings appends the postings of one message. The argument `entry` is the message's index within its block.
 func appendPostings(dst []posting, entry int, sender term, words []word) []posting {
 	dst = append(dst, postingOf(sender, entry, 0))
 	for i := range words {
@@ -88,14 +88,14 @@ func (p *places) read(row []byte, in scope, want termRange) (found bool) {
 	return found
 }
 
-// add sets p to the union of p and other.
+// add sets p to the union of p and `other`.
 func (p *places) add(other *places) {
 	for i := range p {
 		p[i] |= other[i]
 	}
 }
 
-// follow keeps only the positions that precede a position in next by exactly the given number of words.
+// follow keeps only the positions that precede a position in `next` by exactly the given number of words.
 func (p *places) follow(next *places, by int) {
 	for i := range p {
 		p[i] &= bits.RotateLeft32(next[i], -by)

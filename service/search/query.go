@@ -29,9 +29,9 @@ type Terms struct {
 	BeforeMS int64         // exclusive upper bound on the timestamp; 0 for none
 }
 
-// Parse parses a search query, which consists of words, "phrases", from:USER, after:DATE and before:DATE. A date is 2026-03-01,
-// 2026-03 or 2026 in the given time zone, or an RFC 3339 timestamp. The operator after includes the given day, and before
-// excludes it.
+// Parse parses a search query, which consists of words, "phrases", from:USER, after:DATE and before:DATE. A date is 2026-03-01, 2026-03 or
+// 2026 in the given time zone, or an RFC 3339 timestamp. The operator `after:` includes the given day, and the operator `before:` excludes
+// it.
 func Parse(text string, zone *time.Location) (Terms, error) { return parse(text, zone, false) }
 
 // ParsePrefixes is like [Parse], for search as you type. Every word is treated as a prefix, so that hits do not disappear when
@@ -84,7 +84,7 @@ func parse(text string, zone *time.Location, prefixes bool) (t Terms, err error)
 // isQuote reports whether r delimits a phrase. It accepts the typographic quotes that keyboards and phones insert.
 func isQuote(r rune) bool { return strings.ContainsRune("\"“”„‟«»「」『』", r) }
 
-// cutAt splits s around the first character for which of returns true.
+// cutAt splits s around the first character for which the function `of` returns true.
 func cutAt(s string, of func(rune) bool) (before, after string) {
 	i := strings.IndexFunc(s, of)
 	if i < 0 {

@@ -17,8 +17,8 @@ import (
 //	AreaConv ‖ conversation key prefix ‖ part ‖ block u64   postings
 //	AreaConv ‖ conversation key prefix ‖ 32 ‖ block u64     the tail: postings of all partitions
 
-// format is the version of the row format. It is stored in place of a group's Raft term. An index with another version is dropped
-// and rebuilt, so increase it whenever the tokenization changes too.
+// format is the version of the row format. It is stored in the field that otherwise holds a group's Raft term. An index with another
+// version is dropped and rebuilt, so also increase the version whenever the tokenization changes.
 const format = 6
 
 // current reports whether a Raft group's index has the current format.
@@ -36,7 +36,7 @@ func partKey(g shard.GroupID, p reads.Place, part byte, block uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(key, part), block)
 }
 
-// tailKey returns the key of the tail that holds the entries after high.
+// tailKey returns the key of the tail row, which indexes the entries after the sequence number `high`.
 func tailKey(g shard.GroupID, p reads.Place, high chat.Seq) []byte {
 	return partKey(g, p, partCount, blockOf(high+1))
 }
@@ -80,7 +80,7 @@ func readStanding(s *store.GroupState, g shard.GroupID, p reads.Place) (st stand
 	if err != nil {
 		return st, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	return standingOf(v, g, p)
 }
 

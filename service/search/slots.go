@@ -12,13 +12,14 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A slot that moves into a Raft group needs no special handling. Its conversations' heads get a new log index, so they are found
-// like new conversations.
+// A slot that moves into a Raft group needs no special handling. The head rows of the slot's conversations get a new log index, so the
+// indexer finds those conversations as if they were new.
 
 // forgetMax is the maximum number of index rows that one batch deletes.
 const forgetMax = 4096
 
-// errLeft stops the indexing of a conversation whose slot has left the Raft group, because the view of it is no longer complete.
+// errLeft stops the indexing of a conversation whose slot has left the Raft group, because the group's view of that conversation is no
+// longer complete.
 var errLeft = errors.New("the slot has moved to another Raft group")
 
 func checkShown(v View, g shard.GroupID, p reads.Place) error {
@@ -59,7 +60,7 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 			left.Add(slot)
 		}
 	}
-	// Delete the progress rows first. If a crash leaves postings without a progress row, they are never read.
+	// Delete the progress rows first. If a crash leaves postings without a progress row, those postings are never read.
 	for _, area := range [...]byte{fsm.AreaFeed, fsm.AreaConv} {
 		for first, last := range left.Runs() {
 			if err := erase(s, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
@@ -71,7 +72,7 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 	return nil
 }
 
-// holding is a Raft group's visible slots and its move ID. The ID detects a slot that came and went between two passes.
+// holding is a Raft group's visible slots and its move ID. The ID detects a slot that moved in and out again between two indexing passes.
 type holding struct {
 	shown shard.SlotSet
 	move  uint64

@@ -14,9 +14,9 @@ const (
 	summarizeBytesMax = 384 << 10        // bytes of postings that one request may turn into summaries
 )
 
-// summary lists the terms of a short conversation. With thousands of conversations, index lookups dominate the search time, and
-// in-memory summaries rule out nearly all of them. A summary covers only the entries up to seen, so it can be outdated but never
-// wrong.
+// summary lists the terms of a short conversation. With thousands of conversations, index lookups dominate the search time, and in-memory
+// summaries rule out nearly all of those conversations. A summary covers only the entries up to the sequence number `seen`, so it can be
+// outdated but never wrong.
 type summary struct {
 	seen  chat.Seq
 	terms []uint32 // the terms' upper 32 bits, sorted; nil matches every word
@@ -70,7 +70,8 @@ func (l *lookup) summarize(c *reads.Listed) (summary, error) {
 	return m, nil
 }
 
-// termsOf returns the upper bits of a conversation's terms. The result known is false if its texts are too long to summarize.
+// termsOf returns the upper bits of a conversation's terms. The result `known` is false if the conversation's texts are too long to
+// summarize.
 func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool, err error) {
 	end := l.summarized + summarizeBytesMax
 	tail, hasTail, err := readTail(l.view, tailKey(l.group, p, st.high))

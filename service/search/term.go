@@ -43,7 +43,7 @@ func (t term) placeBits() int {
 	return wordPlaceBits
 }
 
-// termRange is the inclusive range of terms from first to last. All of them share their first headBits bits.
+// termRange is the inclusive range of terms from `first` to `last`. All terms in the range share their first headBits bits.
 type termRange struct{ first, last term }
 
 func only(t term) termRange { return termRange{t, t} }

@@ -18,7 +18,7 @@ type word struct {
 type splitter struct {
 	words []word
 	fold  []byte // the normalized letters of all words
-	from  int    // start of the current word in fold
+	from  int    // start of the current word in the `fold` buffer
 	start int    // start of the current word in the text
 }
 
@@ -107,8 +107,8 @@ func alone(r rune) bool {
 		unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.So)
 }
 
-// boldWithin returns the number of asterisks at the offset if they are Markdown emphasis inside a word, and otherwise 0. They
-// must have a letter on both sides, as in **ket**tle but not in 2*3.
+// boldWithin returns the number of asterisks at the offset if they are Markdown emphasis inside a word, and otherwise 0. The asterisks must
+// have a letter on both sides, as in **ket**tle but not in 2*3.
 func boldWithin(text []byte, at int) int {
 	end := at
 	for end < len(text) && text[end] == '*' {

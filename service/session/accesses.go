@@ -122,8 +122,8 @@ func (a *Accesses) request(ctx context.Context, id chat.ConvID, all []*asker) {
 	}
 }
 
-// followsOn reports whether the tail contains the first entries of a subscription. If so, the log is needed only to check the
-// user's access.
+// followsOn reports whether the in-memory buffer of recent entries (the tail) contains the first entries of a subscription. If so, the log
+// is needed only to check the user's access.
 func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	if s.deps.Accesses == nil || s.deps.Backend.Level() < fsm.Level2 {
 		return false // the query could reach a node of an older release
@@ -139,8 +139,8 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	return ok
 }
 
-// readAccess checks whether the user of a live subscription may still read. When a member is removed, every subscriber must
-// check, so the checks are batched. Only a user whose access has changed needs a separate read, to find where it ended.
+// readAccess checks whether the user of a live subscription may still read. When a member is removed, every subscriber must check, so the
+// checks are batched. Only a user whose access has changed needs a separate read, to find the entry at which the access ended.
 func (s *Session) readAccess(ctx context.Context, b *subscription) (reads.Page, error) {
 	if s.followsOn(b, 0) {
 		page, err := s.deps.Accesses.page(ctx, b.conv, s.who.User, 0)

@@ -13,9 +13,9 @@ import (
 
 // Backend gives a session access to the replicated log. A node's router implements it. All methods are safe for concurrent use.
 type Backend interface {
-	// Propose sends an encoded command to the leader of the conversation's Raft group, and retries the same bytes across leader
-	// changes until the deadline. It never blocks, and takes ownership of cmd. It calls done exactly once, possibly before
-	// returning. done must not block.
+	// Propose sends an encoded command to the leader of the conversation's Raft group, and retries the same bytes across leader changes
+	// until the deadline. It never blocks, and takes ownership of cmd. It calls the callback `done` exactly once, possibly before
+	// returning. The callback must not block.
 	Propose(key chat.ConvID, cmd []byte, deadline time.Time, done func(fsm.Result, error))
 
 	// Read routes an encoded query to a replica that can serve it; see [router.Ask].
@@ -31,35 +31,35 @@ type Backend interface {
 // Tail is an in-memory buffer of a conversation's latest entries, shared by all of its subscribers on a node. Its methods never
 // wait for a lock that is held during a read of the log.
 type Tail interface {
-	// HeadFor returns the latest known sequence number, or 0 if none is known. If an entry beyond both after and since removes user
-	// from the conversation, the result does not go past that entry.
+	// HeadFor returns the latest known sequence number, or 0 if none is known. If the user is removed from the conversation by an entry
+	// later than both of the sequence numbers `after` and `since`, the result does not go past that entry.
 	HeadFor(after, since chat.Seq, user chat.UserID) chat.Seq
-	// Append appends the entries that follow the sequence number after as comma-separated JSON, up to about bytesMax. It stops and
-	// sets removed after an entry beyond since that removes user. ok is false if entry after+1 has been evicted, or is missing
-	// although later entries exist. The caller must then read from the log.
+	// Append appends the entries with sequence numbers greater than `after` as comma-separated JSON, up to about bytesMax bytes. If an
+	// entry later than the sequence number `since` removes the user, Append stops after that entry and sets `removed`. The result `ok` is
+	// false if the entry `after`+1 has been evicted, or is missing although later entries exist. The caller must then read from the log.
 	Append(dst []byte, after, since chat.Seq, user chat.UserID, bytesMax int) (out []byte, last chat.Seq, removed, ok bool)
-	// Marks returns the read positions that changed since the cursor after, and the next cursor. ok is false if some changes are no
-	// longer buffered. The caller must then read them from the log.
+	// Marks returns the read positions that changed since the cursor `after`, and the next cursor. The result `ok` is false if some changes
+	// are no longer buffered. The caller must then read them from the log.
 	Marks(after uint64) (list []reads.Mark, next uint64, ok bool)
-	// Frame returns a pre-encoded frame, shared with other sessions, that contains the entries from after+1 to last. more reports
-	// whether further entries follow. text is nil if the session must encode its own frame.
+	// Frame returns a pre-encoded frame, shared with other sessions, that contains the entries from `after`+1 to `last`. The result `more`
+	// reports whether further entries follow. The result `text` is nil if the session must encode its own frame.
 	Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool)
-	// Skip returns the sequence number up to which a live subscription at the position after should skip. ok is false if the caller
-	// must first check in the log that the user may still read.
+	// Skip returns the last sequence number that a live subscription should skip, given that it has received the entries up to `after`. The
+	// result `ok` is false if the caller must first check in the log that the user may still read.
 	Skip(after, since chat.Seq) (to chat.Seq, ok bool)
 	// HearTyping registers fn to be called when a user is typing in the conversation. fn must not block.
 	HearTyping(fn func(user chat.UserID))
-	// Close releases the tail. A notification that is already in progress may call the moved function once more.
+	// Close releases the tail. A notification that is already in progress may call the callback `moved` once more.
 	Close()
 }
 
-// Tails opens the [Tail] of a conversation. live requests a tail that may skip entries. moved is called whenever the head
-// advances; it must not block or call the tail.
+// Tails opens the [Tail] of a conversation. Set `live` to get a tail that may skip entries. The callback `moved` is called whenever the
+// head advances. It must not block or call the tail.
 type Tails func(id chat.ConvID, live bool, moved func()) Tail
 
 var errNoMap = chat.E("route", chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
 
-// RetryAfter returns an error that tells the client to retry after the duration wait.
+// RetryAfter returns an error that tells the client to retry after the duration `wait`.
 func RetryAfter(code chat.Code, msg string, wait time.Duration) error {
 	return &chat.Error{Code: code, Msg: msg, RetryAfter: wait}
 }

@@ -12,11 +12,12 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// A block between two users is stored in their direct conversation. That may be in a different Raft group than the conversation
-// to which a user is being added, so blocks are checked here, before the command is proposed. The check misses a block that is
-// set concurrently or whose Raft group has no leader. The blocking user can still leave in that case.
+// A block between two users is stored in their direct conversation. The direct conversation may be in a different Raft group than the
+// conversation to which a user is being added, so blocks are checked here, before the command is proposed. The check misses a block that is
+// set concurrently or whose Raft group has no leader. The blocking user can then still leave the conversation.
 
-// blockingNewcomer returns a user whom a request would add to a group, channel or private conversation and who has blocked the caller, or "".
+// blockingNewcomer checks the users that a request would add to a group, channel or private conversation. It returns one who has blocked
+// the caller, or "" if there is none.
 func blockingNewcomer(b Backend, req wire.Request, caller chat.UserID) chat.UserID {
 	conv, m := req.Head().Conv, b.Map()
 	create, creates := req.(*wire.CreateRequest)
@@ -40,8 +41,8 @@ func blockingNewcomer(b Backend, req wire.Request, caller chat.UserID) chat.User
 	return blockers[0]
 }
 
-// outsiders returns the users who do not share the queried conversation with the querying user. It ignores conversations of
-// which the querying user is not a member, and conversations whose Raft group does not respond in time.
+// outsiders returns the users who are not members of the queried conversation. It ignores conversations that the querying user does not
+// belong to, and conversations whose Raft group does not respond in time.
 func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	if len(questions) == 0 {
 		return nil
@@ -74,7 +75,7 @@ func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	return users
 }
 
-// blameBlock replaces the rejection of a command from [retryOnly] with the real reason, which is that blocker has blocked the
+// blameBlock replaces the rejection of a command from [retryOnly] with the real reason, which is that the user `blocker` has blocked the
 // caller.
 func blameBlock(r fsm.Result, blocker chat.UserID) fsm.Result {
 	if blocker == "" || r.Code == chat.OK || r.Code == chat.Conflict {

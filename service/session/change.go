@@ -39,8 +39,8 @@ type Changes struct {
 	Wait     time.Duration // how long to wait for a quorum
 }
 
-// Propose proposes the command for a validated request, and calls done with the response. If the request adds members, Propose
-// may block for up to one second to check their accounts, and for another second to check their blocks.
+// Propose proposes the command for a validated request, and calls the callback `done` with the response. If the request adds members,
+// Propose may block for up to one second to check their accounts, and for another second to check their blocks.
 func (c Changes) Propose(req wire.Request, user chat.UserID, device chat.DeviceID, now time.Time, done func(*wire.Reply, error)) {
 	deleted, err := deletedMember(c.Backend, req, user)
 	if err != nil {

@@ -17,7 +17,7 @@ type Config struct {
 	ProposeWait      time.Duration // how long a write waits for a quorum, including leader changes
 	ReadWait         time.Duration // the timeout of a read, measured from its arrival
 	TryWait          time.Duration // the timeout of a subscription's first read attempt; it doubles with each retry
-	SlotWait         time.Duration // a read that takes longer is assumed to be waiting for another node, and releases its slot
+	SlotWait         time.Duration // a read that takes longer is assumed to wait for another node, and stops counting toward ReadersMax
 	RetryWait        time.Duration // the delay before a failed catch-up read is retried
 	StallMax         time.Duration // how long a client may leave output unread before it is closed with slow_reader
 	QueueBytesMax    int           // the size limit of the output queue
@@ -26,7 +26,7 @@ type Config struct {
 	SendsMax         int           // the maximum number of unacknowledged writes across all conversations
 	SubscriptionsMax int
 	RequestsMax      int // the maximum number of pending reads
-	ReadersMax       int // concurrent reads per queue, not counting reads that have released their slot
+	ReadersMax       int // maximum concurrent reads per queue, not counting reads that have exceeded SlotWait
 	CatchUpBytes     int // the size limit of one catch-up read
 	BadFramesMax     int // the number of malformed frames after which the session is closed
 	ObjectsPerSecMax int
@@ -46,8 +46,9 @@ func DefaultConfig() Config {
 // Deps contains the dependencies of a session.
 type Deps struct {
 	Marks *Marks // shared by all sessions of the node
-	// Follow watches a user's conversation list until stop is called. It calls moved once immediately, and again whenever the list
-	// may have changed in a Raft group. The argument [shard.Meta] means any group. moved must not block.
+	// Follow watches a user's conversation list until the returned function `stop` is called. It calls the callback `moved` once
+	// immediately, and again whenever the list may have changed in a Raft group. If the callback receives [shard.Meta], the list may have
+	// changed in any group. The callback must not block.
 	Follow   func(user chat.UserID, moved func(shard.GroupID)) (stop func())
 	Presence *presence.Tracker
 	// Typing sends a user's typing indicator to the other members, if the user may write in the conversation. It must not block.
@@ -65,7 +66,6 @@ type Deps struct {
 
 // Transport carries a session's frames.
 type Transport interface {
-	// Wake signals that NextFrame has a frame to return. It must not block. It is not called again until NextFrame has returned
-	// nil.
+	// Wake signals that NextFrame has a frame to return. It must not block. Wake is not called again until NextFrame has returned nil.
 	Wake()
 }

@@ -26,8 +26,8 @@ const (
 	accountsFew  = 4                      // up to this many accounts are read individually instead of in a batch
 
 	directsMax = 1 << 16
-	// At feature level 3 or later, deleting a user blocks their direct conversations, so a check can be cached for long. A later
-	// check is needed only for a conversation that was created during the deletion.
+	// At feature level 3 or later, deleting a user blocks their direct conversations, so the result of a check can be cached for a long
+	// time. A later check is needed only for a conversation that was created during the deletion.
 	directTrust      = 10 * time.Minute
 	directTrustBrief = 5 * time.Second // used below feature level 3, or after a failed check
 )
@@ -40,8 +40,8 @@ func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
 	return fsm.Refuse(chat.Forbidden, "the user "+string(u)+" has been deleted")
 }
 
-// firstDeleted returns the first of users whose account has been deleted, or "". An error means that some accounts could not be
-// read.
+// firstDeleted returns the first user in `users` whose account has been deleted, or "" if there is none. An error means that some accounts
+// could not be read.
 func firstDeleted(b Backend, users ...chat.UserID) (deleted chat.UserID, failed error) {
 	m := b.Map()
 	if len(users) == 0 || m == nil || b.Level() < fsm.LevelOf(fsm.TagDeleteUser) {
@@ -73,8 +73,9 @@ func firstDeleted(b Backend, users ...chat.UserID) (deleted chat.UserID, failed 
 	return "", failed
 }
 
-// deletedMember returns a deleted user to whom a request would give a role, or "". If an account cannot be read, the request
-// fails only if it appoints an owner. An ordinary member who was added by mistake can be removed later, but an owner cannot.
+// deletedMember checks the users who would get a role from a request. It returns one whose account has been deleted, or "" if there is
+// none. If an account cannot be read, the request fails only if it appoints an owner. An ordinary member who was added by mistake can be
+// removed later, but an owner cannot.
 func deletedMember(b Backend, req wire.Request, caller chat.UserID) (chat.UserID, error) {
 	var users []chat.UserID
 	if t := req.Type(); t == wire.Create || t == wire.Accept {
@@ -93,9 +94,8 @@ func deletedMember(b Backend, req wire.Request, caller chat.UserID) (chat.UserID
 	return deleted, nil
 }
 
-// retryOnly modifies a command so that the state machine acknowledges it if it duplicates an accepted command, and rejects it
-// otherwise. Every release checks for a duplicate before it validates the field that is cleared here, so this works at any
-// feature level.
+// retryOnly modifies a command so that the state machine acknowledges it if it duplicates an accepted command, and rejects it otherwise.
+// Every version of chatnode checks for a duplicate before it validates the field that is cleared here, so this works at any feature level.
 func retryOnly(cmd fsm.Command) fsm.Command {
 	switch c := cmd.(type) {
 	case conv.Create:
@@ -117,8 +117,8 @@ func retryOnly(cmd fsm.Command) fsm.Command {
 	return cmd
 }
 
-// peerCache records the direct conversations whose recipient was recently found not to be deleted, so that messages to them
-// need no account lookup.
+// peerCache records the direct conversations for which a recent check found that the recipient is not deleted. Messages to these
+// conversations need no account lookup.
 type peerCache struct {
 	mu    sync.RWMutex          // guards until; never held together with another lock
 	until map[chat.ConvID]int64 // expiry times on the mono.Now clock
@@ -140,7 +140,7 @@ func (d *peerCache) trust(id chat.ConvID, span time.Duration) {
 	d.until[chat.ConvID(strings.Clone(string(id)))] = mono.Now() + int64(span)
 }
 
-// screen prevents a direct message to a deleted user from being appended. It returns the callback to use instead of done.
+// screen prevents a direct message to a deleted user from being appended. It returns the callback to use instead of `done`.
 func (d *peerCache) screen(b Backend, a *conv.Append, done func(fsm.Result, error)) func(fsm.Result, error) {
 	id := a.Conv
 	if !rows.IsDirect(id) || d.trusted(id) {

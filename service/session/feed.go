@@ -30,8 +30,8 @@ type unreadSums struct {
 	unread
 }
 
-// readFeed reads a user's conversation list from the given Raft groups, or from all groups if none is given. It updates their
-// unread counts in left, and returns the total over all groups in left.
+// readFeed reads a user's conversation list from the given Raft groups, or from all groups if none is given. It updates those groups'
+// unread counts in `left`, and returns the sum of all counts in `left`.
 func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRequest, groups []shard.GroupID, left *unreadSums) (wire.Feed, error) {
 	place, err := parsePlace(req.Place)
 	if err != nil {
@@ -39,7 +39,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 	}
 	q := reads.FeedQuery{User: user, Limit: cmp.Or(int(req.Limit), feedRows), Before: place, OpenOnly: !req.Sealed && b.Level() >= fsm.Level3}
 	scope := ""
-	if req.Sealed { // a sync token for the list without encrypted conversations must not match
+	if req.Sealed { // a sync token that was issued for the list without encrypted conversations must not match
 		scope = " sealed"
 	}
 	out, err := router.WithStableMap(b, func(m *shard.Map) (wire.Feed, error) {
@@ -88,8 +88,8 @@ func feedRow(r *reads.FeedRow) wire.FeedRow {
 	return row
 }
 
-// firstPages reads the latest entries of the first conversations in the list. It omits any conversation that cannot be read in
-// time; the client loads that one when the user opens it.
+// firstPages reads the latest entries of the first conversations in the list. It omits any conversation that cannot be read in time; the
+// client loads such a conversation when the user opens it.
 func firstPages(ctx context.Context, b Backend, user chat.UserID, listed []wire.FeedRow, req *wire.FeedRequest) []wire.FeedPage {
 	limit := cmp.Or(int(req.Entries), feedEntries)
 	parts := make([]router.GroupRead, min(int(req.First), len(listed)))

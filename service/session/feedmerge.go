@@ -38,8 +38,8 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 	return answers, nil
 }
 
-// shareOf returns a number of rows that one Raft group's share of a page rarely exceeds. Conversations are distributed by hash,
-// so four standard deviations above the mean are enough.
+// shareOf returns how many rows of a page to request from one Raft group. A group rarely contributes more rows than that. Conversations are
+// distributed by hash, so four standard deviations above the mean are enough.
 func shareOf(limit, groups int) int {
 	mean := float64(limit) / float64(max(groups, 1))
 	return min(limit, int(mean+4*math.Sqrt(mean))+3)
@@ -67,7 +67,7 @@ func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, 
 		if err != nil {
 			return chat.E("feed", chat.Internal, "cannot decode the response from a Raft group", err)
 		}
-		if f.Index >= known[p.Group] { // an older index comes from a deposed leader
+		if f.Index >= known[p.Group] { // an older log index comes from a former leader
 			a[p.Group] = f
 		}
 	}
@@ -91,7 +91,8 @@ func (a groupFeeds) countUpTo(end reads.FeedPlace) (n int) {
 	return n
 }
 
-// merge combines the most recent rows of all Raft groups into one page. It advances known to the log indexes of the responses.
+// merge combines the most recent rows of all Raft groups into one page. It advances the positions in `known` to the log indexes of the
+// responses.
 func (a groupFeeds) merge(known feedPosition, limit int, left unread) (out wire.Feed) {
 	// End the page at the earliest point where a group has more rows. Otherwise the next page would skip those rows.
 	end, more := reads.FeedPlace{TimeMS: math.MinInt64}, false

@@ -11,13 +11,13 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// feedPosition holds the Raft log index of each group up to which a client knows its conversation list. Clients store it as a
-// sync token: the base64url of 1 ‖ 4 bytes of the cluster ID's hash ‖ n × { group uvarint ‖ index uvarint }.
+// feedPosition records how up to date a client's conversation list is, as one Raft log index for each group. Clients store it as a sync
+// token: the base64url of 1 ‖ 4 bytes of the cluster ID's hash ‖ n × { group uvarint ‖ index uvarint }.
 type feedPosition map[shard.GroupID]uint64
 
-// after returns the log index after which a Raft group must report changes. It is at least 1 for a client that has a token.
+// after returns the log index after which a Raft group must report changes. The index is at least 1 for a client that has a sync token.
 // That client's conversations may have moved to a group that is not in the token, and only an incremental read reports deleted
-// ones. Index 1 never contains a command, so nothing is skipped.
+// conversations. Raft log index 1 never contains a command, so nothing is skipped.
 func (p feedPosition) after(g shard.GroupID) uint64 {
 	if len(p) == 0 {
 		return 0

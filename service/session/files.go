@@ -46,8 +46,8 @@ func (s *Session) fileBytes() uint64 {
 	return 0
 }
 
-// WithFiles fills in the metadata of the uploads that a message references, after a majority of their replicas has agreed to
-// retain them. It returns the callback to use instead of done.
+// WithFiles fills in the metadata of the uploads that a message references, after a majority of their replicas has agreed to retain them.
+// It returns the callback to use instead of `done`.
 func (r *Registry) WithFiles(ctx context.Context, a *conv.Append, done func(fsm.Result, error)) (func(fsm.Result, error), error) {
 	if !hasUploads(a.Attachments) {
 		return done, nil
@@ -70,8 +70,8 @@ func (r *Registry) WithFiles(ctx context.Context, a *conv.Append, done func(fsm.
 	return onlyAsRetry(a, refusal, done), nil
 }
 
-// onlyAsRetry makes a message fail with refusal unless it is a retry, which must get its ack even if its files no longer exist.
-// If a message references itself as its predecessor, the state machine acknowledges it only if it is a duplicate.
+// onlyAsRetry makes a message fail with the error `refusal` unless the message is a retry. A retry must get its ack even if its files no
+// longer exist. If a message references itself as its predecessor, the state machine acknowledges it only if it is a duplicate.
 func onlyAsRetry(a *conv.Append, refusal error, done func(fsm.Result, error)) func(fsm.Result, error) {
 	a.After = a.ClientID
 	return func(res fsm.Result, err error) {
@@ -82,7 +82,7 @@ func onlyAsRetry(a *conv.Append, refusal error, done func(fsm.Result, error)) fu
 	}
 }
 
-// copyFiles copies the uploads of a forwarded message, so that they remain when the original is deleted.
+// copyFiles copies the uploads of a forwarded message, so that the files remain when the original message is deleted.
 func (r *Registry) copyFiles(ctx context.Context, from chat.ConvID, a *conv.Append) error {
 	for i := range a.Attachments {
 		file, err := chat.ParseClientID(a.Attachments[i].File)

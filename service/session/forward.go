@@ -16,8 +16,8 @@ import (
 
 const sourceWait = 10 * time.Second // the timeout for reading the message to forward
 
-// Forward fills in the command a with the content of the message to forward, and copies that message's files. It returns the
-// callback to use instead of done.
+// Forward fills in the command `a` with the content of the message to forward, and copies that message's files. It returns the callback to
+// use instead of `done`.
 func (r *Registry) Forward(
 	ctx context.Context, b Backend, who *auth.Principal, from wire.Source, a *conv.Append, done func(fsm.Result, error),
 ) (func(fsm.Result, error), error) {
@@ -32,9 +32,10 @@ func (r *Registry) Forward(
 	return onlyAsRetry(a, err, done), nil
 }
 
-// readSource copies the source message, as the sender can currently read it, into the command a.
+// readSource copies the source message, as the sender can currently read it, into the command `a`.
 //
-// A missing source is not an error here. An earlier attempt may already have forwarded it, which only the state machine knows.
+// A missing source is not an error here. An earlier attempt may already have forwarded the message, and only the state machine knows
+// whether it did.
 func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.Source, a *conv.Append) error {
 	if err := Authorize(who, auth.Read, nil); err != nil { // otherwise a send-only API key could read messages by forwarding them
 		return err
@@ -51,7 +52,7 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	content := src.Content()
 	a.Text, a.ContentType, a.Attachments, a.Preview = src.Text, src.ContentType, content.Attachments, content.Preview
 	a.Forward = &chat.Origin{Sender: src.Sender, TimeMS: src.TimeMS}
-	if first := content.Forward; first != nil { // keep the original author, but not the location, which these readers may not see
+	if first := content.Forward; first != nil { // keep the original author, but not the source conversation, which the new readers may not see
 		a.Forward.Sender, a.Forward.TimeMS = first.Sender, first.TimeMS
 	}
 	if src.Shared || from.Conv == a.Conv {

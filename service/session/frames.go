@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// NextFrame returns the next frame to write. The caller must pass it to [Session.Release] after writing it. If frame is nil,
-// the transport waits for the next Wake, or closes the connection if end is not nil.
+// NextFrame returns the next frame to write. The caller must pass it to [Session.Release] after writing it. If `frame` is nil, the
+// transport waits for the next Wake, or closes the connection if `end` is not nil.
 func (s *Session) NextFrame() (frame *Frame, end *Ending) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,8 +77,8 @@ func (s *Session) fillFrame() {
 	}
 }
 
-// appendNew adds the entries after a subscription's cursor to the current frame. If the tail no longer has them, it schedules a
-// read of the log. The caller holds s.mu.
+// appendNew adds the entries after a subscription's cursor to the current frame. If those entries are no longer buffered in memory, it
+// schedules a read of the log. The caller holds s.mu.
 func (s *Session) appendNew(b *subscription) {
 	if b.cursor+1 >= b.visibleFrom && s.skip(b) {
 		start := s.out.begin()
@@ -110,8 +110,8 @@ func (s *Session) appendNew(b *subscription) {
 	s.enqueueRead(&s.reading().subscribe, func() { s.catchUp(b) })
 }
 
-// skip advances the cursor of a live subscription past the entries that it omits, and reports whether the tail can supply the
-// rest. The caller holds s.mu.
+// skip advances the cursor of a live subscription past the entries that the subscription omits. It reports whether the in-memory buffer
+// (the tail) can supply the remaining entries. The caller holds s.mu.
 func (s *Session) skip(b *subscription) bool {
 	if !b.live {
 		return true

@@ -9,9 +9,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 )
 
-// Some sends, such as forwards, must fetch data before they can be proposed. Such a send must not block the connection's other
-// requests, and later sends to the same conversation must not overtake it. These sends are therefore held in their pipeline, in
-// order.
+// Some sends, such as forwards, must fetch data before they can be proposed. Such a send must not block the connection's other requests,
+// and later sends to the same conversation must not overtake it. These sends are therefore held in order in the conversation's send queue
+// (its pipeline).
 
 // heldBytesMax limits the memory of the frames that held sends retain. The router's own limit covers only proposed commands.
 const heldBytesMax = 8 << 20
@@ -19,8 +19,8 @@ const heldBytesMax = 8 << 20
 // holds tracks the resources that a session's held sends use.
 type holds struct {
 	pipelines  int // pipelines with held sends; each may be reading a whole message
-	bytes      int // the total size of the held frames since the last time that none was held
-	frameBytes int // the size of the current frame until it is added to bytes; only Receive uses it
+	bytes      int // the total size of the frames held since the session last had no held sends
+	frameBytes int // the size of the current frame until it is added to `bytes`; only Receive uses it
 }
 
 // heldSend is a send that waits in its pipeline.

@@ -43,16 +43,17 @@ type message struct {
 	place  *list.Element // the message's element in inDoubt.order
 }
 
-// Limits on the messages in doubt that a node tracks. When a limit is exceeded, the oldest message is dropped.
+// Limits on how many messages with an unknown outcome (messages in doubt) a node tracks. When a limit is exceeded, the oldest message is
+// dropped.
 const (
 	inDoubtMax      = 4096
 	inDoubtBytesMax = 16 << 20
 	inDoubtLife     = 5 * time.Minute // longer than any proposal stays in flight
-	inDoubtTries    = 3               // the number of attempts for a message that follows messages in doubt
+	inDoubtTries    = 3               // the number of attempts for a message that is sent after messages in doubt
 )
 
-// Append proposes a message for a caller that has no session, such as an HTTP request. If the caller stops waiting before done
-// is called, it must call left, which marks the message as in doubt.
+// Append proposes a message for a caller that has no session, such as an HTTP request. If the caller stops waiting before the callback
+// `done` is called, it must call the returned function `left`, which records that the message's outcome is unknown.
 func (r *Registry) Append(b Backend, a *conv.Append, capitals chat.Capitals, deadline time.Time, done func(fsm.Result, error)) (left func()) {
 	done = r.directs.screen(b, a, done)
 	u, key := &r.inDoubt, sender{a.Sender, a.Device, a.Conv}
@@ -67,7 +68,7 @@ func (r *Registry) Append(b Backend, a *conv.Append, capitals chat.Capitals, dea
 	return func() { u.add(key, a.ClientID, cmd) }
 }
 
-// proposeAfter proposes the sender's messages that are in doubt again, followed by a.
+// proposeAfter proposes the sender's messages with an unknown outcome again, and then proposes the new message `a`.
 func (u *inDoubt) proposeAfter(b Backend, a *conv.Append, capitals chat.Capitals, deadline time.Time, done func(fsm.Result, error)) (left func()) {
 	key := sender{a.Sender, a.Device, a.Conv}
 	var newest atomic.Pointer[[]byte]
@@ -114,7 +115,7 @@ func (u *inDoubt) has(key sender) bool {
 	return len(u.of[key]) > 0
 }
 
-// repeat proposes a sender's messages in doubt again, in order, stopping before the message id. It returns the ID of the last
+// repeat proposes a sender's messages in doubt again, in order, stopping before the message with the ID `id`. It returns the ID of the last
 // one that it proposed.
 func (u *inDoubt) repeat(b Backend, key sender, id chat.ClientID, deadline time.Time) (last chat.ClientID) {
 	u.mu.Lock()
@@ -164,7 +165,7 @@ func (u *inDoubt) add(key sender, id chat.ClientID, cmd []byte) {
 	u.bytes += len(cmd)
 }
 
-// expire drops the messages that have been in doubt since the time then or earlier. The caller holds u.mu.
+// expire drops the messages that have been in doubt since the time `then` or earlier. The caller holds u.mu.
 func (u *inDoubt) expire(then time.Time) {
 	for e := u.order.Front(); e != nil && !e.Value.(*message).since.After(then); e = u.order.Front() {
 		u.forget(e)
@@ -177,7 +178,7 @@ func (u *inDoubt) forget(e *list.Element) {
 	u.drop(gone.sender, func(m *message) bool { return m == gone })
 }
 
-// drop removes the messages of a sender for which gone returns true. The caller holds u.mu.
+// drop removes the messages of a sender for which the function `gone` returns true. The caller holds u.mu.
 func (u *inDoubt) drop(key sender, gone func(*message) bool) {
 	left := slices.DeleteFunc(u.of[key], func(m *message) bool {
 		if !gone(m) {

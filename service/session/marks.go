@@ -52,13 +52,14 @@ func NewMarks(b Backend) *Marks {
 	return &Marks{backend: b, groups: make(map[shard.GroupID]*markBatch)}
 }
 
-// Write stores a user's read positions, and calls done from any goroutine when all of them are committed. It may modify marks.
+// Write stores a user's read positions, and calls the callback `done` from any goroutine when all of them are committed. It may modify the
+// slice `marks`.
 func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	if !slices.ContainsFunc(marks, tellsDelivery) || w.Presence.Public(user) {
 		w.write(user, marks, done)
 		return
 	}
-	go func() { // bounded, because the caller counts the request until done is called
+	go func() { // the goroutines are bounded, because the caller counts the request until `done` is called
 		ctx, cancel := context.WithTimeout(context.Background(), marksEvery)
 		defer cancel()
 		for i, k := range marks {
@@ -70,8 +71,8 @@ func (w *Marks) Write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	}()
 }
 
-// tellsDelivery reports whether a mark acknowledges delivery beyond the read position, which would reveal that the device is
-// online.
+// tellsDelivery reports whether a read position update acknowledges the delivery of messages that are still unread. Such an acknowledgement
+// would reveal that the device is online.
 func tellsDelivery(k wire.Mark) bool { return k.Delivered > k.Read }
 
 func (w *Marks) write(user chat.UserID, marks []wire.Mark, done func(error)) {
@@ -93,7 +94,8 @@ func (w *Marks) write(user chat.UserID, marks []wire.Mark, done func(error)) {
 	}
 }
 
-// afterAll returns a function that, on its nth call, calls done with the first error that it received.
+// afterAll returns a function that must be called n times. On the last call, it calls the callback `done` with the first error that it
+// received.
 func afterAll(n int, done func(error)) func(error) {
 	var mu sync.Mutex
 	var first error
@@ -125,7 +127,7 @@ func (w *Marks) add(g shard.GroupID, user chat.UserID, marks []wire.Mark, done f
 	for _, k := range marks {
 		key := markKey{k.Conv, user}
 		was := b.items[key]
-		if k.Read < was.Read { // the highest read position determines whether the mark is private
+		if k.Read < was.Read { // the highest read position determines whether the update is private
 			k.Private = was.Private
 		}
 		b.items[key] = conv.MarkItem{

@@ -24,8 +24,8 @@ func (noMeter) Failed(chat.Code)    {}
 func (noMeter) Read(time.Duration)  {}
 func (noMeter) Wrote(time.Duration) {}
 
-// measured wraps fetch to trace the read if it is sampled, and to record its duration. Time during which the client was not
-// reading its output is excluded.
+// measured wraps the function `fetch` to record the duration of the read, and to trace the read if it is sampled. Time during which the
+// client was not reading its output is excluded.
 func (s *Session) measured(t wire.Type, fetch fetcher, at readStart) fetcher {
 	return func(ctx context.Context) (*wire.Reply, error) {
 		span := s.beginSpan(t)

@@ -15,8 +15,8 @@ const (
 	logsPerRead    = 100
 )
 
-// logStates holds the state hashes of a user's key log up to the entry seen. They are cached because computing them requires
-// one signature check per statement.
+// logStates holds the state hashes of a user's key log, which is the signed history of the user's devices and keys. It covers the log up to
+// the sequence number `seen`. The hashes are cached because computing them requires one signature check per statement.
 type logStates struct {
 	seen   chat.Seq
 	states []chat.Hash
@@ -29,9 +29,9 @@ func (l logStates) has(p sealed.Pin) bool {
 	return int(p.Number) <= len(l.states) && l.states[p.Number-1] == p.State
 }
 
-// checkPins rejects a key statement that references a state that is not in a user's key log. Clients cannot distinguish such a
-// statement from a server that withholds part of the log, so they would wait forever. One member could thus block a
-// conversation permanently.
+// checkPins validates the references from a key statement to users' key logs (the signed histories of their devices and keys). It rejects
+// the statement if a referenced state is not in the key log. Clients cannot distinguish such a statement from a server that withholds part
+// of the log, so they would wait forever. One member could thus block a conversation permanently.
 //
 // The state machine cannot check this, because the key logs are in other Raft groups. Checking here is safe because key logs
 // only grow.
@@ -74,7 +74,7 @@ func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) err
 	return nil
 }
 
-// statesOf returns the states of a user's key log. page is the first page of the log; the rest is read as needed.
+// statesOf returns the states of a user's key log. The argument `page` is the first page of the log; the rest is read as needed.
 func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.UserID, page wire.KeyLog) (logStates, error) {
 	if l, ok := p.states.Get(user); ok && l.seen == page.Head {
 		return l, nil

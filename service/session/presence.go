@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// presenceState is the part of a session that publishes its device's presence and receives that of other users.
+// presenceState is the part of a session that publishes its device's presence and receives the presence of other users.
 type presenceState struct {
 	member      *presence.Member // publishes this device's status; nil before authentication
 	viewer      *presence.Viewer // nil until the client sends its first watch request
@@ -145,7 +145,7 @@ func (b *subscription) hearTyping() {
 	})
 }
 
-// admitted reports whether the user's access to the conversation has been confirmed. The tail is opened before that check.
+// admitted reports whether the user's access to the conversation has been confirmed. The subscription's [Tail] is opened before that check.
 func (b *subscription) admitted() bool {
 	b.s.mu.Lock()
 	defer b.s.mu.Unlock()

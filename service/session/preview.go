@@ -14,11 +14,12 @@ import (
 type Previews interface {
 	// Lookup returns a preview that was recently fetched for the user.
 	Lookup(user chat.UserID, link string) (p chat.LinkPreview, known bool)
-	// Fetch starts to fetch a preview, and calls done exactly once unless it returns an error. Neither Fetch nor done may block.
+	// Fetch starts to fetch a preview, and calls the callback `done` exactly once unless Fetch returns an error. Neither Fetch nor the
+	// callback may block.
 	Fetch(user chat.UserID, link string, done func(chat.LinkPreview)) error
 }
 
-const latePreviewWait = 10 * time.Second // the timeout for proposing a late preview
+const latePreviewWait = 10 * time.Second // the timeout for proposing a preview that was not ready when its message was sent
 
 // Preview handles a preview request.
 func (r *Registry) Preview(ctx context.Context, user chat.UserID, link string) (*wire.Reply, error) {
@@ -38,9 +39,8 @@ func (r *Registry) Preview(ctx context.Context, user chat.UserID, link string) (
 	}
 }
 
-// WithPreview adds the preview of link to a message, if link is set. The message never waits for the preview and never fails
-// because of it. A preview that is not ready is appended later as a separate entry. WithPreview returns the callback to use
-// instead of done.
+// WithPreview adds the preview of `link` to a message, if `link` is set. The message never waits for the preview and never fails because of
+// it. A preview that is not ready is appended later as a separate entry. WithPreview returns the callback to use instead of `done`.
 func (r *Registry) WithPreview(b Backend, a *conv.Append, link string, done func(fsm.Result, error)) func(fsm.Result, error) {
 	if link == "" || r.Previews == nil || !chat.ValidPreviewURL(link) || !chat.HasLink(a.Text, link) {
 		return done

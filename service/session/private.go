@@ -146,8 +146,8 @@ func (p *Privacy) features() []string {
 	return []string{"sealed"}
 }
 
-// twinBlock returns the command that copies a block to the two users' other direct conversation (encrypted or unencrypted). It
-// returns nil if the request does not change a block.
+// twinBlock returns the command that copies a block to the other direct conversation of the same two users, who can have both an encrypted
+// and an unencrypted one. It returns nil if the request does not change a block.
 func twinBlock(b Backend, req wire.Request, user chat.UserID, device chat.DeviceID) (chat.ConvID, fsm.Command) {
 	set, ok := req.(*wire.SetRequest)
 	if !ok || set.Blocked == nil || b.Level() < fsm.Level3 {
@@ -174,7 +174,7 @@ func creation(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) (
 	return conv.CreatePrivate{Create: c, Statement: conv.Statement{Text: req.Text, Boxes: req.Boxes}}, c.Conv
 }
 
-// readKeys handles a keys request. Each log gets an equal share of the response size.
+// readKeys handles a keys request. Each requested key log gets an equal share of the response size.
 func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRequest) ([]wire.KeyLog, error) {
 	m := b.Map()
 	if m == nil {
@@ -208,9 +208,9 @@ func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRe
 	return logs, nil
 }
 
-// readCurrent is like ReadEach, but guarantees that each leader has applied all committed entries. A client treats a key log as
-// tampered with if it lacks entries that a faster replica has already delivered. The first query to each Raft group is
-// therefore linearizable, and the remaining queries run after it.
+// readCurrent is like ReadEach, but guarantees that each leader has applied all committed entries. A client treats a key log as tampered
+// with if the key log lacks entries that a faster replica has already delivered. The first query to each Raft group is therefore
+// linearizable, and the remaining queries run after it.
 func readCurrent(ctx context.Context, b Backend, parts []router.GroupRead) error {
 	first := make(map[shard.GroupID]int)
 	for i, part := range slices.Backward(parts) {

@@ -31,13 +31,13 @@ func releaseFrame(pool *sync.Pool, f *Frame) {
 type queue struct {
 	pool  *sync.Pool // a pool of *Frame for all sessions, so that an idle session holds no buffer
 	full  []*Frame
-	bytes int    // the total size of the frames in full
+	bytes int    // the total size of the frames in the `full` field
 	cur   *Frame // the frame that is being filled, or nil
 	limit int    // the approximate size at which a frame is complete
 	taken uint64
 }
 
-// number returns the ordinal of the frame that is being filled. That frame has been taken once q.taken reaches this value.
+// number returns the ordinal of the frame that is being filled. The transport has taken that frame once q.taken reaches this value.
 func (q *queue) number() uint64 { return q.taken + uint64(len(q.full)) + 1 }
 
 // size returns the number of queued bytes.
@@ -115,7 +115,7 @@ type output struct {
 	byeSent bool      // the bye frame has been queued
 
 	progress     uint64    // counts the calls of NextFrame and Progress
-	seenProgress uint64    // the value of progress at the last tick that saw progress
+	seenProgress uint64    // the value of `progress` at the last tick in which that value had changed
 	seenAt       time.Time // the time of that tick
 
 	paused    time.Duration // the total time for which reads were paused because the queue was full

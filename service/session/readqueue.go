@@ -9,7 +9,7 @@ import (
 // kind cannot delay another.
 type readQueue struct {
 	jobs    []func()
-	running int // the number of running jobs that hold a slot
+	running int // the number of running jobs that count toward ReadersMax
 }
 
 // readQueues holds the pending reads of a session.
@@ -17,7 +17,7 @@ type readQueues struct {
 	ctx       context.Context // canceled when the session closes
 	cancel    context.CancelFunc
 	requests  readQueue // the client's read requests
-	stale     readQueue // the client's read requests with the consistency level stale
+	stale     readQueue // the client's read requests with the consistency level "stale"
 	subscribe readQueue // the first read attempts of subscriptions, and other short jobs
 	retry     readQueue // the retried reads of subscriptions
 }
@@ -111,14 +111,14 @@ func (s *Session) wakeWaiting() {
 	s.out.room.Broadcast()
 }
 
-// readSlot is one of the ReadersMax slots of a read queue. A read that takes longer than SlotWait is waiting for a quorum or
-// another node and has no page in memory yet, so it releases its slot to the next read. When it returns, it counts against the
-// limit again, and no other read starts until the queue is back below the limit.
+// readSlot is one of the ReadersMax slots of a read queue. A read that takes longer than SlotWait is assumed to be waiting for a quorum or
+// another node. Such a read has no page in memory yet, so it releases its slot to the next read. When the slow read returns, it counts
+// against the limit again, and no other read starts until the queue is back below the limit.
 type readSlot struct {
 	s        *Session
 	queue    *readQueue
 	timer    *time.Timer
-	released bool // released and done are guarded by the session's lock
+	released bool // `released` and `done` are guarded by the session's lock
 	done     bool
 }
 
@@ -143,7 +143,7 @@ func (p *readSlot) release() {
 // in the output queue. Reads that released their slot do not wait, because many could return together and each would hold a
 // page in memory. If there is no space, their page is dropped and read again later.
 //
-// The caller holds s.mu, and must queue the page before unlocking it.
+// The caller holds s.mu, and must queue the page before unlocking s.mu.
 func (p *readSlot) reacquire() (room bool) {
 	p.timer.Stop()
 	p.done = true

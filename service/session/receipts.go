@@ -13,11 +13,11 @@ import (
 // receipts is the state for delivering read receipts to a subscription that requested them.
 type receipts struct {
 	wanted bool
-	place  uint64 // the cursor in the tail's receipts up to which the client is current
+	place  uint64 // the position in the Tail's read receipts up to which the client is up to date
 }
 
-// appendMarks queues new read receipts. A receipt is delayed until the client has received the entry that it refers to. The
-// caller holds s.mu.
+// appendMarks queues new read receipts. A receipt is delayed until the client has received the entry that the receipt refers to. The caller
+// holds s.mu.
 func (s *Session) appendMarks(b *subscription) {
 	if !b.receipts.wanted {
 		return

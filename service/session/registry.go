@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Registry holds the state that all sessions of a node share. It tracks the session of each device, so that a new connection
-// replaces the old one, and the messages whose outcome is unknown. Set its exported fields before the first session starts.
+// Registry holds the state that all sessions of a node share. It tracks the session of each device, so that a new connection replaces the
+// old one. It also tracks the messages whose outcome is unknown. Set its exported fields before the first session starts.
 type Registry struct {
 	Files Files // nil if file uploads are disabled
 
@@ -61,9 +61,9 @@ func (r *Registry) Len() int {
 	return len(r.sessions)
 }
 
-// register records s as the session of a device. If the device already has a session, register returns the one with the older
-// connection, which the caller must end. That can be s itself, because the hello of an abandoned connection can arrive after
-// the client has reconnected.
+// register records s as the session of a device. If the device already has a session, register returns whichever session has the older
+// connection, and the caller must end that session. The returned session can be s itself, because the hello of an abandoned connection can
+// arrive after the client has reconnected.
 func (r *Registry) register(k deviceKey, s *Session) (replaced *Session) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -116,8 +116,8 @@ func (r *Registry) SignOut(id user.SessionID, now time.Time) {
 	}
 }
 
-// When all clients are disconnected together, their reconnects are staggered by endAllStep over at most endAllMax, so that they
-// do not overload the other nodes.
+// When all clients are disconnected together, their reconnects are staggered so that they do not overload the other nodes. The reconnects
+// are endAllStep apart, and are spread over at most endAllMax.
 const (
 	endAllStep = 4 * time.Millisecond
 	endAllMax  = 30 * time.Second

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The rate at which the clients of a failed node fail over to other nodes. Each reconnect costs an authentication and several
-// reads, so an unlimited rate would delay the clients that are already on those nodes.
+// The rate at which the clients of a failed node fail over to other nodes. Each reconnect costs an authentication and several reads, so an
+// unlimited rate would delay the clients that are already on the other nodes.
 const (
 	returnsAtOnce    = 200 // this many clients fail over immediately, which has no noticeable effect
 	returnsPerSecond = 250
@@ -16,10 +16,10 @@ const (
 // returns assigns each client a failover delay. It stores nothing per client, but spreads the delays of all connected clients
 // evenly, regardless of when they connected.
 type returns struct {
-	most int // the peak number of clients; reset when the number falls below half of it
+	most int // the peak number of clients; reset when the current number falls below half of the peak
 }
 
-// after returns the failover delay for a client. clients is the number of connected clients, including this one.
+// after returns the failover delay for a client. The argument `clients` is the number of connected clients, including this one.
 func (r *returns) after(clients int) time.Duration {
 	const places = returnsAtOnce + returnsPerSecond*int(returnsWithin/time.Second)
 	grown := clients > r.most

@@ -37,8 +37,8 @@ func SearchQuery(req *wire.SearchRequest, user chat.UserID, level fsm.Level) (se
 	return q, err
 }
 
-// Search returns the most recent matching messages that the user may read, in the query's conversation or in all conversations.
-// place is the cursor from the previous page, or "" for the first page.
+// Search returns the most recent matching messages that the user may read, in the query's conversation or in all conversations. The
+// argument `place` is the cursor from the previous page, or "" for the first page.
 func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.Found, error) {
 	var out wire.Found
 	if chat.IsPrivate(q.Conv) && !q.Mentions {
@@ -78,8 +78,8 @@ type searched struct {
 	partial bool
 }
 
-// searchRound queries each Raft group once. hits contains all matches down to the position next, where the following round
-// continues. next is zero if there are no more matches.
+// searchRound queries each Raft group once. The result `hits` contains all matches down to the position `next`, where the following round
+// continues. That position is zero if there are no more matches.
 func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q search.Query) (hits []chat.Hit, next search.Place, partial bool, err error) {
 	req, err := q.Request()
 	if err != nil {
@@ -104,7 +104,7 @@ func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q searc
 		}
 	}
 	slices.SortFunc(hits, func(a, b chat.Hit) int { return search.PlaceOf(&a).Compare(search.PlaceOf(&b)) })
-	if next != (search.Place{}) { // beyond next, some groups have not been searched yet
+	if next != (search.Place{}) { // some groups have not been searched beyond the position `next` yet
 		hits = slices.DeleteFunc(hits, func(h chat.Hit) bool { return search.PlaceOf(&h).Compare(next) > 0 })
 	}
 	if len(hits) > q.Limit {

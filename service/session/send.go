@@ -25,7 +25,7 @@ type writes struct {
 type pipeline struct {
 	conv     chat.ConvID
 	last     chat.ClientID // the ID of the latest send
-	previous chat.ClientID // the predecessor of last, which is reused if last is retried
+	previous chat.ClientID // the predecessor of the send `last`; reused if that send is retried
 	unacked  int
 	failed   int // the number of rejected sends whose error the client may not have received yet
 	held     []heldSend
@@ -51,7 +51,7 @@ type pending struct {
 	cmd      conv.Append
 	capitals chat.Capitals // the uppercase letters of the message ID
 	link     string        // the URL for a link preview
-	id       chat.ClientID // id and sent are the ID and encoded command, kept in case the outcome is unknown
+	id       chat.ClientID // `id` and `sent` are the ID and encoded command, kept in case the outcome is unknown
 	sent     []byte
 	done     func(fsm.Result, error)
 	answer   func(fsm.Result, error) // done, or a wrapper around it
@@ -127,7 +127,7 @@ func destination(req *wire.SendRequest, from chat.UserID) chat.ConvID {
 	return req.Conv
 }
 
-// AppendCommand builds the command for a send request to the conversation id.
+// AppendCommand builds the command for a send request to the conversation `id`.
 func AppendCommand(req *wire.SendRequest, id chat.ConvID, user chat.UserID, device chat.DeviceID) conv.Append {
 	return conv.Append{
 		Conv: id, Sender: user, Device: device, ClientID: req.ID, After: req.After, Direct: req.To,
@@ -169,7 +169,7 @@ func (s *Session) pipeline(conv chat.ConvID) *pipeline {
 	return line
 }
 
-// chain records id as the latest send, and returns its predecessor.
+// chain records `id` as the latest send, and returns its predecessor.
 func (line *pipeline) chain(id, after chat.ClientID) chat.ClientID {
 	if after.IsZero() && line.unacked+line.failed > 0 {
 		if after = line.last; after == id {
@@ -180,8 +180,8 @@ func (line *pipeline) chain(id, after chat.ClientID) chat.ClientID {
 	return after
 }
 
-// failSend rejects a request. If the request is a send with a valid ID and conversation, later sends use it as their
-// predecessor. It never reaches the log, so those sends fail too, which preserves their order.
+// failSend rejects a request. If the request is a send with a valid ID and conversation, later sends use it as their predecessor. The
+// rejected send never reaches the log, so the later sends fail too, which preserves their order.
 func (s *Session) failSend(req wire.Request, err error) {
 	s.mu.Lock()
 	s.refuseLocked(req.Head().Ref, err)

@@ -31,7 +31,7 @@ type Session struct {
 	connection uint64         // the ordinal of this connection on the node
 	parent     *trace.Parent  // the trace context from hello; immutable once the session is live
 	sealed     bool           // whether the client supports end-to-end encryption; immutable once the session is live
-	login      user.SessionID // the account session, or only the user for other tokens; immutable once registered
+	login      user.SessionID // the account session, or only the user if the token has no session; immutable once registered
 
 	mu     sync.Mutex // guards the following fields; a tail's lock may be acquired while it is held
 	state  state
@@ -52,7 +52,7 @@ type Session struct {
 type intake struct {
 	began     time.Time
 	badFrames int
-	second    int64 // the Unix second for which objects is counted
+	second    int64 // the Unix second to which the `objects` count applies
 	objects   int
 	requests  int // the number of pending reads and read position updates
 }
@@ -74,8 +74,8 @@ type Ending struct {
 	At         time.Time
 }
 
-// New starts a session on a transport. token is the bearer token from the handshake, or "". ctx limits the lifetime of the
-// session.
+// New starts a session on a transport. The argument `token` is the bearer token from the handshake, or "". The context limits the lifetime
+// of the session.
 func New(ctx context.Context, cfg *Config, deps *Deps, tr Transport, token string, now time.Time) *Session {
 	var id [8]byte
 	rand.Read(id[:]) // never fails
@@ -198,9 +198,9 @@ func (s *Session) unlockAndWake() {
 	}
 }
 
-// Receive processes a text frame from the client. The session takes ownership of frame, so the caller must not modify it
-// afterwards. Receive blocks while the output queue is full, which applies backpressure to a client that is not reading. now is
-// the arrival time of the frame; requests that had to wait use the time at which the wait ended.
+// Receive processes a text frame from the client. The session takes ownership of frame, so the caller must not modify it afterwards.
+// Receive blocks while the output queue is full, which applies backpressure to a client that is not reading. The argument `now` is the
+// arrival time of the frame; requests that had to wait use the time at which the wait ended.
 func (s *Session) Receive(frame []byte, now time.Time) {
 	text := unsafe.String(unsafe.SliceData(frame), len(frame)) // decoded strings share this memory
 	send := s.deps.Registry.sends.Get().(*wire.SendRequest)
@@ -238,13 +238,13 @@ func (s *Session) Receive(frame []byte, now time.Time) {
 	}
 }
 
-// admit waits for space in the output queue, and applies the per-second rate limit to one object. first is true for the first
-// object of a frame. admit also returns the current time, which advances if it had to wait.
+// admit waits for space in the output queue, and applies the per-second rate limit to one JSON object. The argument `first` is true for the
+// first object of a frame. admit also returns the current time, which advances if it had to wait.
 func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, after time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if first && len(s.writes.failures) > 0 {
-		s.dropDelivered() // before waiting: the client sent this frame without seeing errors delivered later
+		s.dropDelivered() // before waiting, because the client sent this frame without seeing errors delivered later
 	}
 	if s.awaitRoom() {
 		now = time.Now()
@@ -357,7 +357,7 @@ func (s *Session) RefuseFrame(err error, now time.Time) {
 	}
 }
 
-// refuse queues an error response to the request ref.
+// refuse queues an error response to the request whose reference number is `ref`.
 func (s *Session) refuse(ref uint64, err error) {
 	s.mu.Lock()
 	s.refuseLocked(ref, err)
@@ -382,7 +382,8 @@ func (s *Session) reply(r *wire.Reply) {
 	s.unlockAndWake()
 }
 
-// answerLocked queues the response to the request ref: err if it is not nil, and otherwise rep. The caller holds s.mu.
+// answerLocked queues the response to the request whose reference number is `ref`. The response is `err` if that is not nil, and otherwise
+// `rep`. The caller holds s.mu.
 func (s *Session) answerLocked(ref uint64, rep *wire.Reply, err error) {
 	if err != nil {
 		s.refuseLocked(ref, err)

@@ -66,8 +66,8 @@ type Seen struct {
 	Large bool          // the conversation has too many members for live presence updates
 }
 
-// Visible returns which of users the viewer may see, because they are members of the conversation in. If in is "", it returns
-// the users who have a direct conversation with the viewer or have the viewer as a contact.
+// Visible returns those of the given users that the viewer may see because they are members of the conversation `in`. If `in` is "", it
+// returns the users who have a direct conversation with the viewer or have the viewer as a contact.
 func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvID, users []chat.UserID) (seen Seen, err error) {
 	var ask []reads.Shared
 	switch {
@@ -111,8 +111,8 @@ func (s *Sharing) Visible(ctx context.Context, viewer chat.UserID, in chat.ConvI
 	return seen, nil
 }
 
-// addContacts adds the users who have the viewer as a contact to seen. The viewer's own contact list is irrelevant, because a
-// user can add anyone to it.
+// addContacts adds to `seen` the users who have the viewer as a contact. The viewer's own contact list is irrelevant, because a user can
+// add anyone to that list.
 func (s *Sharing) addContacts(ctx context.Context, seen *Seen, viewer chat.UserID, users []chat.UserID) {
 	ctx, cancel := context.WithTimeout(ctx, contactsWait)
 	defer cancel()

@@ -28,7 +28,7 @@ type subscription struct {
 	conv        chat.ConvID
 	tail        Tail
 	cursor      chat.Seq // the latest entry that was delivered or is known to be hidden from the user
-	visibleFrom chat.Seq // the user may read all entries from this one on, until they are removed
+	visibleFrom chat.Seq // the user may read all entries from this one on, until the user is removed
 	memberAt    chat.Seq // the user was a member at this entry, so only a later removal ends the subscription
 	open        bool     // the first read has completed
 	listed      bool     // the subscription is in the ready list
@@ -39,7 +39,7 @@ type subscription struct {
 	live        bool // the subscription may skip entries
 }
 
-// moved is called by the tail when it has new data.
+// moved is called by the conversation's [Tail] when the tail has new data.
 func (b *subscription) moved() {
 	s := b.s
 	s.mu.Lock()
@@ -77,7 +77,7 @@ func (s *Session) subscribe(req *wire.SubscribeRequest) {
 	if old != nil {
 		old.tail.Close()
 	}
-	// Open the tail before reading the log, so that no entry is missed.
+	// Open the in-memory buffer of recent entries (the tail) before reading the log, so that no entry is missed.
 	tail := s.deps.Tails(b.conv, b.live, b.moved)
 	s.mu.Lock()
 	b.tail = tail
@@ -129,8 +129,8 @@ func (s *Session) unsubscribe(req *wire.UnsubscribeRequest) {
 	s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: req.Ref, Conv: req.Conv})
 }
 
-// enqueueOpen queues the first read of a subscription. A reconnecting client opens all of its subscriptions together, so these
-// reads have a higher limit than other requests.
+// enqueueOpen queues the first read of a subscription. A reconnecting client opens all of its subscriptions together, so these reads have a
+// higher limit than the reads of other requests.
 func (s *Session) enqueueOpen(b *subscription, ref uint64, from chat.Seq) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -211,9 +211,9 @@ func (s *Session) isClosed(b *subscription) bool {
 	return b.closed
 }
 
-// page performs one read attempt for a subscription, within the time left. The first attempt has a short timeout, and the
-// caller moves a read that times out to the retry queue. Hundreds of subscriptions to a Raft group without a leader thus delay
-// the other subscriptions only briefly.
+// page performs one read attempt for a subscription, within the remaining time. The first attempt has a short timeout, and the caller moves
+// a read that times out to the retry queue. Hundreds of subscriptions to a Raft group without a leader thus delay the other subscriptions
+// only briefly.
 func (s *Session) page(b *subscription, read func(context.Context) (reads.Page, error), left time.Duration) (page reads.Page, timedOut bool, err error) {
 	if left <= 0 {
 		return page, false, chat.E("subscribe", chat.Timeout, "the request timed out; try again", nil)
@@ -270,8 +270,8 @@ func (s *Session) sendPage(b *subscription, page *reads.Page) {
 	s.markReady(b)
 }
 
-// removal returns the sequence number of the entry that removes the user, or 0 if none is known. A removal in the page applies
-// even if the user has since rejoined and may read the entries in between.
+// removal returns the sequence number of the entry that removes the user, or 0 if none is known. A removal within the page ends the
+// subscription even if the user has since rejoined and may read the entries in between.
 func (b *subscription) removal(page *reads.Page) chat.Seq {
 	for i := range page.Entries {
 		e := &page.Entries[i]
@@ -315,7 +315,7 @@ func (s *Session) closeTails() {
 	}
 }
 
-// catchUp reads the entries after the cursor from the log, because the tail no longer has them.
+// catchUp reads the entries after the cursor from the log, because they are no longer buffered in memory.
 func (s *Session) catchUp(b *subscription) {
 	s.mu.Lock()
 	after := b.cursor
@@ -349,7 +349,7 @@ func (s *Session) catchUp(b *subscription) {
 	case err == nil || chat.CodeOf(err) == chat.NotFound:
 		s.endRemoved(b)
 	default:
-		// The log is unavailable and the tail does not have the entries, so retry later.
+		// The log is unavailable and the entries are not buffered in memory, so retry later.
 		b.reading = true
 		s.mu.Unlock()
 		s.retryLater(b)

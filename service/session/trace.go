@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Traced wraps a backend for one request, so that its proposals are recorded in span. span may be nil.
+// Traced wraps a backend for one request, so that its proposals are recorded in the trace span, which may be nil.
 func Traced(b Backend, span *trace.Span) Backend {
 	if span == nil {
 		return b

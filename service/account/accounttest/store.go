@@ -59,7 +59,7 @@ func New(tb testing.TB) *Store {
 	return s
 }
 
-// Fail simulates the loss of the quorum, or its return if down is false. Without a quorum, only stale reads succeed.
+// Fail simulates the loss of the quorum if `down` is true, and restores the quorum otherwise. Without a quorum, only stale reads succeed.
 func (s *Store) Fail(down bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

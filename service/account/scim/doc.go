@@ -7,8 +7,8 @@
 //	S1  A user ID consists of the issuer's prefix and one SCIM attribute, just as single sign-on forms it from one
 //	    claim.
 //	S2  A 2xx response to a change means that the change has been applied to the account.
-//	S3  Unknown and read-only attributes are ignored, and the attribute for the user ID is not required when a user is
-//	    being disabled. A provider sends all changes to a user in one request, so a rejection would leave a departed
-//	    user active.
+//	S3  Unknown and read-only attributes are ignored, and the attribute for the user ID is not required when a user is being disabled. A
+//	    provider sends all changes to a user in one request, so a rejection would leave the account of a user who has left the organization
+//	    active.
 //	S4  Passwords in requests are never stored.
 package scim

@@ -45,7 +45,7 @@ func parseFilter(root *attribute, text string) (condition, error) {
 	return compile(root, e)
 }
 
-// compile converts a filter expression to a condition on objects of the type of.
+// compile converts a filter expression to a condition on objects of the type given by the attribute `of`.
 func compile(of *attribute, e filter.Expression) (condition, error) {
 	switch e := e.(type) {
 	case *filter.AttributeExpression:
@@ -113,7 +113,7 @@ func compileComparison(of *attribute, e *filter.AttributeExpression) (c conditio
 	return c, err
 }
 
-// comparison returns a function that compares one attribute value with want.
+// comparison returns a function that compares one attribute value with the value `want`.
 func comparison(a *attribute, op filter.CompareOperator, want any) (func(any) bool, error) {
 	text, isText := want.(string)
 	switch a.kind {

@@ -46,7 +46,7 @@ func patch(root *attribute, resource, request object) error {
 	return nil
 }
 
-// patchEach applies an operation that has no path. Microsoft Entra uses full paths as the keys of its value.
+// patchEach applies an operation that has no path. Microsoft Entra uses full paths as the keys of the operation's value.
 func patchEach(root *attribute, resource object, op string, value any) error {
 	values, ok := value.(object)
 	if !ok || len(values) > operationsMax {
@@ -94,7 +94,7 @@ func patchPath(root *attribute, resource object, op, text string, value any) err
 	return changeSome(resource, way, chosen, op, value)
 }
 
-// change applies an operation to the last attribute in the path way.
+// change applies an operation to the last attribute in the attribute path `way`.
 func change(in object, way []*attribute, op string, value any) error {
 	a := way[0]
 	if len(way) > 1 && a.multi {
@@ -150,8 +150,8 @@ func merge(in object, a *attribute, op string, given object) error {
 	return nil
 }
 
-// changeSome applies an operation to the matching elements of a list, or to one sub-attribute of each. If no element matches,
-// it creates one. Microsoft Entra expects this when it replaces emails[type eq "work"].value for a user who has no email
+// changeSome applies an operation to the matching elements of a list, or to one sub-attribute of each matching element. If no element
+// matches, it creates an element. Microsoft Entra expects this when it replaces emails[type eq "work"].value for a user who has no email
 // address yet.
 func changeSome(in object, way []*attribute, chosen condition, op string, value any) error {
 	a := way[0]
@@ -178,7 +178,7 @@ func changeSome(in object, way []*attribute, chosen condition, op string, value 
 		}
 		yieldPrimary(list, target.(object))
 	}
-	// Drop an element that no longer has a value, because Entra has no way to remove it.
+	// Drop an element that no longer has a value, because Entra has no way to remove such an element.
 	in[a.name] = slices.DeleteFunc(list, func(v any) bool {
 		return len(way) > 1 && way[1].name == "value" && v.(object)["value"] == nil && is(v)
 	})
@@ -199,7 +199,7 @@ func changeElement(element object, way []*attribute, op string, value any) error
 	return merge(element, way[0], op, given)
 }
 
-// yieldPrimary clears the primary flag of all other elements if the element to is primary.
+// yieldPrimary clears the primary flag of all other elements if the element `to` is marked as primary.
 func yieldPrimary(list []any, to object) {
 	if to["primary"] != true {
 		return

@@ -69,7 +69,7 @@ func (p *person) patch() (object, error) {
 	return p.change(func(resource, request object) (object, error) { return resource, patch(p.root, resource, request) })
 }
 
-// change replaces the user's resource with the result of edit. It retries if the resource changes concurrently.
+// change replaces the user's resource with the result of the function `edit`. It retries if the resource changes concurrently.
 func (p *person) change(edit func(resource, request object) (object, error)) (object, error) {
 	request, err := p.body()
 	if err != nil {
@@ -158,9 +158,9 @@ func (c *call) fill(l *user.Record, given object) error {
 	return err
 }
 
-// identify sets the user ID of a record (invariant S1). An existing record keeps its user ID if the attribute is missing or
-// equals the record's SCIM ID, and while the record is inactive. Microsoft Entra prefixes the userName of a deleted user with a
-// number.
+// identify sets the user ID of a record (invariant S1). An existing record keeps its user ID if the attribute that determines the ID is
+// missing or equals the record's SCIM ID. An inactive record also keeps its user ID, because Microsoft Entra prefixes the userName of a
+// deleted user with a number.
 func (c *call) identify(l *user.Record, value string) error {
 	id := c.provider.Prefix + value
 	switch {

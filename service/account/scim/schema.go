@@ -62,7 +62,7 @@ func (a *attribute) child(name string) *attribute {
 	return nil
 }
 
-// resolve returns the attributes along a path that starts at a, or nil if the path is unknown.
+// resolve returns the attributes along a path that starts at the attribute `a`, or nil if the path is unknown.
 func (a *attribute) resolve(p filter.AttributePath) (way []*attribute) {
 	names := []string{p.AttributeName}
 	switch uri := p.URI(); {
@@ -191,7 +191,7 @@ func first(list []any) any {
 	return list[0]
 }
 
-// valuesAt returns all values that the attribute path way selects in v.
+// valuesAt returns all values that the attribute path `way` selects in v.
 func valuesAt(v any, way []*attribute) (all []any) {
 	switch v := v.(type) {
 	case nil:

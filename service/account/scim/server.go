@@ -20,7 +20,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 )
 
-// Path is the prefix of the SCIM routes. The base URL that is configured at a provider ends with it.
+// Path is the prefix of the SCIM routes. The base URL that is configured at an identity provider ends with this prefix.
 const Path = "/scim/v2"
 
 // Limits of requests.

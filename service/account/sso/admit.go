@@ -16,8 +16,8 @@ import (
 
 const ticketFor = 5 * time.Minute
 
-// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket. name is a fallback display name for
-// providers that send it outside the tokens.
+// admit verifies a provider's tokens, provisions the account, and returns a sign-in ticket. The argument `name` is a fallback display name
+// for providers that send it outside the tokens.
 func (s *Service) admit(ctx context.Context, p *provider, tokens oidc.Tokens, nonce, name string) (ticket string, err error) {
 	id, err := p.client.VerifyID(tokens.ID, nonce, s.deps.Now())
 	if err != nil {
@@ -89,7 +89,7 @@ func (s *Service) openToken(u chat.UserID, sealed []byte) (string, bool) {
 	return string(token), ok
 }
 
-// lacks logs, at a limited rate, a problem with a provider's data that does not prevent sign-in.
+// lacks logs a problem with a provider's data when the problem does not prevent sign-in. These log messages are rate limited.
 func (s *Service) lacks(p *provider, what string) {
 	if held, ok := p.lacking.Now(s.deps.Now()); ok {
 		s.deps.Log.Warn("an identity provider returned incomplete data", "issuer", p.Issuer, "reason", what, "not_logged", held)

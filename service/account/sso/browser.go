@@ -19,7 +19,7 @@ import (
 
 const (
 	attemptFor   = 30 * time.Minute // long enough for the user to set up a second factor
-	attemptsMax  = 4                // concurrent attempts per browser, because their cookies are sent with every request
+	attemptsMax  = 4                // the maximum concurrent sign-ins per browser; each adds a cookie to every request
 	cookiePrefix = "chatnode_sign_in_"
 )
 
@@ -50,7 +50,7 @@ func ParseDestination(q url.Values) (Destination, error) {
 	return d, nil
 }
 
-// with returns the URL that delivers a result to the destination. The web client receives it in the fragment, which browsers do
+// with returns the URL that delivers a result to the destination. The web client receives the result in the URL fragment, which browsers do
 // not send to servers.
 func (d Destination) with(name, value string) string {
 	if d.Port != 0 {
@@ -93,8 +93,8 @@ func (p *provider) origin(r *http.Request) string {
 	return "https://" + strings.TrimSuffix(r.Host, ":443")
 }
 
-// cookie returns the cookie that stores an attempt. Each attempt has its own, so that two tabs do not interfere. The __Host-
-// prefix keeps other hosts in the domain from setting it.
+// cookie returns the cookie that stores a sign-in attempt. Each attempt has its own cookie, so that two tabs do not interfere. The __Host-
+// prefix keeps other hosts in the domain from setting the cookie.
 func cookie(origin, state string) *http.Cookie {
 	c := &http.Cookie{Name: cookiePrefix + state, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode, MaxAge: -1}
 	if strings.HasPrefix(origin, "https:") {

@@ -39,7 +39,8 @@ type checker struct {
 // KeepChecking revalidates SSO sessions until ctx is canceled, and revokes the ones that their provider rejects. Offline
 // devices are checked too, because they still receive push notifications.
 func (s *Service) KeepChecking(ctx context.Context, led func() []shard.GroupID) {
-	// Once a provider has responded, it has rotated the refresh token. A running check therefore gets time to store the new token.
+	// Once a provider has responded to a check, the old refresh token is no longer valid. When the node stops, a running check therefore
+	// gets time to store the new token.
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	c, every := &checker{Service: s, slots: make(chan struct{}, checksAtOnce)}, lookEvery
@@ -60,7 +61,7 @@ func (s *Service) Check(ctx context.Context, led []shard.GroupID) {
 	c.wg.Wait()
 }
 
-// round starts the checks that are due, until ctx is canceled. The checks themselves use the context work.
+// round starts the checks that are due, until ctx is canceled. The checks themselves use the separate context `work`.
 func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 	for _, g := range led {
 		for due := range c.deps.Accounts.DueChecks(ctx, g) {
@@ -74,7 +75,7 @@ func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 				release()
 				continue
 			}
-			if p != nil && mono.Now() < p.pausedUntil.Load() { // checked late, because the user's previous check may have just started a pause
+			if p != nil && mono.Now() < p.pausedUntil.Load() { // tested last, because the user's previous check may have just paused the provider
 				c.busy.Delete(due.User)
 				release()
 				continue
@@ -83,7 +84,7 @@ func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 			c.wg.Go(func() {
 				defer c.busy.Delete(due.User)
 				defer release()
-				// After one rejection, the user's other sessions become due and may be rejected too.
+				// After the provider rejects one session, the user's other sessions become due for a check and may be rejected too.
 				for range user.SessionsMax + 1 {
 					if !c.check(work, p, due.User, release) {
 						return
@@ -114,8 +115,8 @@ func (s *Service) tellLate(p *provider, due user.DueCheck) {
 	}
 }
 
-// check revalidates one session of a user, and reports whether the provider rejected it. release frees the check's concurrency
-// slot.
+// check revalidates one session of a user, and reports whether the provider rejected it. The function `release` frees the check's
+// concurrency slot.
 func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release func()) (refused bool) {
 	every := orphanEvery
 	if p != nil {
@@ -132,7 +133,7 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 		outcome.Token = s.sealToken(u, tokens.Refresh)
 	}
 	outcome.Refused = ended != nil
-	// This is the only copy of the new refresh token, so retry until the Raft group has stored it.
+	// This is the only copy of the new refresh token, so retry until the Raft group has stored the token.
 	for begun := mono.Now(); ; {
 		err := s.deps.Accounts.EndCheck(ctx, outcome)
 		if err == nil {

@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Logout handles an OIDC back-channel logout. It revokes the sessions of the sign-in that the token identifies, or otherwise
-// all SSO sessions of its user.
+// Logout handles an OIDC back-channel logout. If the logout token identifies a sign-in, Logout revokes the sessions of that sign-in.
+// Otherwise it revokes all SSO sessions of the token's user.
 func (s *Service) Logout(ctx context.Context, id, token string) error {
 	p, err := s.find(id)
 	if err != nil {

@@ -28,7 +28,7 @@ const (
 	picturesAtOnce   = 4
 )
 
-// picture downloads the avatar that a provider references, and returns nil if it is unavailable. The server must copy it
+// picture downloads the avatar that a provider references, and returns nil if the avatar is unavailable. The server must store a copy
 // because the web client loads nothing from other hosts.
 func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, address, accessToken string) []byte {
 	if !strings.HasPrefix(address, "http") { // no avatar, or generated initials in a data URL
@@ -50,8 +50,8 @@ func (s *Service) picture(ctx context.Context, p *provider, u chat.UserID, addre
 	return b
 }
 
-// pictureRoute selects the transport for each request, including each redirect. The provider's own site is trusted by the
-// operator and may be on any network. Any other URL may have been chosen by a user, and must be public.
+// pictureRoute selects the transport for each request, including each redirect. The provider's own site is trusted by the operator and may
+// be on any network. Any other URL may have been chosen by a user, and must therefore resolve to a public IP address.
 type pictureRoute struct {
 	p           *provider
 	internet    http.RoundTripper
@@ -106,7 +106,7 @@ func (s *Service) fit(ctx context.Context, b []byte) ([]byte, error) {
 	case len(b) <= chat.PictureBytesMax && max(found.Width, found.Height) <= chat.PictureSideMax:
 		return b, nil
 	}
-	// Check the dimensions as the decoder reads them, because those determine how much it allocates.
+	// Check the dimensions that the image decoder reads, because they determine how much memory the decoder allocates.
 	if c, _, err := image.DecodeConfig(bytes.NewReader(b)); err != nil || c.Width > picturePixelsMax/max(c.Height, 1) {
 		return nil, errors.Join(fmt.Errorf("the image is corrupt or has more than %d pixels", picturePixelsMax), err)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// handover is the content of the code that a native application exchanges for a ticket. It contains either the ticket or the
+// handover is the content of a sign-in code, which a native application exchanges for a ticket. The code contains either the ticket or the
 // provider's device code.
 type handover struct {
 	Ticket    string `json:",omitempty"`
@@ -60,7 +60,7 @@ type Redeemed struct {
 // SlowerBy is how much the polling interval increases after slow_down (RFC 8628, section 3.5).
 const SlowerBy = 5 * time.Second
 
-// Redeem exchanges a code for a ticket. The code comes either from a browser redirect, in which case verifier is required, or
+// Redeem exchanges a code for a ticket. The code comes either from a browser redirect, in which case the PKCE `verifier` is required, or
 // from a [Device].
 func (s *Service) Redeem(ctx context.Context, id, code, verifier, address string) (Redeemed, error) {
 	p, err := s.find(id)

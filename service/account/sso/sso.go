@@ -84,7 +84,7 @@ type Service struct {
 	orphaned  obs.Rarely
 }
 
-// New returns a Service. One is needed even without providers, because sessions from a removed provider may remain.
+// New returns a Service. A Service is needed even without providers, because sessions from a removed provider may remain.
 func New(deps Deps, providers []Provider) *Service {
 	s := &Service{deps: deps, calls: ratelimit.New(10, time.Second, 200), decoding: make(chan struct{}, picturesAtOnce)}
 	for _, p := range providers {
@@ -135,7 +135,7 @@ func (p *provider) linkName(claim string, c oidc.Claims) []byte {
 // purpose returns the encryption context that restricts a ciphertext to one use in one cluster.
 func (s *Service) purpose(use string) string { return "company " + s.deps.Cluster + " " + use }
 
-// wrap encrypts v as a string that a client keeps for the next step but cannot read or modify.
+// wrap encrypts v and returns it as a string. A client keeps the string for the next step of the sign-in, but cannot read or modify it.
 func (s *Service) wrap(use string, v any) string {
 	b, _ := json.Marshal(v) // cannot fail for this package's structs
 	return base64.RawURLEncoding.EncodeToString(s.deps.Secret().Encrypt(s.purpose(use), b))

@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// changedMax is the number of changed users that a group tracks between two searches. After more changes, the next search reads
-// all users again.
+// changedMax is the number of changed users that a Raft group's directory tracks between two searches. After more changes, the next search
+// reads all users again.
 const changedMax = 8192
 
 // Directory indexes the users of a node's Raft groups. The zero value is ready to use, and it is safe for concurrent use.
@@ -59,7 +59,7 @@ type group struct {
 
 	mu       sync.Mutex            // guards the following fields; the state machine acquires it, so hold it only briefly
 	changed  map[user.Place]uint64 // the log index of each changed user's latest change
-	lost     uint64                // changes up to this log index may be missing from changed
+	lost     uint64                // changes up to this log index may be missing from the `changed` field
 	replaced bool                  // the group's rows were replaced since the last search
 	resumes  bool                  // the rows were replaced, and no change has been reported since
 }
@@ -121,7 +121,7 @@ func (g *group) takeChanges(view uint64) (places []user.Place, all bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if all = g.index == nil || g.replaced || g.readAt < g.lost; all {
-		g.lost = max(g.lost, g.newest) // this view may be older than one that has already consumed changes
+		g.lost = max(g.lost, g.newest) // this view may be older than a view that has already consumed changes
 	}
 	places = slices.Collect(maps.Keys(g.changed))
 	maps.DeleteFunc(g.changed, func(_ user.Place, index uint64) bool { return index <= view })

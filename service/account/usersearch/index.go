@@ -12,7 +12,7 @@ import (
 const (
 	gramBytes = 3 // the size of one Chinese character in UTF-8
 
-	// recentMax is the number of changes after which the index is rebuilt. Until then, every search scans the changed entries.
+	// recentMax is the number of user changes after which the index is rebuilt. Until then, every search scans the changed entries.
 	recentMax = 128
 
 	listsMax = 3 // the number of posting lists that one search intersects
@@ -38,9 +38,9 @@ func eachGram(text string, fn func(gram)) {
 type index struct {
 	current  map[fsm.UserKey]*entry
 	sorted   []*entry          // may include outdated entries
-	postings map[gram][]uint32 // ascending positions in sorted
-	recent   []*entry          // the entries that are not in sorted yet
-	changes  int               // the number of changes since sorted was built
+	postings map[gram][]uint32 // ascending indexes into the `sorted` field
+	recent   []*entry          // the entries that are not in the `sorted` field yet
+	changes  int               // the number of changes since `sorted` was built
 }
 
 // put replaces the entry of a user, or removes it if e is nil.
@@ -127,8 +127,8 @@ type finder struct {
 	found []Person
 }
 
-// add appends the best matches of a pattern, up to the query's limit. shared selects the users inside or outside the caller's
-// circle.
+// add appends the best matches of a pattern, up to the query's limit. The argument `shared` selects either the users who share a
+// conversation with the caller, or all other users.
 func (s *finder) add(p *pattern, shared bool) {
 	room := s.q.Limit - len(s.found)
 	if room == 0 {

@@ -14,8 +14,8 @@ import (
 	"github.com/chatnode/chatnode/service/search"
 )
 
-// An entry's text contains everything that can match, so that every kind of match is a substring search. It consists of the
-// words, each preceded by a space; the IDs and verified email addresses, each between two idMarks; and the unverified email
+// The text of a directory entry contains everything that a query can match, so that every kind of match is a substring search. It consists
+// of the words, each preceded by a space; the IDs and verified email addresses, each between two idMarks; and the unverified email
 // addresses, each between two wholeMarks.
 const (
 	idMark    = "\x01"
@@ -40,7 +40,7 @@ func entryOf(l *user.Listing) *entry {
 	e := &entry{Person: Person{User: l.User, Name: chat.CleanName(profile.Name), Bot: l.Flags&user.Bot != 0}, key: fsm.KeyOfUser(l.User)}
 	e.Reach = ParseSetting(l.Findable)
 	id := string(l.User)
-	local := id[strings.IndexByte(id, ':')+1:] // drop the issuer's prefix, which would match all of its users
+	local := id[strings.IndexByte(id, ':')+1:] // drop the issuer's prefix, which would match all of that issuer's users
 	words, ids := nameWords(e.Name), idMark+identifier(id)+idMark+identifier(local)+idMark
 	if !chat.OpaqueID(l.User) { // the letters of an opaque ID would match by chance
 		words += addressWords(local)
@@ -81,7 +81,7 @@ func fold(text string) string {
 	return norm.NFC.String(search.Fold(text)) // recompose, because half-width kana have separate sound marks
 }
 
-// addressWords returns the words of an email address without its domain, which all users in an organization share.
+// addressWords returns the words of an email address without the domain, because all users in an organization share the domain.
 func addressWords(address string) string {
 	local, _, _ := strings.Cut(address, "@")
 	return joinWords(split(local))

@@ -17,7 +17,7 @@ import (
 const (
 	TextRunesMax = 200
 	FoundMax     = 100
-	KeysMax      = 50_000 // per list; two full lists fit into one message between nodes
+	KeysMax      = 50_000 // the maximum users per list; two full lists fit into one message between nodes
 )
 
 const (
@@ -37,7 +37,7 @@ const (
 	Nobody
 )
 
-// Reaches returns the setting values, in the order of the constants.
+// Reaches returns the valid values of the visibility setting, in the order of the constants.
 func Reaches() []string { return []string{"everyone", "shared", "nobody"} }
 
 // String returns the setting value for r.
@@ -65,7 +65,7 @@ type Query struct {
 	Text     string
 	Limit    int
 	Reach    Reach         // the limit that the operator has configured
-	Within   bool          // searches only Circle and ignores visibility, because the caller can already see these users
+	Within   bool          // search only the users in Circle and ignore visibility, because the caller already sees them
 	Circle   []fsm.UserKey // the users who share a conversation with the caller, sorted
 	Blockers []fsm.UserKey // the users who have blocked the caller, sorted
 }
@@ -92,8 +92,8 @@ type Person struct {
 	order string
 }
 
-// Compare returns a negative number if a is the better match. It orders by match quality, then prefers users in the caller's
-// circle, and then orders by name.
+// Compare returns a negative number if a is the better match. It orders by match quality, then prefers users who share a conversation with
+// the caller, and then orders by name.
 func Compare(a, b Person) int {
 	if a.rank == b.rank && a.Shared != b.Shared {
 		if a.Shared {

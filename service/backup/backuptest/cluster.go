@@ -212,7 +212,7 @@ func (c *Cluster) Copy(_ context.Context, g shard.GroupID, to io.Writer) error {
 	if err != nil {
 		return err
 	}
-	defer snap.Close() //nolint:errcheck // a snapshot holds nothing that could be lost
+	defer snap.Close() //nolint:errcheck // closing a read-only snapshot cannot lose data
 	_, err = io.Copy(to, snap)
 	return err
 }

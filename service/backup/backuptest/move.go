@@ -21,7 +21,8 @@ func (c *Cluster) AddGroup(tb testing.TB) shard.GroupID {
 	return id
 }
 
-// Move moves the slot of a key to another Raft group, using the same commands as a real move. It calls after when each step completes.
+// Move moves the slot of a key to another Raft group, using the same commands as a real move. It calls the function `after` at the end of
+// each step.
 func (c *Cluster) Move(tb testing.TB, key string, to shard.GroupID, after func(fsm.Step)) {
 	tb.Helper()
 	m, err := c.Map(tb.Context())

@@ -13,7 +13,7 @@ import (
 
 // Limits of a segment.
 const (
-	AskBytesMax     = 8 << 20         // batch bytes per request; the batch that exceeds the limit is the last one returned
+	AskBytesMax     = 8 << 20         // limit on command bytes per request; the batch that exceeds it is the last one returned
 	SegmentBytesMax = 4 * AskBytesMax // maximum size of an encoded segment
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// accesses batches the permission checks for attachments. In a large channel, all viewers request an image at the same time, and
-// browsers do not retry after a busy error. Each conversation therefore has one read in flight, and all requests that arrive
-// meanwhile share the next read. That read starts after they arrived, so its result is as fresh as that of a separate read.
+// accesses batches the permission checks for attachments. In a large channel, all viewers request an image at the same time, and browsers
+// do not retry after a busy error. Each conversation therefore has one read in flight, and all requests that arrive meanwhile share the
+// next read. The shared read starts after all of its requests arrived, so its result is as fresh as the result of a separate read.
 type accesses struct {
 	ask     func(context.Context, reads.FileQuery) ([]reads.FileAccess, error)
 	running sync.WaitGroup

@@ -20,15 +20,15 @@ type Found struct {
 	Type string    // media type of the original file, even for a preview
 
 	s       *Service
-	row     rows.File // for an unsent file, the row that it will get
+	row     rows.File // for an unsent file, the row that it will get once it is attached to a message
 	preview bool
 }
 
 // leaderWait is how long a download waits for the Raft leader before it accepts a stale read from any replica.
 const leaderWait = 2 * time.Second
 
-// reader looks up a user's permission to download. It falls back to a stale read, which is acceptable because no member can be
-// removed while the Raft group has no leader.
+// reader looks up a user's permission to download. If the leader does not respond, it falls back to a stale read. That is acceptable
+// because no member can be removed while the Raft group has no leader.
 func (s *Service) reader(ctx context.Context, ref Ref) (reads.FileAccess, error) {
 	short, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
@@ -98,7 +98,7 @@ func (s *Service) unsent(ctx context.Context, ref Ref, state stateFunc) (f rows.
 	return f, err == nil, err
 }
 
-// Open returns a reader that starts at offset. The caller must stop reading after length bytes.
+// Open returns a reader that starts at `offset`. The caller must stop reading after `length` bytes.
 func (f *Found) Open(ctx context.Context, offset, length int64) (io.ReadCloser, error) {
 	return f.s.OpenStored(ctx, f.row, f.preview, offset, length)
 }
@@ -119,7 +119,8 @@ func (f *Found) ReadAll(ctx context.Context) ([]byte, error) {
 
 // OpenStored opens a file or its preview, on a node or in S3. It does not check permissions.
 func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, offset, length int64) (io.ReadCloser, error) {
-	nodes := func() []quorum.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) } // new replicas may lag after a move
+	// After a slot move, the new replicas may not have the file yet.
+	nodes := func() []quorum.Replica { return append(s.replicas(f.Conv), s.others(f.Conv)...) }
 	switch {
 	case f.Where == rows.Expired:
 		return nil, errExpired()
@@ -130,7 +131,7 @@ func (s *Service) OpenStored(ctx context.Context, f rows.File, preview bool, off
 		if chat.CodeOf(err) != chat.Expired || s.deps.Bucket == nil {
 			return r, err
 		}
-		if r, err := s.deps.Bucket.Open(ctx, f, offset, length); chat.CodeOf(err) != chat.Expired { // it may have just been offloaded
+		if r, err := s.deps.Bucket.Open(ctx, f, offset, length); chat.CodeOf(err) != chat.Expired { // the file may have just been offloaded to S3
 			return r, err
 		}
 		return nil, err

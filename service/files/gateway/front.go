@@ -128,8 +128,8 @@ func (s *Service) others(conv chat.ConvID) []quorum.Replica {
 	return s.deps.Others(s.deps.Backend.Map().GroupOfKey(string(conv)))
 }
 
-// bring fetches an upload and its preview from the nodes where the upload started before the conversation moved. It reports
-// whether it found the upload.
+// bring fetches an upload and its preview from the nodes on which the upload started. This is needed if the conversation has since moved to
+// another Raft group. It reports whether it found the upload.
 func (s *Service) bring(ctx context.Context, ref Ref) (bool, error) {
 	set, others := s.replicas(ref.Conv), s.others(ref.Conv)
 	brought, err := s.spread.Bring(ctx, set, others, files.Key{FileKey: ref.key()}, ref.User)

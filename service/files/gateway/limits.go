@@ -18,7 +18,7 @@ import (
 const (
 	uploadsMax      = 512
 	userUploadsMax  = 4
-	userRequestsMax = 16 // a request on a dead connection counts until it times out, in addition to its retry
+	userRequestsMax = 16 // a request on a dead connection counts until it times out, and so does its retry
 )
 
 // active counts the upload requests that are receiving a body.
@@ -72,8 +72,8 @@ func (s *Service) Uploads() int {
 // usageWait is how long to wait for the remaining Raft groups after the first one responds.
 const usageWait = 2 * time.Second
 
-// Usage returns the storage that a user's sent files use across all Raft groups. If user is empty, it covers all files and lists
-// the largest users and conversations. The result partial is true if a group did not respond.
+// Usage returns the storage that a user's sent files use across all Raft groups. If `user` is empty, the result covers all files and lists
+// the users and conversations that use the most storage. The result `partial` is true if a group did not respond.
 func (s *Service) Usage(ctx context.Context, user chat.UserID) (sum reads.FileUsage, partial bool, err error) {
 	if err := CheckLevel(s.deps.Backend.Level()); err != nil {
 		return sum, false, err
@@ -113,8 +113,8 @@ func (s *Service) Usage(ctx context.Context, user chat.UserID) (sum reads.FileUs
 	return sum, partial, nil
 }
 
-// checkQuota fails if more bytes would exceed the user's quota. It ignores Raft groups that do not respond, so that one group
-// without a leader does not block uploads to the others.
+// checkQuota fails if adding the given number of bytes would exceed the user's quota. It ignores Raft groups that do not respond, so that
+// one group without a leader does not block uploads to the others.
 func (s *Service) checkQuota(ctx context.Context, user chat.UserID, more int64) error {
 	if s.cfg.UserBytes == 0 {
 		return nil

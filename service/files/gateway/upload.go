@@ -47,7 +47,7 @@ type Body struct {
 	Digest *chat.Hash // hash of the whole file, if the client supplied one
 }
 
-// find returns the user's upload and its progress. Progress.File is empty if there is no such upload. The upload is nil once the
+// find returns the user's upload and its progress. Progress.File is empty if there is no such upload. The returned upload is nil once the
 // file is attached to a message.
 func (s *Service) find(ctx context.Context, ref Ref) (*quorum.Upload, Progress, error) {
 	a, err := s.writer(ctx, ref)
@@ -94,9 +94,9 @@ func (s *Service) Status(ctx context.Context, ref Ref) (Progress, error) {
 	return p, err
 }
 
-// Create starts an upload of length bytes and writes body as its first bytes. If the upload has already started, Create only
-// returns its progress, unless body is the whole file. In that case an unfinished upload starts over, and a finished upload must
-// have the same content.
+// Create starts an upload of `length` bytes and writes `body` as its first bytes. If the upload has already started, Create only returns
+// its progress, unless `body` is the whole file. In that case an unfinished upload starts over, and a finished upload must have the same
+// content.
 func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) (Progress, error) {
 	if length > s.cfg.MaxBytes {
 		return Progress{}, chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil)
@@ -138,7 +138,7 @@ func errOtherBytes() error {
 	return chat.E(op, chat.Conflict, "a different file was already uploaded with this ID: choose a new ID", nil)
 }
 
-// Append continues an upload at offset. If the offset is wrong, it returns the current progress and an error with the code conflict.
+// Append continues an upload at offset. If the offset is wrong, it returns the current progress and an error with the code `conflict`.
 func (s *Service) Append(ctx context.Context, ref Ref, offset int64, body Body) (Progress, error) {
 	u, p, err := s.findBegun(ctx, ref)
 	switch {
@@ -226,7 +226,8 @@ func (s *Service) SetPreview(ctx context.Context, ref Ref, picture []byte) error
 	return u.Append(ctx, bytes.NewReader(picture), nil)
 }
 
-// Copy uploads a file that the user may read, and its preview, to a conversation. It resumes where an earlier call stopped.
+// Copy creates an upload in a conversation from an existing file and its preview. The user must be allowed to read that file. Copy resumes
+// where an earlier call stopped.
 func (s *Service) Copy(ctx context.Context, from, to Ref) (Progress, error) {
 	source, err := s.Find(ctx, from, false)
 	if err != nil {

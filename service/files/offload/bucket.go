@@ -1,12 +1,12 @@
-// Package offload stores large attachments in an S3-compatible bucket. It parses the files.s3 setting, and defines the object
-// names and which cluster owns them. Package jobs decides when a file is offloaded.
+// Package offload stores large attachments in an S3-compatible bucket. It parses the files.s3 setting, defines the object names, and
+// records which cluster owns the objects. Package jobs decides when a file is offloaded.
 //
 //	PREFIX/chatnode-cluster   the ID of the cluster that may write and delete under PREFIX
 //	PREFIX/SLOT/PLACE-FILE    the content of a file
 //
 // Invariants:
 //
-//	S1  Only the cluster recorded in chatnode-cluster modifies the prefix. A cluster restored from its backup only reads
+//	S1  Only the cluster recorded in chatnode-cluster modifies the prefix. A cluster that was restored from that cluster's backup only reads
 //	    from the prefix until an operator deletes that object.
 //	S2  Objects with other names are never touched.
 package offload

@@ -14,8 +14,9 @@ import (
 // bringWait is the timeout for asking nodes outside the Raft group whether they have an upload.
 const bringWait = 2 * time.Second
 
-// Bring copies a user's upload to a Raft group's replicas if other nodes have more of it, and reports whether it did. This
-// happens when the conversation moved to the group after the upload started. The other nodes then discard their copies.
+// Bring copies a user's upload to a Raft group's replicas if other nodes have received more of the upload, and reports whether it copied
+// anything. Other nodes can have the upload when the conversation moved to the group after the upload started. The other nodes then discard
+// their copies.
 func (s *Spread) Bring(ctx context.Context, set, others []Replica, key files.Key, by chat.UserID) (bool, error) {
 	have := statAll(ctx, others, key, by)
 	if len(have) == 0 {
@@ -46,7 +47,7 @@ func compareProgress(a, b *files.State) int {
 	return -1
 }
 
-// statAll returns the nodes that report within bringWait that they have the user's upload.
+// statAll returns the nodes that have the user's upload. Nodes that do not respond within bringWait are left out.
 func statAll(ctx context.Context, nodes []Replica, key files.Key, by chat.UserID) []held {
 	ctx, cancel := context.WithTimeout(ctx, bringWait)
 	defer cancel()

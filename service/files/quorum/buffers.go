@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/service/files"
 )
 
-// An upload holds a buffer while it waits for its client. With few uploads, large buffers are needed to keep the disks busy. Many
-// uploads keep the disks busy together, and most of them are slow, so they get small buffers.
+// An upload holds a buffer while it waits for its client. With few uploads, large buffers are needed to keep the disks busy. When there are
+// many uploads, they keep the disks busy together and most of them are slow, so each upload gets a small buffer.
 const (
 	largeUsersMax = 32
 	smallBytes    = 64 << 10

@@ -23,8 +23,8 @@ type round[T, V any] struct {
 	over    chan struct{}
 }
 
-// ask starts a round. The caller must call collect on it. If drop is not nil, it cleans up after each target that failed or
-// responded too late.
+// ask starts a round. The caller must call collect on the round. If the function `drop` is not nil, it cleans up after each target that
+// failed or responded too late.
 func ask[T, V any](s *Spread, targets []T, call func(T) (V, error), drop func(T, V)) *round[T, V] {
 	r := &round[T, V]{targets: len(targets), answers: make(chan answer[T, V]), over: make(chan struct{})}
 	for _, t := range targets {
@@ -44,8 +44,8 @@ func ask[T, V any](s *Spread, targets []T, call func(T) (V, error), drop func(T,
 	return r
 }
 
-// collect returns the successful responses. It returns when all targets have responded, when the grace period after the need-th
-// success has passed, or when enough returns true. It fails if there are fewer than need successes.
+// collect returns the successful responses. It returns as soon as all targets have responded or the function `enough` returns true. Once
+// `need` targets have succeeded, it waits only a grace period for the others. It fails if fewer than `need` targets succeed.
 func (r *round[T, V]) collect(ctx context.Context, need int, enough func([]answer[T, V]) bool) (good []answer[T, V], err error) {
 	defer close(r.over)
 	timer := time.NewTimer(stepWait)
@@ -72,7 +72,8 @@ func (r *round[T, V]) collect(ctx context.Context, need int, enough func([]answe
 	return good, nil
 }
 
-// tooFew returns the error for a missing majority. It prefers a rejection that the user can act on to errors about unreachable nodes.
+// tooFew returns the error for a missing majority. If a replica returned a rejection that the user can act on, tooFew returns that
+// rejection instead of an error about unreachable nodes.
 func tooFew(faults []error) error {
 	for _, err := range faults {
 		if slices.Contains([]chat.Code{chat.Exists, chat.TooLarge, chat.DiskFull, chat.Conflict}, chat.CodeOf(err)) {

@@ -8,12 +8,12 @@
 // Invariants:
 //
 //	S1  An upload is reported as finished only when a majority has finished it with the same hash.
-//	S2  A replica is sent a checkpoint only for bytes that it received after one of its own checkpoints, so its
-//	    checkpoints always match its data.
-//	S3  An upload resumes at the furthest checkpoint of any replica that responds. If fewer than a majority have that
-//	    checkpoint, other replicas are brought up to it first.
-//	S4  If a majority no longer has a finished upload, it was sent, deleted or aborted. It is not copied back from a
-//	    slower replica.
+//	S2  A replica always continues from one of its own checkpoints, and is sent a new checkpoint only for the bytes that it has received
+//	    since. Its checkpoints therefore always match its data.
+//	S3  An upload resumes at the furthest checkpoint of any replica that responds. If fewer than a majority have that checkpoint, other
+//	    replicas are first brought up to that checkpoint.
+//	S4  If a majority no longer has a finished upload, the upload was sent, deleted or aborted. The upload is not copied back from a slower
+//	    replica.
 package quorum
 
 import (
@@ -64,7 +64,8 @@ func New() *Spread {
 // Wait waits for outstanding calls to slow replicas.
 func (s *Spread) Wait() { s.running.Wait() }
 
-// Open reads a copy from the first replica that has it. It fails with the code expired if all replicas report that they have none.
+// Open reads a copy from the first replica that has it. It fails with the error code `expired` if all replicas report that they have no
+// copy.
 func Open(ctx context.Context, set []Replica, c files.Copy, offset, length int64) (io.ReadCloser, error) {
 	var failed error
 	for _, r := range set {

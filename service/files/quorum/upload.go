@@ -12,7 +12,7 @@ import (
 
 // Upload is one request's view of an upload across the replicas.
 type Upload struct {
-	files.State // the furthest state; for a new upload, the caller sets State.Upload
+	files.State // the most advanced state of any replica; for a new upload, the caller sets State.Upload
 
 	s    *Spread
 	set  []Replica
@@ -97,8 +97,8 @@ func (u *Upload) repair(ctx context.Context) (there []Replica, err error) {
 	return u.spreadFrom(ctx, there[0], there)
 }
 
-// spreadFrom copies the upload from source to further replicas until a majority has it. The list there holds the replicas that
-// already have it; spreadFrom returns the extended list.
+// spreadFrom copies the upload from the replica `source` to further replicas until a majority has the upload. The list `there` holds the
+// replicas that already have it, and spreadFrom returns the extended list.
 func (u *Upload) spreadFrom(ctx context.Context, source Replica, there []Replica) ([]Replica, error) {
 	var faults []error
 	for _, h := range u.have {

@@ -18,7 +18,7 @@ type writeSet struct {
 	need    int
 	writers []files.Writer
 	pending *round[files.Writer, files.State] // the write in flight while the next piece is read
-	state   files.State                       // the state that at least need replicas have on disk
+	state   files.State                       // the state that at least `need` replicas have on disk
 }
 
 func closeWriter(w files.Writer, _ files.State) { w.Close() }
@@ -46,8 +46,8 @@ func (t *writeSet) close() {
 	}
 }
 
-// await waits for the pending round and drops the replicas that failed or were too slow. It ignores the request's cancellation,
-// so that data received before the client disconnected is kept.
+// await waits for the pending write and drops the replicas that failed or were too slow. It ignores the request's cancellation, so that
+// data received before the client disconnected is kept.
 func (t *writeSet) await(ctx context.Context) (last files.State, err error) {
 	if t.pending == nil {
 		return last, nil
@@ -85,8 +85,8 @@ func (t *writeSet) sync(ctx context.Context, m files.Mark) error {
 	return err
 }
 
-// pump sends body to the replicas until the body ends or the offset end is reached. At that offset, check must accept the
-// checkpoint before it is written.
+// pump sends `body` to the replicas until the body ends or the offset `end` is reached. At that offset, the function `check` must accept
+// the checkpoint before the checkpoint is written.
 func (t *writeSet) pump(ctx context.Context, body io.Reader, end int64, check func(files.Mark) error) (err error) {
 	hash, offset, marked := t.state.Mark.Resume(), t.state.Mark.Offset, mono.Now()
 	t.s.buffers.users.Add(1)

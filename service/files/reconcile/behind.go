@@ -15,8 +15,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// behindFor is how long after an upload's last write or claim the keeper checks whether another Raft group has stored it. After
-// that, the upload is removed only when it expires or its file is deleted.
+// behindFor limits how long the keeper keeps checking whether another Raft group has stored an upload. It is measured from the upload's
+// last write or claim. After that time, the upload is removed only when it expires or its file is deleted.
 const behindFor = 10 * time.Minute
 
 // dropLeftBehind removes uploads whose conversation has moved to a Raft group on other nodes, once those nodes have stored the
@@ -89,7 +89,8 @@ func (k *Keeper) dropGone(ctx context.Context, g shard.GroupID, all []rows.FileK
 	}
 }
 
-// storedAt reports whether every replica in set has c as a stored copy rather than as an upload, which shows that a row references it.
+// storedAt reports whether every replica in `set` has c as a stored copy rather than as an upload. A stored copy shows that an attachment
+// row references the file.
 func storedAt(ctx context.Context, set []quorum.Replica, c files.Copy, by chat.UserID) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
 	defer cancel()

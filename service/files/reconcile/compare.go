@@ -53,7 +53,7 @@ func (k *Keeper) read(id shard.GroupID, resets int, fn func(View) error) error {
 	if err != nil {
 		return err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	err = fn(v)
 	k.with(id, func(g *group) {
 		if err == nil && g.resets != resets {
@@ -101,8 +101,8 @@ func (k *Keeper) follow(id shard.GroupID, events fileSet, resets int) error {
 	return nil
 }
 
-// settle adopts or schedules a fetch of each copy that the row f references, and adds the copies to keep. It also removes uploads
-// that are no longer needed. If the file has no row, f is nil.
+// settle obtains each copy that the attachment row f references, either from a local upload or by scheduling a fetch, and adds the copies
+// to the set `keep`. It also removes uploads that are no longer needed. If the file has no row, f is nil.
 func (k *Keeper) settle(id shard.GroupID, key rows.FileKey, f *rows.File, erased bool, keep map[files.Name]bool) {
 	var copies []files.Copy
 	if f != nil {
@@ -140,7 +140,7 @@ func (k *Keeper) obtain(id shard.GroupID, c files.Copy, timeMS int64) {
 	})
 }
 
-// prune deletes the stored copies of a slot for which keep returns false, and returns the others.
+// prune deletes each stored copy of a slot unless the function `keep` returns true for that copy. It returns the remaining copies.
 func (k *Keeper) prune(slot uint16, keep func(files.Name) bool) (kept []files.Name, err error) {
 	names, err := k.dir.Stored(slot)
 	for _, n := range names {
@@ -203,7 +203,7 @@ func (k *Keeper) compare(m *shard.Map, id shard.GroupID, resets int) error {
 		k.obtain(id, w.Copy, w.timeMS)
 	}
 	for _, key := range k.dir.Unsent() {
-		if m.GroupOf(shard.Slot(key.Slot())) == id { // it may have been sent and deleted while this node was down
+		if m.GroupOf(shard.Slot(key.Slot())) == id { // the file may have been sent and then deleted while this node was down
 			k.look(id, key.FileKey)
 		}
 	}

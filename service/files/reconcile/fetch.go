@@ -17,7 +17,7 @@ import (
 
 const (
 	fetchers     = 4
-	fetchBatch   = 1000 // copies per batch; each batch picks the most recent ones again
+	fetchBatch   = 1000 // copies fetched per batch; each batch starts again with the most recent copies
 	retryFirst   = time.Second
 	retryLongest = time.Minute
 )
@@ -99,7 +99,8 @@ func (k *Keeper) fetch(ctx context.Context, w *wanted) {
 		case err == nil:
 			delete(g.missing, w.Key)
 		default:
-			// On the first attempt, the other replicas may merely have applied a deletion before this one.
+			// If the first attempt fails, the file is not necessarily lost. The other replicas may have applied its deletion before this
+			// replica did.
 			lost = lost && w.pause > 0
 			if lost && !w.lost {
 				k.deps.Logger.Warn("no replica has an intact copy of an attachment", "file", w.Name().Path(), "group", w.group)

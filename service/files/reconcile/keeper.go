@@ -8,8 +8,8 @@
 //	K2  Change events are only an optimization. All files are compared at startup, after a snapshot, and daily.
 //	K3  A corrupt copy is replaced, never just deleted, because it may be the last copy.
 //	K4  An upload that no row references is removed when the rows show that its file was deleted, or after [UnsentLife].
-//	K5  The files of a moving slot stay in place until the move is removed from the placement map. That happens after the
-//	    target's nodes have fetched the files, which they start to do as soon as they have the rows.
+//	K5  The files of a moving slot stay in place until the move is removed from the placement map. The move is removed only after the nodes
+//	    of the target Raft group have fetched the files. Those nodes start fetching as soon as they have the rows.
 //	K6  An upload that was attached to a message while its slot was moving away is removed once all replicas of the new
 //	    Raft group have stored it. Any upload of a group with no local replica is removed when that group reports that
 //	    the file was deleted.
@@ -59,7 +59,7 @@ const (
 	catchUpWait  = 5 * time.Second
 	compareEvery = 24 * time.Hour
 	sweepEvery   = 10 * time.Minute
-	eventsMax    = 100_000 // pending events per group; more trigger a full comparison
+	eventsMax    = 100_000 // maximum pending events per group; any more trigger a full comparison
 
 	// UnsentLife is how long an unsent upload is kept after its last write or claim. It far exceeds the time that a message can
 	// be in flight.
@@ -82,7 +82,7 @@ type Keeper struct {
 type group struct {
 	events   fileSet
 	resets   int     // number of times the replica's rows were replaced
-	compared int     // resets+1 as of the last full comparison; 0 if there was none
+	compared int     // the value of resets+1 at the last full comparison; 0 if there was none
 	at       int64   // time of the last full comparison, from mono.Now
 	placing  placing // slot assignment as of the last full comparison or clearing
 	cleared  bool    // the group has left this node, and its files are deleted

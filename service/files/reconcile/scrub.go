@@ -63,7 +63,7 @@ func (k *Keeper) rowsOf(id shard.GroupID, slot uint16) (list []rows.File, err er
 	if err != nil {
 		return nil, err
 	}
-	defer v.Close() //nolint:errcheck // a view holds nothing that could be lost
+	defer v.Close() //nolint:errcheck // closing a read-only view cannot lose data
 	var first rows.FileKey
 	binary.BigEndian.PutUint16(first.Place[:], slot<<4)
 	err = rows.ScanFiles(v, uint32(id), first, func(f rows.File) bool {

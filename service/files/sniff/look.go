@@ -1,4 +1,4 @@
-// Package sniff detects a file's media type, and an image's dimensions, from the file's first bytes. It does not decode pixels,
+// Package sniff detects a file's media type, and the dimensions of an image, from the file's first bytes. It does not decode pixels,
 // because a small image can need gigabytes of memory to decode.
 //
 // It recognizes only types that a browser can display or play without executing code. All other files are served as downloads.
@@ -120,9 +120,8 @@ func Inline(mediaType string) bool {
 	return false
 }
 
-// Settle chooses an attachment's media type from the type that [At] detected and the type that the sender declared. The result is
-// an [Inline] type only if the content has that format. The sender may choose between the video and audio types of a container
-// format.
+// Settle chooses an attachment's media type based on two types: the one that [At] detected and the one that the sender declared. The result
+// is an [Inline] type only if the content has that format. The sender may choose between the video and audio types of a container format.
 func Settle(found, claimed string) string {
 	claimed, _, _ = strings.Cut(strings.ToLower(claimed), ";")
 	_, foundFormat, _ := strings.Cut(found, "/")

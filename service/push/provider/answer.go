@@ -63,7 +63,8 @@ func judge(resp *http.Response, body []byte) push.Outcome {
 		o.Result = push.Gone
 	case resp.StatusCode == http.StatusTooManyRequests, resp.StatusCode == http.StatusRequestTimeout, resp.StatusCode >= http.StatusInternalServerError:
 		o.Result, o.After = push.Later, retryAfter(resp.Header.Get("Retry-After"))
-		// Providers rate limit per device. If one limits the whole sender, each subscription gets its own 429 and waits.
+		// Providers rate limit per device. If a provider limits the whole sender instead, each subscription gets its own 429 response and
+		// waits separately.
 		o.OfTarget = resp.StatusCode == http.StatusTooManyRequests
 	}
 	return o

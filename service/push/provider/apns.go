@@ -89,7 +89,8 @@ func (a *APNS) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Ou
 	case "Unregistered", "ExpiredToken":
 		o.Result = push.Gone
 	case "BadDeviceToken", "DeviceTokenNotForTopic":
-		// APNs returns these for an invalid device token, but also for a valid one if the environment or topic does not match the app.
+		// APNs returns these reasons for an invalid device token, but also for a valid one if the environment or topic does not match the
+		// app.
 		o.Result = push.Gone
 		if !a.works.Load() {
 			return denied(o.Err, "check push.apns.topic and push.apns.sandbox")
@@ -150,8 +151,8 @@ func (a *APNS) login() (string, error) {
 	return token, err
 }
 
-// forget drops a token that APNs reports as expired. It keeps a recent token, because then the clock is wrong and a new token
-// would not help.
+// forget drops a token that APNs reports as expired. It keeps the token if it was issued recently, because in that case this node's clock
+// is wrong and a new token would not help.
 func (a *APNS) forget(token string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

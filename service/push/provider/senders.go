@@ -23,7 +23,7 @@ func (s Senders) Send(ctx context.Context, t *push.Target, n *push.Notice) push.
 	return by.Send(ctx, t, n)
 }
 
-// nameBytesMin is the length below which a title or name is not shortened to make space for an encrypted text.
+// nameBytesMin is the minimum length, in bytes, to which a title or name is shortened to make space for an encrypted text.
 const nameBytesMin = 64
 
 // fit encodes a notification in a provider's format, shortening its longest text until the result fits the size limit. An

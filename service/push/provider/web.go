@@ -20,8 +20,8 @@ const (
 	webTTL     = 24 * 3600 // seconds that the push service keeps a notification for an offline browser
 	topicBytes = 24        // 32 characters in base64, the limit for the Topic header
 
-	// Every body is padded to webRecordBytes. Mozilla forwards it to Android in base64, and that must fit into
-	// 4,096 bytes together with its own fields.
+	// Every body is padded to webRecordBytes. Mozilla forwards the body to Android in base64, and the encoded body must fit into 4,096
+	// bytes together with Mozilla's own fields.
 	webRecordBytes = 2960
 	webBytesMax    = 2800 // maximum size of the notification within a record
 )
@@ -68,7 +68,7 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	}
 	o := finish(resp)
 	switch {
-	case o.says("VapidPkHashMismatch"), o.says("do not correspond"): // as worded by Apple and Google
+	case o.says("VapidPkHashMismatch"), o.says("do not correspond"): // match the error messages that Apple and Google return
 		o.Result = push.Gone // the subscription was created for a different VAPID key
 	case o.status == http.StatusNotAcceptable, resp.Header.Get("X-Wns-Status") == "channelthrottled": // Microsoft's rate limits
 		after := retryAfter(resp.Header.Get("Retry-After"))

@@ -9,15 +9,16 @@ import (
 
 // The vendors' limits. For Web Push, the server applies the strictest limits of all push services.
 const (
-	// From Mozilla's autopush-rs, autoendpoint/src/routers: max_data in fcm/settings.rs limits the JSON object that
-	// build_message_data in common.rs builds from the base64 body, the channel ID and the encoding.
+	// This limit comes from Mozilla's autopush-rs, in the directory autoendpoint/src/routers. There, build_message_data in common.rs builds
+	// a JSON object from the base64 body, the channel ID and the encoding. The setting max_data in fcm/settings.rs limits the size of that
+	// object.
 	bridgeBytesMax = 4096
 	bridgeEnvelope = len(`{"chid":"00000000-0000-0000-0000-000000000000","body":"","con":"aes128gcm"}`)
 
 	// firebase.google.com/docs/reference/fcm/rest/v1/ErrorCode. Secondary sources give the same number for APNs.
 	appBytesMax = 4096
 
-	// As APNs client libraries quote them from Apple's documentation.
+	// These limits are taken from APNs client libraries, which quote Apple's documentation.
 	appleTokenLife    = time.Hour
 	appleTokenRenewal = 20 * time.Minute
 )

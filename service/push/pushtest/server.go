@@ -111,7 +111,7 @@ func (s *Server) Unsubscribe(name string) {
 	s.browsers["/"+name].gone = true
 }
 
-// Fail makes the server reject all requests with r. A nil r ends the failure.
+// Fail makes the server reject all requests with the response r. A nil r ends the failure.
 func (s *Server) Fail(r *Refusal) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -125,7 +125,7 @@ func (s *Server) Journal() []Delivery {
 	return slices.Clone(s.journal)
 }
 
-// Await waits for a request that satisfies is, and returns the first such request.
+// Await waits for a request for which the predicate `is` returns true, and returns the first such request.
 func (s *Server) Await(tb testing.TB, what string, is func(Delivery) bool) Delivery {
 	tb.Helper()
 	for {

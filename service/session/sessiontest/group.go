@@ -33,7 +33,7 @@ type view struct {
 
 func (v view) Index() uint64 { return v.index }
 
-// AnswerEach executes the queries in parts against rows.
+// AnswerEach executes the queries in `parts` against `rows`.
 func AnswerEach(rows fsm.Reader, index uint64, parts []router.GroupRead) (err error) {
 	for i := range parts {
 		q := &parts[i]

@@ -40,7 +40,7 @@ type Provider struct {
 	URL string         // the issuer URL
 	Mux *http.ServeMux // lets tests serve additional paths on the provider's site
 
-	mu    sync.Mutex // guards all state: the library's example storage does not lock all of its own
+	mu    sync.Mutex // guards all state, because the library's example storage locks only part of its own
 	store *store
 	down  bool
 }
