@@ -112,7 +112,7 @@ func (s *Service) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) 
 // keepReleased records the API key that release 0.2.0 issued for one session. It does so only once per session, because a key derived from
 // a later token secret was never issued.
 func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets []*auth.HS256) error {
-	const op = "keep a key"
+	const op = "record a key"
 	done := fmt.Sprintf("key-kept:%s:%s:%d", t.User, t.Device, t.Epoch)
 	if u, err := ask(ctx, s, user.HandleQuery{Handle: done}); err != nil || u != "" {
 		return err

@@ -275,7 +275,7 @@ func (s *Service) look(ctx context.Context, u chat.UserID) error {
 	if known.Exists || !user.ValidName(u) {
 		return nil // the name cannot be registered, so it needs no reservation
 	}
-	_, err = s.do(ctx, "keep a name", string(u), user.Register{User: u})
+	_, err = s.do(ctx, "reserve a name", string(u), user.Register{User: u})
 	if chat.CodeOf(err) == chat.Exists {
 		return nil
 	}

@@ -38,7 +38,7 @@ func (s *Service) MakeAdmin(ctx context.Context, u chat.UserID, admin bool) erro
 // are revoked.
 func (s *Service) SetRoles(ctx context.Context, u chat.UserID, roles auth.Roles) error {
 	if s.deps.Store.Level() < fsm.Level3 {
-		return chat.E("give a role", chat.Conflict, "operator roles for accounts require feature level 3; run chatnode upgrade to see how to enable it", nil)
+		return chat.E("assign a role", chat.Conflict, "operator roles for accounts require feature level 3; run chatnode upgrade to see how to enable it", nil)
 	}
 	var flags user.Flags
 	for role, flag := range roleFlags {

@@ -57,7 +57,7 @@ func hasParts(sizes map[string]int64, dir string, parts []Part) error {
 		if size, ok := sizes[dir+p.Name]; !ok {
 			return damagef("%s is missing", dir+p.Name)
 		} else if size != p.Bytes {
-			return damagef("%s has %d bytes, expected %d", dir+p.Name, size, p.Bytes)
+			return damagef("%s has %d bytes, but the manifest records %d bytes", dir+p.Name, size, p.Bytes)
 		}
 	}
 	return nil

@@ -140,7 +140,7 @@ func (s *section) sound(g shard.GroupID) bool {
 
 func (p *Repository) readHeader(ctx context.Context, l repoConfig, inc Increment) (*header, error) {
 	if inc.Cut || inc.size < lengthBytes {
-		return nil, damagef("%s has %d bytes, expected %d", inc.name, inc.size, inc.Bytes)
+		return nil, damagef("%s has %d bytes, but its name records %d bytes", inc.name, inc.size, inc.Bytes)
 	}
 	b, err := p.get(ctx, inc.name, 0, min(inc.size, headerGuess))
 	if err != nil {

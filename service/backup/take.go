@@ -80,7 +80,7 @@ func (p *Repository) Take(ctx context.Context, src Source) (*Full, error) {
 	}
 	age := p.now().Sub(started).Milliseconds()
 	if err := report(ctx, src, tail.Progress{Cluster: m.Cluster, Saved: true, Full: true, AgeMS: max(age, 0)}); err != nil {
-		p.o.Note("cannot report this backup to the nodes, so their metrics will not show it: " + humanize.Reason(err))
+		p.o.Note("cannot report this backup to the nodes, so their metrics will not include the backup: " + humanize.Reason(err))
 	}
 	return full, nil
 }

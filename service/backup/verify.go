@@ -135,7 +135,7 @@ func (v *verifying) group(ctx context.Context, s stream, want Group) error {
 		return err
 	}
 	if got, err := survey.Result(); err != nil || got.Group != want.Group || got.Index != want.Index || got.Term != want.Term || got.Rows != want.Rows {
-		return damagef("%s%s does not match the manifest", s.dir, groupName(want.Group))
+		return damagef("the snapshot %s%s does not match the manifest", s.dir, groupName(want.Group))
 	}
 	return nil
 }

@@ -65,7 +65,7 @@ func Open(root string, opts Options) (*Dir, error) {
 		err = cmp.Or(err, d.load(slot))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open the attachment directory: %w", err)
+		return nil, fmt.Errorf("cannot open the attachment directory: %w", err)
 	}
 	return d, nil
 }

@@ -70,7 +70,7 @@ func (w *Worker) serve(ctx context.Context, id hookID, g shard.GroupID) bool {
 	}
 	if len(w.hooks) >= hooksMax {
 		if held, ok := w.full.Now(time.Now()); ok {
-			w.deps.Logger.Warn("this node has reached its limit of active webhooks; further webhooks have to wait", "hooks", hooksMax, "not_logged", held)
+			w.deps.Logger.Warn("this node has reached its limit of active webhooks; other webhooks are delayed", "hooks", hooksMax, "not_logged", held)
 		}
 		return false
 	}

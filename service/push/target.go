@@ -75,11 +75,11 @@ func (t Target) Check() error {
 	case Web, Hook:
 	case FCM, APNS:
 		if t.Token == "" || len(t.Token) > tokenBytesMax || strings.ContainsFunc(t.Token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-			return invalid("token must be the device token that FCM or APNs issued to the app")
+			return invalid("the token field must be the device token that FCM or APNs issued to the app")
 		}
 		return nil
 	default:
-		return invalid("kind must be web, hook, fcm or apns")
+		return invalid("the kind field must be web, hook, fcm or apns")
 	}
 	if err := checkEndpoint(t.Endpoint); err != nil {
 		return err
@@ -106,10 +106,10 @@ func (t Target) Check() error {
 func checkEndpoint(s string) error {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.User != nil || len(s) > endpointBytesMax {
-		return invalid("endpoint must be a valid https:// URL without credentials")
+		return invalid("the endpoint field must be a valid https:// URL without credentials")
 	}
 	if port, err := strconv.ParseUint(cmp.Or(u.Port(), "443"), 10, 16); err != nil || port == 0 {
-		return invalid("the port of endpoint must be between 1 and 65535")
+		return invalid("the port in the endpoint URL must be between 1 and 65535")
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func ParsePlace(text string) (p Place, err error) {
 		p, err = fsm.Read[Place](b)
 	}
 	if err != nil || text != "" && !chat.ValidConvID(p.Conv) {
-		return p, refuse("invalid cursor: before must be the value returned with the previous page of results")
+		return p, refuse("invalid cursor: the before parameter must be the value returned with the previous page of results")
 	}
 	return p, nil
 }

@@ -98,7 +98,7 @@ func cutAt(s string, of func(rune) bool) (before, after string) {
 func (t *Terms) AddSender(user string) error {
 	user = strings.TrimPrefix(user, "@")
 	if !chat.ValidUserID(user) {
-		return refuse("from: must be followed directly by a user ID, such as from:ann")
+		return refuse("the search operator from: must be followed directly by a user ID, such as from:ann")
 	}
 	if !slices.Contains(t.Senders, chat.UserID(user)) {
 		t.Senders = append(t.Senders, chat.UserID(user))
@@ -126,7 +126,7 @@ func parseDate(name, date string, zone *time.Location) (int64, error) {
 	if at, ok := wire.ParseDate(date, zone); ok && at.UnixMilli() > 0 {
 		return at.UnixMilli(), nil
 	}
-	return 0, refuse(fmt.Sprintf("%s: must be followed directly by a date, such as 2026-03-01", name))
+	return 0, refuse(fmt.Sprintf("the search operator %s: must be followed directly by a date, such as 2026-03-01", name))
 }
 
 func refuse(msg string) error { return chat.E("search", chat.Invalid, msg, nil) }

@@ -20,5 +20,5 @@ func ParseZone(text string) (*time.Location, error) {
 			return zone, nil
 		}
 	}
-	return nil, refuse("zone must be a time zone name such as Europe/Berlin, or an offset such as +02:00")
+	return nil, refuse("the zone parameter must be a time zone name such as Europe/Berlin, or an offset such as +02:00")
 }

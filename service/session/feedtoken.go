@@ -75,7 +75,7 @@ func parsePlace(text string) (p reads.FeedPlace, err error) {
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	ms, n := binary.Uvarint(b)
 	if err != nil || n <= 0 || !chat.ValidConvID(b[n:]) {
-		return p, chat.E("feed", chat.Invalid, "before must be the pagination cursor returned with the previous page", err)
+		return p, chat.E("feed", chat.Invalid, "the before parameter must be the pagination cursor returned with the previous page", err)
 	}
 	return reads.FeedPlace{TimeMS: int64(ms), Conv: chat.ConvID(b[n:])}, nil
 }

@@ -96,7 +96,7 @@ func (u *inDoubt) proposeAfter(b Backend, a *conv.Append, capitals chat.Capitals
 
 func errPredecessorInDoubt() error {
 	e := chat.E("send", chat.Unavailable,
-		"this message was not appended because the outcome of an earlier message from this device is unknown; send both again", nil)
+		"this message was not appended because the outcome of an earlier message from this device is unknown; send both messages again", nil)
 	e.NoEffect = true
 	return e
 }

@@ -84,7 +84,7 @@ func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.Use
 		if page.Code == chat.Unavailable || ctx.Err() != nil {
 			return logStates{}, &chat.Error{
 				Op: "key", Code: chat.Unavailable,
-				Msg: "the key log of the user " + string(user) + " is unavailable; try again", NoEffect: true,
+				Msg: "the key log (device key history) of the user " + string(user) + " is unavailable; try again", NoEffect: true,
 			}
 		}
 		for i := range page.Entries {

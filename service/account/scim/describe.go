@@ -35,7 +35,7 @@ func (c *call) describe(kind, id string) (object, error) {
 			return one, nil
 		}
 	}
-	return nil, refuse(http.StatusNotFound, "unknown path; the SCIM base URL ends with %s, and users are at /Users below it", Path)
+	return nil, refuse(http.StatusNotFound, "unknown path; the SCIM base URL ends with %s, and the users endpoint is /Users under that base URL", Path)
 }
 
 func (c *call) config() object {

@@ -32,7 +32,7 @@ var escape = regexp.MustCompile(`\\(?:u[0-9a-fA-F]{4}|.)`)
 // parseFilter parses the filter of a user query.
 func parseFilter(root *attribute, text string) (condition, error) {
 	if len(text) > filterBytesMax {
-		return condition{}, invalid(invalidFilter, "the filter is longer than %d bytes", filterBytesMax)
+		return condition{}, invalid(invalidFilter, "the filter exceeds the limit of %d bytes", filterBytesMax)
 	}
 	text = escape.ReplaceAllStringFunc(text, func(e string) string { return e[:2] + strings.ToUpper(e[2:]) })
 	e, err := filter.ParseFilter([]byte(text))

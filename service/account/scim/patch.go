@@ -20,7 +20,7 @@ const (
 func patch(root *attribute, resource, request object) error {
 	operations, _ := field(request, "Operations").([]any)
 	if len(operations) == 0 || len(operations) > operationsMax {
-		return invalid(invalidSyntax, "Operations must be a list of 1 to %d operations", operationsMax)
+		return invalid(invalidSyntax, "the Operations field must be a list of 1 to %d operations", operationsMax)
 	}
 	for _, one := range operations {
 		o, _ := one.(object)
@@ -29,9 +29,9 @@ func patch(root *attribute, resource, request object) error {
 		var err error
 		switch {
 		case op != opAdd && op != opReplace && op != opRemove:
-			err = invalid(invalidSyntax, "op must be add, replace or remove")
+			err = invalid(invalidSyntax, "the op field must be add, replace or remove")
 		case !isText && field(o, "path") != nil:
-			err = invalid(invalidPath, "path must be a string")
+			err = invalid(invalidPath, "the path of a PATCH operation must be a string")
 		case path != "":
 			err = patchPath(root, resource, op, path, value)
 		case op == opRemove:
@@ -62,7 +62,7 @@ func patchEach(root *attribute, resource object, op string, value any) error {
 
 func patchPath(root *attribute, resource object, op, text string, value any) error {
 	if len(text) > filterBytesMax {
-		return invalid(invalidPath, "the path is longer than %d bytes", filterBytesMax)
+		return invalid(invalidPath, "the path of a PATCH operation is longer than %d bytes", filterBytesMax)
 	}
 	path, err := filter.ParsePath([]byte(text))
 	switch {

@@ -131,7 +131,7 @@ func (c *call) fill(l *user.Record, given object) error {
 	resource, _ := cleaned.(object)
 	userName, external := textOf(resource["userName"]), textOf(resource["externalId"])
 	if strings.TrimSpace(userName) == "" {
-		return invalid(invalidValue, "userName is missing")
+		return invalid(invalidValue, "the userName attribute is missing")
 	}
 	if active, ok := resource["active"].(bool); ok {
 		l.Active = active

@@ -68,7 +68,7 @@ func (p *provider) userOf(c oidc.Claims) (chat.UserID, error) {
 	case name == "":
 		return "", fmt.Errorf("the identity provider did not return the claim %s, which is configured as user_claim", p.UserClaim)
 	case p.UserClaim == "email" && !c.HasAny("email_verified", "true"):
-		return "", because{Denied, fmt.Errorf("user_claim is email, but the identity provider has not verified %.160q (email_verified)", name)}
+		return "", because{Denied, fmt.Errorf("the user_claim setting is email, but the identity provider has not verified %.160q (email_verified)", name)}
 	case !chat.ValidUserID(p.Prefix + name):
 		return "", fmt.Errorf("%.160q is not a valid user ID (%s); configure a different user_claim", p.Prefix+name, chat.UserIDRule)
 	}

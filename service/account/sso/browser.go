@@ -42,10 +42,10 @@ func ParseDestination(q url.Values) (Destination, error) {
 	d := Destination{Next: q.Get("next"), Port: uint16(port), Challenge: q.Get("challenge")}
 	switch {
 	case d.Next != "" && (!nextForm.MatchString(d.Next) || len(d.Next) > 512):
-		return Destination{}, chat.E(op, chat.Invalid, "next must be a path on this server, such as /c/tea", nil)
+		return Destination{}, chat.E(op, chat.Invalid, "the next parameter must be a path on this server, such as /c/tea", nil)
 	case (q.Has("port") || d.Challenge != "") && (err != nil || port == 0 || !challengeForm.MatchString(d.Challenge)):
 		return Destination{},
-			chat.E(op, chat.Invalid, "a native application must send both port (its listener on 127.0.0.1) and challenge (the S256 PKCE challenge)", nil)
+			chat.E(op, chat.Invalid, "a native application must send the parameters port (its port on 127.0.0.1) and challenge (the S256 PKCE challenge)", nil)
 	}
 	return d, nil
 }

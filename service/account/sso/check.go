@@ -204,7 +204,7 @@ func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link u
 		return
 	}
 	if tokens.ID == "" {
-		s.lacks(p, "a token refresh returned no ID token, so admin_groups and require are checked only at sign-in")
+		s.lacks(p, "a token refresh returned no ID token, so the settings admin_groups and require are checked only at sign-in")
 		return
 	}
 	claims, err := p.client.VerifyID(tokens.ID, "", s.deps.Now())

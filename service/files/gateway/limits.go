@@ -121,7 +121,7 @@ func (s *Service) checkQuota(ctx context.Context, user chat.UserID, more int64) 
 	}
 	u, _, err := s.Usage(ctx, user)
 	if err == nil && u.Bytes+more > s.cfg.UserBytes {
-		msg := fmt.Sprintf("storage quota exceeded: you use %d of %d bytes (files.user_bytes) and this file needs %d; delete messages with attachments",
+		msg := fmt.Sprintf("storage quota exceeded: you use %d of %d bytes (files.user_bytes) and this file needs %d bytes; delete messages with attachments",
 			u.Bytes, s.cfg.UserBytes, more)
 		return chat.E(op, chat.TooLarge, msg, nil)
 	}

@@ -48,7 +48,7 @@ func ParseSetting(text string) (Setting, error) {
 		}
 		var ok bool
 		if s.FromBytes, ok = parseSize(options.Get(name)); !ok {
-			return s, errors.New("the from option must be a size, such as 8MiB, 500KiB or 0")
+			return s, errors.New("the option from= must be a size, such as 8MiB, 500KiB or 0")
 		}
 	}
 	return s, err

@@ -77,7 +77,7 @@ func (k *Keeper) dropGone(ctx context.Context, g shard.GroupID, all []rows.FileK
 	for keys := range slices.Chunk(all, reads.FatesMax) {
 		fates, err := k.deps.Fates(ctx, g, keys)
 		if err != nil {
-			k.deps.Logger.Debug("cannot reconcile the uploads of a Raft group that has no replica on this node; will retry", "group", g, "err", err)
+			k.deps.Logger.Debug("cannot clean up the uploads of a Raft group that has no replica on this node; will retry", "group", g, "err", err)
 			return
 		}
 		for i, fate := range fates {

@@ -18,7 +18,7 @@ type Senders map[string]push.Sender
 func (s Senders) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Outcome {
 	by := s[t.Kind]
 	if by == nil {
-		return denied(fmt.Errorf("this node has no credentials for %s", t.Kind), "check the settings under push."+t.Kind)
+		return denied(fmt.Errorf("this node has no credentials for the push service %s", t.Kind), "check the settings under push."+t.Kind)
 	}
 	return by.Send(ctx, t, n)
 }

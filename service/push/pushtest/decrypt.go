@@ -22,12 +22,12 @@ const (
 // Decrypt decrypts the body of a Web Push message (RFC 8291).
 func Decrypt(key *ecdh.PrivateKey, auth, body []byte) ([]byte, error) {
 	if len(body) < headerBytes || len(body) < headerBytes+int(body[headerBytes-1]) {
-		return nil, errors.New("the body is too short")
+		return nil, errors.New("the Web Push body is too short")
 	}
 	salt, sender := body[:saltBytes], body[headerBytes:headerBytes+int(body[headerBytes-1])]
 	record := body[headerBytes+len(sender):]
 	if len(record) > int(binary.BigEndian.Uint32(body[saltBytes:])) {
-		return nil, errors.New("more than one record")
+		return nil, errors.New("the Web Push body contains more than one record")
 	}
 	public, err := ecdh.P256().NewPublicKey(sender)
 	if err != nil {
@@ -70,5 +70,5 @@ func Decrypt(key *ecdh.PrivateKey, auth, body []byte) ([]byte, error) {
 			break
 		}
 	}
-	return nil, errors.New("the padding is malformed")
+	return nil, errors.New("the padding of the Web Push body is malformed")
 }

@@ -163,7 +163,7 @@ func (p *Provider) Confirm(tb testing.TB, userCode, name string, agree bool) {
 			err = s.DenyDeviceAuthorization(tb.Context(), userCode)
 		}
 		if err != nil {
-			tb.Errorf("the code %q: %v", userCode, err)
+			tb.Errorf("cannot confirm the device flow code %q: %v", userCode, err)
 		}
 	})
 }
