@@ -102,7 +102,7 @@ func (p *Repository) plan(ctx context.Context, c *Catalog, at time.Time) (*Point
 		return nil, failed
 	}
 	if i := slices.IndexFunc(c.Fulls, (*Full).Whole); i >= 0 {
-		return nil, fault(opRead, chat.NotFound, "the backups in %s do not reach the requested time: the earliest restore point is %s", p, Moment(c.Fulls[i].Ended))
+		return nil, fault(opRead, chat.NotFound, "the backups in %s begin after the requested time: the earliest restore point is %s", p, Moment(c.Fulls[i].Ended))
 	}
 	if len(cut) > 0 {
 		return nil, fault(opRead, chat.NotFound,
