@@ -294,7 +294,7 @@ func TestRefusals(t *testing.T) {
 			one := *by
 			one.t = t
 			got := one.do(tt.method, tt.path, tt.body, tt.headers...).want(t, tt.status, tt.code)
-			if detail, _ := got.body["detail"].(string); strings.Contains(detail, "frame") || strings.Contains(detail, "array holds") {
+			if detail, _ := got.body["detail"].(string); strings.Contains(detail, "frame") || strings.Contains(detail, "array must contain") {
 				t.Errorf("%q speaks of a WebSocket", detail)
 			}
 			if got.body["type"] != "urn:chatnode:error:"+string(tt.code) || got.body["request_id"] != got.header.Get("X-Request-Id") {

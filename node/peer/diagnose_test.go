@@ -86,7 +86,8 @@ func TestDiagnose(t *testing.T) {
 			var err *chat.Error
 			eventually(t, "a probe that is answered in time", func() bool { // who joins asks again, too
 				err = Diagnose(t.Context(), dial, tt.tls, tt.addr)
-				return err.Code == tt.code && strings.Contains(err.Msg, tt.want) || err.Code != chat.Timeout && !strings.Contains(err.Msg, "nothing answers")
+				return err.Code == tt.code && strings.Contains(err.Msg, tt.want) ||
+					err.Code != chat.Timeout && !strings.Contains(err.Msg, "timed out: check that the machine")
 			})
 			if err.Code != tt.code || !strings.Contains(err.Msg, tt.want) {
 				t.Errorf("Diagnose = %v, want %s and %q", err, tt.code, tt.want)

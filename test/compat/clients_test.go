@@ -37,6 +37,8 @@ var notForToday = []string{
 // tests before they are built, so that their other checks still run. Never list output that scripts parse.
 var reworded = []string{
 	`"Not for production"`, `"Do not use it in production"`,
+	`"no longer leading"`, `"no longer the leader of the Raft group"`,
+	`of tea are gone`, `of tea were lost`,
 	`"copied anew"`, `"re-replicated"`,
 	`lets n9 in, within 1m0s`, `admits n9 and expires in 1m0s`,
 	`not within 1m and 720h`, `between 1m and 720h`,

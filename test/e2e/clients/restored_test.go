@@ -162,8 +162,8 @@ func TestClientsAfterARestore(t *testing.T) {
 	for _, line := range []string{"quiet 3 goes on", "late ended: common 0", "feed quiet,tea\n"} {
 		ts.prints(t, line)
 	}
-	tail.prints(t, "entries 3 to 4 of tea are gone", "--from 3")
-	talk.prints(t, "entries 3 to 4 of tea are gone", "new 0", "new 3", "lost of go")
+	tail.prints(t, "entries 3 to 4 of tea were lost", "--from 3")
+	talk.prints(t, "entries 3 to 4 of tea were lost", "new 0", "new 3", "lost of go")
 	resp := must(http.Head(n.URL() + "/healthz"))(t)
 	resp.Body.Close()
 	http.DefaultClient.CloseIdleConnections()

@@ -148,7 +148,7 @@ func TestDev(t *testing.T) {
 	c := clustertest.New(t, clustertest.Config{})
 	n := c.AddWith(t, "dev")
 	n.Start(t)
-	for _, want := range []string{"data     " + n.Dir, "token    " + clustertest.Binary(t) + " token", "Not for production"} {
+	for _, want := range []string{"data     " + n.Dir, "token    " + clustertest.Binary(t) + " token", "Do not use it in production"} {
 		if !strings.Contains(n.Log(), want) {
 			t.Errorf("dev does not say %q:\n%s", want, n.Log())
 		}
