@@ -20,10 +20,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // TestClusterSurvivesLosingItsLeader kills the leader while messages are in flight. Every message must be
 // acknowledged, and every node, including the restarted one, must return each message once and in order.
 func TestClusterSurvivesLosingItsLeader(t *testing.T) {
-	const (
-		conv     chat.ConvID = "room"
-		messages             = 200
-	)
+	const conv, messages = "room", 200
 	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 1})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*clustertest.Patience)
 	defer cancel()
