@@ -1,6 +1,6 @@
 // Package auth issues and verifies chatnode's bearer tokens.
 //
-// To let the users of your own application connect to chatnode, pass the cluster's token secret to [NewHS256] and issue
+// To let the users of your own application connect to chatnode, pass the cluster's auth secret to [NewHS256] and issue
 // JSON Web Tokens (JWTs) with [HS256.Mint]. See docs/guides/authentication.md.
 //
 // The server authenticates requests with a [Verifier], which turns a token into a [Principal]. It accepts JWTs signed with
@@ -43,7 +43,7 @@ type Principal struct {
 	Device  chat.DeviceID // the device to which the token is bound, or "" if it is not bound
 	Admin   bool          // whether the caller is a full administrator
 	Roles   Roles         // the operator roles of a caller who is not a full administrator
-	Secret  bool          // whether the token was signed with this cluster's token secret
+	Secret  bool          // whether the token was signed with this cluster's auth secret
 	Epoch   uint64        // identifies the token's session; 0 if the token has no session
 	Key     bool          // whether the token is a bot's API key
 	Scopes  Scopes        // the scopes of an API key; 0 allows all scopes

@@ -11,7 +11,7 @@ import (
 
 // This example issues a token for a user of your application, and verifies it as the server would.
 func Example() {
-	// In a real program, read the cluster's token secret from its file.
+	// In a real program, read the cluster's auth secret from its file.
 	scheme, err := auth.NewHS256([]byte("an example secret of at least 32 bytes"), "")
 	if err != nil {
 		log.Fatal(err)

@@ -29,7 +29,7 @@ func NewHS256(secret []byte, audience string, accepted ...[]byte) (*HS256, error
 	for _, secret := range append([][]byte{secret}, accepted...) {
 		all := keys(secret)
 		if len(all) == 0 {
-			return nil, fmt.Errorf("the token secret has %d bytes, but must have at least %d", len(textfile.Word(secret)), SecretBytesMin)
+			return nil, fmt.Errorf("the auth secret has %d bytes, but must have at least %d", len(textfile.Word(secret)), SecretBytesMin)
 		}
 		for _, key := range all {
 			s.keys.Keys = append(s.keys.Keys, []byte(key))

@@ -118,7 +118,7 @@ func (s *Schemes) Verify(token string, now time.Time) (Principal, error) {
 			return i.Verify(token, now)
 		}
 	}
-	return Principal{}, fmt.Errorf("the token is not signed with the token secret or by a configured issuer (iss %.200q): %w", name, err)
+	return Principal{}, fmt.Errorf("the token is not signed with the auth secret or by a configured issuer (iss %.200q): %w", name, err)
 }
 
 // issuerOf returns the iss claim of a token without verifying it, or "" if there is none.

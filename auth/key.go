@@ -18,7 +18,7 @@ const (
 )
 
 // NewKey returns a new API key for a bot. The key ends with random bytes, so that an attacker cannot reconstruct the key
-// from a leaked token secret. Nodes of release 0.2.0 ignore those bytes.
+// from a leaked auth secret. Nodes of release 0.2.0 ignore those bytes.
 func (s *HS256) NewKey(cluster string, t SessionToken) string {
 	random := make([]byte, keyRandomBytes)
 	_, _ = rand.Read(random) // never fails

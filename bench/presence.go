@@ -62,7 +62,7 @@ func (w Presence) Validate() error {
 // Run measures one point.
 func (w Presence) Run(ctx context.Context, r *Run) error {
 	if !r.Target.SignsTokens() {
-		return errors.New("presence: this workload signs in many users, so it requires the token secret instead of --token")
+		return errors.New("presence: this workload signs in many users, so it requires the auth secret instead of --token")
 	}
 	p := newPeople(w, r)
 	defer p.close()

@@ -94,7 +94,7 @@ func (w Sync) members(rnd *rand.Rand) [][]chat.Change {
 // Run measures one point.
 func (w Sync) Run(ctx context.Context, r *Run) error {
 	if !r.Target.SignsTokens() {
-		return errors.New("sync: this workload signs in many users, so it requires the token secret instead of --token")
+		return errors.New("sync: this workload signs in many users, so it requires the auth secret instead of --token")
 	}
 	rnd := rand.New(rand.NewPCG(r.Seed, 5))
 	clients, err := r.dial(ctx, 4*len(r.Target.Nodes), inFlight(1<<14))

@@ -47,7 +47,7 @@ func (c Config) Startable() error {
 	return errors.Join(errs...)
 }
 
-// givenSecret returns the configured token secret. In dev mode it returns "" if no secret is configured, so that the
+// givenSecret returns the configured auth secret. In dev mode it returns "" if no secret is configured, so that the
 // node generates one.
 func givenSecret(c Config, dev bool) (string, error) {
 	secret, err := c.Auth.secret()
@@ -65,7 +65,7 @@ func givenSecret(c Config, dev bool) (string, error) {
 	return secret, nil
 }
 
-// doubtSecret returns warnings about a questionable token secret. Such a secret is still accepted, because existing
+// doubtSecret returns warnings about a questionable auth secret. Such a secret is still accepted, because existing
 // clusters use it. The result `short` is set if the secret is too short, and the result `odd` is set if the secret's
 // content looks unintended.
 func doubtSecret(secret string) (short, odd error) {
@@ -113,7 +113,7 @@ func devSecret(file string) (string, error) {
 		return string(b), nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("read the dev node's token secret: %w", err)
+		return "", fmt.Errorf("read the dev node's auth secret: %w", err)
 	}
 	secret := datadir.RandomHex(32) + "\n"
 	return secret, store.ReplaceFile(filepath.Dir(file), filepath.Base(file), []byte(secret))
@@ -182,5 +182,5 @@ func (n *base) useSchemes() {
 
 func readAll(files []string) ([][]byte, error) { return (&source{files: files}).read() }
 
-// prover returns a [peer.Prover] for the token secret.
+// prover returns a [peer.Prover] for the auth secret.
 func (n *base) prover() peer.Prover { return n.own.Load() }

@@ -162,5 +162,5 @@ func (n *base) Addresses() Addresses { return n.addrs }
 // Secret returns the current token signer, which changes when the secret is reloaded.
 func (n *base) Secret() *auth.HS256 { return n.own.Load() }
 
-// SecretFile returns the path of the token secret, or "" if the secret did not come from a file.
+// SecretFile returns the path of the auth secret, or "" if the secret did not come from a file.
 func (n *base) SecretFile() string { return n.secretFile }

@@ -73,7 +73,7 @@ type Auth struct {
 	SecretFile string `json:"secret_file" help:"file that contains the secret for signing and verifying tokens"`
 	Audience   string `json:"audience" help:"required aud claim of tokens (default: the claim is not checked)"`
 
-	AcceptSecretFiles []string `json:"accept_secret_files" help:"files that contain additional token secrets, which are accepted during a secret rotation"`
+	AcceptSecretFiles []string `json:"accept_secret_files" help:"files that contain additional auth secrets, which are accepted during a secret rotation"`
 	Issuers           []Issuer `json:"issuers"` // whose tokens hold besides those of the secrets
 	Registration      string   `json:"registration" help:"who can register an account: open (anyone), invite or closed"`
 	Inviters          string   `json:"inviters" help:"who can create invitation links that let new users register: members or admins"`
@@ -390,7 +390,7 @@ func count(values ...string) int {
 	return n
 }
 
-// secret gives the token secret as it was given, "" when there is none.
+// secret gives the auth secret as it was given, "" when there is none.
 func (a Auth) secret() (string, error) {
 	return fromFile("auth.secret", a.Secret, a.SecretFile)
 }

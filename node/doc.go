@@ -11,6 +11,6 @@
 //	N2  A component is stopped only after all components that use it.
 //	N3  A fatal error, such as a disk failure or a violated invariant, stops the process and reports the
 //	    reason. The node never continues without one of its components.
-//	N4  Only dev mode starts without a token secret, and the node then generates one.
+//	N4  Only dev mode starts without an auth secret, and the node then generates one.
 //	N5  A non-loopback port requires TLS, unless the operator sets insecure.
 package node

@@ -52,7 +52,7 @@ func NewFrontend(ctx context.Context, cfg Config, how Options, log *slog.Logger)
 func (f *Frontend) start(ctx context.Context) error {
 	secret, err := f.cfg.Auth.secret()
 	if err == nil && secret == "" {
-		err = errors.New("auth.secret: a front-end needs the same token secret as the store nodes: set --auth-secret-file")
+		err = errors.New("auth.secret: a front-end needs the same auth secret as the store nodes: set --auth-secret-file")
 	}
 	if err == nil {
 		secret, err = givenSecret(f.cfg, false)

@@ -81,7 +81,7 @@ func TestFrontendSaysWhatIsWrong(t *testing.T) {
 	}{
 		{"different auth.secret or auth.audience", n.addrs.Peer, func(c *Config) { c.Auth.Secret = strings.Repeat("x", 32) }},
 		{"different auth.secret or auth.audience", n.addrs.Peer, func(c *Config) { c.Auth.Audience = "others" }},
-		{"needs the same token secret as the store nodes", n.addrs.Peer, func(c *Config) { c.Auth.Secret = "" }},
+		{"needs the same auth secret as the store nodes", n.addrs.Peer, func(c *Config) { c.Auth.Secret = "" }},
 		{"a port for clients", n.addrs.Client, func(*Config) {}},
 		{"n1 is already the ID of a store node", n.addrs.Peer, func(c *Config) { c.NodeID = "n1" }},
 	} {

@@ -223,7 +223,7 @@ func (n *Node) weighSecret(secret string) []error {
 func (n *Node) logDoubts(doubts []error) {
 	for _, doubt := range doubts {
 		if doubt != nil {
-			n.log.Warn("the token secret is insecure and should be replaced", "err", doubt)
+			n.log.Warn("the auth secret is insecure and should be replaced", "err", doubt)
 		}
 	}
 }

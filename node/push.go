@@ -104,7 +104,7 @@ type pushKeys struct {
 	keys []provider.VAPID
 }
 
-// get derives the VAPID keys from the token secret, and from the secrets that are accepted during a rotation.
+// get derives the VAPID keys from the auth secret, and from the secrets that are accepted during a rotation.
 func (k *pushKeys) get(secret *auth.HS256) []provider.VAPID {
 	k.mu.Lock()
 	defer k.mu.Unlock()

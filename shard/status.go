@@ -37,7 +37,7 @@ type NodeStatus struct {
 
 	Moves []MoveStatus `json:"moves,omitempty"` // of slots from the groups that it leads
 
-	KeyIDs []string `json:"key_ids,omitempty"` // of the token secret that signs, then of the accepted ones
+	KeyIDs []string `json:"key_ids,omitempty"` // of the auth secret that signs, then of the accepted ones
 	Load   Load     `json:"load,omitzero"`
 
 	// For people. Only placement decides by one of them: the free space.

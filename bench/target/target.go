@@ -41,7 +41,7 @@ func Attach(addresses []string, secret []byte, token string, pids []int) (*Targe
 		return nil, errors.New("target: no address")
 	}
 	if len(secret) == 0 && token == "" {
-		return nil, errors.New("target: specify the token secret (--secret-file) or a token (--token)")
+		return nil, errors.New("target: specify the auth secret (--secret-file) or a token (--token)")
 	}
 	if len(pids) != 0 && len(pids) != len(addresses) {
 		return nil, fmt.Errorf(

@@ -46,8 +46,8 @@ func commonFlags(cmd *cobra.Command) *common {
 	c := &common{}
 	fs := cmd.Flags()
 	fs.StringSliceVar(&c.addresses, "target", nil, "comma-separated client addresses (HOST:PORT) of a running cluster")
-	fs.StringVar(&c.secretFile, "secret-file", "", "with --target: file that contains the token secret (or set CHATNODE_AUTH_SECRET)")
-	fs.StringVar(&c.token, "token", "", "with --target: bearer token to use instead of the token secret")
+	fs.StringVar(&c.secretFile, "secret-file", "", "with --target: file that contains the auth secret (or set CHATNODE_AUTH_SECRET)")
+	fs.StringVar(&c.token, "token", "", "with --target: bearer token to use instead of the auth secret")
 	fs.IntSliceVar(&c.pids, "pid", nil, "with --target: process IDs of all nodes, in the order of --target, for measuring CPU time")
 	fs.IntVar(&c.spawn.Nodes, "spawn", 0, "start a temporary cluster with this many nodes")
 	fs.StringVar(&c.spawn.Binary, "binary", "", "with --spawn: path of the chatnode binary (default: next to chatbench, or in PATH)")
@@ -86,7 +86,7 @@ func (c *common) target(ctx context.Context, a *app) (*target.Target, error) {
 		}
 		if len(secret) > 0 && c.token == "" {
 			if secret = auth.Key(secret); secret == nil {
-				return nil, fmt.Errorf("the token secret is shorter than %d bytes: check that it is the secret of this cluster", auth.SecretBytesMin)
+				return nil, fmt.Errorf("the auth secret is shorter than %d bytes: check that it is the secret of this cluster", auth.SecretBytesMin)
 			}
 		}
 		t, err := target.Attach(c.addresses, secret, c.token, c.pids)

@@ -94,7 +94,7 @@ func (s *backupSource) Report(ctx context.Context, p tail.Progress) error {
 	return s.ask(func(c *caller, _ string) error { return c.post(ctx, admin.BackupProgressPath, p, &struct{}{}) })
 }
 
-// ask calls the function `request` for the current node. It first signs a fresh token if the token secret is available.
+// ask calls the function `request` for the current node. It first signs a fresh token if the auth secret is available.
 // If the request fails, the next call uses the next node.
 func (s *backupSource) ask(request func(c *caller, cluster string) error) (err error) {
 	c := s.named

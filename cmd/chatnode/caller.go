@@ -44,8 +44,8 @@ var calls = &http.Client{Timeout: callTimeout}
 func (a *app) callerFlags(fs *pflag.FlagSet) {
 	fs.String("addr", "", "address of a node (default: the node running in --data-dir, then $CHATNODE_ADDR, then the last login, then http://127.0.0.1:7400)")
 	fs.String("token", "", "bearer token (prefer $CHATNODE_TOKEN, which does not appear in the process list)")
-	fs.String("auth-secret-file", "", "file containing the token secret, used to sign a short-lived token (or set $CHATNODE_AUTH_SECRET)")
-	fs.String("data-dir", "", "data directory of a node running on this machine; supplies the node's address and, for a dev node, the token secret")
+	fs.String("auth-secret-file", "", "file containing the auth secret, used to sign a short-lived token (or set $CHATNODE_AUTH_SECRET)")
+	fs.String("data-dir", "", "data directory of a node running on this machine; supplies the node's address and, for a dev node, the auth secret")
 }
 
 // caller returns a caller for the node that the flags select. It authenticates with the first of these that is
@@ -147,7 +147,7 @@ func (a *app) scheme(cmd *cobra.Command) (*auth.HS256, error) {
 	case file != "":
 		b, err := textfile.ReadFile(file)
 		if err != nil {
-			return nil, fmt.Errorf("cannot read the token secret: %w", err)
+			return nil, fmt.Errorf("cannot read the auth secret: %w", err)
 		}
 		secret = string(b)
 	case secret == "":

@@ -105,7 +105,7 @@ func certsText(c admin.Certificates) string {
 	return oneLine(dash(text))
 }
 
-// poll is like get, but first signs a fresh token if the token secret is available. Use poll in commands that may still
+// poll is like get, but first signs a fresh token if the auth secret is available. Use poll in commands that may still
 // be running when their first token expires.
 func (c *caller) poll(ctx context.Context, path string, into any) (err error) {
 	if c.mint != nil {

@@ -33,7 +33,7 @@ const personTokenTTL = time.Hour
 // personFlags declares the connection flags and the flags that identify the chat user.
 func (a *app) personFlags(cmd *cobra.Command) {
 	a.callerFlags(cmd.Flags())
-	cmd.Flags().String("user", "", "user to act as when the command signs its own token with the token secret (default: $CHATNODE_USER, then $USER)")
+	cmd.Flags().String("user", "", "user to act as when the command signs its own token with the auth secret (default: $CHATNODE_USER, then $USER)")
 	cmd.Flags().String("device", "", "device ID for this connection (default: random)")
 	cmd.Flags().Duration("timeout", 30*time.Second, "timeout for connecting and for each request")
 }
@@ -76,7 +76,7 @@ func (a *app) personTold(cmd *cobra.Command, rewound func(*client.RewoundError))
 	return c, err
 }
 
-// tokens returns a token source that uses an explicit token, the token secret or the saved session, in that order.
+// tokens returns a token source that uses an explicit token, the auth secret or the saved session, in that order.
 func (a *app) tokens(cmd *cobra.Command, base string, at *sight) (client.TokenSource, error) {
 	if token := a.givenToken(flagText(cmd, "token"), flagText(cmd, "auth-secret-file")); token != "" {
 		return client.StaticToken(token), nil

@@ -17,7 +17,7 @@ func (a *app) frontendCommand() *cobra.Command {
 it forwards all reads and writes to the cluster's nodes. You can start and stop
 front-ends at any time, and their clients reconnect to another one.
 
-A front-end needs the peer addresses of the nodes and the same token secret as
+A front-end needs the peer addresses of the nodes and the same auth secret as
 the nodes.`,
 		Example: "  chatnode frontend --peer 127.0.0.1:7401 --listen-client 127.0.0.1:7500 --auth-secret-file auth.secret",
 		Args:    cobra.NoArgs,

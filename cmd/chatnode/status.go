@@ -26,7 +26,7 @@ of all other nodes. The exit status reports the result:
 
   0  Healthy. Every Raft group has a leader and all its replicas.
   1  Degraded. Replicas are missing, a disk is full, or the nodes have
-     different token secrets.
+     different auth secrets.
   2  Down. A Raft group has no leader, or the status could not be read, for
      example because the address, secret or token is wrong.`
 

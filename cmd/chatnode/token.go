@@ -15,7 +15,7 @@ func (a *app) tokenCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token USER",
 		Short: "Create a bearer token (JWT) for a user",
-		Long: `Sign a bearer token for USER with the cluster's token secret, and print it. The
+		Long: `Sign a bearer token for USER with the cluster's auth secret, and print it. The
 command does not contact the cluster.`,
 		Example: `  chatnode token ann --auth-secret-file auth.secret
   chatnode token nightly --role backup --ttl 8760h --auth-secret-file auth.secret`,
@@ -37,7 +37,7 @@ command does not contact the cluster.`,
 			return a.printf("%v\n", token)
 		},
 	}
-	cmd.Flags().String("auth-secret-file", "", "file containing the token secret (or set $CHATNODE_AUTH_SECRET)")
+	cmd.Flags().String("auth-secret-file", "", "file containing the auth secret (or set $CHATNODE_AUTH_SECRET)")
 	cmd.Flags().String("data-dir", "", "data directory of a dev node; the token is signed with that node's generated secret")
 	cmd.Flags().String("device", "", "restrict the token to this device ID")
 	cmd.Flags().BoolVar(&admin, "admin", false, "grant full administrator rights")

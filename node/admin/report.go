@@ -59,7 +59,7 @@ type NodeReport struct {
 	ErasureMS    int64        `json:"erasure_ms"`              // how long ago the first of them was deleted
 	FilesMissing int          `json:"files_missing,omitempty"` // files and previews that it has yet to fetch
 	FilesLost    int          `json:"files_lost,omitempty"`    // others that it lacks, and that no replica has
-	KeyIDs       []string     `json:"key_ids,omitempty"`       // of the token secret that signs, then of the accepted ones
+	KeyIDs       []string     `json:"key_ids,omitempty"`       // of the auth secret that signs, then of the accepted ones
 	Error        string       `json:"error,omitempty"`
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// signer describes a node or front-end and the key IDs of its token secrets. The ID of the secret that signs tokens
+// signer describes a node or front-end and the key IDs of its auth secrets. The ID of the secret that signs tokens
 // comes first.
 type signer struct {
 	id   shard.NodeID
@@ -49,6 +49,6 @@ func (r *ClusterReport) compareSecrets() {
 		r.worsen(Degraded, "nodes have different values of auth.secret or auth.audience, so some nodes reject valid tokens; "+
 			"use the same values on all nodes: %s", strings.Join(parts, "; "))
 	} else {
-		r.Hints = append(r.Hints, "a rotation of the token secret is in progress, and all nodes accept both secrets: "+strings.Join(parts, "; "))
+		r.Hints = append(r.Hints, "a rotation of the auth secret is in progress, and all nodes accept both secrets: "+strings.Join(parts, "; "))
 	}
 }

@@ -28,7 +28,7 @@ const MovedPath = "/v1/frontends/moved"
 // the front-end try an address that a node once had.
 type Moved struct {
 	Peer  string `json:"peer"`
-	Proof []byte `json:"proof"` // signs [MovedText] with the token secret
+	Proof []byte `json:"proof"` // signs [MovedText] with the auth secret
 }
 
 // MovedText returns the data that [Moved.Proof] authenticates.

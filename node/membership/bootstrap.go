@@ -32,7 +32,7 @@ type Deps struct {
 
 	Keys            *certs.Keyring           // cluster-issued certificates; nil with operator-supplied ones
 	CertificateLife time.Duration            // validity of the certificates that this node signs
-	Prover          func() peer.Prover       // proves knowledge of the token secret
+	Prover          func() peer.Prover       // proves knowledge of the auth secret
 	JoinTokens      func() ([]string, error) // see [Config.Tokens]
 }
 
@@ -54,7 +54,7 @@ type Config struct {
 	Groups      int                      // number of conversation groups in a new cluster
 	HasToken    bool                     // a join token is configured
 	Tokens      func() ([]string, error) // returns the possible decodings of the join token, preferred first
-	Unfit       error                    // if set, explains why the token secret is too weak for a new cluster
+	Unfit       error                    // if set, explains why the auth secret is too weak for a new cluster
 	NewTLS      bool                     // a new cluster issues certificates for its nodes
 	Exposed     error                    // if set, explains why the peer port requires TLS
 	OnlyTLS     bool                     // never join a cluster without TLS, even if Exposed is nil

@@ -72,7 +72,7 @@ func (a *Agent) grantJoin(ctx context.Context, who *peer.Applicant) (g peer.Gran
 }
 
 // grantRenewal authenticates a cluster node by its certificate. An expired certificate is accepted if the node also
-// proves that it has the token secret. While the peer port still allows plaintext connections, proof of the secret is
+// proves that it has the auth secret. While the peer port still allows plaintext connections, proof of the secret is
 // enough without a certificate, because a plaintext connection provides even less authentication.
 func (a *Agent) grantRenewal(who *peer.Applicant) (peer.Grant, error) {
 	g := peer.Grant{Map: a.Router.Map()}

@@ -27,7 +27,7 @@ import (
 //	length u32 BE ‖ JSON ‖ length u32 BE ‖ proof
 //
 // Neither side needs to know the other's certificate. Instead, each side proves that it has a shared secret, which is
-// either the hash of a join token or the token secret. The proof is an HMAC over the sender's message and over keying
+// either the hash of a join token or the auth secret. The proof is an HMAC over the sender's message and over keying
 // material exported from the TLS session. A man in the middle has two different TLS sessions and does not know the
 // secret, so relaying the proofs fails. The secret itself is never sent.
 const ALPNEnrol = "chatnode-enrol/1"
@@ -38,8 +38,8 @@ type Purpose string
 // The reasons for a certificate request.
 const (
 	ToJoin   Purpose = "join"   // a new node; authenticated by a join token
-	ToRenew  Purpose = "renew"  // a cluster node; authenticated by its certificate, plus the token secret if expired
-	ToAttach Purpose = "attach" // a front-end; authenticated by the token secret
+	ToRenew  Purpose = "renew"  // a cluster node; authenticated by its certificate, plus the auth secret if expired
+	ToAttach Purpose = "attach" // a front-end; authenticated by the auth secret
 )
 
 // Limits for certificate requests.

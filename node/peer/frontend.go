@@ -22,7 +22,7 @@ import (
 )
 
 // A front-end is not listed in the placement map. It therefore authenticates every stream and call by proving that it
-// has the cluster's token secret.
+// has the cluster's auth secret.
 const (
 	headerRole   = "chatnode-role"
 	headerProof  = "chatnode-proof" // Unix time in minutes, ".", hex-encoded HMAC
@@ -100,7 +100,7 @@ func (s *Server) proven(md metadata.MD) error {
 	return CheckFrontend(err == nil && s.deps.Identity.Prover != nil && s.deps.Identity.Prover().Proves(text, proof), at)
 }
 
-// CheckFrontend returns an error if a front-end has not proved that it knows the token secret, or if the front-end's
+// CheckFrontend returns an error if a front-end has not proved that it knows the auth secret, or if the front-end's
 // clock differs too much from the local clock. The front-end's time is given in minutes since the Unix epoch.
 func CheckFrontend(proven bool, minute int64) error {
 	refuse := func(format string, args ...any) error {

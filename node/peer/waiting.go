@@ -13,7 +13,7 @@ import (
 )
 
 // Nodes that are waiting for a cluster have no certificates yet. They probe each other over plain TCP with one request,
-// which changes nothing and reveals no secret. Both sides prove that they have the token secret:
+// which changes nothing and reveals no secret. Both sides prove that they have the auth secret:
 //
 //	request:  magic, nonce, proof(magic, nonce)
 //	response: magic, id, founding, proof(magic, nonce, id, founding)

@@ -50,7 +50,7 @@ type Store interface {
 // Deps contains the dependencies and settings of a [Service].
 type Deps struct {
 	Store        Store
-	Secret       func() *auth.HS256 // returns the current token secret, which can be rotated
+	Secret       func() *auth.HS256 // returns the current auth secret, which can be rotated
 	Cluster      string
 	Registration string
 	Inviters     string           // [Members] or [Admins]; the default is Members

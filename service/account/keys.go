@@ -14,7 +14,7 @@ import (
 )
 
 // The device ID of an API key is "key-" followed by random hexadecimal digits. The length of the device ID shows whether release 0.2.0
-// issued the key. Keys from that release can be derived from the token secret and the session, but later keys cannot.
+// issued the key. Keys from that release can be derived from the auth secret and the session, but later keys cannot.
 const (
 	keyDevice         = "key-"
 	keyDeviceBytes    = 5
@@ -56,7 +56,7 @@ func (s *Service) noteHandle(ctx context.Context, op, handle string, u chat.User
 	return err
 }
 
-// KeyKept reports whether this cluster has issued an API key, regardless of which token secret signed the key. It is the Kept function of
+// KeyKept reports whether this cluster has issued an API key, regardless of which auth secret signed the key. It is the Kept function of
 // [auth.Verifier].
 func (s *Service) KeyKept(key string) (bool, error) {
 	if s.deps.Store.Level() < fsm.Level2 {
@@ -110,7 +110,7 @@ func (s *Service) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) 
 }
 
 // keepReleased records the API key that release 0.2.0 issued for one session. It does so only once per session, because a key derived from
-// a later token secret was never issued.
+// a later auth secret was never issued.
 func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets []*auth.HS256) error {
 	const op = "record a key"
 	done := fmt.Sprintf("key-kept:%s:%s:%d", t.User, t.Device, t.Epoch)
@@ -126,7 +126,7 @@ func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets
 	}
 	err := s.noteHandle(ctx, op, done, t.User)
 	if err == nil {
-		s.deps.Log.Info("recorded an API key in the cluster; it now stays valid when the token secret is rotated", "user", t.User, "key", t.Device)
+		s.deps.Log.Info("recorded an API key in the cluster; it now stays valid when the auth secret is rotated", "user", t.User, "key", t.Device)
 	}
 	return err
 }

@@ -159,7 +159,7 @@ func (s *Service) check(ctx context.Context, p *provider, u chat.UserID, release
 func (s *Service) ask(ctx context.Context, p *provider, u chat.UserID, link user.Link) (tokens oidc.Tokens, ended error) {
 	token, ok := s.openToken(u, link.Token)
 	if !ok {
-		return tokens, errors.New("the session's refresh token cannot be decrypted, because the token secret or the cluster ID has changed")
+		return tokens, errors.New("the session's refresh token cannot be decrypted, because the auth secret or the cluster ID has changed")
 	}
 	if p == nil {
 		if held, ok := s.orphaned.Now(s.deps.Now()); ok {

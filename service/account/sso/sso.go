@@ -66,7 +66,7 @@ type provider struct {
 // Deps contains the dependencies of a [Service].
 type Deps struct {
 	Accounts    *account.Service
-	Secret      func() *auth.HS256 // returns the current token secret, which can be rotated
+	Secret      func() *auth.HS256 // returns the current auth secret, which can be rotated
 	Cluster     string
 	Internet    http.RoundTripper // must reach only public addresses, because users can choose their avatar URL
 	PictureWait time.Duration     // how long a sign-in waits for the avatar download
