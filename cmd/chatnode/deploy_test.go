@@ -105,7 +105,7 @@ func TestManualHasCommandsAndFlags(t *testing.T) {
 	}
 	for page, want := range map[string]string{
 		"chatnode":                   `.BR chatnode\-init (1)`,
-		"chatnode-start":             `\fB\-\-listen\-peer\fR \fIstring\fR` + "\naddress to listen on for other nodes and front-ends (default 127.0.0.1:7401)",
+		"chatnode-start":             `\fB\-\-listen\-peer\fR \fIstring\fR` + "\naddress to listen on for other nodes and front\\-ends (default 127.0.0.1:7401)",
 		"chatnode-join":              "each new data directory\n", // and no name of this machine
 		"chatnode-join-token-rotate": `.BR chatnode\-join\-token (1)`,
 	} {

@@ -317,5 +317,5 @@ func (d *devices) forget(ctx context.Context, _ []string) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
-	return d.printf("The keys were deleted from this machine. It stays in your device list until you remove it from another device.\n")
+	return d.printf("The keys were deleted from this machine. This device stays in your device list until you remove it from another device.\n")
 }

@@ -60,7 +60,7 @@ func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now ti
 	case isKey:
 		return checkLogin(b, who, key, now)
 	case p.Only && b.Level() >= fsm.Level3 && opensTalk(req, who.User):
-		return forbidden(req, "this server allows only private (end-to-end encrypted) conversations and channels")
+		return forbidden(req, "this server allows only private (end-to-end encrypted) direct and group conversations; channels are allowed, but are not encrypted")
 	}
 	return nil
 }

@@ -49,10 +49,12 @@ const ofRequests = { too_large: "That is too long.", not_found: "That is no long
 
 /**
  * Replaces the message of an SDK error, which is written for programmers, with the text for its code.
+ * If there is no text for the code, the message stays, because it explains more than a generic text would.
  * @param {any} error
  * @param {import("../../model.js").Model} model
  */
 export function reworded(error, model) {
-  if (typeof error.code === "string") error.message = explain(error, model, ofRequests).message;
+  const { code } = error;
+  if (code === "no_keys" || code in byCode || code in ofRequests) error.message = explain(error, model, ofRequests).message;
   return error;
 }
