@@ -9,7 +9,7 @@ import (
 func TestDeletedUser(t *testing.T) {
 	t.Parallel()
 	c := start(t)
-	const direct, gone = "d~ann~bob", "the user bob was deleted"
+	const direct, gone = "d~ann~bob", "the user bob has been deleted"
 	toBob := sending(`"to":"bob","text":"tea?"`)
 	c.asOperator(t, "POST", "/v1/admin/users", `{"user":"bob","password":"a long password"}`, "")
 	c.must(t, "ann", "room", creating(`"kind":"group","members":[{"user":"bob","role":"admin"}]`))
