@@ -35,7 +35,8 @@ func (s *HS256) Decrypt(purpose string, encrypted []byte) (plain []byte, ok bool
 	return nil, false
 }
 
-// boxOf derives the cipher for one message. It ignores errors, because they occur only for other key sizes.
+// boxOf derives the cipher for one message. It ignores the errors of the crypto functions, which fail only for a key
+// size that is never used here.
 func boxOf(seed, salt []byte) cipher.AEAD {
 	key, _ := hkdf.Key(sha256.New, seed, salt, "", 32)
 	block, _ := aes.NewCipher(key)

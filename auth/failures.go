@@ -22,7 +22,8 @@ type allowance struct {
 // resets it.
 var (
 	ofNameAtAddress = allowance{5, 5 * time.Minute}
-	// ofName counts a name's failures across IP addresses, except addresses from which the user has signed in before.
+	// ofName limits the failed sign-ins for one user name across all IP addresses, except addresses from which the user
+	// has signed in before.
 	ofName    = allowance{20, time.Minute}
 	ofAddress = allowance{20, 30 * time.Second}
 )
@@ -182,7 +183,8 @@ func subjectOf(kind, name, address string) subject {
 	return subject(sum[:])
 }
 
-// generations is a map of bounded size. When the young generation is full, the old one is discarded.
+// generations is a cache of bounded size that consists of two maps. When the newer map is full, the older map is
+// discarded.
 type generations[V any] struct{ young, old map[subject]V }
 
 func (g *generations[V]) get(key subject) V {

@@ -41,7 +41,8 @@ func KeyDigest(cluster, key string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// keptKey verifies an API key whose signature matches no current secret, by looking up its digest.
+// keptKey verifies an API key whose signature matches no current auth secret. It looks for the key's hash among the
+// hashes that the cluster has stored.
 func (v *Verifier) keptKey(key string, now time.Time) (Principal, error) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(strings.TrimPrefix(key, kindKey))
 	if v.Kept == nil || err != nil || len(b) <= sealBytes {

@@ -21,7 +21,7 @@ import (
 // Algorithms returns the JWT signature algorithms that an [Issuer] may use.
 func Algorithms() []string { return []string{"EdDSA", "ES256", "RS256", "HS256"} }
 
-// Limits on the keys of an issuer.
+// Limits on the signing keys of an external token issuer.
 const (
 	rsaBitsMin = 2048 // RFC 7518, 3.3
 	keysMax    = 64   // per issuer

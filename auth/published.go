@@ -118,7 +118,8 @@ func (p *Published) Doubt() {
 	p.next = time.Time{}
 }
 
-// await triggers a fetch and waits for it. It releases the mutex while it waits.
+// await triggers a fetch of the issuer's signing keys and waits for the fetch to finish. It releases the mutex while it
+// waits.
 func (p *Published) await() {
 	select {
 	case p.wake <- struct{}{}:

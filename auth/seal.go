@@ -60,7 +60,7 @@ func mac(secret []byte, kind, purpose string, body []byte) []byte {
 	return h.Sum(nil)[:sealBytes]
 }
 
-// The prefixes of the kinds of signed token.
+// Each signed token starts with one of these prefixes, which shows what kind of token it is.
 const (
 	kindRefresh = "cnr_" // a refresh token
 	kindKey     = "cnk_" // an API key, which is used directly as a bearer token

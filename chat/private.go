@@ -99,8 +99,8 @@ func CutReaction(text string) (tag, sealed string) {
 	return tag, sealed
 }
 
-// HasKeys reports whether conv can contain [Key] entries, that is, whether it is a private conversation or a key
-// log.
+// HasKeys reports whether conv can contain [Key] entries, that is, whether it is a private (end-to-end encrypted)
+// conversation or a user's key log (see [KeyLogID]).
 func HasKeys(conv ConvID) bool { return IsPrivate(conv) || KeyLogUser(conv) != "" }
 
 // CountedReaction returns the value by which the server groups and counts reactions, given the text of a [React]

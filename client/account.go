@@ -92,7 +92,7 @@ func (a *Account) next(ctx context.Context) (Grant, error) {
 	return a.ask(ctx, "/v1/login", who)
 }
 
-// ask requests a grant from the given route.
+// ask requests session credentials (a [Grant]) from the given HTTP route.
 func (a *Account) ask(ctx context.Context, path string, body any) (g Grant, err error) {
 	if err = a.call(ctx, path, "", body, &g); err == nil && g.Token == "" {
 		err = fault("sign in", chat.Invalid, "the response from "+path+" contains no token; check that the address belongs to a chatnode server", nil)

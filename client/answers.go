@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// completeAcks completes the sends whose acks arrived in the current frame. It sends further queued messages before
-// it runs the callbacks, so that the node is not left idle.
+// completeAcks completes the send operations whose acknowledgments arrived in the current WebSocket frame. It sends
+// further queued messages before it runs the callbacks, so that the server has work while the callbacks run.
 func (c *Client) completeAcks(cn *conn) {
 	if len(cn.acks) == 0 {
 		return
@@ -59,7 +59,7 @@ func (c *Client) resume(l *convOutbox) {
 	c.box.markReady(l)
 }
 
-// resumeAfterPause runs when the backoff of a stalled conversation expires.
+// resumeAfterPause resumes sending to a conversation when the backoff delay after a failed send has passed.
 func (c *Client) resumeAfterPause(l *convOutbox) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -138,8 +138,8 @@ func retryable(code chat.Code) bool {
 	return code != chat.DiskFull && code != chat.StaleKey && wire.FaultOf(code).Retry
 }
 
-// armExpiry starts the timer for send timeouts. It does so only if no caller is waiting for any send other than the
-// one just added.
+// armExpiry starts the timer for send timeouts. It starts the timer only if the newly queued message is the only
+// message for which a caller is waiting.
 func (c *Client) armExpiry(now time.Time) {
 	if c.expiry == nil {
 		c.expiry = time.AfterFunc(c.cfg.SendTimeout, c.expire)

@@ -18,7 +18,7 @@ const dialPatienceMax = time.Minute
 //
 //	dialing → connected → disconnected → backingOff → dialing
 //
-// After a failed dial, the state "connected" is skipped. The machine can stop only in the state "disconnected".
+// After a failed dial, the state "connected" is skipped. The state machine can stop only in the state "disconnected".
 type connector struct {
 	c      *Client
 	places *places
@@ -32,7 +32,8 @@ type connector struct {
 	lastErr  error         // why there is no connection
 }
 
-// state does the work of one state and returns the next, or nil at the end.
+// state is one state of the connection state machine. The function does that state's work and returns the next state,
+// or nil to stop.
 type state func(context.Context) state
 
 func newConnector(c *Client) *connector {

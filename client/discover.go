@@ -34,7 +34,7 @@ func newPlaces(given []string, inOrder bool) *places {
 	return p
 }
 
-// take returns the next address to try.
+// take returns the next server address to which the client should try to connect.
 func (p *places) take() string {
 	if len(p.named) > 0 {
 		first := p.named[0]
@@ -46,7 +46,8 @@ func (p *places) take() string {
 	return at
 }
 
-// discover requests the list of available front-ends once all previously discovered ones have been tried.
+// discover requests the list of available front-ends (gateways that accept client connections). It does so only after
+// all previously discovered front-ends have been tried.
 func (c *Client) discover(ctx context.Context, p *places) {
 	if !c.cfg.Discover || len(p.named) > 0 {
 		return

@@ -84,7 +84,7 @@ type downloading struct {
 	offset, size int64
 }
 
-// rest downloads the remaining bytes from the current node.
+// rest downloads the part of the file that has not been received yet from the current node.
 func (d *downloading) rest(ctx context.Context) error {
 	r := request{method: http.MethodGet, path: filePath(d.Conv, d.Attachment.File)}
 	if d.offset > 0 {

@@ -79,7 +79,7 @@ func (c *Client) onFeed(f *wire.Feed) {
 	}
 }
 
-// feedsLost tells the feed watchers that the connection was lost. The caller must hold c.mu.
+// feedsLost tells all running [Client.WatchFeed] calls that the connection was lost. The caller must hold c.mu.
 func (c *Client) feedsLost() {
 	for w := range c.feeds {
 		w.lost = true
@@ -131,8 +131,8 @@ func (c *Client) unlessRewound(w *feedWatch, yield func(wire.Feed, error) bool) 
 	}
 }
 
-// catchUp yields all pages of changes and returns the token to continue from. ok is false if the watch has
-// ended.
+// catchUp yields all pages of changes to the user's conversation list, and returns the token to continue from. ok is
+// false if the watch has ended.
 func (c *Client) catchUp(ctx context.Context, q FeedQuery, yield func(wire.Feed, error) bool) (token string, partial, ok bool) {
 	for token = q.Token; ; {
 		f, err := c.Feed(ctx, q)
@@ -156,7 +156,8 @@ func (c *Client) catchUp(ctx context.Context, q FeedQuery, yield func(wire.Feed,
 	}
 }
 
-// watchLive yields pushed updates until the feed must be read again. It returns false if the watch has ended.
+// watchLive yields the updates that the server pushes, until the conversation list must be fetched again. It returns
+// false if the watch has ended.
 func (c *Client) watchLive(ctx context.Context, w *feedWatch, q *FeedQuery, partial bool, yield func(wire.Feed, error) bool) bool {
 	var again <-chan time.Time
 	if partial {

@@ -78,7 +78,8 @@ func FirstLink(text string) string {
 	return ""
 }
 
-// checkCopy rejects a forwarded message that any node would reject.
+// checkCopy validates a forwarded message locally, so that the client does not send a request that the server would
+// reject.
 func (m *Message) checkCopy() error {
 	if m.Forward == (wire.Source{}) {
 		return nil

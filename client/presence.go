@@ -68,8 +68,8 @@ func (c *Client) WatchPresence(ctx context.Context, conv chat.ConvID, users ...c
 	}
 }
 
-// watchScreen yields pushed updates until the states must be requested again. It returns false if the watch has
-// ended.
+// watchScreen yields the presence updates that the server pushes, until the users' presence states must be requested
+// again. It returns false if the watch has ended.
 func (c *Client) watchScreen(ctx context.Context, s *screen, again <-chan time.Time, yield func(Presence, error) bool) bool {
 	for {
 		select {
@@ -94,8 +94,8 @@ func (c *Client) watchScreen(ctx context.Context, s *screen, again <-chan time.T
 	}
 }
 
-// lookAway removes a watch. It also cancels the watch on the node, unless this client has another watch for the same
-// conversation.
+// lookAway stops watching the presence of a conversation's members. It also cancels the presence watch on the node,
+// unless this client has another watch for the same conversation.
 func (c *Client) lookAway(s *screen) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -130,7 +130,7 @@ func (c *Client) onPresence(r *wire.Reply) {
 	}
 }
 
-// screensLost tells the presence watchers that the connection was lost. The caller must hold c.mu.
+// screensLost tells all running [Client.WatchPresence] calls that the connection was lost. The caller must hold c.mu.
 func (c *Client) screensLost() {
 	for s := range c.screens {
 		s.lost = true

@@ -37,8 +37,8 @@ const (
 // devices and keys).
 const refreshAfter = 5 * time.Minute
 
-// keyring is the client's cache of encryption state. It is derived from the key logs and the key store, so it
-// can be discarded at any time.
+// keyring is the client's cache of encryption state. The cache is derived from the key store and the key logs (the
+// signed records of devices and keys), so it can be discarded at any time.
 //
 // Its methods fetch from the server without holding a lock, and merge the results under mu. An unavailable
 // conversation therefore does not block the others.

@@ -28,7 +28,8 @@ type DeviceStatus struct {
 	Devices  []sealed.Listed // the active devices and recovery codes, oldest first
 }
 
-// prepared returns the keyring after refreshing the user's own key log.
+// prepared returns the client's cached encryption state, after refreshing the signed record of the user's own devices
+// and keys.
 func (d *Devices) prepared(ctx context.Context, op string) (*keyring, error) {
 	k, err := d.c.keyring(op)
 	if err != nil {
@@ -55,8 +56,8 @@ func (d *Devices) Status(ctx context.Context) (s DeviceStatus, err error) {
 	return s, err
 }
 
-// change appends a statement, signed by this device, to the user's key log. The function `what` returns the devices
-// that the statement adds and removes.
+// change appends a statement, signed by this device, to the user's key log (the signed record of the user's devices and
+// keys). The function `what` returns the devices that the statement adds and removes.
 func (k *keyring) change(ctx context.Context, op string, what func(*sealed.UserLog) ([]sealed.Card, []sealed.DeviceID, error)) error {
 	return k.tell(ctx, op, func(own *sealed.UserLog, _ drawDevice) (sealed.Proposal, error) {
 		if k.device == nil || !own.In(k.device.ID()) {

@@ -271,8 +271,8 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 }
 
 // LetIn readmits a user to a private conversation by giving that user the conversation's keys. The user must be in
-// [Privacy.Ghosts] or [Privacy.Anew]. Have the caller confirm the person's identity first, because a malicious server
-// can put anyone in those lists.
+// [Privacy.Ghosts] (added without a member's signature) or [Privacy.Anew] (reset their keys). Have the caller confirm
+// the person's identity first, because a malicious server can put anyone in those lists.
 func (c *Client) LetIn(ctx context.Context, conv chat.ConvID, user chat.UserID) (chat.Ack, error) {
 	return c.rekey(ctx, opPair, conv, chat.ClientID{}, sealed.Plan{LetIn: []chat.UserID{user}})
 }
@@ -291,7 +291,7 @@ type Privacy struct {
 	Outside bool // this device cannot decrypt new messages until a member readmits the user
 }
 
-// Privacy fetches the latest key logs and reports who can read a private conversation.
+// Privacy fetches the latest signed records of members and devices, and reports who can read a private conversation.
 func (c *Client) Privacy(ctx context.Context, conv chat.ConvID) (p Privacy, err error) {
 	const op = "privacy"
 	if !chat.IsPrivate(conv) {

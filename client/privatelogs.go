@@ -29,7 +29,7 @@ type keyEntry struct {
 	boxes []chat.Box
 }
 
-// keyLog collects the newly fetched entries of one log.
+// keyLog collects the newly fetched entries of one key log (a signed record of device, member and key changes).
 type keyLog struct {
 	wire.KeysOf // the field After advances as pages are read
 	entries     []keyEntry
@@ -37,7 +37,7 @@ type keyLog struct {
 	absent      bool
 }
 
-// readLogs fetches all remaining entries of the given logs.
+// readLogs fetches all unread entries of the given key logs (the signed records of devices, members and keys).
 func (c *Client) readLogs(ctx context.Context, logs ...*keyLog) error {
 	for attempt := 0; len(logs) > 0; {
 		some, req := logs[:min(len(logs), logsPerRead)], new(wire.KeysRequest)
@@ -102,7 +102,7 @@ func (l *keyLog) take(page *wire.KeyLog) (done bool, err error) {
 	return !page.More, nil
 }
 
-// readUsers brings the key logs of the given users up to date.
+// readUsers fetches the new entries of the given users' key logs (the signed records of their devices and keys).
 func (k *keyring) readUsers(ctx context.Context, users ...chat.UserID) error {
 	users = slices.Compact(slices.Sorted(slices.Values(users)))
 	logs := make([]*keyLog, len(users))
@@ -170,7 +170,8 @@ func (r *room) sync(ctx context.Context) error {
 	}
 }
 
-// lacking returns the users whose key logs must be read further before the given entries can be validated.
+// lacking returns the users whose key logs (the signed records of their devices and keys) must be read further before
+// the given entries can be validated.
 func (r *room) lacking(entries []keyEntry) (users []chat.UserID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -238,8 +239,8 @@ func readKnown(store KeyStore) (knownStates, error) {
 	return known, nil
 }
 
-// witness compares a fully read log with its last known state, and disables the keyring if they conflict. It
-// reports whether the log has grown.
+// witness compares a fully read key log (a signed record of devices and keys) with the state that this device last saw.
+// If the two conflict, witness disables the client's cached encryption state. It reports whether the log has grown.
 func (k *keyring) witness(conv chat.ConvID, number uint32, stateAt func(uint32) chat.Hash) bool {
 	state := func(number uint32) knownState { return knownState{number, hex.EncodeToString(new(stateAt(number))[:])} }
 	was, ok := k.known[conv]
@@ -253,8 +254,8 @@ func (k *keyring) witness(conv chat.ConvID, number uint32, stateAt func(uint32) 
 	return number > was.Number
 }
 
-// saveKnown stores the known states, merged with those that other processes have stored. The caller must hold
-// k.mu.
+// saveKnown stores the latest state that this device has seen of each key log (a signed record of devices and keys). It
+// merges those states with the states that other processes have stored. The caller must hold k.mu.
 func (k *keyring) saveKnown(grown bool) error {
 	if k.spoilt != nil || !grown {
 		return k.spoilt

@@ -15,7 +15,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// racesMax limits the retries when another device creates a key first.
+// racesMax limits how often the client retries creating an encryption key after another device has created one first.
 const racesMax = 20
 
 // formerPairsMax is the number of old key pairs that a device keeps after renewing its keys. That number covers one
@@ -40,7 +40,7 @@ func (k *keyring) newDevice() (*sealed.Device, error) {
 	return d, nil
 }
 
-// discard deletes an unused key pair. A failure is only logged, because a leftover pair is harmless.
+// discard deletes an unused key pair from the key store. A failure is only logged, because a leftover pair is harmless.
 func (k *keyring) discard(d *sealed.Device) {
 	if err := k.c.cfg.Keys.Delete(deviceName(d.ID())); err != nil {
 		k.c.log.Warn("failed to delete this device's old keys from the key store", "err", err)
@@ -143,8 +143,9 @@ func (k *keyring) prepare(ctx context.Context, now bool) error {
 // drawDevice passes a new key pair for this device to a function that builds a statement with it.
 type drawDevice func(func(*sealed.Device) (sealed.Proposal, error)) (sealed.Proposal, error)
 
-// tell appends a statement to the user's own key log, and retries if another device appends first. It calls the
-// function `propose` with the latest log while holding k.mu. An empty proposal appends nothing.
+// tell appends a statement to the user's own key log (the signed record of the user's devices and keys), and retries if
+// another device appends first. It calls the function `propose` with the latest log while holding k.mu. An empty
+// proposal appends nothing.
 func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.UserLog, drawDevice) (sealed.Proposal, error)) (err error) {
 	var drawn *sealed.Device
 	draw := func(use func(*sealed.Device) (sealed.Proposal, error)) (p sealed.Proposal, err error) {
@@ -188,8 +189,8 @@ func (k *keyring) tell(ctx context.Context, op string, propose func(*sealed.User
 	return err
 }
 
-// confirm checks that the logs contain a change that the server acknowledged. It calls the function `done` while
-// holding k.mu.
+// confirm checks that the key logs (the signed records of devices, members and keys) contain a change that the server
+// acknowledged. It calls the function `done` while holding k.mu.
 func (k *keyring) confirm(op string, done func() bool) error {
 	return k.locked(func() error {
 		if !done() {

@@ -80,7 +80,8 @@ func (d *Devices) AskToBeLetIn(ctx context.Context, show func(code string)) erro
 	return errPairBroken()
 }
 
-// isIn refreshes the user's key log and reports whether this device is active in it.
+// isIn fetches the latest signed record of the user's devices (the key log), and reports whether this device is
+// approved in that record.
 func (k *keyring) isIn(ctx context.Context) (in bool, err error) {
 	if err := k.readUsers(ctx, k.user); err != nil {
 		return false, err
@@ -164,7 +165,8 @@ func (c *Client) putPairing(ctx context.Context, p *sealed.Pairing) error {
 	})
 }
 
-// pairing reads the setting that putPairing writes. It treats a malformed value as empty.
+// pairing reads the user setting through which two devices exchange messages during device approval. It treats a
+// malformed value as empty.
 func (c *Client) pairing(ctx context.Context) (p sealed.Pairing, err error) {
 	err = c.transfer(ctx, opPair, func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {

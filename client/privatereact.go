@@ -10,15 +10,17 @@ import (
 	"github.com/chatnode/chatnode/internal/emoji"
 )
 
-// The server counts encrypted reactions by opaque tags. A client finds the emoji for a tag by computing the tags of
-// candidates. It first tries the common emoji with every key, and then all other emoji.
+// The server counts encrypted reactions by opaque tags. To find the emoji for a tag, a client computes the tag of each
+// possible emoji until one matches. The client first tries the common emoji with every conversation key, and then all
+// other emoji.
 const (
 	usualEmoji  = "👍 ❤️ 😂 🎉 🙏 👀 ✅ 🔥 😮 😢 👎 😊 💯 👏 🤔 🚀 😄 🙌 👋 😍"
 	tagKeysMax  = 64
 	noSelectors = "\ufe0e\ufe0f"
 )
 
-// reactionTag is the tag of a reaction to a message.
+// reactionTag identifies an encrypted reaction to a message by its tag, the opaque value that the server sees in place
+// of the emoji.
 type reactionTag struct {
 	message chat.Seq
 	tag     string
@@ -45,7 +47,8 @@ var spellings = sync.OnceValue(func() map[string]string {
 // an emoji that is not in the table, because other clients could not recover such an emoji from its tag.
 func spelling(sign string) string { return spellings()[bare(sign)] }
 
-// emojiOf returns the emoji for each tag, or "" if none matches. The caller must hold r.mu.
+// emojiOf returns the emoji for each tag, or "" if no emoji matches. A tag is the opaque value that the server sees in
+// place of the emoji of an encrypted reaction. The caller must hold r.mu.
 func (r *room) emojiOf(message chat.Seq, tags ...string) []string {
 	found := make([]string, len(tags))
 	var wanted []string

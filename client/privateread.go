@@ -243,7 +243,8 @@ func structureTitle(s *chat.Structure, threadOnly bool) string {
 	return ""
 }
 
-// revealNote decrypts the edit and reactions in a note, and drops an invalid edit. The caller must hold in.mu.
+// revealNote decrypts the edit and reactions in a [chat.Note] (the summary of later changes to one message), and drops
+// an invalid edit. The caller must hold in.mu.
 func (in *reading) revealNote(n *chat.Note) {
 	edit := n.Edit
 	n.Text, n.Preview = "", nil
@@ -270,8 +271,8 @@ func (in *reading) revealNote(n *chat.Note) {
 	n.Own, n.Reactions = emoji[0], counted
 }
 
-// openFeed decrypts the prefetched pages of a feed. It omits a page that fails; [Client.History] reports the
-// error. Without a key store, it omits all pages of private conversations.
+// openFeed decrypts the pages of messages that were prefetched with the user's conversation list. It omits a page that
+// fails; [Client.History] reports the error. Without a key store, it omits all pages of private conversations.
 func (c *Client) openFeed(ctx context.Context, f *wire.Feed) {
 	var kept []wire.FeedPage
 	for _, page := range f.Pages {

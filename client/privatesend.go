@@ -99,8 +99,8 @@ func (c *Client) unsealLocked(o *pending) {
 	c.sealLocked(l)
 }
 
-// unsealed is a copy of a message that is being encrypted. It refers to the outbox by ref, because the pending
-// entry may be recycled in the meantime.
+// unsealed is a copy of a message that is being encrypted. It identifies the queued original by the field `ref`,
+// because the original's memory may be reused during encryption.
 type unsealed struct {
 	ref  uint64
 	text sealed.Text
@@ -160,8 +160,8 @@ func (c *Client) writableOrNew(ctx context.Context, conv chat.ConvID, stale bool
 	return c.writable(ctx, "send", conv, true)
 }
 
-// sealed releases an encrypted message for sending, or fails it with err. It returns false if the key became
-// stale in the meantime.
+// sealed marks an encrypted message as ready to send, or fails the message with err. It returns false if the
+// conversation key became outdated while the message was being encrypted.
 func (c *Client) sealed(l *convOutbox, ref uint64, e envelope, err error) bool {
 	var told finished
 	c.calling.Lock()
@@ -201,8 +201,8 @@ func (r *room) seal(op string, t *sealed.Text) (text string, err error) {
 	return text, err
 }
 
-// membersAmong returns the mentions that refer to members. Any word after an @ is parsed as a mention, so
-// sending the others to the server would leak parts of the plaintext.
+// membersAmong returns the mentions that refer to members. Any word after an @ is parsed as a mention, so sending the
+// non-member mentions to the server would leak parts of the plaintext.
 func (r *room) membersAmong(mentions []chat.UserID) []chat.UserID {
 	if len(mentions) == 0 {
 		return mentions

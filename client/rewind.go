@@ -200,8 +200,8 @@ func namesEntries(req wire.Request) bool {
 	return false
 }
 
-// settle resumes or ends a subscription after its history was compared, and reports the lost entries. s may be
-// nil.
+// settle runs after the server was restored from a backup and the client has compared its history with the server's. It
+// resumes or ends the subscription s, and reports the lost entries. s may be nil.
 func (c *Client) settle(r *RewoundError, s *Subscription, acked []acknowledged) {
 	c.calling.Lock()
 	defer c.calling.Unlock()

@@ -41,8 +41,8 @@ func (c *Client) Search(ctx context.Context, q SearchQuery) (wire.Found, error) 
 	})
 }
 
-// searchService runs a search on the server. It drops hits in private conversations: the server cannot read
-// those, so the hits must be forged.
+// searchService runs a search on the server. It drops results from private (end-to-end encrypted) conversations. The
+// server cannot read those conversations, so any such result must be forged.
 func (c *Client) searchService(ctx context.Context, req *wire.SearchRequest) (wire.Found, error) {
 	r, err := c.do(ctx, req)
 	r.Found.Hits = slices.DeleteFunc(r.Found.Hits, func(h chat.Hit) bool { return chat.IsPrivate(h.Conv) })

@@ -173,7 +173,7 @@ func (u *uploading) run(ctx context.Context) error {
 	return err
 }
 
-// step sends the next chunk, or asks the server for the current offset.
+// step sends the next chunk of the file, or asks the server how many bytes it has already received.
 func (u *uploading) step(ctx context.Context) error {
 	r := request{method: http.MethodPatch, path: filePath(u.Conv, u.ID.String()), header: http.Header{}}
 	from := u.state.Offset

@@ -40,7 +40,8 @@ func (c *Client) write(cn *conn) {
 	}
 }
 
-// writeFrame completes and writes the JSON array in buf. A single object is written without brackets.
+// writeFrame closes the JSON array in buf and sends it as one WebSocket frame. A single object is written without
+// brackets.
 func (cn *conn) writeFrame(buf []byte, objects int) error {
 	if objects == 1 {
 		buf = buf[1:]
@@ -55,11 +56,11 @@ func (cn *conn) writeFrame(buf []byte, objects int) error {
 // result is enough for the largest such request (100 users and a title).
 const callBytes = 2 << 10
 
-// frameSlack is the maximum size of a send object, excluding its text.
+// frameSlack is the maximum size in bytes of the JSON object of a send request, excluding the message text.
 const frameSlack = 1024
 
-// fill moves writable requests and messages into the pending frame, and wakes the writer. The caller must hold
-// c.mu.
+// fill moves the requests and messages that are ready to send into the next outgoing frame, and wakes the goroutine
+// that writes frames. The caller must hold c.mu.
 func (c *Client) fill() {
 	cn := c.conn
 	if cn == nil {
@@ -76,7 +77,8 @@ func (c *Client) fill() {
 	}
 }
 
-// fillPending is like fill, but does not wake the writer.
+// fillPending moves the requests and messages that are ready to send into the next outgoing frame. Unlike the method
+// fill, it does not wake the goroutine that writes frames.
 func (c *Client) fillPending(cn *conn) {
 	if c.conn != cn {
 		return
@@ -126,7 +128,8 @@ func longBytes(req wire.Request) int {
 	return 0
 }
 
-// fillConv adds the writable messages of one conversation to the frame. It returns false if the frame is full.
+// fillConv adds one conversation's messages that are ready to send to the next outgoing frame. It returns false if the
+// frame is full.
 func (c *Client) fillConv(cn *conn, l *convOutbox) bool {
 	for c.box.writable(l) {
 		if !c.roomFor(cn, l.unsent.bytes()) {

@@ -38,8 +38,8 @@ func (f *clearFile) log(user chat.UserID) *sealed.UserLog {
 	return f.users[user]
 }
 
-// conversation starts a new section of the file. The users' key logs come first, and the exported conversation
-// comes last.
+// conversation starts a new section of the file. The users' key logs (the signed records of their devices and keys)
+// come first, and the exported conversation comes last.
 func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 	ofUser := chat.KeyLogUser(t.Conv) != "" && t.Conv > f.tree.Conv && f.keys.Seen() == 0
 	if f.running || f.tree.Conv == f.Conv || t.Conv != f.Conv && !ofUser {
@@ -149,7 +149,7 @@ func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 
 var errChanged = errors.New("the line is malformed or was modified")
 
-// verify checks a line other than the header and the end line.
+// verify checks one line of an export file. It is not used for the file's first line (the header) or last line.
 func (f *clearFile) verify(b []byte, l *anyLine) error {
 	var more struct {
 		From      chat.Seq `json:"from"`
@@ -193,7 +193,7 @@ func (f *clearFile) verifyEntry(l *anyLine, disclosed string) ([]byte, error) {
 	return f.entry(&e, disclosed)
 }
 
-// whole returns an error if the file would be incomplete if it ended here.
+// whole returns an error unless the lines processed so far form a complete export.
 func (f *clearFile) whole() error {
 	if f.running || f.tree.Conv != f.Conv {
 		return errors.New("the file is incomplete: the conversation, or the proof of its last entries, is missing")

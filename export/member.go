@@ -82,7 +82,7 @@ func (m *Member) Private(ctx context.Context, to io.Writer, conv chat.ConvID, en
 	return w.end()
 }
 
-// put writes a line, or records err if the line failed validation.
+// put writes a line to the export file, or records err if the line failed validation.
 func (w *clearWriter) put(line []byte, err error) {
 	if err != nil && w.err == nil {
 		w.err = chat.E(op, chat.Corrupt, "cannot export because the data from the server failed verification: "+err.Error(), nil)
@@ -90,7 +90,7 @@ func (w *clearWriter) put(line []byte, err error) {
 	w.write(line)
 }
 
-// users writes the key log of every user who appears in the given key entries.
+// users writes the key log (the signed record of devices and keys) of every user who appears in the given entries.
 func (w *clearWriter) users(ctx context.Context, keys []chat.Entry) error {
 	named := make(map[chat.UserID]bool)
 	for i := range keys {

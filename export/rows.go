@@ -19,7 +19,7 @@ type row struct {
 
 type object = map[string]any
 
-// rowList collects rows.
+// rowList collects the records of a user's account data for an export.
 type rowList []row
 
 func (l *rowList) add(kind string, value any) { *l = append(*l, row{typeRow, kind, value}) }

@@ -102,7 +102,7 @@ func NewConv(id chat.ConvID) *Conv {
 // Seen returns the sequence number of the last entry passed to [Conv.Add].
 func (c *Conv) Seen() chat.Seq { return c.seen }
 
-// Number returns the number of valid statements.
+// Number returns the number of valid signed statements in the log.
 func (c *Conv) Number() uint32 { return uint32(len(c.keys)) }
 
 // State returns the hash of the valid statement with the given number, counting from 1. The hash covers all
@@ -198,7 +198,8 @@ func (c *Conv) list(e *chat.Entry) {
 	}
 }
 
-// stand applies one item of a valid statement. An item sets or removes one member.
+// stand applies one membership change from a valid signed statement. The change sets a member's role or removes the
+// member.
 func (c *Conv) stand(k *convKey, it item, logs Logs) {
 	m := c.members[it.User]
 	next := standing{from: k.seq, role: it.role, number: max(it.Number, m.now().number)}

@@ -50,8 +50,8 @@ func (k *convKey) learn(s *secret) bool {
 
 func (k *convKey) linked() (known bool, older []*convKey) { return k.secret != nil, k.reaches }
 
-// linkable returns the keys that a new key may link to. These are the keys that every current member is entitled to
-// have.
+// linkable returns the older keys that may be encrypted with a new key, which makes them available to everyone who has
+// the new key. These are the keys that every current member is entitled to have.
 func (c *Conv) linkable() []*convKey {
 	for i, k := range slices.Backward(c.keys) {
 		if k.brings && c.policy == chat.FromJoin {
@@ -64,7 +64,7 @@ func (c *Conv) linkable() []*convKey {
 // Need is the reason why a new conversation key must be created before the next message is sent.
 type Need uint8
 
-// Results of [Conv.Due].
+// Results of [Conv.Due], which reports whether a new conversation key is needed before sending.
 const (
 	NoNeed     Need = iota // the current key can be used
 	Closed                 // a member has left, or the latest statement is invalid
@@ -218,7 +218,7 @@ func (c *Conv) founders(self chat.UserID, others []chat.Change) (all []chat.Chan
 	return append(all, chat.Change{User: self, Role: chat.Owner})
 }
 
-// plan returns the member items of the next statement, by user.
+// plan returns the membership changes that the conversation's next signed statement will contain, indexed by user.
 func (c *Conv) plan(self chat.UserID, logs Logs, p Plan) (map[chat.UserID]item, error) {
 	items := make(map[chat.UserID]item)
 	for user, m := range c.members {

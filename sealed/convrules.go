@@ -128,7 +128,8 @@ func judgePins(items []item, logs Logs) error {
 	return nil
 }
 
-// judgeStaying validates an item for a user who is a member both before and after the statement.
+// judgeStaying validates the part of a signed membership change that concerns a user who is a member both before and
+// after the change.
 func (c *Conv) judgeStaying(sender chat.UserID, it item, logs Logs) error {
 	was := c.members[it.User].role()
 	if it.role == chat.NoRole || was == chat.NoRole {
@@ -146,8 +147,8 @@ func (c *Conv) judgeStaying(sender chat.UserID, it item, logs Logs) error {
 	return nil
 }
 
-// letsBack reports whether an item readmits a member, by referring to a key log state from after the member's key
-// reset.
+// letsBack reports whether a membership change readmits a member who has reset their encryption keys. The change does
+// so if it refers to a state of the member's key log (the signed record of devices and keys) from after the reset.
 func (c *Conv) letsBack(it item, logs Logs) bool {
 	m := c.members[it.User]
 	if it.role == chat.NoRole || m.role() == chat.NoRole {
@@ -178,8 +179,8 @@ func (c *Conv) roleOnReturn(sender, user chat.UserID) chat.Role {
 	return min(was, chat.Writer)
 }
 
-// acting returns a member's effective role. If the conversation has no owner, the member returned by the method heir
-// acts as the owner.
+// acting returns a member's effective role. If the conversation has no owner, the longest-standing member among those
+// with the highest role acts as the owner.
 func (c *Conv) acting(user chat.UserID) chat.Role {
 	role := c.members[user].role()
 	if role != chat.NoRole && role != chat.Owner && c.heir() == user {

@@ -27,7 +27,7 @@ func ParseDeviceID(s string) (id DeviceID, ok bool) {
 	return DeviceID(b), true
 }
 
-// Card kinds: a device or a recovery code.
+// A [Card] holds the public keys of either a device or a recovery code. These values tell the two apart.
 const (
 	kindDevice = 1
 	kindCode   = 2

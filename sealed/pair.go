@@ -34,14 +34,16 @@ type Guest struct {
 	random *secret // nil after it has been revealed
 }
 
-// NewGuest starts an approval attempt for the device with the given card, and returns the first message.
+// NewGuest starts an approval attempt for the new device whose public keys are given, and returns the first message to
+// send to the approving device.
 func NewGuest(card Card) (*Guest, Pairing) {
 	g := &Guest{card: card.append(nil), random: newSecret()}
 	return g, Pairing{Card: encode(g.card), Commit: commitment(g.card, g.random[:])}
 }
 
-// Reveal processes the host's message, and returns the third message and the code to show to the user. It
-// succeeds only once, because an attacker who knew the guest's random number could choose the code.
+// Reveal processes the approving device's message, and returns the third message of the approval protocol and the code
+// to show to the user. It succeeds only once, because an attacker who knew the new device's random number could choose
+// the code.
 func (g *Guest) Reveal(second Pairing) (third Pairing, code string, err error) {
 	old, ok := decode(second.Old)
 	if !ok || len(old) != len(secret{}) || g.random == nil {
@@ -59,7 +61,8 @@ type Host struct {
 	random *secret // nil after a code has been tried
 }
 
-// NewHost processes the guest's first message and returns the second message.
+// NewHost starts the approving device's side of a device approval. It processes the new device's first message and
+// returns the response.
 func NewHost(first Pairing) (*Host, Pairing, error) {
 	b, ok := decode(first.Card)
 	h, r := &Host{commit: first.Commit, random: newSecret()}, reader{rest: b, bad: !ok}
@@ -73,8 +76,9 @@ func NewHost(first Pairing) (*Host, Pairing, error) {
 // Name returns the name of the new device. The name is not authenticated until [Host.Accept] succeeds.
 func (h *Host) Name() string { return nameOf(h.card.name[:nameBytes]) }
 
-// Accept checks the guest's third message and the code that the user typed, and returns the card to add with
-// [UserLog.Change]. It returns [ErrCode] if the code is wrong. Only the first call can succeed.
+// Accept checks the new device's final message and the code that the user typed. It returns the new device's public
+// keys, which the caller adds with [UserLog.Change]. It returns [ErrCode] if the code is wrong. Only the first call can
+// succeed.
 func (h *Host) Accept(third Pairing, code string) (Card, error) {
 	own := h.random
 	h.random = nil

@@ -99,8 +99,9 @@ func (p place) box(s *secret, public [32]byte) string {
 	return encode(must(hpke.Seal(to, hpke.HKDFSHA256(), hpke.AES256GCM(), p.label("box"), s[:])))
 }
 
-// unbox unwraps a secret, and returns nil if decryption fails. Anyone can create a wrapped key that decrypts, so
-// the caller must check the result (invariant S3).
+// unbox unwraps a secret, and returns nil if decryption fails. Anyone can create a wrapped key that decrypts, so the
+// caller must check the result against the signed check value or public key (invariant S3 in the package
+// documentation).
 func (p place) unbox(box string, k *ecdh.PrivateKey) *secret {
 	b, ok := decode(box)
 	if !ok {
@@ -141,8 +142,8 @@ func among(small []string, point [32]byte) bool {
 // members from creating the next key.
 func usableBoxKey(public [32]byte) bool { return !among(smallX25519, public) }
 
-// verify checks an Ed25519 signature and rejects points of small order. With such a key, one signature is valid
-// for every message, and libraries disagree on whether to accept it.
+// verify checks an Ed25519 signature and rejects points of small order. If a public key is a point of small order, one
+// signature is valid for every message, and libraries disagree on whether to accept it.
 func verify(public [32]byte, message []byte, signature *[64]byte) bool {
 	return !among(smallEd25519, public) && !among(smallEd25519, [32]byte(signature[:32])) && ed25519.Verify(public[:], message, signature[:])
 }

@@ -8,7 +8,8 @@ import (
 
 const form = 1 // format version: the first byte of every statement and encrypted message
 
-// statement is a signed entry in a key log or a private conversation.
+// statement is a signed log entry that changes a user's devices, a private conversation's members, or an encryption
+// key.
 type statement struct {
 	place
 	user      chat.UserID
@@ -60,10 +61,10 @@ type Proposal struct {
 	State  chat.Hash // the log's state after the statement
 }
 
-// Kind is the type of a statement in a user's key log.
+// Kind is the type of a statement in a user's key log, which is the signed record of the user's devices and keys.
 type Kind uint8
 
-// Statement kinds in a user's key log.
+// The kinds of statement in a user's key log, which is the signed record of the user's devices and keys.
 const (
 	Begin  Kind = 1 // adds the user's first device
 	Change Kind = 2 // adds or removes devices, or rotates the user's key
@@ -72,7 +73,7 @@ const (
 	Deny   Kind = 5 // a device from before a key reset disputes the reset
 )
 
-// userBody is the body of a statement in a user's key log.
+// userBody is the content of a signed statement that changes a user's devices or keys.
 type userBody struct {
 	kind   Kind
 	cards  []Card
@@ -124,14 +125,16 @@ func parseUserBody(b []byte) (*userBody, bool) {
 	return u, r.done()
 }
 
-// Pin refers to one state of a user's key log.
+// Pin refers to one point in the history of a user's key log, which is the signed record of the user's devices and
+// keys.
 type Pin struct {
 	User   chat.UserID // the owner of the key log
 	Number uint32      // the number of valid statements in the log at that point
 	State  chat.Hash   // the hash of the last of those statements
 }
 
-// item sets one member's role and pinned key log state. An item with NoRole removes the member and has no state.
+// item is one membership change in a signed statement. It sets a member's role, and refers to one state of the member's
+// key log (the signed record of devices and keys). An item with NoRole removes the member and refers to no state.
 type item struct {
 	Pin
 	role chat.Role
@@ -142,7 +145,7 @@ type convLink struct {
 	link
 }
 
-// convBody is the body of a statement in a conversation.
+// convBody is the content of a signed statement that changes a private conversation's key, members or title.
 type convBody struct {
 	check  [32]byte
 	policy chat.HistoryPolicy

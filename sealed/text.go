@@ -27,7 +27,7 @@ type Text struct {
 	Content
 }
 
-// head returns the associated data that binds a message to its key, type, target, sender, device and ID.
+// head returns the AES-GCM associated data that binds a message to its key, type, target, sender, device and ID.
 func (t *Text) head(k *convKey, sender chat.UserID, device DeviceID) []byte {
 	b := append(append([]byte("chatnode text 1"), k.state[:]...), byte(t.Type))
 	return append(append(str8(u64(b, t.Target), sender), device[:]...), t.ID[:]...)
@@ -129,7 +129,8 @@ func (c *Conv) open(e *chat.Entry, logs Logs, reveal func(k *convKey, sealed, he
 	return t, nil
 }
 
-// split parses an entry's text into its reaction tag, key reference and binary payload.
+// split parses the text of an encrypted entry into three parts: the opaque tag by which the server counts reactions,
+// the reference to the encryption key, and the binary payload.
 func split(e *chat.Entry) (tag, key string, r *reader) {
 	text := e.Body.Text
 	if e.Type == chat.React {
@@ -158,8 +159,8 @@ func (t *Text) read(head, inner []byte) (message []byte, signature [64]byte, ok 
 
 var withoutSelectors = strings.NewReplacer("\ufe0e", "", "\ufe0f", "")
 
-// tagger returns a function that computes the tag of an emoji for one message. The server counts reactions by
-// tag. An empty emoji, which removes a reaction, has no tag.
+// tagger returns a function that computes the tag of an emoji for one message. A tag is an opaque value that lets the
+// server count equal reactions without learning the emoji. An empty emoji, which removes a reaction, has no tag.
 func (k *convKey) tagger(message chat.Seq) func(emoji string) string {
 	key := k.derive(k.secret, "tag")
 	mac := hmac.New(sha256.New, key[:])
@@ -173,9 +174,9 @@ func (k *convKey) tagger(message chat.Seq) func(emoji string) string {
 	}
 }
 
-// Taggers yields one function for each known key that may have been used for reactions to the given message, oldest
-// key first. Each function returns the reaction tag of an emoji under its key. To find the emoji of a tag, try the
-// candidates with each function.
+// Taggers yields one function for each known key that may have been used for reactions to the given message, oldest key
+// first. Each function returns an emoji's tag under that key. A tag is the opaque value that the server sees in place
+// of the emoji. To find the emoji for a tag, call each function with every possible emoji until the result matches.
 func (c *Conv) Taggers(message chat.Seq) iter.Seq[func(emoji string) string] {
 	return func(yield func(func(string) string) bool) {
 		after, _ := c.findKey(message)

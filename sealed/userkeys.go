@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Unlock decrypts the user keys that are wrapped for d, and the older keys that they link to. Call it again
-// after adding entries.
+// Unlock decrypts the user keys that were encrypted for the device d, and then the older keys that those keys can
+// decrypt. Call it again after adding entries.
 func (l *UserLog) Unlock(d *Device) {
 	for i := range slices.Backward(l.steps) {
 		s := &l.steps[i]
@@ -67,7 +67,8 @@ func (l *UserLog) Change(d *Device, cards []Card, gone []DeviceID) (Proposal, er
 	return l.propose(d, &userBody{kind: Change, cards: slices.Clone(cards), gone: gone}, len(gone) > 0 || !l.Unlocked())
 }
 
-// Rotate returns a statement, signed by d, that only rotates the user's key.
+// Rotate returns a statement, signed by d, that replaces the encryption key shared by the user's devices, without
+// adding or removing a device.
 func (l *UserLog) Rotate(d *Device) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Change}, true)
 }
@@ -83,7 +84,8 @@ func (l *UserLog) Deny(d *Device) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Deny}, false)
 }
 
-// propose completes and signs a statement, and checks that it will be valid.
+// propose completes and signs a change to the user's devices or keys, and checks that clients will accept the change as
+// valid.
 func (l *UserLog) propose(d *Device, body *userBody, rotate bool) (Proposal, error) {
 	at, fresh := l.next(), body.kind == Begin || body.kind == Anew
 	if !fresh && l.Number() == 0 {
@@ -125,7 +127,7 @@ func (l *UserLog) propose(d *Device, body *userBody, rotate bool) (Proposal, err
 
 func (k *userKey) linked() (known bool, older []*userKey) { return k.secret != nil, k.reaches }
 
-// linker is a user key or conversation key that can link to older keys.
+// linker is a user key or conversation key that can carry links. A link is an older key encrypted with the newer key.
 type linker[K any] interface {
 	comparable
 	linked() (known bool, older []K)

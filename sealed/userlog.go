@@ -7,7 +7,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Limits on a user's key log.
+// Limits on a user's key log, which is the signed record of the user's devices and keys.
 const (
 	DevicesMax = 32 // maximum number of active devices
 	CodesMax   = 2  // maximum number of active recovery codes
@@ -68,7 +68,7 @@ func NewUserLog(user chat.UserID) *UserLog {
 // Seen returns the sequence number of the last entry passed to [UserLog.Add].
 func (l *UserLog) Seen() chat.Seq { return l.seen }
 
-// Number returns the number of valid statements. It is 0 if the user has no keys.
+// Number returns the number of valid signed statements in the log. It is 0 if the user has no keys.
 func (l *UserLog) Number() uint32 { return uint32(len(l.steps)) }
 
 // State returns the hash of the latest valid statement, which covers all earlier statements.
@@ -83,7 +83,7 @@ func (l *UserLog) StateAt(number uint32) chat.Hash {
 	return l.pin(number).State
 }
 
-// Has reports whether p is the current state or an earlier state of this log.
+// Has reports whether p refers to the current state or an earlier state of this log.
 func (l *UserLog) Has(p Pin) bool { return p.Number <= l.Number() && l.pin(p.Number) == p }
 
 // Denied reports whether a device from before the latest key reset has disputed that reset.
@@ -102,8 +102,8 @@ func (l *UserLog) newest() *step { return l.at(l.Number()) }
 
 func (l *UserLog) next() place { return place{chat.KeyLogID(l.user), l.State()} }
 
-// endOfLife returns the number of the last statement before the key reset that follows the given statement, or
-// the latest number if no reset follows.
+// endOfLife finds the user's first key reset after the given statement, and returns the number of the statement just
+// before that reset. If no reset follows, it returns the number of the latest statement.
 func (l *UserLog) endOfLife(number uint32) uint32 {
 	for number < l.Number() && l.at(number+1).life == l.at(number).life {
 		number++
@@ -111,8 +111,8 @@ func (l *UserLog) endOfLife(number uint32) uint32 {
 	return number
 }
 
-// since returns a device's card if the device was active at the given statement or was added later in the same
-// generation. Otherwise it returns nil.
+// since returns a device's card if the device was active at the given statement or was added later but before the
+// user's next key reset. Otherwise it returns nil.
 func (l *UserLog) since(number uint32, id DeviceID) *held {
 	h := l.cards[id]
 	if h == nil || l.at(h.came).life != l.at(number).life || h.went != 0 && h.went <= number {
@@ -135,7 +135,8 @@ func (l *UserLog) Went(id DeviceID) uint32 {
 	return 0
 }
 
-// Replaced reports whether the device was active until a key reset replaced it.
+// Replaced reports whether the device was active until the user reset their encryption keys, which replaces all
+// devices.
 func (l *UserLog) Replaced(id DeviceID) bool { return l.cards[id] != nil && !l.Gone(id) && !l.In(id) }
 
 // Successor returns the latest ID of a device, following all of its key renewals. It returns id if the device is

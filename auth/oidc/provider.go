@@ -39,7 +39,7 @@ const (
 	discoverAgain  = 2 * time.Second // the delay after a failed discovery request
 )
 
-// Issuers that deviate from the standard.
+// Issuer names of identity providers that deviate from the OpenID Connect standard.
 const (
 	Google = "https://accounts.google.com"
 	Apple  = "https://appleid.apple.com"

@@ -120,7 +120,7 @@ func (e exif) entries(directory uint64) (all [][]byte) {
 	return all
 }
 
-// find returns an entry of the first directory, or nil.
+// find returns the entry with the given tag from the first Exif directory, or nil if there is none.
 func (e exif) find(tag uint16) []byte {
 	if len(e) < 8 {
 		return nil

@@ -150,7 +150,8 @@ func (a *app) verifyBackups(ctx context.Context, place *backup.Repository, f *ba
 	return err
 }
 
-// rehearse restores the latest state into a temporary directory, checks it, and records the result in v.
+// rehearse tests a backup: it restores the backup's latest state into a temporary directory, checks it, and records the
+// result in v.
 func rehearse(ctx context.Context, place *backup.Repository, v *verifiedBackups) (err error) {
 	point, err := place.Point(ctx, time.Time{})
 	if err != nil {

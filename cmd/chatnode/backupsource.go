@@ -121,8 +121,8 @@ func (s *backupSource) ask(request func(c *caller, cluster string) error) (err e
 	return err
 }
 
-// olderNode returns the error for a node that does not support a route. The error is retryable unless that node is the
-// only one.
+// olderNode returns the error for a node that does not support a route. The error is retryable on another node, unless
+// that node is the only one.
 func olderNode(base string, alone bool, err error) error {
 	code := chat.Busy
 	if alone {

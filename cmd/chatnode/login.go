@@ -113,7 +113,7 @@ func (a *app) signIn(cmd *cobra.Command, path, user string, body map[string]stri
 	return a.begin(cmd, base, path, body)
 }
 
-// begin requests a new session and saves it.
+// begin signs in to the server and saves the new session.
 func (a *app) begin(cmd *cobra.Command, base, path string, body map[string]string) error {
 	// A registration or link can be used only once, so first check that the session can be saved.
 	if err := a.keepSession("", client.Grant{}); err != nil {

@@ -143,8 +143,8 @@ func mayCreate(ctx context.Context, c *client.Client, conv chat.ConvID) (bool, e
 	return true, nil
 }
 
-// refuseMistaken prevents sending plaintext when the user probably forgot --private. The extra request is made only if
-// this machine has device keys.
+// refuseMistaken prevents sending plaintext when the user probably forgot --private. This check needs a request to the
+// server, so it runs only if this machine has end-to-end encryption keys.
 func (a *app) refuseMistaken(cmd *cobra.Command, c *client.Client, conv chat.ConvID) error {
 	if conv == "" || chat.IsPrivate(conv) || !a.ownDir(cmd, c).isDevice() {
 		return nil
@@ -270,7 +270,7 @@ func describePrivacy(p *client.Privacy, archive, me chat.UserID) []string {
 	return notes
 }
 
-// letIn runs /letin.
+// letIn runs the slash command /letin, which readmits a user to a private conversation.
 func (c *commands) letIn(ctx context.Context, conv chat.ConvID, users []string) (string, error) {
 	if len(users) != 1 {
 		return "", errNobody
@@ -290,7 +290,7 @@ func (c *commands) letIn(ctx context.Context, conv chat.ConvID, users []string) 
 	return string(user) + " can now read this conversation", nil
 }
 
-// privacy runs /private.
+// privacy runs the slash command /private, which shows who can read a private conversation.
 func (c *commands) privacy(ctx context.Context, conv chat.ConvID) (string, error) {
 	if !chat.IsPrivate(conv) {
 		return "This conversation is not end-to-end encrypted, so the server's operator can read it.", nil

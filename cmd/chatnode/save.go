@@ -92,7 +92,8 @@ func hashOfFile(root *os.Root, name string) string {
 	return hex.EncodeToString(sum.Sum(nil))
 }
 
-// reserveName creates an empty file under the first candidate file name that is not in use.
+// reserveName creates an empty file under the wanted name or, if that name is in use, under the first unused variant of
+// it.
 func reserveName(root *os.Root, wanted string) (string, error) {
 	for n := 1; n <= namesakesMax; n++ {
 		name := localName(wanted, n)

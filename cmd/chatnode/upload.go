@@ -91,8 +91,9 @@ func (s *fileSender) fingerprint(m *client.Message) (string, error) {
 	return fmt.Sprintf("%x", sum.Sum(nil)[:16]), nil
 }
 
-// resumableID returns the message ID stored by an earlier run with the same fingerprint, or stores and returns a new
-// one. The result `record` is the path of the file that holds the ID, or "" if the ID could not be stored.
+// resumableID returns the message ID stored by an earlier execution of the same command with the same files, or stores
+// and returns a new one. The result `record` is the path of the file that holds the ID, or "" if the ID could not be
+// stored.
 func (a *app) resumableID(command string) (id chat.ClientID, record string) {
 	id = client.NewID()
 	if a.configDir() == "" {

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// row is a conversation in the list.
+// row is one conversation in the terminal client's conversation list.
 type row struct {
 	conv         chat.ConvID
 	to           chat.UserID // set for a user search result, whose direct conversation may not exist yet

@@ -24,7 +24,7 @@ const entriesKept = 2000
 // name heading.
 const sameBlock = 5 * time.Minute
 
-// talk is the open conversation.
+// talk holds the state of the conversation that is currently shown on the screen.
 type talk struct {
 	conv    chat.ConvID
 	to      chat.UserID // the recipient, if the direct conversation may not exist yet
@@ -215,7 +215,7 @@ var (
 	urgent = lipgloss.NewStyle().Foreground(lipgloss.Red)
 )
 
-// drawing collects the lines of a conversation.
+// drawing collects the screen lines of a conversation while the conversation is being rendered.
 type drawing struct {
 	talk  *talk
 	width int
