@@ -28,7 +28,7 @@ var (
 	errUser   = errors.New("the sub claim is not a valid user ID (" + chat.UserIDRule + ")")
 	errIssuer = errors.New("the iss claim is not a string")
 	errDevice = errors.New("the dev claim is not a valid device ID (1 to 64 characters from A-Z a-z 0-9 - _ . : @ ~ +)")
-	errCrit   = errors.New("the crit header lists an unsupported extension")
+	errCrit   = errors.New("the token's crit (critical) header lists an unsupported JWT extension")
 	errDate   = errors.New("the exp, nbf or iat claim is not a number of seconds")
 	errAud    = errors.New("the aud claim is neither a string nor an array of strings")
 )

@@ -33,7 +33,7 @@ var (
 	errKey        = errors.New("the issuer has no key that matches the token's key ID and algorithm")
 	errKind       = errors.New("the typ header shows that the token is not an access token or ID token")
 	errNoAudience = errors.New("the token's issuer has no audience in auth.issuers, so that issuer works for single sign-on but not for bearer tokens")
-	errUnverified = errors.New("the email_verified claim is not true")
+	errUnverified = errors.New("the token's email address is unverified (the email_verified claim is not true)")
 )
 
 // Verify implements [Scheme].

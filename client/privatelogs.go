@@ -137,7 +137,7 @@ func (k *keyring) readUsers(ctx context.Context, users ...chat.UserID) error {
 
 func (k *keyring) skipped(conv chat.ConvID, seq chat.Seq, why error) {
 	if why != nil {
-		k.c.log.Warn("skipping an invalid statement in a key log", "conv", conv, "seq", seq, "err", why)
+		k.c.log.Warn("skipping an invalid entry in the signed record of encryption keys, devices and members", "conv", conv, "seq", seq, "err", why)
 	}
 }
 
@@ -271,7 +271,7 @@ func (k *keyring) saveKnown(grown bool) error {
 		err = k.c.cfg.Keys.Put(knownName, b)
 	}
 	if err != nil { // the states only help to detect rollbacks, so a full disk should not block messaging
-		k.c.log.Warn("failed to save the latest key log states in the key store", "err", err)
+		k.c.log.Warn("failed to save the latest known device and key changes in the key store; a server rollback may go undetected", "err", err)
 	}
 	return nil
 }

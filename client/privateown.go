@@ -130,7 +130,7 @@ func (k *keyring) prepare(ctx context.Context, now bool) error {
 		return sealed.Proposal{}, nil
 	})
 	if code := chat.CodeOf(err); !first && (code == chat.RateLimited || code == chat.TooLarge || code == chat.Forbidden) {
-		k.c.log.Warn("failed to renew this device's keys", "err", err)
+		k.c.log.Warn("failed to renew this device's end-to-end encryption keys", "err", err)
 	} else if err != nil {
 		return err
 	}

@@ -147,7 +147,7 @@ func (f *clearFile) entry(e *chat.Entry, disclosed string) ([]byte, error) {
 	return append(append(open, ','), more[1:]...), nil
 }
 
-var errChanged = errors.New("the line is malformed or was modified")
+var errChanged = errors.New("this line of the export file is malformed or was modified")
 
 // verify checks one line of an export file. It is not used for the file's first line (the header) or last line.
 func (f *clearFile) verify(b []byte, l *anyLine) error {

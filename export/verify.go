@@ -131,7 +131,7 @@ func (v *verifier) header(b []byte) error {
 	case v.Format == clearVersion && chat.IsPrivate(v.Conv) && chat.ValidConvID(v.Conv) && v.User == "" && bytes.Equal(b, line(v.Header)):
 		v.clear = newClearFile(&v.Summary)
 	case v.Format != version || v.By != "" || (v.Conv == "") == (v.User == "") || !bytes.Equal(b, line(v.Header)):
-		return errors.New("the header is malformed or was modified")
+		return errors.New("the header line of the export file is malformed or was modified")
 	}
 	return nil
 }
@@ -185,7 +185,7 @@ func parseEntry(conv chat.ConvID, l *anyLine) (e chat.Entry, proof []chat.Hash, 
 		return e, nil, err
 	}
 	if len(frame.Entries) != 1 {
-		return e, nil, errors.New("the line does not contain exactly one entry")
+		return e, nil, errors.New("this line of the export file must contain exactly one conversation entry")
 	}
 	proof, err = parseHashes(l.Proof)
 	return frame.Entries[0], proof, err

@@ -42,7 +42,7 @@ func (h *Header) Check() error {
 
 // checkChange validates the header of a request that appends an entry to a conversation.
 func (h *Header) checkChange() error {
-	return cmp.Or(require(!h.ID.IsZero(), "id must be a UUID"), h.Check())
+	return cmp.Or(require(!h.ID.IsZero(), "the id field must be a UUID"), h.Check())
 }
 
 // checkAct validates a request that acts on an existing message.
@@ -86,7 +86,7 @@ func (v *HelloRequest) Check() error {
 // Check implements [Request].
 func (v *CreateRequest) Check() error {
 	if v.ID.IsZero() {
-		return invalid("id must be a UUID")
+		return invalid("the id field must be a UUID")
 	}
 	if v.Kind == 0 {
 		return invalid("kind must be direct, group or channel")
@@ -111,7 +111,7 @@ func (v *CreateRequest) Check() error {
 	}
 	for _, c := range v.Members {
 		if !chat.ValidUserID(string(c.User)) || c.Role == chat.NoRole {
-			return invalid("each item of members requires a role and a user ID of " + chat.UserIDRule)
+			return invalid("each item in the members list requires a role and a user ID of " + chat.UserIDRule)
 		}
 	}
 	return nil
@@ -121,9 +121,9 @@ func (v *CreateRequest) Check() error {
 func (v *SendRequest) Check() error {
 	switch {
 	case v.ID.IsZero():
-		return invalid("id must be a UUID")
+		return invalid("the id field must be a UUID")
 	case (v.Conv == "") == (v.To == ""):
-		return invalid("specify exactly one of conv and to")
+		return invalid("specify exactly one of the fields conv (a conversation ID) and to (a user ID)")
 	case v.To != "" && !chat.ValidUserID(string(v.To)):
 		return invalid("the to field must be a user ID of " + chat.UserIDRule)
 	case v.Conv != "" && !chat.ValidConvID(v.Conv):
@@ -135,7 +135,7 @@ func (v *SendRequest) Check() error {
 	case v.ThreadOnly && v.Target == 0:
 		return invalid("the only field (thread-only reply) requires the target field, which identifies the message to reply to")
 	case !v.Everyone.Valid():
-		return invalid("the everyone field must be all or here")
+		return invalid("the everyone field must be all (for an @all mention) or here (for @here)")
 	case len(v.ContentType) > chat.ContentTypeMax:
 		return tooLarge("content_type must be at most %d bytes long", chat.ContentTypeMax)
 	}
@@ -199,12 +199,12 @@ func (v *FeedRequest) Check() error {
 // Check implements [Request].
 func (v *MarkRequest) Check() error {
 	if len(v.Marks) == 0 {
-		return invalid("marks must contain 1 to 100 items")
+		return invalid("the marks field must contain 1 to 100 read positions")
 	}
 	for i := range v.Marks {
 		m := &v.Marks[i]
 		if !chat.ValidConvID(string(m.Conv)) {
-			return invalid("each item of marks requires a valid conversation ID in conv")
+			return invalid("each item in the marks list requires a valid conversation ID in its conv field")
 		}
 		if m.Read == 0 && m.Delivered == 0 {
 			return invalid("each item of marks requires a sequence number of 1 or more in its read or delivered field")
@@ -316,7 +316,7 @@ func (v *WatchRequest) Check() error {
 	}
 	for _, u := range v.Users {
 		if !chat.ValidUserID(string(u)) {
-			return invalid("each item of users must be a user ID of " + chat.UserIDRule)
+			return invalid("each item in the users list must be a user ID of " + chat.UserIDRule)
 		}
 	}
 	return nil

@@ -94,9 +94,9 @@ func (p *Provider) VerifyLogout(token string, now time.Time) (Claims, error) {
 	switch _, isLogout := events[logoutEvent]; {
 	case err != nil:
 	case !isLogout, c["nonce"] != nil:
-		err = errors.New("the token lacks the back-channel logout event or contains a nonce")
+		err = errors.New("the token lacks the back-channel logout event, or contains a nonce, which logout tokens must not have")
 	case c.Text("sub") == "" && c.Text("sid") == "":
-		err = errors.New("the token has neither a sub nor a sid claim")
+		err = errors.New("the token has neither a sub (user) nor a sid (session) claim")
 	default:
 		return c, nil
 	}

@@ -131,7 +131,7 @@ func olderNode(base string, alone bool, err error) error {
 	return chat.Plain("backup", code, "the node at "+base+" runs a version that is too old for this operation: use --addr to select an upgraded node", err)
 }
 
-var errStoodStill = errors.New("the backup received no data for one minute from the node")
+var errStoodStill = errors.New("the node sent no backup data for one minute")
 
 // stream copies the response body of a GET request into the writer. It has no overall deadline, but fails if no data
 // arrives for [admin.BackupStill].

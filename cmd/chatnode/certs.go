@@ -79,13 +79,13 @@ func (a *app) awaitCerts(ctx context.Context, c *caller, version uint64, until t
 	for {
 		var now admin.Certificates
 		if err := c.poll(ctx, certsPath, &now); err != nil {
-			return fmt.Errorf("%w; the change continues in the background: run chatnode certs to see its progress", err)
+			return fmt.Errorf("%w; the certificate change continues in the background: run chatnode certs to see its progress", err)
 		}
 		if now.Version >= version && now.State == admin.PeerTLSOn && len(now.WaitsFor) == 0 {
 			return a.printf("%s\n", certsText(now))
 		}
 		if time.Now().After(until) || !mono.Sleep(ctx, certsPoll) {
-			return fmt.Errorf("%s; the change continues automatically once these nodes are running or removed", certsText(now))
+			return fmt.Errorf("%s; the certificate change continues automatically once these nodes are running or removed", certsText(now))
 		}
 	}
 }

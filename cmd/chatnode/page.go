@@ -91,7 +91,7 @@ func (a *app) servePage(ctx context.Context, base string, port int) error {
 // expose one server's session to another server.
 func (a *app) claimPort(port int, base string) error {
 	if a.configDir() == "" {
-		return errors.New("cannot save the local port assignment, because there is no configuration directory: set HOME or XDG_CONFIG_HOME")
+		return errors.New("cannot save which local port belongs to this server, because there is no configuration directory: set HOME or XDG_CONFIG_HOME")
 	}
 	file := filepath.Join(a.configDir(), "pages", strconv.Itoa(port))
 	switch b, err := textfile.ReadFile(file); {

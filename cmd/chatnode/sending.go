@@ -179,7 +179,7 @@ func (s *sending) lines(parent context.Context) error {
 	s.awaitAnswers(parent)
 	err := s.failed
 	if err == nil && parent.Err() != nil {
-		err = errors.New("stopped before the end of the input")
+		err = errors.New("sending stopped before the end of standard input")
 	}
 	if s.unsure {
 		return fmt.Errorf("%w\nto retry without creating duplicates, send the same input%s with --id %s", err, s.from(), s.m.ID)

@@ -161,7 +161,7 @@ func (c *commands) verify(ctx context.Context, conv chat.ConvID) (string, error)
 	root := c.roots[conv]
 	c.mu.Unlock()
 	if root.Size == 0 {
-		return "", errors.New("cannot verify the history, because it could not be read when you opened the conversation")
+		return "", errors.New("cannot verify the message history, because its Merkle root could not be fetched when you opened the conversation")
 	}
 	now, err := c.c.VerifyGrowth(ctx, conv, root)
 	if err != nil {

@@ -152,7 +152,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 		return err
 	}
 	for _, w := range loaded.Warnings {
-		log.Warn("setting ignored", "reason", w)
+		log.Warn("a configuration setting was ignored", "reason", w)
 	}
 	applyMemory(log, cfg.Memory)
 	var running atomic.Pointer[service]
@@ -165,7 +165,7 @@ func (a *app) serve(ctx context.Context, cfg node.Config, loaded config.Loaded, 
 	defer a.watchdog(ctx, log, &running)()
 	s, err := begin(ctx, log)
 	if s == nil && errors.Is(err, context.Canceled) && ctx.Err() != nil {
-		log.Info("stopped during startup", "err", err)
+		log.Info("the process was stopped before it finished starting", "err", err)
 		return nil // a requested shutdown is not an error
 	}
 	if s != nil {

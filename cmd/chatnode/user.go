@@ -143,7 +143,7 @@ func (a *app) reveal(secret string) error {
 		return nil
 	}
 	if _, err := fmt.Fprintln(a.stdout, secret); err != nil {
-		return errors.Join(errors.New("the password, key or link was created but could not be printed: create a new one"), err)
+		return errors.Join(errors.New("the password, API key or sign-in link was created but could not be printed: create a new one"), err)
 	}
 	return nil
 }
