@@ -68,7 +68,7 @@ func (m *Machine) start(conv chat.ConvID, user chat.UserID, device chat.DeviceID
 }
 
 // keep rejects the action because of the conversation's state, and stores the rejection so that retries get the same result
-// (invariant V7).
+// (invariant V7: a rejected command never succeeds later).
 func (a *action) keep(res fsm.Result) (fsm.Result, error) {
 	return a.m.refuse(a.h, []byte(a.user), &a.id, res)
 }

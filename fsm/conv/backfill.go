@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Limits for one [Backfill] command. A command may exceed the row limit in order to write the rows for all members of its last
-// conversation.
+// Limits for one [Backfill] command. A command may exceed the row limit in order to finish the conversation that it is
+// processing, which needs one row for each member.
 const (
 	backfillConversations = 128
 	backfillRows          = 2000

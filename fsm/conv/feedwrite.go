@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/sabotage"
 )
 
-// feedChanges collects the head rows and read state rows that a batch has changed. These rows are written at the end of the
-// batch, or earlier if one of them must be read.
+// feedChanges collects the conversation list rows ([rows.Head] and [rows.Mark]) that a batch of commands has changed. These
+// rows are written at the end of the batch, or earlier if one of them must be read.
 type feedChanges struct {
 	heads []*hot
 	marks []changedMark
@@ -23,7 +23,7 @@ type changedMark struct {
 
 func (m *Machine) hasFeeds() bool { return m.tx.Level >= fsm.Level2 || sabotage.ByVersion() }
 
-// headChanged records that the conversation's head row must be rewritten.
+// headChanged records that the conversation's [rows.Head] row, which conversation lists are built from, must be rewritten.
 func (m *Machine) headChanged(h *hot) {
 	if sabotage.FeedSkip() && h.Seq%32 == 0 { // skip rarely: readers could not find the end if the last entry were always skipped
 		return
@@ -76,7 +76,7 @@ func (m *Machine) markChanged(h *hot, user chat.UserID, k *rows.Mark) {
 	}
 }
 
-// mark returns a member's read state, from the cache or from its row.
+// mark returns a member's read state (read position and personal settings), from the cache or from its row.
 func (m *Machine) mark(h *hot, user []byte) (*rows.Mark, chat.UserID, error) {
 	at := h.place(user)
 	if at >= 0 && h.roles[at].mark != nil {
@@ -94,8 +94,9 @@ func (m *Machine) mark(h *hot, user []byte) (*rows.Mark, chat.UserID, error) {
 // first writes them to the store.
 const changedMarksMax = 64
 
-// findMark returns a member's read state when the member cache does not have it. findMark checks the batch's unwritten changes
-// before it reads the row, because the member may have been evicted from the cache after this batch changed the read state.
+// findMark returns a member's read state when the member cache does not have it. findMark checks the unwritten changes of the
+// current batch of commands before it reads the row, because the member may have been evicted from the cache after this batch
+// changed the read state.
 func (m *Machine) findMark(id chat.ConvID, user []byte) (_ *rows.Mark, ok bool, _ error) {
 	if len(m.feed.marks) > changedMarksMax {
 		if err := m.writeFeeds(); err != nil {
@@ -120,7 +121,7 @@ func (m *Machine) storedMark(id chat.ConvID, user []byte) (*rows.Mark, error) {
 	return k, err
 }
 
-// writeFeeds writes the pending head rows and read state rows.
+// writeFeeds writes the pending changes to the rows that conversation lists are built from ([rows.Head] and [rows.Mark]).
 func (m *Machine) writeFeeds() error {
 	for _, h := range m.feed.heads {
 		h.headChanged = false
@@ -214,7 +215,8 @@ func (m *Machine) tellMembers(h *hot, changes []chat.Change) {
 	}
 }
 
-// storedHead reads a conversation's head row. ok is false if the row has not been written yet.
+// storedHead reads a conversation's [rows.Head] row, which conversation lists are built from. ok is false if the row has not
+// been written yet.
 func (m *Machine) storedHead(p *rows.Prefix) (row rows.Head, ok bool, err error) {
 	if !m.hasFeeds() {
 		return row, false, nil
@@ -225,8 +227,8 @@ func (m *Machine) storedHead(p *rows.Prefix) (row rows.Head, ok bool, err error)
 	return rows.ReadHead(m.tx.W, p)
 }
 
-// adopt writes the head row and read state rows for a conversation that was last changed below feature level 2. It
-// marks everything as read, so that an upgrade creates no unread messages.
+// adopt writes the rows that conversation lists are built from ([rows.Head] and [rows.Mark]) for a conversation that was last
+// changed below feature level 2. It marks everything as read, so that an upgrade creates no unread messages.
 func (m *Machine) adopt(h *hot) error {
 	var members []chat.Change
 	err := rows.Each(m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
@@ -249,8 +251,9 @@ func (m *Machine) adopt(h *hot) error {
 	return m.list(h, members, creator)
 }
 
-// list writes the head row and the members' read state rows, with everything marked as read. If the conversation has no
-// messages yet, only its creator gets a read position, and the other members start with nothing read.
+// list writes the rows that conversation lists are built from (one [rows.Head], and a [rows.Mark] for each member), with
+// everything marked as read. If the conversation has no messages yet, only its creator gets a read position, and the other
+// members start with nothing read.
 func (m *Machine) list(h *hot, members []chat.Change, creator chat.UserID) error {
 	if !m.hasFeeds() {
 		return nil

@@ -136,8 +136,8 @@ type MoveFile struct {
 	To  rows.Where
 }
 
-// ForgetObject removes a file from [rows.Orphans] after its object has been deleted from the S3 bucket. The command must be
-// proposed to the file's Raft group.
+// ForgetObject removes a file from the queue of pending S3 deletions ([rows.Orphans]) after its object has been deleted from
+// the S3 bucket. The command must be proposed to the file's Raft group.
 type ForgetObject struct {
 	Key rows.FileKey
 }

@@ -53,7 +53,7 @@ func (c *MarkThread) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 4, &c.Read, math.MaxUint64)
 }
 
-// Limits on the work of one command.
+// Limits on the work that one command may do to update thread followers and their read positions.
 const (
 	threadsReadMax   = 1000 // threads that are marked as read
 	answersPassedMax = 256  // replies per thread that are skipped because they were read in the conversation
@@ -67,7 +67,7 @@ type follower struct {
 	mark *rows.Mark
 }
 
-// follower returns nil for a user who is not a member.
+// follower returns the state that is needed to update a member's followed threads, or nil if the user is not a member.
 func (m *Machine) follower(h *hot, user chat.UserID) (*follower, error) {
 	who, err := h.role(m.tx.W, []byte(user))
 	if err != nil || who.role == chat.NoRole {
@@ -223,8 +223,8 @@ func (m *Machine) addFollower(h *hot, thread chat.Seq, user chat.UserID) error {
 	return m.put(rows.CaughtUpKey(&h.Prefix, thread, user), nil)
 }
 
-// listFirstFollowers writes the follower rows for [rows.FirstFollowers], unless those rows have already been written. Most
-// messages never start a thread, so this is deferred until the first reply or [Follow].
+// listFirstFollowers writes the rows for the users who follow a thread from its start ([rows.FirstFollowers]), unless those
+// rows have already been written. Most messages never start a thread, so this is deferred until the first reply or [Follow].
 func (m *Machine) listFirstFollowers(h *hot, thread chat.Seq) error {
 	listed := rows.CaughtUpKey(&h.Prefix, thread, "")
 	if _, done, err := m.tx.W.Get(listed); err != nil || done {

@@ -13,9 +13,9 @@ import (
 )
 
 // Key appends a key statement to an end-to-end encrypted conversation or to a user's key log (the signed history of the user's
-// devices and their keys). It succeeds only if Seen is the latest key statement or member change. The Raft log therefore orders
-// concurrent statements, and a key is never distributed to a non-member. The server does not verify the content of the
-// statement; clients do (ADR 0079).
+// devices and their keys). It succeeds only if the field Seen is the sequence number of the latest key statement or member
+// change. The Raft log therefore orders concurrent statements, and a key is never distributed to a non-member. The server does
+// not verify the content of the statement; clients do (ADR 0079).
 type Key struct {
 	Conv     chat.ConvID
 	Sender   chat.UserID
@@ -32,7 +32,8 @@ type CreatePrivate struct {
 	Statement
 }
 
-// Statement is a signed key statement, together with the wrapped key (box) for each recipient.
+// Statement is a signed record that publishes keys for end-to-end encryption, together with the wrapped key (box) for each
+// recipient.
 type Statement struct {
 	Text  string
 	Boxes []chat.Box
@@ -72,7 +73,7 @@ func (s *Statement) walk(f *fsm.Codec) {
 	})
 }
 
-// Rate limits for key statements.
+// Rate limits for key statements, the signed entries that publish keys for end-to-end encryption.
 const (
 	keysPerMinute      = 10 // per member and conversation
 	statementsPerDay   = 20 // per user's key log; urgent statements are counted separately, so a stolen device cannot block its own removal
@@ -174,8 +175,8 @@ func (m *Machine) makeKey(c *Key) (fsm.Result, error) {
 	return a.writeKey(&c.Statement)
 }
 
-// checkKey validates a new key for a conversation. It leaves it to changeMembers to check whether the user may make the
-// command's member changes.
+// checkKey validates a new key for a conversation. It does not check whether the user may make the command's member changes,
+// because changeMembers does that.
 func (a *action) checkKey(c *Key) (res fsm.Result, err error) {
 	if len(c.Changes) > 0 {
 		res = a.checkChanges(c.Changes)
@@ -301,9 +302,9 @@ func (m *Machine) limitStatements(h *hot, p chat.Purpose) (fsm.Result, error) {
 	return fsm.Result{}, nil
 }
 
-// waitForKey implements a sliding-window rate limit on the key events that the function `counts` selects. It returns how long
-// the user must wait until the last spanMS milliseconds contain fewer such events than the limit `most`, or 0 if no wait is
-// needed.
+// waitForKey implements a sliding-window rate limit on key events (entries that publish encryption keys or change members).
+// Only the events for which the function `counts` returns true are counted. It returns how long the user must wait until the
+// last spanMS milliseconds contain fewer such events than the limit `most`, or 0 if no wait is needed.
 func (m *Machine) waitForKey(h *hot, spanMS int64, most int, counts func(*rows.KeyEvent) bool) (waitMS int64, err error) {
 	err = m.descendKeyEvents(h, h.Seq, func(_ chat.Seq, e *rows.KeyEvent) bool {
 		left := e.TimeMS + spanMS - m.now(h)
@@ -337,7 +338,7 @@ func (a *action) writeKey(s *Statement) (fsm.Result, error) {
 	return res, err
 }
 
-// noteKeyEvent updates the conversation's key state if the latest entry is a key statement or a member change. It is
+// noteKeyEvent updates the conversation's encryption key state if the latest entry publishes a key or is a member change. It is
 // called for every entry.
 func (m *Machine) noteKeyEvent(h *hot, e *rows.View) error {
 	event := rows.KeyEventOf(h.ID, e)
@@ -351,8 +352,8 @@ func (m *Machine) noteKeyEvent(h *hot, e *rows.View) error {
 // trimmedBoxesMax limits the wrapped keys that one [Trim] deletes. The next Trim deletes the rest.
 const trimmedBoxesMax = 4096
 
-// trimBoxes deletes the wrapped keys that no remaining message needs. It finds the last key that was created in the trimmed
-// part of the history, and deletes the wrapped keys of all earlier keys.
+// trimBoxes deletes the wrapped keys that no remaining message needs. It finds the last encryption key that was created in the
+// part of the history that message retention has removed, and deletes the wrapped keys of all earlier keys.
 func (m *Machine) trimBoxes(h *hot) error {
 	if !chat.IsPrivate(h.ID) {
 		return nil

@@ -8,20 +8,22 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Every device reads all key statements of a conversation, so their total size must be limited. Each member has a
-// separate limit, because with a shared limit one member could use up the allowance of the others. See ADR 0085.
+// Every device reads all key statements (the entries that publish encryption keys) of a conversation, so their total size must
+// be limited. Each member has a separate limit, because with a shared limit one member could use up the allowance of the
+// others. See ADR 0085.
 
-// Limits on how far in the future the end time of a member's [rows.KeyDebt] may be when the member creates a key. Admins have a
-// higher limit than writers, because admins add members. Admins must also still be able to create a key after a writer who
-// repeatedly publishes unusable keys has reached the writers' limit.
+// Rate limits for creating encryption keys. Each new key adds to the member's leaky bucket ([rows.KeyDebt]), and each limit is
+// the longest time that the bucket may still need to drain when the member creates another key. Admins have a higher limit than
+// writers, because admins add members. Admins must also still be able to create a key after a writer who repeatedly publishes
+// unusable keys has reached the writers' limit.
 const (
 	writerKeyDebtMS = 2000 * rows.KeyDebtPerKiBMS
 	adminKeyDebtMS  = 16_000 * rows.KeyDebtPerKiBMS
 )
 
-// followsRemoval reports whether the only purpose of a key is to exclude members who are removed by this command or have left
-// since the previous key. Such keys need no rate limit: there is at most one of them per removal, and adding the member in the
-// first place required a key that was rate-limited.
+// followsRemoval reports whether the only purpose of a new encryption key is to exclude members who are removed by this command
+// or have left since the previous key. Such keys need no rate limit: there is at most one of them per removal, and adding the
+// member in the first place required a key that was rate-limited.
 func (c *Key) followsRemoval(keys rows.Keyring) bool {
 	return (keys.Closed || len(c.Changes) > 0) && !slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return ch.Role != chat.NoRole })
 }
@@ -50,7 +52,8 @@ func (a *action) limitKeys(c *Key) (fsm.Result, error) {
 	return fsm.Result{}, nil
 }
 
-// chargeKey adds the size of a key statement to its sender's [rows.KeyDebt].
+// chargeKey counts the size of a key statement (an entry that publishes an encryption key) against its sender's rate limit,
+// [rows.KeyDebt].
 func (m *Machine) chargeKey(h *hot, e *rows.View) error {
 	if e.Type != chat.Key || !chat.IsPrivate(h.ID) {
 		return nil

@@ -8,8 +8,8 @@ import (
 )
 
 // load reads a conversation's state from its rows. After a restart, nearly every message causes a load, so loading must be
-// fast. The function therefore uses the summary row where possible, instead of the original rows, which are stored among the
-// messages and are slower to read.
+// fast. The function therefore uses the copy of the state in [rows.Summary] where possible. The original rows are stored among
+// the messages and are slower to read.
 func (m *Machine) load(conv []byte) (h *hot, taken bool, err error) {
 	p := rows.PrefixOf(m.tx.Group, conv)
 	head, listed, err := m.storedHead(&p)
@@ -54,14 +54,15 @@ func (m *Machine) roleByMark(h *hot, user []byte) (cachedRole, error) {
 	return k, nil
 }
 
-// summaryPauseMS is how long a conversation must have been idle for its next entry to rewrite the summary row. Conversations
-// with shorter pauses skip that write, because there are few of them and they stay in the cache. The stored state depends on
-// this value, so the value must be the same on all replicas.
+// summaryPauseMS is how long a conversation must have been idle for its next entry to rewrite the [rows.Summary] row, which
+// speeds up loading the conversation. Conversations with shorter pauses skip that write, because there are few of them and they
+// stay in the cache. The stored state depends on this value, so the value must be the same on all replicas.
 const summaryPauseMS = 1000
 
-// renewsSummary reports whether the summary row is rewritten after the entry seq, which came pauseMS milliseconds after the
-// previous entry. The row is always rewritten for the first few entries, because many conversations consist of one quick
-// exchange. For the conversation's first entry, setConv writes the summary row instead.
+// renewsSummary reports whether the conversation's [rows.Summary], a row that speeds up loading the conversation, is rewritten
+// after the entry seq, which came pauseMS milliseconds after the previous entry. The row is always rewritten for the first few
+// entries, because many conversations consist of one quick exchange. For the conversation's first entry, setConv writes the
+// summary row instead.
 func renewsSummary(seq chat.Seq, pauseMS int64) bool {
 	return seq > 1 && (seq < rows.CheckpointEvery || pauseMS >= summaryPauseMS)
 }

@@ -90,7 +90,7 @@ func (m *Machine) tellMark(h *hot, user chat.UserID, k *rows.Mark) {
 	m.tx.Feeds.Marked(m.tx.Index, h.ID, user, read, delivered)
 }
 
-// ownFlags are the flags that [SetMark] may change.
+// ownFlags are the per-conversation flags that users may change for themselves with [SetMark].
 const ownFlags = rows.Pinned | rows.Archived | rows.Unread | rows.Hidden | rows.Blocks
 
 // SetNotify is a [SetMark] that also sets which messages trigger notifications for the user.

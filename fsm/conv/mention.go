@@ -85,8 +85,8 @@ func (m *Machine) dropMentions(h *hot, at rows.Mention, own []chat.UserID) error
 	return err
 }
 
-// mention writes a mention row for each mentioned member other than the sender, and sets the Mentioned flag if the
-// member has not read the message.
+// mention writes a row that records the mention for each mentioned member other than the sender, and sets the Mentioned flag if
+// the member has not read the message.
 func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte, threadOnly bool) error {
 	for _, u := range users {
 		who, err := h.role(m.tx.W, u)

@@ -8,8 +8,9 @@ import (
 // restMax is the maximum number of rows, not counting entry rows, that one [Trim] deletes.
 const restMax = 256
 
-// removeRest deletes the next batch of a deleted conversation's rows other than entries, such as members, notes, reactions and
-// invitations. When none remain, it removes the conversation from the list of [rows.Deleted].
+// removeRest deletes the next batch of a deleted conversation's rows other than entries, such as members, reactions,
+// invitations and per-message summaries ([rows.Note]). When no such rows remain, it removes the conversation from the list of
+// conversations that await cleanup ([rows.Deleted]).
 func (m *Machine) removeRest(h *hot) error {
 	if err := m.writeFeeds(); err != nil {
 		return err

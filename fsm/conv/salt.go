@@ -20,7 +20,8 @@ func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
 }
 
 // writtenAlone reports whether an entry of the given type is always the only entry of its command. Only then can the command's
-// salt serve as a secret seed, because a second entry would use that salt directly and so reveal the seed to readers.
+// random salt serve as the secret seed from which the salts of later entries are derived, because a second entry would use that
+// salt directly and so reveal the seed to readers.
 func writtenAlone(typ chat.EntryType) bool {
 	return typ == chat.Message || typ == chat.Edit || typ == chat.Redact || typ == chat.React
 }
@@ -56,7 +57,7 @@ func (m *Machine) unpackRun(h *hot, seq chat.Seq) error {
 }
 
 // eraseFromFiles schedules a purge from disk for the entries `first` to `last`. The purge removes their erased bodies and the
-// seeds from which their salts were derived.
+// seeds from which the salts of their hashes were derived.
 func (m *Machine) eraseFromFiles(h *hot, first, last chat.Seq) {
 	m.tx.Erase(h.Prefix.EntryKey(nil, rows.RunStart(first)), h.Prefix.EntryKey(nil, last))
 	if last > rows.CheckpointEvery && m.tx.Level >= fsm.Level3 {

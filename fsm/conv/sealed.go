@@ -7,9 +7,10 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Rejections of content in end-to-end encrypted conversations. These rejections are not stored (see invariant V7), because a
-// retry of the same command always gets the same result: format errors depend only on the command, and a stale key stays stale.
-// The client may therefore reuse the client ID after encrypting the message with the current key.
+// Rejections of content in end-to-end encrypted conversations. Other rejections are stored so that retries are rejected too
+// (invariant V7). These rejections are not stored, because a retry of the same command always gets the same result: format
+// errors depend only on the command, and a stale key stays stale. The client may therefore reuse the client ID after encrypting
+// the message with the current key.
 
 var (
 	notSealed = fsm.Refuse(chat.Forbidden, "a private conversation accepts only end-to-end encrypted content: send it with an SDK")
@@ -45,7 +46,8 @@ func (h *hot) checkSealed(v *AppendView) fsm.Result {
 }
 
 // checkSealedAct replaces [Act.check] in an end-to-end encrypted conversation. Deleting a message or removing a reaction needs
-// no encrypted text. Encrypting might require a new key, which read-only members and former members cannot create.
+// no encrypted text. Encrypted text is optional there because encrypting might require a new key, which read-only members and
+// former members cannot create.
 func (h *hot) checkSealedAct(c *Act) fsm.Result {
 	text := c.Text
 	switch {

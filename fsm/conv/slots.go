@@ -21,8 +21,9 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	return nil
 }
 
-// countFilesOf adds the files of the given slots to the group's storage usage counters, or subtracts them if sign is negative.
-// It does not change the per-conversation counters, because those counters move together with their slots.
+// countFilesOf adds the files of the given slots (hash ranges of conversation IDs) to the Raft group's storage usage counters,
+// or subtracts them if sign is negative. It does not change the per-conversation counters, because those counters move together
+// with their slots.
 func (m *Machine) countFilesOf(slots *shard.SlotSet, sign int64) error {
 	var files []rows.File
 	err := fsm.ScanSlots(m.tx.W, m.tx.Group, fsm.AreaFile, slots, func(key, val []byte) error {
@@ -38,7 +39,7 @@ func (m *Machine) countFilesOf(slots *shard.SlotSet, sign int64) error {
 	return err
 }
 
-// forget evicts the conversations of the given slots from the cache.
+// forget evicts the conversations of the given slots (hash ranges of conversation IDs) from the cache.
 func (c *cache) forget(slots *shard.SlotSet) {
 	all := c.all
 	c.slots, c.all, c.hand = nil, nil, 0

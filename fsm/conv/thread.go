@@ -10,9 +10,9 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// A thread consists of a message and all direct and indirect replies to it. The note ([rows.Note]) of the first message holds
-// the reply count. When a reply is itself replied to, its note records the thread, so finding the thread takes one lookup
-// regardless of the depth of the replies.
+// A thread consists of a message and all direct and indirect replies to it. Each message can have a note ([rows.Note]), a row
+// that summarizes later activity. The note of the first message holds the reply count. When a reply is itself replied to, its
+// note records the thread, so finding the thread takes one lookup regardless of the depth of the replies.
 
 // reply appends a message that replies to another message.
 func (m *Machine) reply(h *hot, sender chat.UserID, v *AppendView) (res fsm.Result, err error) {

@@ -81,6 +81,7 @@ func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error)
 	res, err := a.write(rows.View{Type: chat.MemberRemoved, Changes: 1, ChangesRaw: rows.ChangeBytes(changes)})
 	m.cardChanged(h)
 	m.tellMembers(h, changes)
-	// Write the same tombstone as for a deleted conversation. The thread follower rows remain, so the tombstone keeps the Behind flag.
+	// Write the same tombstone as for a deleted conversation. The rows of the user's followed threads remain, so the tombstone
+	// keeps the Behind flag, which indicates unread replies.
 	return res, cmp.Or(err, m.setConv(h), m.setMark(h, a.user, &rows.Mark{Behind: behind}))
 }

@@ -30,8 +30,8 @@ type idFilter struct {
 	floor       int64 // a UUIDv7 with a later timestamp is new unless one of the filters contains it
 }
 
-// newIDFilter returns empty filters. The parameter `floor` must be at least the latest timestamp in the client IDs of existing
-// entries.
+// newIDFilter returns an empty pair of Bloom filters for client IDs. The parameter `floor` must be at least the latest
+// timestamp in the client IDs of existing entries.
 func newIDFilter(floor int64) *idFilter {
 	l := &idFilter{floor: floor}
 	l.now.lines, l.before.lines = make([]filterLine, filterLines), make([]filterLine, filterLines)
@@ -56,13 +56,14 @@ func (l *idFilter) add(id *chat.ClientID) {
 	}
 }
 
-// filterBits returns the cache line for an ID, and nine hash bits for each probe.
+// filterBits returns the position of a client ID in a Bloom filter: the index of a cache line, and hash bits that select the
+// bits within that line. Each probe uses nine of the hash bits.
 func filterBits(id *chat.ClientID) (line int, bits uint64) {
 	h := idHash(id) * 0x9e3779b97f4a7c15
 	return int(h >> 32 % filterLines), (h ^ h>>29) * 0xbf58476d1ce4e5b9 >> 8
 }
 
-// isNew reports whether an ID is certain not to have been used.
+// isNew reports whether the Bloom filters prove that a client ID has not been used.
 func (l *idFilter) isNew(id *chat.ClientID) bool {
 	ms, ok := id.TimeMS()
 	if !ok || ms <= l.floor {

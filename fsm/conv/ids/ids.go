@@ -13,8 +13,8 @@ import (
 
 // The deduplication window. A client ID is remembered for at least KeepMS after its entry, measured by the timestamps in the
 // Raft log. A UUIDv7 is rejected once it is older than idOldMS, and may be up to idAheadMS in the future when it is appended.
-// KeepMS is the sum of idOldMS and idAheadMS, so by the time an ID is forgotten, it is old enough to be rejected (invariant
-// V4). Other UUID versions have no timestamp, and are documented as safe to retry for idOldMS.
+// KeepMS is the sum of idOldMS and idAheadMS, so by the time an ID is forgotten, it is old enough to be rejected (invariant V4:
+// a retry is never appended twice). Other UUID versions have no timestamp, and are documented as safe to retry for idOldMS.
 const (
 	idOldMS   = int64(chat.ClientIDMemory / 1e6)
 	idAheadMS = int64(chat.ClientIDFutureMax / 1e6)
@@ -36,7 +36,8 @@ type Group struct {
 	key, val []byte
 }
 
-// NewMemory returns a Memory that takes over the recent client IDs of t. The caller must keep t up to date.
+// NewMemory returns a Memory that takes over the recent client IDs of t. The caller must continue to update t as entries are
+// appended.
 func NewMemory(t *rows.Tail) Memory {
 	m := Memory{Tail: t, window: newWindow(t.SavedMax)}
 	for _, r := range slices.Backward(t.Recent) {
@@ -70,7 +71,8 @@ func (m *Memory) Add(r rows.RecentID) {
 	}
 }
 
-// Checkpoint deletes expired client IDs and saves the IDs of the entries up to seq.
+// Checkpoint deletes expired client IDs and writes the client IDs of the entries up to seq from memory to the store, where they
+// are used to detect retries.
 func (g *Group) Checkpoint(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) error {
 	if err := m.forgetIDs(w, timeMS); err != nil {
 		return err
@@ -144,7 +146,7 @@ func NoPredecessor(after *chat.ClientID, now int64) fsm.Result {
 }
 
 // widen enlarges a conversation's in-memory window of recent client IDs if the Raft group's memory budget allows. It adds Bloom
-// filters if the window alone is not sufficient.
+// filters if the window alone cannot cover enough IDs.
 func (g *Group) widen(m *Memory) {
 	room := g.wide+m.window.most <= windowWideMax
 	if room {
@@ -155,8 +157,8 @@ func (g *Group) widen(m *Memory) {
 	}
 }
 
-// addFilter gives a conversation Bloom filters. If the Raft group already has the maximum number of filters, addFilter takes
-// the filters from an idle conversation, or does nothing if no conversation is idle.
+// addFilter gives a conversation Bloom filters over its recent client IDs. If the Raft group already has the maximum number of
+// filters, addFilter takes the filters from an idle conversation, or does nothing if no conversation is idle.
 func (g *Group) addFilter(m *Memory) {
 	if len(g.filtered) == filtersMax {
 		i := slices.IndexFunc(g.filtered, func(old *Memory) bool { return m.TimeMS-old.TimeMS >= filterIdleMS })

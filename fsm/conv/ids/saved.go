@@ -64,8 +64,9 @@ func (m *Memory) blockID(w fsm.Writer, id *chat.ClientID, sender []byte) (chat.S
 	return 0, nil
 }
 
-// saveIDs writes the ID block for the entries since the last checkpoint, up to and including seq. It takes the IDs from the
-// in-memory window, and writes a separate row for each ID that cannot be found through the block.
+// saveIDs writes one row (a [rows.IDBlock]) with the client IDs of the entries since the last checkpoint, up to and including
+// seq. It takes the IDs from memory. It also writes a separate row for each ID that a lookup by timestamp would not find in the
+// block.
 func (g *Group) saveIDs(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) (err error) {
 	var b rows.IDBlock
 	m.window.newest(func(r rows.RecentID) bool {
@@ -83,19 +84,19 @@ func (g *Group) saveIDs(w fsm.Writer, m *Memory, seq chat.Seq, timeMS int64) (er
 	return g.put(w, m.Prefix.IDBlockKey(g.key[:0], timeMS, seq), &b)
 }
 
-// forgetBlocksMax limits the ID blocks that one checkpoint deletes. Each checkpoint adds one block, so deleting two blocks per
-// checkpoint eventually clears any backlog.
+// forgetBlocksMax limits how many expired blocks of client IDs ([rows.IDBlock]) are deleted when a [rows.Checkpoint] is
+// written. Each checkpoint adds one block, so deleting two blocks per checkpoint eventually clears any backlog.
 const forgetBlocksMax = 2
 
-// oldBlock is an ID block that has left the deduplication window.
+// oldBlock is a block of client IDs ([rows.IDBlock]) that is too old to be needed for deduplication.
 type oldBlock struct {
 	end    chat.Seq
 	timeMS int64
 	ids    []rows.RecentID
 }
 
-// forgetIDs deletes ID blocks whose entries are all older than the deduplication window at the time `now`. It reads entries
-// only if a block may have expired.
+// forgetIDs deletes the blocks of client IDs ([rows.IDBlock]) whose entries are all older than the deduplication window at the
+// time `now`. It reads entries only if a block may have expired.
 func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
 	if m.KeptTime >= now-KeepMS {
 		return nil
@@ -114,7 +115,8 @@ func (m *Memory) forgetIDs(w fsm.Writer, now int64) error {
 	return nil
 }
 
-// oldBlocks returns the next expired ID blocks, and a lower bound for the end time of the block that follows them.
+// oldBlocks returns the next blocks of client IDs ([rows.IDBlock]) that are too old to be needed for deduplication. It also
+// returns a lower bound for the time of the last entry in the first block that is kept.
 func (m *Memory) oldBlocks(w fsm.Writer, now int64) (blocks []oldBlock, keptTime int64, err error) {
 	saved := m.Seq - m.Seq%rows.CheckpointEvery // later IDs have not been saved yet
 	seq, keptTime := m.KeptSeq, m.KeptTime
@@ -140,8 +142,8 @@ func (m *Memory) oldBlocks(w fsm.Writer, now int64) (blocks []oldBlock, keptTime
 	return blocks, keptTime, err
 }
 
-// forget deletes an ID block and the separate rows of its IDs. In data written before ID blocks existed, every ID has a
-// separate row.
+// forget deletes a block of client IDs ([rows.IDBlock]), and any separate rows that those IDs have. In data written before ID
+// blocks existed, every ID has a separate row.
 func (m *Memory) forget(w fsm.Writer, old *oldBlock) error {
 	key := m.Prefix.IDBlockKey(nil, old.timeMS, old.end)
 	b := rows.IDBlock{Alone: 1<<rows.CheckpointEvery - 1}

@@ -69,7 +69,8 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 	return in, err
 }
 
-// readHead returns the position of the latest entry. It uses the head row if the conversation has one.
+// readHead returns the position of the latest entry. It takes the position from the [rows.Head] row if the conversation has
+// one.
 func readHead(r fsm.Reader, p *rows.Prefix) (rows.HeadInfo, error) {
 	row, ok, err := rows.ReadHead(r, p)
 	if err != nil || ok {

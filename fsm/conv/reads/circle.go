@@ -11,7 +11,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// circleMax limits each list in a [Circle]. The members of the conversations with the fewest members are collected first.
+// circleMax limits the length of each list of users in a [Circle]. The members of the conversations with the fewest members are
+// collected first.
 const circleMax = 32_000
 
 // CircleQuery asks a Raft group for the users who share a conversation with User, or only for the members of Conv.

@@ -11,8 +11,8 @@ import (
 const FatesMax = 256
 
 // FateQuery asks a Raft group for the status of files. A node sends this query if it stores a file's content but has no replica
-// that contains the file's metadata row. Such a node does not know the conversation ID, so the request has no routing key. The
-// response has one [Fate] for each file.
+// that contains the file's metadata row. Such a node does not know the conversation ID, so the request cannot be routed by
+// conversation. The response has one [Fate] for each file.
 type FateQuery struct{ Files []rows.FileKey }
 
 // Fate is the status of a file. It is the zero value if the file is stored on the nodes, has not been attached to a

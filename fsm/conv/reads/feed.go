@@ -207,8 +207,8 @@ type covering interface {
 	Covers(index uint64) bool
 }
 
-// ReadFeed returns the rows of a user's conversation list that have changed in this group. It fails with the error code `busy`
-// until the upgrade to feature level 2 and its backfill are complete.
+// ReadFeed returns the rows of a user's conversation list that have changed in this Raft group. It fails with the error code
+// `busy` until the upgrade to feature level 2 and its backfill are complete.
 func ReadFeed(v FeedView, group uint32, q FeedQuery) (Feed, error) {
 	l, err := ListOf(v, group, q.User)
 	if err != nil {

@@ -88,7 +88,8 @@ func answerKeys(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req []
 	return flat.Encode(dst, func(c *flat.Codec) { k.walk(c, new(string(entries))) }), err
 }
 
-// keyEntries returns the encoded entries, and adds their wrapped keys to k.
+// keyEntries returns the encoded entries that a [KeysQuery] asks for, and adds the user's wrapped encryption keys for those
+// entries to k.
 func (in *reading) keyEntries(q *KeysQuery, k *Keys) (entries []byte, err error) {
 	if q.After >= k.Head {
 		return nil, nil
@@ -117,8 +118,8 @@ func (in *reading) keyEntries(q *KeysQuery, k *Keys) (entries []byte, err error)
 	return entries, err
 }
 
-// addBoxes adds the user's wrapped key for the statement seq to k. In the user's own key log, it adds the wrapped keys of all
-// the user's devices.
+// addBoxes adds the user's wrapped key for the statement seq to k. In the user's own key log (the signed history of the user's
+// devices), it adds the wrapped keys of all the user's devices.
 func (in *reading) addBoxes(k *Keys, seq chat.Seq, user chat.UserID) error {
 	lower := rows.BoxKey(&in.prefix, seq, string(user))
 	upper := rows.BoxKey(&in.prefix, seq, string(user)+"\x00")

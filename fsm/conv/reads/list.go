@@ -25,8 +25,8 @@ type List struct {
 	byPlace   map[Place]chat.ConvID      // nil until an update needs it
 }
 
-// Listed is one conversation in a [List]. The fields Card and Mentions of its FeedRow are empty. They are filled in when a page
-// of the list is built.
+// Listed is one conversation in a [List]. The fields Card and Mentions of its FeedRow stay empty until a page of the list is
+// built.
 type Listed struct {
 	FeedRow
 	At Place
@@ -41,12 +41,12 @@ type Listed struct {
 	calls     []rows.Mention // the unread messages with @all
 }
 
-// ListCache is a view that can return a user's list from a cache, without reading all its rows.
+// ListCache is a view of the store that can return a user's conversation list from a cache, without reading all its rows.
 type ListCache interface {
 	List(group uint32, user chat.UserID) (*List, error)
 }
 
-// ListOf returns a user's list from the cache if r is a [ListCache], and otherwise calls [ReadList].
+// ListOf returns a user's conversation list from the cache if r is a [ListCache], and otherwise calls [ReadList].
 func ListOf(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	if c, ok := r.(ListCache); ok {
 		return c.List(group, user)
@@ -54,7 +54,8 @@ func ListOf(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	return ReadList(r, group, user)
 }
 
-// ReadList builds a user's list from their read state rows and the head rows of their conversations.
+// ReadList builds a user's conversation list from the user's read state rows ([rows.Mark]) and each conversation's shared list
+// data ([rows.Head]).
 func ReadList(r fsm.Reader, group uint32, user chat.UserID) (*List, error) {
 	has, err := rows.HasFeeds(r, group)
 	if err != nil {
@@ -88,9 +89,10 @@ func listedOf(conv chat.ConvID, k *rows.Mark) *Listed {
 	}
 }
 
-// readHeads completes the items with data from their head rows, and sorts them into list order.
+// readHeads completes the items of a conversation list with each conversation's shared data ([rows.Head]), and sorts them into
+// list order.
 func readHeads(r fsm.Reader, group uint32, user chat.UserID, items []*Listed) error {
-	// Read in key order, so that each head row is in or near the block that the store has just loaded.
+	// Read in key order, so that each conversation's [rows.Head] row is in or near the block that the store has just loaded.
 	slices.SortFunc(items, func(a, b *Listed) int { return bytes.Compare(a.At[:], b.At[:]) })
 	p, key := rows.PrefixAt(group, new(Place)[:]), make([]byte, 0, rows.PrefixBytes+1)
 	for _, c := range items {
@@ -128,8 +130,8 @@ func (c *Listed) addHead(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows
 	return err
 }
 
-// addAttention adds the member's unread @all and @here messages and unread thread replies. For most conversations, this
-// needs no further reads.
+// addAttention adds the member's unread @all and @here messages and unread thread replies to an item of the member's
+// conversation list. For most conversations, addAttention does not have to read any additional rows.
 func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h *rows.Head) (err error) {
 	c.TimeMS, c.answerMS, c.called = max(c.TimeMS, c.liftedMS), h.Annotated.AnswerMS, h.Called.All != 0
 	if h.Called.Here > c.Read {
@@ -146,7 +148,8 @@ func (c *Listed) addAttention(r fsm.Reader, p *rows.Prefix, user chat.UserID, h 
 	return err
 }
 
-// summarize computes the list's totals, and reads the user's mentions if they are needed and not loaded yet.
+// summarize computes the totals of a user's conversation list, and reads the user's mentions if they are needed and not loaded
+// yet.
 func (l *List) summarize(r fsm.Reader) error {
 	mentioned := false
 	for _, c := range l.items {
@@ -177,8 +180,9 @@ func (l *List) summarize(r fsm.Reader) error {
 // Len returns the number of conversations.
 func (l *List) Len() int { return len(l.items) }
 
-// Items returns the conversations in the order used for search, most recently active first. Unlike in a conversation
-// list, every thread-only reply counts toward the order and TimeMS. The caller must not modify the items.
+// Items returns the conversations in the order used for search, most recently active first. Every thread-only reply counts as
+// activity for this order and for TimeMS, which is not the case in the list that clients display. The caller must not modify
+// the items.
 func (l *List) Items() []*Listed {
 	answered := func(c *Listed) bool { return c.answerMS > c.TimeMS }
 	if !slices.ContainsFunc(l.items, answered) {
@@ -215,7 +219,7 @@ func (c *Listed) NewAfter(index uint64) bool {
 	return c.MsgNo != 0 || c.Read != 0 || !rows.IsDirect(c.Conv)
 }
 
-// seek returns the number of items that sort before p or equal to it.
+// seek returns the number of items that sort at or before the list position p.
 func seek(items []*Listed, p FeedPlace) int {
 	n, found := slices.BinarySearchFunc(items, p, func(c *Listed, p FeedPlace) int { return c.Place().Compare(p) })
 	if found {

@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// ListUpdate incrementally builds a new [List] from an old one and the keys that have been written since. It relies on
-// a property of the state machine: a list item changes only if the conversation's head row, or one of the user's read
+// ListUpdate incrementally builds a new [List] from an old one and the keys that have been written since. It relies on a
+// property of the state machine: a list item changes only if the conversation's [rows.Head] row, or one of the user's read
 // state or mention rows, is written.
 type ListUpdate struct {
 	old             List
@@ -29,7 +29,7 @@ func (l *List) Update() *ListUpdate {
 	}
 }
 
-// Written records that a key in the group was set or deleted.
+// Written records that a storage key in the Raft group was set or deleted.
 func (u *ListUpdate) Written(key []byte) {
 	switch key[fsm.GroupBytes] {
 	case fsm.AreaFeed:
@@ -65,7 +65,8 @@ func (u *ListUpdate) byPlace() map[Place]chat.ConvID {
 	return l.byPlace
 }
 
-// Finish rereads the changed rows from r, and returns the same list that [ReadList] would return.
+// Finish completes the incremental update of a user's conversation list. It rereads only the changed rows from r, and returns
+// the same list that a full read with [ReadList] would return.
 func (u *ListUpdate) Finish(r fsm.Reader) (*List, error) {
 	old := u.old
 	if len(u.convs) == 0 && !u.staleMentions {

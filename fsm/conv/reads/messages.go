@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// MessagesQuery asks for a page of a conversation as a client displays it. The page omits edits, deletions and
-// reactions, and instead has notes that summarize their effect on each message.
+// MessagesQuery asks for a page of a conversation as a client displays it. The page omits edits, deletions and reactions, and
+// instead has a summary (a note) of their effect on each message.
 type MessagesQuery struct {
 	Query
 	Thread chat.Seq // if not 0, only the thread that contains this message
@@ -21,8 +21,9 @@ type MessagesQuery struct {
 	Answers  bool // only the latest unread reply of each thread that the user follows
 }
 
-// Messages is a page of messages with their notes, in ascending order. It may be shorter than requested if many entries
-// were omitted. The next page starts before From or after To.
+// Messages is a page of messages in ascending order, with a summary (note) of each message's edits, replies and reactions. The
+// page may be shorter than requested if many entries, such as edits and reactions, were omitted. The next page starts before
+// From or after To.
 type Messages struct {
 	Page
 	From, To chat.Seq // the inclusive range of entries that was examined
@@ -109,7 +110,7 @@ func AppendMessages(dst []byte, r fsm.Reader, group uint32, q MessagesQuery) ([]
 	return flat.Encode(flat.AppendStr(dst, page), m.walkNotes), nil
 }
 
-// notes reads the notes for the messages of a page.
+// notes reads the summaries of edits, replies and reactions for the messages of a page.
 func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note, err error) {
 	items := slices.Concat(below.items, above.items)
 	slices.Reverse(items[:len(below.items)])
@@ -154,7 +155,8 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 // about later activity.
 func (in *reading) current() bool { return in.see.Sees(in.head.Seq) }
 
-// note builds the note that the reader receives for a message. It includes the latest edit that the reader may see.
+// note builds the summary of edits, replies and reactions that the reader receives for a message. It includes the latest edit
+// that the reader may see.
 func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note, error) {
 	edit, err := in.newestEdit(n)
 	out := chat.Note{Seq: seq, Erased: n.Erased != 0, Text: string(edit.Text), Edit: edit.Seq, EditedMS: edit.TimeMS}

@@ -71,8 +71,8 @@ func pickAmong(seqs []chat.Seq) picker {
 	}
 }
 
-// pickedBeyond returns page flags that indicate whether the picker has more entries before the entry `first` or after the entry
-// `last`.
+// pickedBeyond returns page flags that indicate whether more entries match the page's filter before the entry `first` or after
+// the entry `last`.
 func (in *reading) pickedBeyond(first, last chat.Seq) (flags byte, err error) {
 	for _, i := range in.see.Intervals {
 		if i.To == 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// takePreview copies the link preview from the latest edit into a note. An edit that changed only the preview is not
-// shown to readers as an edit.
+// takePreview copies the link preview from the latest edit of a message into the message's note (the summary of its edits,
+// replies and reactions). An edit that changed only the preview is not shown to readers as an edit.
 func takePreview(n *chat.Note, edit *rows.Stored) {
 	s := rows.StructureOf(&edit.View)
 	n.Preview = s.Preview
@@ -18,8 +18,8 @@ func takePreview(n *chat.Note, edit *rows.Stored) {
 	}
 }
 
-// fitPreview subtracts the size of a note's link preview from `room`, the number of bytes left in the response, and returns the
-// difference. A preview that does not fit is hidden.
+// fitPreview subtracts the size of a message's link preview from `room`, the number of bytes left in the response, and returns
+// the difference. A preview that does not fit is hidden.
 func fitPreview(n *chat.Note, room int) int {
 	p := n.Preview
 	if p == nil {

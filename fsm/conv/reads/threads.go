@@ -60,7 +60,7 @@ func ReadThread(r fsm.Reader, group uint32, q ThreadQuery) (t Thread, err error)
 	return t, err
 }
 
-// unreadAnswers summarizes a member's unread replies in the threads that they follow.
+// unreadAnswers summarizes a member's unread replies in the threads that the member follows.
 type unreadAnswers struct {
 	newest   []chat.Seq    // the latest unread reply of each thread, ascending
 	last     rows.HeadInfo // the latest unread reply overall
@@ -108,8 +108,8 @@ func (in *reading) pickAnswers(group uint32, user chat.UserID) error {
 // scanTimeline is like scan, for a page that omits thread-only replies. It uses index rows to skip long stretches of
 // consecutive omitted entries, so its cost does not grow with the size of the threads.
 func (in *reading) scanTimeline(n *run, lo, hi chat.Seq, reverse bool, limit, bytes int) (more bool, err error) {
-	// Any two stretches of omitted entries are separated by at least one entry of the page, so the page is full before the scan
-	// passes the last stretch that is read here.
+	// Read only limit+2 stretches of omitted entries. That is enough to fill the page, because at least one entry of the page lies
+	// between any two stretches.
 	runs, err := rows.ReadQuiet(in.r, &in.prefix, lo, hi, reverse, limit+2)
 	if err != nil {
 		return false, err

@@ -9,8 +9,9 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Annotated is what conversation lists need to know about a conversation's quiet entries (see [Entry.Quiet]): edits, deletions,
-// reactions and thread-only replies. Annotated does not cover entries written below feature level 3.
+// Annotated is what conversation lists need to know about the entries that are not shown in a conversation's main timeline (see
+// [Entry.Quiet]): edits, deletions, reactions and thread-only replies. Annotated does not cover entries written below feature
+// level 3.
 type Annotated struct {
 	Since    chat.Seq // the first quiet entry; 0 if there is none
 	ListedMS int64    // if the latest entries are quiet, the time of the entry before them; otherwise 0
@@ -21,7 +22,8 @@ type Annotated struct {
 	AnswerMS int64    // the time of that reply
 }
 
-// Follow updates the receiver for the new entry e. prev is the entry before e.
+// Follow updates the record of edits, deletions, reactions and thread-only replies for the new entry e. prev is the entry
+// before e.
 func (a *Annotated) Follow(prev HeadInfo, e *View) {
 	if !e.Quiet() {
 		a.ListedMS, a.Quiet = 0, 0
@@ -37,8 +39,8 @@ func (a *Annotated) Follow(prev HeadInfo, e *View) {
 	}
 }
 
-// EndsRun reports whether the entry e ends a stretch of consecutive quiet entries (see [Entry.Quiet]) that is long enough to
-// get an index row. prev is the entry before e.
+// EndsRun reports whether the entry e ends a stretch of consecutive entries outside the main timeline (see [Entry.Quiet]), and
+// that stretch is long enough to get an index row that lets readers skip it. prev is the entry before e.
 func (a *Annotated) EndsRun(prev HeadInfo, e *View) bool {
 	return a.Quiet != 0 && prev.Seq+1-a.Quiet >= QuietRunMin && !e.Quiet()
 }
@@ -51,7 +53,7 @@ const (
 	deletedRowsMax = 1000 // rows read per count; the count is inexact only beyond 64,000 unread messages
 )
 
-// DeletedBit returns the row key and the bit mask for a message in the bitmap.
+// DeletedBit returns the row key and the bit mask for a message in the bitmap of deleted messages.
 func DeletedBit(p *Prefix, no chat.MsgNo) (key []byte, bit Number) {
 	return p.Numbered(KindDeleted, chat.Seq(no/deletedPerRow)), 1 << (no % deletedPerRow)
 }

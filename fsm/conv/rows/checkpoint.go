@@ -11,23 +11,23 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// The forms of an entry row, whose layout is form u8 ‖ entry ‖ [checkpoint] ‖ checksum. An entry in compact (packed) form also
-// has the bit [formPacked] set in its form.
+// The values of the form byte, which identifies the format of an entry row. The row's layout is form u8 ‖ entry ‖ [checkpoint]
+// ‖ checksum. An entry in compact (packed) form also has the bit [formPacked] set in its form.
 const (
 	FormPlain      byte = 0
 	FormSpanless   byte = 1 // a checkpoint in the old format, from before ID blocks
 	FormCheckpoint byte = 2 // every CheckpointEvery-th entry
 )
 
-// CheckpointEvery is the number of entries between checkpoints. It is also the number of leaves under the smallest
-// Merkle nodes that are stored.
+// CheckpointEvery is the number of entries between checkpoints, the entries whose rows also store Merkle tree and deduplication
+// state. It is also the number of leaves under the smallest Merkle nodes that are stored.
 const (
 	CheckpointEvery = 1 << NodeLevel
 	NodeLevel       = 4
 )
 
-// Checkpoint is additional data in the row of every CheckpointEvery-th entry. The checkpoint lets the state machine rebuild a
-// conversation's Merkle tree and deduplication state by reading at most CheckpointEvery rows.
+// Checkpoint is additional data in the row of one entry out of every CheckpointEvery entries. The checkpoint lets the state
+// machine rebuild a conversation's Merkle tree and deduplication state by reading at most CheckpointEvery rows.
 type Checkpoint struct {
 	Nodes []merkle.Hash // the Merkle nodes that this entry completes, at levels NodeLevel, NodeLevel+1, …
 	Peaks []merkle.Hash // the tree's peaks after this entry, except the last one, which is the last element of Nodes

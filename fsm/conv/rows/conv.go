@@ -104,14 +104,15 @@ func (p *Pins) Remove(seq chat.Seq) bool {
 	return len(*p) < n
 }
 
-// Trimmed identifies the last entry that retention has trimmed, by its sequence number and message number.
+// Trimmed identifies the last entry that message retention has removed from the visible history, by its sequence number and
+// message number.
 type Trimmed struct {
 	Seq   chat.Seq
 	MsgNo chat.MsgNo
 }
 
-// Expired reports whether an entry written at atMS must be trimmed at nowMS, because it is past the retention period or
-// the conversation was deleted.
+// Expired reports whether an entry written at atMS must be removed from the visible history at the time nowMS, because the
+// entry is past the retention period or the conversation was deleted.
 func (v *Conv) Expired(atMS, nowMS int64) bool {
 	return v.Deleted || v.RetentionMS > 0 && atMS <= nowMS-v.RetentionMS
 }
@@ -133,16 +134,16 @@ func (t Trimmed) After(list []Interval, head chat.Seq) []Interval {
 	return list
 }
 
-// Textless reports whether an entry loses its body when it is trimmed. Messages and their edits lose their bodies. Other
-// entries keep their bodies, because the members and settings are derived from them. In a deleted conversation, only the last
-// entry, which records the deletion, keeps its body.
+// Textless reports whether an entry loses its body when message retention removes it from the visible history. Messages and
+// their edits lose their bodies. Other entries keep their bodies, because the members and settings are derived from them. In a
+// deleted conversation, only the last entry, which records the deletion, keeps its body.
 func (v *Conv) Textless(e *View, seq, last chat.Seq) bool {
 	return e.Type == chat.Message || e.Type == chat.Edit && e.Target != 1 || v.Deleted && seq < last
 }
 
 // directPrefix is the reserved prefix of the IDs of direct conversations, end-to-end encrypted conversations and users' key
-// logs. Other IDs must not use this prefix, or someone could create a group under the ID where two users expect their direct
-// conversation.
+// logs (the signed histories of their devices). Other IDs must not use this prefix, or someone could create a group under the
+// ID where two users expect their direct conversation.
 const directPrefix = "d~"
 
 // IsReserved reports whether an ID has the reserved prefix, which unencrypted groups and channels may not use.

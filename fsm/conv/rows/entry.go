@@ -7,8 +7,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// The stored form of an entry omits the conversation ID and the sequence number, which come from the key or the
-// enclosing message:
+// The stored form of an entry omits the conversation ID and the sequence number, which come from the row's key or from the
+// network message that contains the entry:
 //
 //	type u8 ‖ flags u8 ‖ time_ms uvarint ‖ msg_no uvarint ‖ [target uvarint] ‖
 //	sender str8 ‖ device str8 ‖ client_id 16 ‖ [capitals uvarint] ‖ salt 16 ‖
@@ -256,7 +256,7 @@ func StructureOf(e *View) chat.Structure {
 	return m.Structure()
 }
 
-// Erased reports whether only the hash of the body is left.
+// Erased reports whether the entry's content has been erased, so that only the hash of its body is left.
 func (v *Entry[T]) Erased() bool { return len(v.BodyHash) > 0 }
 
 // Alters reports whether the entry changes the conversation's settings or pins, or deletes the conversation.

@@ -13,7 +13,8 @@ import (
 // them. Each row begins with the index of the Raft log entry that wrote it. That index lets a client fetch only what has
 // changed.
 
-// kindHead is the last byte of a head row's key in [fsm.AreaFeed], after the conversation's key prefix.
+// kindHead is the last byte of the key of a [Head] row. The byte follows the conversation's key prefix in the key range
+// [fsm.AreaFeed].
 const kindHead byte = 0x01
 
 // MarkFlags holds a user's personal settings and status flags for a conversation.
@@ -82,8 +83,8 @@ type Card struct {
 	Picture string // the version of the avatar image, as in [Conv]
 }
 
-// Walk encodes or decodes the fields of feature level 2. It omits Picture, which the enclosing structure stores at its
-// end.
+// Walk encodes or decodes the Card's fields that exist at feature level 2. It omits the field Picture, which is stored at the
+// end of the structure that contains the Card.
 func (v *Card) Walk(c *flat.Codec) {
 	flat.Byte(c, &v.Kind)
 	flat.Count(c, &v.Members, chat.ChannelMembersMax)
@@ -127,19 +128,21 @@ func (h *Head) walk(c *flat.Codec) {
 	}
 }
 
-// ReadHead reads a conversation's head row, which exists at feature level 2 or later.
+// ReadHead reads a conversation's head row, which holds the data that conversation lists show to all members. The row exists at
+// feature level 2 or later.
 func ReadHead(r fsm.Reader, p *Prefix) (h Head, ok bool, err error) {
 	ok, err = Get(r, p.HeadKey(make([]byte, 0, PrefixBytes+1)), &h)
 	return h, ok, err
 }
 
-// ScanHeads calls fn for each head row of a Raft group, starting at the key prefix `from`. The rules of [Scan] apply.
+// ScanHeads calls fn for the [Head] row of each conversation in a Raft group, starting at the key prefix `from`. The rules of
+// [Scan] apply.
 func ScanHeads(r fsm.Reader, group uint32, from []byte, fn func(place []byte, h Head) bool) error {
 	lower, upper := append(fsm.AppendPrefix(nil, group, fsm.AreaFeed), from...), fsm.AppendPrefix(nil, group, fsm.AreaFeed+1)
 	return Scan(r, lower, upper, func(k []byte, h Head) bool { return fn(k[fsm.GroupBytes+1:PrefixBytes], h) })
 }
 
-// HeadKey appends the key of the conversation's head row.
+// HeadKey appends the key of the conversation's [Head] row, which conversation lists are built from.
 func (p *Prefix) HeadKey(dst []byte) []byte {
 	start := len(dst)
 	dst = p.Key(dst, kindHead)

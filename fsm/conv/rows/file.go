@@ -9,15 +9,16 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// KindFiles is the kind of row that marks a message with uploaded files. The key continues with seq u64, and the value
-// is empty.
+// KindFiles is the kind of row that marks a message with uploaded files. After the kind byte, the key has the message's
+// sequence number as a u64, and the value is empty.
 const KindFiles byte = 0x0c
 
 // KindErasedFile is the kind of tombstone row that prevents the reuse of a deleted file's ID. The key continues with
 // the 16-byte file ID, and the value is empty.
 const KindErasedFile byte = 0x1c
 
-// FileKey identifies an uploaded file. The key does not include the Raft group, so the key stays the same when a slot moves.
+// FileKey identifies an uploaded file. The key does not include the Raft group, so the key stays the same when the file's
+// conversation moves to another Raft group.
 type FileKey struct {
 	Place [16]byte // the conversation's key prefix, whose first 12 bits are the slot
 	ID    chat.ClientID
@@ -31,7 +32,7 @@ func FileKeyOf[T ~string | ~[]byte](conv T, id chat.ClientID) FileKey {
 	return FileKey{Place: [16]byte(p[fsm.GroupBytes+1:]), ID: id}
 }
 
-// Slot returns the slot of the file's conversation.
+// Slot returns the slot (the hash range of conversation IDs) that the file's conversation belongs to.
 func (k FileKey) Slot() uint16 { return binary.BigEndian.Uint16(k.Place[:]) >> 4 }
 
 // Walk encodes or decodes the key.
@@ -55,7 +56,7 @@ func (k FileKey) Erased(group uint32) []byte {
 	return append(p.Key(nil, KindErasedFile), k.ID[:]...)
 }
 
-// Orphan returns the key of the row that lists the file in [Orphans].
+// Orphan returns the key of the row that queues the file for deletion from the S3 bucket; see [Orphans].
 func (k FileKey) Orphan(group uint32) []byte { return flat.Encode(GroupKey(group, 'F', ""), k.Walk) }
 
 // FileKeyAtEnd parses the FileKey at the end of a row key.
@@ -130,7 +131,7 @@ func FileErased(r fsm.Reader, group uint32, key FileKey) (bool, error) {
 	return conv.Deleted, err
 }
 
-// DecodeFile decodes a stored row of [fsm.AreaFile].
+// DecodeFile decodes the metadata row of an uploaded file, as stored in the key range [fsm.AreaFile].
 func DecodeFile(key, val []byte) (f File, err error) {
 	if f.Key, err = FileKeyAtEnd(key); err == nil {
 		err = Decode(key, val, &f)
@@ -190,7 +191,8 @@ func (f *File) Usage() Usage {
 	return Usage{Files: 1, Bytes: f.Size + f.Preview}
 }
 
-// The key letters of the per-group rows that hold a [Usage].
+// The letters that identify the kind of storage usage counter ([Usage]) in a row's key. These rows belong to the Raft group as
+// a whole.
 const (
 	UsageOfUser byte = 'U' // followed by the user ID, or by nothing for the whole group's total
 	UsageOfConv byte = 'V' // followed by the conversation ID
@@ -213,7 +215,8 @@ func ReadUsage(r fsm.Reader, group uint32, user chat.UserID) (u Usage, err error
 	return u, err
 }
 
-// ScanUsage calls fn for each usage row with the given key letter.
+// ScanUsage calls fn for each storage usage counter of one kind. The parameter `letter` selects the kind: [UsageOfUser] or
+// [UsageOfConv].
 func ScanUsage(r fsm.Reader, group uint32, letter byte, fn func(of string, u Usage)) error {
 	lower := GroupKey(group, letter, "")
 	return Scan(r, lower, GroupKey(group, letter+1, ""), func(key []byte, u Usage) bool {

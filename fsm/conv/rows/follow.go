@@ -28,12 +28,12 @@ func CaughtUpKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
 	return append(binary.BigEndian.AppendUint64(append(p.Key(nil, KindFollower), followerCaughtUp), uint64(thread)), user...)
 }
 
-// BehindKey returns the key of a [Behind] row.
+// BehindKey returns the key of a [Behind] row, which records that a user has unread replies in a thread.
 func BehindKey(p *Prefix, thread chat.Seq, user chat.UserID) []byte {
 	return binary.BigEndian.AppendUint64(flat.AppendStr8(append(p.Key(nil, KindFollower), followerBehind), user), uint64(thread))
 }
 
-// FollowerOf parses the key of a follower row.
+// FollowerOf parses the key of a row that records that a user follows a thread.
 func FollowerOf(key []byte) (thread chat.Seq, user chat.UserID, behind bool) {
 	rest := key[PrefixBytes+2:]
 	if key[PrefixBytes+1] == followerBehind {

@@ -8,17 +8,18 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// BackfillKey returns the key of the row that records the progress of the backfill job.
+// BackfillKey returns the key of the row that records the progress of the backfill job, which adds conversation list rows to
+// conversations that were created below feature level 2.
 func BackfillKey(group uint32) []byte { return GroupKey(group, 'B', "") }
 
-// GroupKey returns the key of a per-group row. If conv is not empty, it is the key of that conversation's item in a
-// per-group list.
+// GroupKey returns the key of a row that belongs to a Raft group as a whole. The parameter `letter` identifies the kind of row.
+// If conv is not empty, the key is for that conversation's item in one of the Raft group's lists, such as [Deleted].
 func GroupKey(group uint32, letter byte, conv chat.ConvID) []byte {
 	return append(append(fsm.AppendPrefix(nil, group, fsm.AreaGroup), letter), conv...)
 }
 
-// ReadBackfill returns the key prefix of the next conversation that needs a head row and read state rows. The result `next` is
-// empty when the backfill is complete.
+// ReadBackfill returns the key prefix of the next conversation for which the backfill job must write conversation list rows
+// ([Head] and [Mark]). The result `next` is empty when the backfill is complete.
 func ReadBackfill(r fsm.Reader, group uint32) (next []byte, begun bool, err error) {
 	key := BackfillKey(group)
 	next, begun, err = r.Get(key)
@@ -28,8 +29,8 @@ func ReadBackfill(r fsm.Reader, group uint32) (next []byte, begun bool, err erro
 	return slices.Clone(next), begun && err == nil, err
 }
 
-// HasFeeds reports whether the backfill is complete, so that every conversation in the group has its head row and read
-// state rows.
+// HasFeeds reports whether every conversation in the Raft group has the rows that conversation lists are built from ([Head] and
+// [Mark]). That is the case once the backfill job for feature level 2 is complete.
 func HasFeeds(r fsm.Reader, group uint32) (bool, error) {
 	next, ok, err := ReadBackfill(r, group)
 	return ok && len(next) == 0, err

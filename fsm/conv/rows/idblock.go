@@ -7,24 +7,27 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// With one row per client ID, half of all rows would be client IDs. Instead, the IDs of the entries between two
-// checkpoints share one row, an ID block, whose key is the time of the checkpoint's entry (ADR 0008). This works
-// because nearly every ID is a UUIDv7 whose timestamp is shortly before the time of its entry, so the block can be
-// found by that timestamp. Only IDs that cannot be found this way get a separate row.
+// With one row per client ID, half of all rows would be client IDs. Instead, the IDs of CheckpointEvery consecutive entries
+// share one row, an ID block, whose key is the time of the last of those entries (ADR 0008). This works because nearly every ID
+// is a UUIDv7 whose timestamp is shortly before the time of its entry, so the block can be found by that timestamp. Only IDs
+// that cannot be found this way get a separate row.
 //
-// SpanBlocks consecutive blocks form a span. An ID can be found by time if its timestamp is later than the end of the
-// second-to-last complete span. All blocks up to that point are older than the ID, so the ID is within 2·SpanBlocks
-// blocks of the first block that is not older. A lookup therefore scans at most that many small rows, regardless of the
-// message rate.
+// SpanBlocks consecutive blocks of client IDs form a span. A client ID can be found by its timestamp if its timestamp is later
+// than the end of the second-to-last complete span. All blocks up to that point are older than the ID, so the ID is within
+// 2·SpanBlocks blocks of the first block that is not older. A lookup therefore scans at most that many small rows, regardless
+// of the message rate.
 
-// SpanBlocks is the number of ID blocks in a span. Two spans cover 2,048 entries, so up to that many other entries may be
-// appended between the moment a client generates an ID and the moment the entry with that ID is appended.
+// SpanBlocks is the number of consecutive blocks of client IDs ([IDBlock]) that form a span. A lookup by timestamp searches at
+// most two spans. Two spans cover 2,048 entries, so up to that many other entries may be appended between the moment a client
+// generates an ID and the moment the entry with that ID is appended.
 const SpanBlocks = 64
 
-// Spans holds the end times of the last two complete spans, or 0 for a span that does not exist yet.
+// Spans holds the end times of the last two complete spans, where a span is a series of [SpanBlocks] consecutive blocks of
+// client IDs. A time is 0 if that span does not exist yet.
 type Spans struct{ Before, Last int64 }
 
-// End records the ID block that ends with the entry seq, which may complete a span.
+// End records that the entry seq completes a block of client IDs. After every [SpanBlocks] blocks, End stores timeMS as the end
+// of the latest span.
 func (s *Spans) End(seq chat.Seq, timeMS int64) {
 	if seq%(SpanBlocks*CheckpointEvery) == 0 {
 		s.Before, s.Last = s.Last, timeMS
@@ -52,17 +55,18 @@ func (b *IDBlock) walk(c *flat.Codec) {
 	}
 }
 
-// suffixLen is the number of trailing random bytes of a client ID that a block stores. If two IDs have the same suffix,
+// suffixLen is the number of trailing random bytes of a client ID that an [IDBlock] stores. If two IDs have the same suffix,
 // the lookup has to read one extra entry.
 const suffixLen = 4
 
 // SuffixOf returns the part of a client ID that an ID block stores.
 func SuffixOf(id *chat.ClientID) [suffixLen]byte { return [suffixLen]byte(id[len(id)-suffixLen:]) }
 
-// PlaceInBlock returns the zero-based position of the entry seq in its block.
+// PlaceInBlock returns the zero-based position of the entry seq in its block of CheckpointEvery consecutive entries.
 func PlaceInBlock(seq chat.Seq) int { return int((seq - 1) % CheckpointEvery) }
 
-// Add adds the client ID of the entry seq to the block, and reports whether the ID needs a separate row.
+// Add adds the client ID of the entry seq to the block, and reports whether the ID also needs a row of its own because a lookup
+// by timestamp would not find it in the block.
 func (b *IDBlock) Add(seq chat.Seq, id *chat.ClientID, s *Spans, end int64) (alone bool) {
 	b.Suffixes[PlaceInBlock(seq)] = SuffixOf(id)
 	if alone = !s.Has(id, end); alone {

@@ -13,8 +13,8 @@ const (
 	KindKeyDebt  byte = 0x14 // ‖ user id
 )
 
-// Keyring is a conversation's key state. It is used to check that a message is encrypted with the current key, and that
-// the creator of a new key knew the current members.
+// Keyring is the state of an end-to-end encrypted conversation's encryption key. It is used to check that a message is
+// encrypted with the current key, and that the creator of a new key knew the current members.
 type Keyring struct {
 	Newest chat.Seq // the latest key statement
 	Seen   chat.Seq // the latest key statement or member change
@@ -29,8 +29,8 @@ func (k *Keyring) Follow(seq chat.Seq, t chat.EntryType) {
 	}
 }
 
-// KeyEvent is the index row of an entry that is a key statement or a member change. These rows locate such entries
-// among the messages, and let rate limits be checked without reading the large statements.
+// KeyEvent is the index row of an entry that is a key statement (which publishes encryption keys) or a member change. These
+// rows locate such entries among the messages, and let rate limits be checked without reading the large statements.
 type KeyEvent struct {
 	TimeMS  int64
 	Sender  chat.UserID
@@ -59,16 +59,17 @@ func KeyEventOf(conv chat.ConvID, e *View) *KeyEvent {
 	return event
 }
 
-// KeyDebt is the state of a member's rate limit for key statements in one conversation. The limit works like a leaky bucket
-// that drains at 1 KiB per hour, and UntilMS is the time at which the bucket will be empty.
+// KeyDebt is the state of a member's rate limit for key statements (entries that publish encryption keys) in one conversation.
+// The limit works like a leaky bucket that drains at 1 KiB per hour, and UntilMS is the time at which the bucket will be empty.
 type KeyDebt struct{ UntilMS int64 }
 
-// KeyDebtPerKiBMS is the time that each KiB of a statement adds to a [KeyDebt]. The size is rounded up to whole KiB.
+// KeyDebtPerKiBMS is the time that each KiB of a key statement adds to the sender's leaky-bucket rate limit, [KeyDebt]. The
+// statement's size is rounded up to whole KiB.
 const KeyDebtPerKiBMS int64 = 3600_000
 
 func (d *KeyDebt) walk(c *flat.Codec) { flat.Uint(c, &d.UntilMS) }
 
-// Charge adds the size of a key statement to the debt.
+// Charge counts the size of a key statement against the member's rate limit, by moving UntilMS further into the future.
 func (d *KeyDebt) Charge(e *View) {
 	d.UntilMS = max(d.UntilMS, e.TimeMS) + int64((len(e.Text)+1023)/1024)*KeyDebtPerKiBMS
 }
@@ -76,12 +77,12 @@ func (d *KeyDebt) Charge(e *View) {
 // KeyDebtKey returns the key of a [KeyDebt] row.
 func KeyDebtKey(p *Prefix, user chat.UserID) []byte { return append(p.Key(nil, KindKeyDebt), user...) }
 
-// Box is the row of one recipient's wrapped key. Empty wrapped keys are not stored.
+// Box is the row of an encryption key that is wrapped (encrypted) for one recipient. Empty wrapped keys are not stored.
 type Box string
 
 func (b *Box) walk(c *flat.Codec) { flat.Str(c, (*string)(b), chat.BoxBytesMax) }
 
-// BoxKey returns the key of a [Box] row.
+// BoxKey returns the storage key of a [Box] row, which holds an encryption key that is wrapped for one recipient.
 func BoxKey(p *Prefix, key chat.Seq, name string) []byte {
 	return append(p.Numbered(KindBox, key), name...)
 }

@@ -31,8 +31,9 @@ const (
 	KindPicture    byte = 0x1a // one row; feature level 3
 )
 
-// PrefixBytes is the length of a [Prefix], whose layout is group u32 ‖ area u8 ‖ hash64 ‖ idhash 8. The first 12 bits
-// of hash64 are the slot, so each slot is one contiguous key range.
+// PrefixBytes is the length of a [Prefix], whose layout is group u32 ‖ area u8 ‖ hash64 ‖ idhash 8. The area selects a key
+// range within the Raft group. The first 12 bits of hash64 are the slot (the hash range that the conversation ID belongs to),
+// so each slot is one contiguous key range.
 const PrefixBytes = fsm.GroupBytes + 1 + 8 + 8
 
 // Prefix is the common prefix of all row keys of one conversation.
@@ -76,7 +77,7 @@ func seqOf(key []byte) (chat.Seq, bool) {
 	return LastSeq(key), true
 }
 
-// NoteKey returns the key of a message's [Note].
+// NoteKey returns the key of a message's [Note], the row that summarizes the message's edits, replies and reactions.
 func NoteKey(p *Prefix, seq chat.Seq) []byte { return p.Numbered(KindNote, seq) }
 
 // Numbered returns the key of a row that is identified by its kind and zero or more sequence numbers.
@@ -101,12 +102,14 @@ func ReactionKey(p *Prefix, seq chat.Seq, user chat.UserID) []byte {
 	return append(p.Numbered(KindReaction, seq), user...)
 }
 
-// PrefixAt returns the Prefix for the parameter `place`, which is a conversation's key prefix without the group and the area.
+// PrefixAt returns the full key prefix of a conversation in a Raft group. The parameter `place` is the part of the prefix that
+// identifies the conversation, without the leading Raft group number and key range byte.
 func PrefixAt(group uint32, place []byte) *Prefix {
 	return (*Prefix)(append(fsm.AppendPrefix(make([]byte, 0, PrefixBytes), group, fsm.AreaConv), place...))
 }
 
-// IDKey appends the key of the separate row for a client ID.
+// IDKey appends the key of the row for a client ID that is stored on its own because a lookup would not find it in an
+// [IDBlock].
 func IDKey[T flat.Bytes](dst []byte, p *Prefix, id *chat.ClientID, sender T) []byte {
 	return append(append(p.Key(dst, KindID), id[:]...), sender...)
 }

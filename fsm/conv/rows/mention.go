@@ -41,7 +41,8 @@ func ReadCountedMentions(r fsm.Reader, group uint32, user chat.UserID, most int)
 	return readMentions(r, group, user, Mention{}, most, false)
 }
 
-// InThread returns the value of a mention row. The value is empty unless the mention is in a thread-only reply.
+// InThread returns the value of the row that records a mention of a user. The value is empty unless the mention is in a
+// thread-only reply.
 func InThread(threadOnly bool) Row {
 	if threadOnly {
 		return new(Number(1))

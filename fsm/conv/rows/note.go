@@ -38,13 +38,14 @@ func (n *Note) walk(c *flat.Codec) {
 	WalkReactions(c, &n.Reactions)
 }
 
-// ReadNote reads the note of a message. It returns the zero Note if there is none.
+// ReadNote reads the row that summarizes a message's edits, replies and reactions. It returns the zero Note if there is none.
 func ReadNote(r fsm.Reader, p *Prefix, seq chat.Seq) (n Note, err error) {
 	_, err = Get(r, NoteKey(p, seq), &n)
 	return n, err
 }
 
-// ReadNotes reads the notes of the messages with sequence numbers from `first` to `last` into a map.
+// ReadNotes reads the notes (summaries of edits, replies and reactions) of the messages with sequence numbers from `first` to
+// `last` into a map.
 func ReadNotes(r fsm.Reader, p *Prefix, first, last chat.Seq, into map[chat.Seq]Note) (err error) {
 	if first == last { // a point read is faster, because the store's Bloom filter rules out most missing notes
 		into[first], err = ReadNote(r, p, first)
@@ -75,7 +76,7 @@ func (a *Reaction) walk(c *flat.Codec) {
 	flat.Str8(c, &a.Text)
 }
 
-// Replied adds a reply to the note's count and repliers.
+// Replied records a new reply to the message: it increments the reply count and updates the list of users who replied.
 func (n *Note) Replied(by chat.UserID, ms int64) {
 	n.Replies++
 	n.RepliedMS, n.Repliers = ms, chat.AddReplier(n.Repliers, by)
@@ -94,9 +95,9 @@ func ThreadOf(r fsm.Reader, p *Prefix, seq, answers chat.Seq) (chat.Seq, error) 
 	return answers, err
 }
 
-// Edited adds an edit to the note. If the note then lists too many edits, Edited removes one older edit from the note and
-// returns that edit. The caller must erase that edit's text immediately, because deleting the message erases only the listed
-// edits.
+// Edited adds an edit to a message's note (the row that summarizes its edits, replies and reactions). If the note then lists
+// too many edits, Edited removes one older edit from the note and returns that edit. The caller must erase that edit's text
+// immediately, because deleting the message erases only the listed edits.
 //
 // The removed edit is the one that was superseded after the fewest entries. The intermediate steps of a streamed bot response
 // are therefore dropped first. A version that a user replied to, or last saw before leaving the conversation, is kept longer.

@@ -31,9 +31,9 @@ const timeBytes = 6
 // after one checkpoint, up to and including the next checkpoint.
 func RunStart(seq chat.Seq) chat.Seq { return seq - chat.Seq(PlaceInBlock(seq)) }
 
-// Seed is the secret from which the salts of a packed run are derived. A packed run is a block of consecutive entries that are
-// stored in compact form, without their salts. The seed is zero for a run that is not packed. The seed is never sent to
-// readers, and must be purged from disk as soon as any message in the run is erased.
+// Seed is the secret from which the hash salts of a block of consecutive entries are derived, so that the entries can be stored
+// in compact form, without their salts. The seed is zero for a block that is not stored in compact form. The seed is never sent
+// to readers, and must be purged from disk as soon as any message in the block is erased.
 type Seed chat.Salt
 
 // IsZero reports whether there is no seed.
@@ -126,8 +126,9 @@ func timeOf(b []byte) (ms int64) {
 	return ms
 }
 
-// Unpacker converts the entry rows of one conversation, in any order, to the stored form of entries. Salts are filled
-// in as a second step, because no other read is allowed during a scan.
+// Unpacker converts the entry rows of one conversation, in any order, to the full encoding of [AppendStored]. Rows in compact
+// form omit the salt of the entry's hash. That salt is filled in as a second step, because deriving it may need a read, and no
+// other read is allowed during a scan.
 type Unpacker struct {
 	entry []byte
 	seeds map[chat.Seq]Seed // keyed by the sequence number of the entry that stores the seed
@@ -161,8 +162,8 @@ func (u *Unpacker) keep(e *Stored) {
 	u.seeds[e.Seq] = e.Seed
 }
 
-// Salt returns the salt of an entry that is stored in compact (packed) form. Unless the Unpacker already has the entry's seed,
-// Salt reads the row that stores the seed.
+// Salt returns the salt of an entry that is stored in compact (packed) form. Such a salt is derived from a [Seed]. Unless the
+// Unpacker already has that seed, Salt reads the row that stores the seed.
 func (u *Unpacker) Salt(r fsm.Reader, p *Prefix, seq chat.Seq) (chat.Salt, error) {
 	seed, ok := u.seeds[RunStart(seq)]
 	if !ok {

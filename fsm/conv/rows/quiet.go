@@ -7,14 +7,15 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// QuietRunMin is the minimum length of a stretch of consecutive quiet entries (see [Entry.Quiet]) that gets an index row when
-// the stretch ends. The row's key contains the last sequence number of the stretch, and the row's value contains the first. A
-// shorter stretch needs no row, because scanning it is no slower than skipping it.
+// QuietRunMin is the minimum length of a stretch of consecutive entries outside the main timeline (edits, reactions and so on;
+// see [Entry.Quiet]) that gets an index row, which lets readers skip the stretch. The row is written when the stretch ends. The
+// row's key contains the last sequence number of the stretch, and the row's value contains the first. A shorter stretch needs
+// no row, because scanning it is no slower than skipping it.
 const QuietRunMin = 16
 
-// ReadQuiet returns the long stretches of consecutive quiet entries (see [Entry.Quiet]) between lo and hi, clipped to that
-// range. It returns the lowest stretches in ascending order or, if reverse is set, the highest in descending order. The result
-// may exceed the limit `most` by a few stretches.
+// ReadQuiet returns the long stretches of consecutive entries that the main timeline omits, such as edits and reactions (see
+// [Entry.Quiet]). The stretches are clipped to the sequence numbers lo to hi. It returns the lowest stretches in ascending
+// order or, if reverse is set, the highest in descending order. The result may exceed the limit `most` by a few stretches.
 func ReadQuiet(r fsm.Reader, p *Prefix, lo, hi chat.Seq, reverse bool, most int) (runs []Interval, err error) {
 	head, _, err := ReadHead(r, p)
 	if err != nil || head.Annotated.Since == 0 {

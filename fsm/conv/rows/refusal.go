@@ -7,7 +7,8 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// Limits on stored rejections. The number of users is limited too, because even a non-member's rejection takes a row.
+// Limits on the rejections that a conversation stores so that retries are rejected too. The number of users with stored
+// rejections is also limited, because even a rejected non-member needs a row.
 const (
 	RefusalsMax = 64   // per user and conversation; the oldest is evicted
 	RefusersMax = 1024 // users per conversation; a new user evicts the next one in ID order
@@ -16,7 +17,7 @@ const (
 // Refusal records a command that was rejected because of the conversation's state at the time, such as its members and their
 // roles. The client treats the rejection as final, but another node may still hold an earlier attempt of the same command,
 // which could succeed after the state has changed. The rejection is therefore stored and returned for every later attempt
-// (invariant V7). Rejections that depend only on the command do not need to be stored.
+// (invariant V7: a rejected command never succeeds later). Rejections that depend only on the command do not need to be stored.
 type Refusal struct {
 	ID   chat.ClientID
 	Code chat.Code
@@ -28,7 +29,7 @@ var KeptCodes = [...]chat.Code{
 	chat.Invalid, // for example, mixed kinds of member changes, which depends on who is a member
 }
 
-// Refusals is the row with a user's stored rejections, oldest first.
+// Refusals is the row with a user's rejected commands, oldest first. They are stored so that a retry is rejected too.
 type Refusals []Refusal
 
 func (list *Refusals) walk(c *flat.Codec) {

@@ -35,7 +35,8 @@ func (s *Summary) walk(c *flat.Codec) {
 	}
 }
 
-// Summarize returns the summary of a conversation. The result shares memory with the arguments.
+// Summarize returns a conversation's [Summary], the row that speeds up loading the conversation. The result shares memory with
+// the arguments.
 func Summarize(conv *Conv, t *Tail) Summary {
 	s := Summary{Seq: t.Seq, Peaks: t.Tree.Peaks(), Seed: t.Seed, IDState: t.IDState}
 	if conv.Topic == "" && conv.Avatar == "" && !conv.Deleted {
@@ -52,7 +53,8 @@ func (p *Prefix) SummaryKey(dst []byte) []byte {
 	return dst
 }
 
-// ReadSummary reads the summary of a conversation. It returns the zero Summary if there is none.
+// ReadSummary reads a conversation's [Summary], the row that speeds up loading the conversation. It returns the zero Summary if
+// there is none.
 func ReadSummary(r fsm.Reader, p *Prefix) (s Summary, err error) {
 	key := p.SummaryKey(nil)
 	if _, err = Get(r, key, &s); err == nil && len(s.Peaks) != bits.OnesCount64(uint64(s.Seq)) {
@@ -61,7 +63,7 @@ func ReadSummary(r fsm.Reader, p *Prefix) (s Summary, err error) {
 	return s, err
 }
 
-// ReadConv is like the function [ReadConv], but avoids the read if the summary and the head row contain all the data.
+// ReadConv is like the function [ReadConv], but avoids the read if the [Summary] and [Head] rows contain all the data.
 func (s *Summary) ReadConv(r fsm.Reader, p *Prefix, conv []byte, head *Head) (row Conv, ok, taken bool, err error) {
 	if s.Conv.ID == "" || string(s.Conv.ID) != string(conv) {
 		return ReadConv(r, p, conv)

@@ -9,14 +9,15 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// feedRowCount counts the head rows and read state rows, to detect rows that belong to no conversation.
+// feedRowCount counts the conversation list rows ([rows.Head] and [rows.Mark]), to detect rows that belong to no conversation.
 type feedRowCount struct {
 	complete bool // the backfill is complete, so every conversation must have these rows
 	heads    int  // in fsm.AreaFeed
 	marks    int  // in fsm.AreaMark
 }
 
-// feedRows verifies that a conversation's head row and read state rows match its entries.
+// feedRows verifies that the rows that conversation lists are built from ([rows.Head] and [rows.Mark]) match the conversation's
+// entries.
 func (v *verifier) feedRows(n *feedRowCount) error {
 	if !v.listed {
 		if n.complete {
@@ -35,7 +36,7 @@ func (v *verifier) feedRows(n *feedRowCount) error {
 	return err
 }
 
-// marks verifies the read state rows against the membership derived from the entries, and returns their number.
+// marks verifies the read state rows against the membership derived from the entries, and returns the number of those rows.
 func (v *verifier) marks() (count int, err error) {
 	members := 0
 	for id, user := range v.users {
@@ -91,7 +92,8 @@ func (v *verifier) numbers(user chat.UserID, got rows.HeadInfo, timed bool) erro
 	return nil
 }
 
-// check returns an error if the group has head rows or read state rows that belong to no conversation.
+// check returns an error if the Raft group has conversation list rows ([rows.Head] or [rows.Mark]) that belong to no
+// conversation.
 func (n *feedRowCount) check(r fsm.Reader, group uint32) error {
 	lower, upper := fsm.AppendPrefix(nil, group, fsm.AreaMark), fsm.AppendPrefix(nil, group, fsm.AreaMark+1)
 	err := rows.Scan(r, lower, upper, func(_ []byte, k rows.Mark) bool {

@@ -25,7 +25,7 @@ func (v *verifier) followFiles(e *rows.Stored) {
 	}
 }
 
-// checkFiles verifies that each recorded file has a matching row.
+// checkFiles verifies that each uploaded file that the replayed messages refer to has a matching metadata row.
 func (v *verifier) checkFiles() error {
 	for _, a := range v.files {
 		f, ok, err := rows.ReadFile(v.r, v.group, rows.FileOf(v.row.ID, &a.Attachment))

@@ -54,7 +54,7 @@ func (v *verifier) mentions(e *rows.Stored) {
 	})
 }
 
-// checkMentions verifies that each recorded mention has a row.
+// checkMentions verifies that each mention that was found in the replayed messages has a stored row.
 func (v *verifier) checkMentions() error {
 	for seq, users := range v.mentioned {
 		if seq <= v.row.Trimmed.Seq {
@@ -74,7 +74,7 @@ func (v *verifier) checkMentions() error {
 	return nil
 }
 
-// altered replays changes to the settings and pins, in the same way as a client would.
+// altered replays changes to the conversation's settings and pinned messages, in the same way as a client would.
 func (v *verifier) altered(e *rows.Stored) error {
 	switch {
 	case e.Type == chat.Redact:

@@ -9,7 +9,8 @@ import (
 	"github.com/chatnode/chatnode/merkle"
 )
 
-// verifyBlock is the expected content of an ID block, together with the [rows.Spans] from before the block was written.
+// verifyBlock is the expected content of a block of client IDs ([rows.IDBlock]), together with the value that [rows.Spans] had
+// before the block was written.
 type verifyBlock struct {
 	end    chat.Seq
 	timeMS int64
@@ -40,7 +41,7 @@ func (v *verifier) checkpoint(e *rows.Stored, nodes []merkle.Hash) error {
 	return nil
 }
 
-// block verifies that each client ID of a block can be looked up, and counts the block's rows.
+// block verifies that each client ID in a [rows.IDBlock] can be looked up, and counts the rows that store those IDs.
 func (v *verifier) block(want *verifyBlock) error {
 	var b rows.IDBlock
 	ok, err := rows.Get(v.r, v.prefix.IDBlockKey(nil, want.timeMS, want.end), &b)
@@ -67,7 +68,7 @@ func (v *verifier) block(want *verifyBlock) error {
 	return nil
 }
 
-// ownRow verifies the separate row of a client ID that cannot be found through a block.
+// ownRow verifies the row of a client ID that is stored separately because a lookup would not find it in a [rows.IDBlock].
 func (v *verifier) ownRow(want *rows.RecentID) error {
 	var seq rows.Number
 	_, err := rows.Get(v.r, rows.IDKey(nil, &v.prefix, &want.ID, want.Sender), &seq)
@@ -90,7 +91,8 @@ func (v *verifier) checkIDRows() error {
 	return err
 }
 
-// refusals loads and counts the stored rejections, so that each entry can later be checked against them.
+// refusals loads and counts the stored records of rejected commands, so that the verifier can later check that no rejected
+// command appears as an entry.
 func (v *verifier) refusals() error {
 	count := 0
 	v.refused = map[rows.RecentID]bool{}

@@ -5,8 +5,8 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// followKeys replays the key state and the key rate limits. It verifies that an encrypted message uses the key that was
-// current when it was sent.
+// followKeys replays an entry's effect on the conversation's current encryption key and on the rate limits for new keys. It
+// verifies that an encrypted message uses the key that was current when it was sent.
 func (v *verifier) followKeys(e *rows.Stored) error {
 	if event := rows.KeyEventOf(v.row.ID, &e.View); event != nil {
 		v.want[string(v.prefix.Numbered(rows.KindKeyEvent, e.Seq))] = event
@@ -28,8 +28,8 @@ func (v *verifier) followKeys(e *rows.Stored) error {
 	return nil
 }
 
-// checkKeys verifies the stored key state. Wrapped keys cannot be derived from the entries, so it only checks that they
-// can be decoded.
+// checkKeys verifies the stored state of the conversation's encryption keys. Wrapped keys cannot be derived from the entries,
+// so it only checks that they can be decoded.
 func (v *verifier) checkKeys() error {
 	if v.keys != v.row.Keys {
 		return v.broken("the conversation's stored key state does not match its entries", "got", v.row.Keys, "want", v.keys)

@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/internal/invariant"
 )
 
-// followSummary verifies the summary row when the replay reaches the entry that the summary refers to.
+// followSummary verifies the conversation's [rows.Summary] row when the replay reaches the entry that the summary refers to.
 func (v *verifier) followSummary(e *rows.Stored) error {
 	switch e.Seq {
 	case 1:

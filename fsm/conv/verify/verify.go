@@ -20,14 +20,16 @@ type Totals struct {
 	Entries       uint64
 }
 
-// Group verifies the conversations of a Raft group from their rows alone, and returns the first inconsistency that it
-// finds. It checks the checksum of each row, and that sequence numbers, times and counts are in order. It recomputes
-// the Merkle tree from the entries and compares it with every stored node and peak.
+// Group verifies the conversations of a Raft group from their rows alone, and returns the first inconsistency that it finds. It
+// checks the checksum of each row, and that sequence numbers, times and counts are in order. It recomputes the Merkle tree from
+// the entries and compares it with every stored node and peak (the root of a complete subtree).
 //
-// It also checks that members and their intervals, summary rows, head rows and read state rows match the entries, that
-// no client ID is missing from the deduplication rows, and that no rejected request appears as an entry.
+// Group also checks that the members, their periods of membership and the derived rows ([rows.Summary], [rows.Head] and
+// [rows.Mark]) match the entries. It checks that no client ID is missing from the deduplication rows, and that no rejected
+// request appears as an entry.
 //
-// Its memory use is bounded by one chunk of client IDs plus the users and the stored rejections of one conversation.
+// The memory that Group uses is bounded by one batch of client IDs plus the users and the stored rejections of one
+// conversation.
 func Group(r fsm.Reader, group uint32) (Totals, error) {
 	var out Totals
 	complete, err := rows.HasFeeds(r, group)
