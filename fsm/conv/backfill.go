@@ -60,7 +60,7 @@ func (m *Machine) backfill(*Backfill) (fsm.Result, error) {
 func BackfillUsers(r fsm.Reader, group uint32) (map[chat.UserID]struct{}, error) {
 	next, begun, err := rows.ReadBackfill(r, group)
 	if err == nil && !begun {
-		err = chat.E("backfill", chat.Busy, "the Raft group has not reached feature level 2 yet", nil)
+		err = chat.E("backfill", chat.Busy, "cannot build the conversation list rows yet: the Raft group has not reached feature level 2", nil)
 	}
 	users := make(map[chat.UserID]struct{})
 	for n := 0; n < backfillConversations && len(next) > 0 && err == nil; n++ {

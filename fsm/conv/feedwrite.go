@@ -116,7 +116,7 @@ func (m *Machine) findMark(id chat.ConvID, user []byte) (_ *rows.Mark, ok bool, 
 func (m *Machine) storedMark(id chat.ConvID, user []byte) (*rows.Mark, error) {
 	k, ok, err := m.findMark(id, user)
 	if err == nil && !ok {
-		err = invariant.Broken("a member has no read state row", "conv", id, "user", string(user))
+		err = invariant.Broken("the row that stores a conversation member's read position is missing", "conv", id, "user", string(user))
 	}
 	return k, err
 }

@@ -53,7 +53,7 @@ func (a *action) changeMembers(changes []chat.Change, by chat.Role) (res fsm.Res
 			inviters = append(inviters, ch.User)
 		}
 		if !stored[i].Change(h.Seq+1, ch.Role, h.Policy) {
-			return res, invariant.Broken("a current member has no open membership interval", "conv", h.ID, "seq", h.Seq+1)
+			return res, invariant.Broken("a current member's stored periods of membership have all ended", "conv", h.ID, "seq", h.Seq+1)
 		}
 		if err := m.setMember(h, ch.User, &stored[i]); err != nil {
 			return res, err

@@ -103,7 +103,7 @@ func (m *Machine) countRefuser(h *hot, key []byte) error {
 		return err
 	}
 	if gone == nil {
-		return invariant.Broken("the count of users with stored rejections is not zero, but no rejection is stored", "conv", h.ID, "count", h.Refusers)
+		return invariant.Broken("a conversation counts users with stored rejected requests, but no such request is stored", "conv", h.ID, "count", h.Refusers)
 	}
 	return m.tx.W.Delete(gone[0])
 }

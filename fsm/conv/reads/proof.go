@@ -26,11 +26,11 @@ func ReadProof(r fsm.Reader, group uint32, q ProofQuery) (Proof, error) {
 	case q.Level == wire.Stale && max(least, q.Size) > head.Seq && (q.Size == 0 || least <= q.Size):
 		return Proof{}, chat.E(opProof, chat.Behind, "this replica has not caught up to the requested seq or size yet: try again", nil) // a retry may succeed
 	case p.Size > head.Seq:
-		return Proof{}, chat.E(opProof, chat.Invalid, "the requested tree size is greater than the conversation's latest sequence number", nil)
+		return Proof{}, chat.E(opProof, chat.Invalid, "the requested Merkle tree size is greater than the conversation's latest sequence number", nil)
 	case q.Seq > p.Size || (q.Seq != 0 && !in.see.Sees(q.Seq)):
-		return Proof{}, chat.E(opProof, chat.Invalid, "the entry is beyond the requested tree size, or you do not have access to it", nil)
+		return Proof{}, chat.E(opProof, chat.Invalid, "cannot prove the entry: seq exceeds the requested Merkle tree size, or you may not read the entry", nil)
 	case q.OldSize > p.Size:
-		return Proof{}, chat.E(opProof, chat.Invalid, "the old tree size must not be greater than the new tree size", nil)
+		return Proof{}, chat.E(opProof, chat.Invalid, "the old Merkle tree size of a consistency proof must not be greater than the new size", nil)
 	}
 	s := rows.Nodes{R: r, Prefix: &in.prefix, Conv: in.row.ID, Size: in.head.Seq}
 	return p, p.make(&s)

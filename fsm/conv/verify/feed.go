@@ -104,7 +104,7 @@ func (n *feedRowCount) check(r fsm.Reader, group uint32) error {
 	})
 	err = cmp.Or(err, rows.ScanHeads(r, group, nil, func([]byte, rows.Head) bool { n.heads--; return true }))
 	if err == nil && (n.heads != 0 || n.marks != 0) {
-		return invariant.Broken("there are head rows or read state rows that belong to no conversation", "extra_heads", -n.heads, "extra_marks", -n.marks)
+		return invariant.Broken("some stored conversation list rows belong to no conversation", "extra_heads", -n.heads, "extra_marks", -n.marks)
 	}
 	return err
 }

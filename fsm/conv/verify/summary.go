@@ -42,7 +42,7 @@ func countSummaries(r fsm.Reader, group uint32, compared int) error {
 	extra := -compared
 	err := rows.Scan(r, lower, upper, func([]byte, rows.Summary) bool { extra++; return true })
 	if err == nil && extra != 0 {
-		return invariant.Broken("some summary rows do not match an entry of any conversation", "extra", extra)
+		return invariant.Broken("some stored copies of conversation state (summary rows) do not match an entry of any conversation", "extra", extra)
 	}
 	return err
 }
