@@ -35,7 +35,7 @@ func atProvider[T any](c *call, ask func() (T, error)) (answer T, err error) {
 	return answer, err
 }
 
-// redirect responds with the redirect and cookies of step, unless err is not nil.
+// redirect responds with the redirect and cookies of one step of a single sign-on. If err is not nil, it returns err instead.
 func (c *call) redirect(step sso.Step, err error) error {
 	if err != nil {
 		return err

@@ -30,7 +30,7 @@ func (s *Server) Drain(spread time.Duration) {
 	}
 }
 
-// Resume ends draining, so that long polls may wait again.
+// Resume ends draining, during which the server moves its clients to other nodes. Long polls are then accepted again.
 func (s *Server) Resume() {
 	d := &s.drain
 	d.mu.Lock()
@@ -40,7 +40,7 @@ func (s *Server) Resume() {
 	}
 }
 
-// draining returns a channel that is closed when draining starts.
+// draining returns a channel that is closed when the server starts to move its clients to other nodes.
 func (s *Server) draining() <-chan struct{} {
 	s.drain.mu.Lock()
 	defer s.drain.mu.Unlock()

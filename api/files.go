@@ -83,8 +83,8 @@ func filePath(ref gateway.Ref) string {
 	return filesPath + url.PathEscape(string(ref.Conv)) + "/" + ref.ID.String()
 }
 
-// cookieName returns the name of the file cookie. It includes the cluster ID, because cookies are shared between ports of a
-// host.
+// cookieName returns the name of the cookie that authenticates file downloads. It includes the cluster ID, because cookies are shared
+// between ports of a host.
 func (s *Server) cookieName() string { return "chatnode_files_" + s.deps.Files.Cluster }
 
 // withCookie is like [Server.authenticated], but also accepts the token from the file cookie, because <img> and <video>
@@ -219,7 +219,8 @@ func (f *fileAPI) usage(c *call) error {
 	}{usage{Files: u.Files, Bytes: u.Bytes}, users, convs, partial}, err)
 }
 
-// refuseWith responds with the error code invalid, but with a status that HTTP or tus requires for the case.
+// refuseWith responds with the error code `invalid` and the given HTTP status. It is for cases in which HTTP or the tus upload protocol
+// requires a specific status.
 func refuseWith(c echo.Context, status int, detail string) error {
 	p := wire.Problem{Status: status, Code: chat.Invalid, Detail: detail, RequestID: c.Response().Header().Get(echo.HeaderXRequestID)}
 	return c.Blob(status, wire.ProblemContentType, wire.AppendProblem(nil, &p))

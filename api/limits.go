@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/service/session"
 )
 
-// answerBytesFree is the size of the largest response that does not count against the limit on concurrent transfers. The
-// socket buffers about this much without waiting for the client.
+// answerBytesFree is the size of the largest response that does not count against the limit on concurrent transfers (requests that wait for
+// the client's network). The socket buffers about this much without waiting for the client.
 const answerBytesFree = 64 << 10
 
 // limitWriting sets a write deadline, which aborts a response that the client does not read. Each request on a connection gets
@@ -75,7 +75,7 @@ func (c *call) acquireSlot() error {
 	}
 }
 
-// releaseSlot releases the request's work slot, if it holds one.
+// releaseSlot releases the request's work slot (its share of the limit on concurrent requests), if it holds one.
 func (c *call) releaseSlot() {
 	if c.slot {
 		c.slot = false
@@ -83,8 +83,8 @@ func (c *call) releaseSlot() {
 	}
 }
 
-// transfer runs fn, which waits for the client. While fn runs, the request counts against the limit on concurrent transfers
-// instead of the general limit on concurrent requests. Slow clients thus delay only other transfers (invariant H5).
+// transfer runs fn, which waits for the client. While fn runs, the request counts against the limit on concurrent transfers instead of the
+// general limit on concurrent requests. Slow clients thus delay only other transfers, not ordinary requests (invariant H5).
 func (c *call) transfer(fn func()) error {
 	c.releaseSlot()
 	select {

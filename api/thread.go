@@ -29,7 +29,7 @@ func (s *Server) threadRoutes(conv, message string) {
 	}))
 }
 
-// ownThread serves a request about the caller's own state in a thread.
+// ownThread serves a request about whether the caller follows a thread, or how far the caller has read it.
 func (s *Server) ownThread(c *call, req wire.Request) error {
 	req.Head().Conv = c.conv
 	if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), req.Check()); err != nil {

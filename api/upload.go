@@ -240,7 +240,7 @@ func (f *fileAPI) setPreview(c *call) error {
 	return c.empty(http.StatusNoContent, err)
 }
 
-// empty responds with a status and no body, unless err is not nil.
+// empty responds with a status and no body. If err is not nil, it returns err instead.
 func (c *call) empty(status int, err error) error {
 	if err != nil {
 		return err

@@ -46,7 +46,8 @@ var passedHeaders = []string{
 	"Content-Type", "Date", "Etag", "Repr-Digest", "Retry-After", "Sec-Websocket-", "Tus-", "Upgrade", "Upload-", "Vary", "X-Request-Id",
 }
 
-// disarm sanitizes the headers of a response from the remote server, so that the response cannot act as a page of the relay's origin.
+// disarm sanitizes the headers of a response from the remote server, so that the response cannot run in the browser as a web page with the
+// local relay's origin.
 func disarm(r *http.Response) {
 	for name := range r.Header {
 		created := name == "Location" && r.StatusCode == http.StatusCreated

@@ -34,7 +34,7 @@ func (s *Server) greet(l *link) {
 	s.greeting.queue = append(s.greeting.queue, l)
 }
 
-// greeted stops counting a connection that greet added.
+// greeted stops counting a connection as waiting for its hello handshake.
 func (s *Server) greeted(l *link) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

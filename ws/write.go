@@ -93,9 +93,9 @@ func (c *conn) finishFrame(rest []byte, held bool) error {
 // to add a reason.
 const tooBigWithoutReason = "\x88\x02\x03\xf1"
 
-// Write implements net.Conn for gorilla, which writes each control frame and the upgrade response in one call. Write does not
-// send pongs directly, but passes them to the connection's link. Otherwise gorilla would wait for each pong to be written
-// before it continues to read, and would drop a client that reads nothing for one second.
+// Write implements net.Conn for gorilla, which writes each control frame and the upgrade response in one call. Write does not send pongs
+// directly, but passes them to the connection's `link`, which writes the outgoing frames. Otherwise gorilla would wait for each pong to be
+// written before it continues to read, and would drop a client that reads nothing for one second.
 func (c *conn) Write(p []byte) (int, error) {
 	if len(p) >= 2 && p[0] == final|websocket.PongMessage {
 		c.local.link.pinged(p[2:])

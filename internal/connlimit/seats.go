@@ -173,7 +173,7 @@ func (l *Listener) report() {
 	l.last, l.reported = mono.Now(), l.stats
 }
 
-// fallSilent marks c as idle and appends it to the ring. The caller must hold l.mu.
+// fallSilent marks c as idle and appends it to the list of idle connections that may be evicted. The caller must hold l.mu.
 func (l *Listener) fallSilent(c *Conn) {
 	c.state, c.since = silent, mono.Now()
 	c.prev, c.next = l.oldest.prev, &l.oldest
@@ -251,7 +251,7 @@ func below(c net.Conn) *Conn {
 	}
 }
 
-// hold marks c as having a request, which is admitted if the number of active requests is below `limit`. It returns the
+// hold marks c as having a request in progress. The request is admitted if the number of active requests is below `limit`. hold returns the
 // connection's new state.
 func (c *Conn) hold(limit int) state {
 	c.l.mu.Lock()

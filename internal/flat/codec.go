@@ -29,7 +29,7 @@ func Encode(dst []byte, walk func(*Codec)) []byte {
 	return c.out
 }
 
-// Decode reads a record and reports whether it was well-formed. Its strings share one copy of b.
+// Decode reads a record and reports whether it was well-formed. The decoded strings all point into a single copy of b.
 func Decode(b []byte, walk func(*Codec)) bool {
 	c := Reader(b)
 	c.text = string(b)

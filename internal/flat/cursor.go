@@ -78,12 +78,12 @@ func (c *Cursor[T]) Str8() T { return c.Take(int(c.U8())) }
 // Str reads a string with a uvarint length prefix. The length must not exceed the limit `most`.
 func (c *Cursor[T]) Str(most int) T { return c.Take(c.Count(most)) }
 
-// AppendStr8 appends what [Cursor.Str8] reads.
+// AppendStr8 appends a string with a one-byte length prefix, the format that [Cursor.Str8] reads.
 func AppendStr8[T Bytes](dst []byte, s T) []byte {
 	return append(append(dst, byte(len(s))), s...)
 }
 
-// AppendStr appends what [Cursor.Str] reads.
+// AppendStr appends a string with a uvarint length prefix, the format that [Cursor.Str] reads.
 func AppendStr[T Bytes](dst []byte, s T) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(s))), s...)
 }

@@ -6,8 +6,8 @@ import "sync"
 // Sized is a value that reports its approximate memory use, including its key. The reported size must not change.
 type Sized interface{ Bytes() int }
 
-// Cache keeps recently used values in two generations. When the young generation is full, the old one is dropped, so most hits
-// modify nothing. It is safe for concurrent use.
+// Cache keeps recently used values in two sets, a newer and an older one. When the newer set is full, the older set is dropped, so most
+// cache hits modify nothing. The cache is safe for concurrent use.
 type Cache[K comparable, V Sized] struct {
 	half int
 

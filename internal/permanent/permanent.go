@@ -14,7 +14,7 @@ type marked struct {
 	as error
 }
 
-// Unwrap returns the original error and the marker.
+// Unwrap returns the original error and the marker error that classifies it.
 func (m marked) Unwrap() []error { return []error{m.error, m.as} }
 
 // Markers for errors that cannot be classified by their code.

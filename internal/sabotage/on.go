@@ -4,7 +4,7 @@ package sabotage
 
 import "os"
 
-// Built reports whether this binary was built with the sabotage switches.
+// Built reports whether this binary was built with the switches that inject deliberate bugs for tests.
 const Built = true
 
 var chosen = os.Getenv("CHATNODE_SABOTAGE")

@@ -2,7 +2,7 @@
 // the tag chaoscontrol breaks the one guarantee that the environment variable CHATNODE_SABOTAGE selects, and the chaos harness or
 // a test must then fail.
 //
-// In all other builds, the functions return constants, so they cost nothing, and the variable is not read.
+// In builds without the tag chaoscontrol, the functions return constants, so they cost nothing, and CHATNODE_SABOTAGE is not read.
 package sabotage
 
 // NoFsync makes the Raft log acknowledge writes before they are on disk.
@@ -14,7 +14,7 @@ func NoDedup() bool { return chosen == "nodedup" }
 // StaleRead makes linearizable reads skip the quorum check.
 func StaleRead() bool { return chosen == "staleread" }
 
-// NoAccess lets former members read the whole conversation.
+// NoAccess injects a bug that lets former members read the whole conversation.
 func NoAccess() bool { return chosen == "noaccess" }
 
 // NoOrder makes the SDK forget a message after reporting to the sender that it failed.
@@ -29,28 +29,28 @@ func FeedSkip() bool { return chosen == "feedskip" }
 // FeedToken makes the sync token of a conversation list skip one change that the response does not contain.
 func FeedToken() bool { return chosen == "feedtoken" }
 
-// MarkBack lets a read position move backwards.
+// MarkBack injects a bug that lets a read position move backwards.
 func MarkBack() bool { return chosen == "markback" }
 
-// Miscount counts messages after the read position as read.
+// Miscount injects a bug that counts messages after the read position as read.
 func Miscount() bool { return chosen == "miscount" }
 
-// NoBlock accepts messages from blocked users.
+// NoBlock injects a bug that accepts messages from blocked users.
 func NoBlock() bool { return chosen == "noblock" }
 
-// TwoAccounts allows a user name to be registered twice.
+// TwoAccounts injects a bug that allows a user name to be registered twice.
 func TwoAccounts() bool { return chosen == "twoaccounts" }
 
-// DeafSession accepts sessions that have been revoked.
+// DeafSession injects a bug that accepts sessions that have been revoked.
 func DeafSession() bool { return chosen == "deafsession" }
 
-// ByVersion writes feed rows regardless of the Raft group's feature level.
+// ByVersion injects a bug that writes the rows for users' conversation lists regardless of the Raft group's feature level.
 func ByVersion() bool { return chosen == "byversion" }
 
-// FeedEarly makes live feed updates show the next entry before it is committed.
+// FeedEarly injects a bug that makes live updates of the conversation list show the next entry before it is committed.
 func FeedEarly() bool { return chosen == "feedearly" }
 
-// SilentSkip omits entries from a live subscription without reporting the gap.
+// SilentSkip injects a bug that omits entries from a live subscription without reporting the gap.
 func SilentSkip() bool { return chosen == "silentskip" }
 
 // KeepBody hides the deletion of a message from the storage layer, so that its body stays on disk.
@@ -60,11 +60,11 @@ func KeepBody() bool { return chosen == "keepbody" }
 // to them.
 func EarlyActivate() bool { return chosen == "earlyactivate" }
 
-// FileLost stores an upload on only one replica, and prevents the others from fetching it.
+// FileLost injects a bug that stores an upload on only one replica, and prevents the others from fetching it.
 func FileLost() bool { return chosen == "filelost" }
 
-// FileLeak lets former members download attachments.
+// FileLeak injects a bug that lets former members download attachments.
 func FileLeak() bool { return chosen == "fileleak" }
 
-// FileStays prevents stored files from being deleted.
+// FileStays injects a bug that prevents stored files from being deleted.
 func FileStays() bool { return chosen == "filestays" }

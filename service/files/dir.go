@@ -70,7 +70,7 @@ func Open(root string, opts Options) (*Dir, error) {
 	return d, nil
 }
 
-// Slots lists the slots that have a directory.
+// Slots lists the hash slots that have a subdirectory in the attachment directory.
 func (d *Dir) Slots() (slots []uint16, err error) {
 	names, err := list(d.root)
 	for _, name := range names {
@@ -113,7 +113,7 @@ func (d *Dir) load(slot uint16) error {
 	return err
 }
 
-// loadUpload loads an upload from disk. It removes the upload if its part file or state file is missing or corrupt.
+// loadUpload loads an upload from disk. It removes the upload if its data file (.part) or metadata file (.state) is missing or corrupt.
 func (d *Dir) loadUpload(key Key) error {
 	b, errState := os.ReadFile(d.uploadPath(key, stateSuffix))
 	info, errPart := os.Stat(d.uploadPath(key, partSuffix))
@@ -141,7 +141,8 @@ func (d *Dir) removeUploadFiles(key Key) (err error) {
 	return err
 }
 
-// count adds an upload to its user's unsent totals (sign +1) or subtracts it (sign -1). The caller must hold d.mu.
+// count adds an upload to its user's totals for uploads that are not attached to a message yet (sign +1) or subtracts it (sign -1). The
+// caller must hold d.mu.
 func (d *Dir) count(u *Upload, sign int) {
 	n := d.unsent[u.By]
 	if n = (unsent{n.count + sign, n.bytes + int64(sign)*u.Length}); n.count == 0 {
@@ -221,7 +222,7 @@ func (d *Dir) Unsent() []Key {
 	return keys
 }
 
-// Finished returns the completed uploads that were written or claimed after the given time.
+// Finished returns the completed uploads that were written or reserved for a message after the given time.
 func (d *Dir) Finished(since time.Time) map[Key]State {
 	all := map[Key]State{}
 	for _, key := range d.Unsent() {
@@ -235,7 +236,7 @@ func (d *Dir) Finished(since time.Time) map[Key]State {
 	return all
 }
 
-// DropIdle removes an upload if it has been neither written nor claimed since the given time.
+// DropIdle removes an upload if it has been neither written nor reserved for a message since the given time.
 func (d *Dir) DropIdle(key Key, since time.Time) error {
 	return d.dropIf(key, func(u *upload) bool { return u.touched.Before(since) })
 }
@@ -255,7 +256,7 @@ func (d *Dir) dropIf(key Key, due func(*upload) bool) error {
 	return d.remove(u)
 }
 
-// makeSlot creates the directory for a slot, syncs it to disk and returns its path.
+// makeSlot creates the directory for the files of a hash slot, syncs the directory to disk and returns its path.
 func (d *Dir) makeSlot(slot uint16) (string, error) {
 	dir := filepath.Join(d.root, slotName(slot))
 	d.mu.Lock()

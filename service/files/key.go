@@ -43,7 +43,7 @@ func CopyOf(f *rows.File) Copy { return Copy{Key{f.Key, false}, f.Size, f.Sum} }
 // PreviewOf returns the Copy for a file's preview.
 func PreviewOf(f *rows.File) Copy { return Copy{Key{f.Key, true}, f.Preview, f.Sum} }
 
-// Wanted lists the copies of a file that each replica must store.
+// Wanted lists which parts of an attachment (its content and its preview) each replica must store.
 func Wanted(f *rows.File) (list []Copy) {
 	if f.Where == rows.OnNodes {
 		list = append(list, CopyOf(f))

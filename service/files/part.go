@@ -20,13 +20,13 @@ import (
 type Writer interface {
 	// Write appends a piece of at most [PieceBytes]. The piece is not durable until Sync succeeds.
 	Write(piece []byte) error
-	// Sync makes all written pieces durable. The caller hashes the pieces and passes the checkpoint for the end of the last piece. A
-	// checkpoint at the upload's full length finishes the upload.
+	// Sync makes all written pieces durable. The caller hashes the pieces and passes the checkpoint (offset and hash state) for the end of
+	// the last piece. A checkpoint at the upload's full length finishes the upload.
 	Sync(m Mark) (State, error)
 	Close()
 }
 
-// Sizes of writes.
+// These constants set the sizes in which upload data is written to disk.
 const (
 	PieceBytes = 256 << 10
 	blockBytes = 4096     // O_DIRECT requires buffers, offsets and lengths aligned to this size
@@ -188,7 +188,8 @@ func (p *part) setState(s State, durable bool) error {
 	return err
 }
 
-// step runs fn if p is still the upload's writer. After a failure p stops being the writer, because the file's content is then unknown.
+// step runs fn if no newer request has taken over the upload from p. After a failure p stops being the writer, because the file's content
+// is then unknown.
 func (p *part) step(fn func() error) error {
 	p.u.mu.Lock()
 	defer p.u.mu.Unlock()

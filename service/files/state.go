@@ -28,7 +28,7 @@ func MarkOf(h hash.Hash, offset int64) Mark {
 	return Mark{offset, string(b)}
 }
 
-// Resume returns a hash that has consumed the bytes before the checkpoint.
+// Resume returns a SHA-256 hash in the state that it had at the checkpoint, so that hashing can continue from there.
 func (m Mark) Resume() hash.Hash {
 	h := sha256.New()
 	if m.Offset > 0 {

@@ -16,7 +16,7 @@ import (
 
 const opRead = "read file"
 
-// ErrAbsent returns the error for a copy that this node does not have.
+// ErrAbsent returns the error for a file or preview that this node does not have.
 func ErrAbsent() error {
 	return chat.E(opRead, chat.NotFound, "this node has no copy of the file", nil)
 }
@@ -49,7 +49,8 @@ func (d *Dir) Open(_ context.Context, c Copy, offset, length int64) (io.ReadClos
 }
 
 func (d *Dir) open(c Copy, end int64) (*os.File, error) {
-	// Check the upload first, because an upload can become the stored copy at any moment, whereas a stored copy never becomes an upload.
+	// Check the upload first, because an upload can become the final attachment file at any moment (by a rename), whereas the final file
+	// never becomes an upload.
 	if u := d.lock(c.Key); u != nil {
 		defer u.mu.Unlock()
 		if u.is(c) || c.Sum == (chat.Hash{}) && end <= u.Mark.Offset {
@@ -77,7 +78,7 @@ func (d *Dir) Adopt(c Copy) (has bool, err error) {
 			if err := os.Rename(d.uploadPath(c.Key, partSuffix), path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return false, err
 			}
-			// Sync the rename before removing the state file, because a part file without a state file is deleted at the next start.
+			// Sync the rename before removing the upload's .state file, because a .part file without a .state file is deleted at the next start.
 			if err := syncDir(filepath.Dir(path)); err != nil {
 				return false, err
 			}
@@ -139,7 +140,7 @@ func (d *Dir) Verify(c Copy, pace func(io.Reader) io.Reader) error {
 	return err
 }
 
-// Stored lists the stored copies of a slot.
+// Stored lists the attachment files that this node stores for a hash slot, excluding uploads.
 func (d *Dir) Stored(slot uint16) (stored []Name, err error) {
 	names, err := list(filepath.Join(d.root, slotName(slot)))
 	for _, name := range names {

@@ -36,7 +36,7 @@ func readPage(body io.Reader, contentType string) chat.LinkPreview {
 	if mediaType, _, _ = mime.ParseMediaType(mediaType); mediaType != "text/html" && mediaType != "application/xhtml+xml" {
 		return chat.LinkPreview{}
 	}
-	// The charset may be declared anywhere in the head, so the page is scanned twice: first as raw bytes, then decoded.
+	// The charset may be declared anywhere in the <head> element, so the page is scanned twice: first as raw bytes, then decoded.
 	var raw bytes.Buffer
 	first := scan(io.TeeReader(body, &raw))
 	decoder := xunicode.BOMOverride(first.encoding(contentType).NewDecoder())
@@ -83,7 +83,8 @@ func scan(page io.Reader) metadata {
 	}
 }
 
-// complete reports whether the head has provided enough metadata. Streamed pages send their metadata in the body.
+// complete reports whether the page's <head> element has provided enough metadata. It may not have, because streamed pages send their
+// metadata in <body>.
 func (m metadata) complete() bool {
 	title, text, _ := sources()
 	return m["og:title"] != "" || m.first(title) != "" && m.first(text) != ""

@@ -31,7 +31,7 @@ type home struct {
 	seen   map[chat.UserID]uint64 // last-seen times, in minutes, that are waiting to be written to the Raft log
 }
 
-// record is a user's entry in the table. It exists while the user is online, has recently left, or is being watched.
+// record is a user's entry in a Raft group's presence table. It exists while the user is online, has recently left, or is being watched.
 type record struct {
 	person
 	user     chat.UserID
@@ -56,7 +56,8 @@ type reporter struct {
 	sessions map[uint64]*record
 	watched  map[chat.UserID]*record
 
-	// During a resync, these fields hold what the tracker reported earlier and has not reported again yet. Otherwise they are nil.
+	// While a tracker is sending its full state again (a resync), these fields hold what the tracker reported earlier and has not reported
+	// again yet. Otherwise they are nil.
 	sessionsBefore map[uint64]*record
 	watchedBefore  map[chat.UserID]*record
 }
@@ -74,14 +75,16 @@ func (h *home) open(id uint64, s Stream) *reporter {
 	return r
 }
 
-// abandon cancels an unfinished resync, and restores the sessions and watches that were not repeated.
+// abandon cancels an unfinished resync, in which a tracker sends its full state again. It restores the earlier sessions and watches that
+// the tracker has not sent again yet.
 func (r *reporter) abandon() {
 	maps.Copy(r.sessions, r.sessionsBefore)
 	maps.Copy(r.watched, r.watchedBefore)
 	r.sessionsBefore, r.watchedBefore = nil, nil
 }
 
-// synced completes a resync, and ends the sessions and watches that the tracker did not repeat.
+// synced completes a resync, in which a tracker sends its full state again. It ends the sessions and watches that the tracker had reported
+// earlier but did not send again.
 func (r *reporter) synced(now int64) {
 	for id, rec := range r.sessionsBefore {
 		r.home.end(r, id, rec, now, r.home.minute(r.home.cfg.Limit))
@@ -166,7 +169,7 @@ func (h *home) down(r *reporter, it *Item, rec *record, now int64) {
 	h.step(rec, now)
 }
 
-// end sets when a session expires, and advances the user's last-seen time to the value `minute`.
+// end sets when a session expires, and advances the user's last-seen time to `minute`, which is in minutes since the Unix epoch.
 func (h *home) end(r *reporter, session uint64, rec *record, until int64, minute uint64) {
 	for i := range rec.devices {
 		if d := &rec.devices[i]; d.front == r && d.session == session {
@@ -181,7 +184,7 @@ func (h *home) minute(ago time.Duration) uint64 {
 	return uint64(max(time.Now().Add(-ago).Unix()/60, 0))
 }
 
-// watch records that a tracker watches a user. The tracker also sends the state that it currently shows for the user (a claim). A new owner
+// watch records that a tracker watches a user. The tracker also sends the state that it currently shows for the user. A new Raft leader
 // accepts that state if no tracker has reported the user's sessions yet.
 func (h *home) watch(r *reporter, it *Item, f *Facts, now int64) {
 	rec := h.find(it.User, now)
@@ -241,7 +244,7 @@ func (h *home) tell(rec *record) {
 	}
 }
 
-// step applies the changes that are due for a user, and schedules the next step.
+// step applies the changes to a user's presence state that are due, and schedules the next time to check for changes.
 func (h *home) step(rec *record, now int64) (told bool) {
 	for _, d := range rec.devices {
 		if d.until != 0 && d.until <= now && d.front != nil {
@@ -285,7 +288,7 @@ func (h *home) note(rec *record) {
 	}
 }
 
-// run performs all steps that are due in the table.
+// run applies all scheduled presence changes that are due for the users in the table.
 func (h *home) run(now int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 // Kind is the type of an [Item]. The values are sent between nodes of different versions and must not change.
 type Kind uint8
 
-// The item kinds. A tracker sends the first six to an owner. An owner sends Synced, Tell and Moved.
+// The item kinds. A tracker sends the first six to the leader of a Raft group. The leader sends Synced, Tell and Moved.
 const (
 	Open    Kind = 1 // starts a resync of the tracker's state for a group; Session identifies the tracker
 	Up      Kind = 2 // a device is connected
@@ -22,7 +22,7 @@ const (
 	Moved   Kind = 8 // this node does not lead the Raft group
 )
 
-// Item is a message between a tracker and an owner.
+// Item is a presence message between a [Tracker], which monitors connected clients, and the leader of a user's Raft group.
 type Item struct {
 	Kind    Kind
 	Group   shard.GroupID
@@ -42,7 +42,7 @@ type Reach uint8
 // Setting is the name of the user setting that holds the [Reach].
 const Setting = "presence"
 
-// The values of the setting. The zero value is Nobody, so a user is hidden until the setting is known.
+// The values of the presence visibility setting. The zero value is Nobody, so a user is hidden until the setting is known.
 const (
 	Nobody Reach = iota
 	Contacts
@@ -51,7 +51,7 @@ const (
 
 var reachNames = [...]string{"nobody", "contacts", "everyone"}
 
-// ParseReach parses a value of the setting. The empty value means Everyone.
+// ParseReach parses a value of the presence visibility setting. The empty value means Everyone.
 func ParseReach(s string) (Reach, bool) {
 	for i, name := range reachNames {
 		if name == s {

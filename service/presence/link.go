@@ -10,7 +10,7 @@ import (
 // waitingMax limits the items queued in an in-process link. If it is exceeded, the link is restarted.
 const waitingMax = 1 << 20
 
-// Link connects a tracker to the owners in the same process until ctx is canceled.
+// Link connects a tracker to the presence tables ([Owners]) in the same process until ctx is canceled.
 func Link(ctx context.Context, node shard.NodeID, f *Tracker, h *Owners) {
 	for ctx.Err() == nil {
 		ctx, cancel := context.WithCancel(ctx)

@@ -68,8 +68,8 @@ func (t *Turn) Skip() {
 	t.over()
 }
 
-// over ends a request. It deletes an empty watch list once no earlier request can still fill the list. It may be called twice for the same
-// request if the response did not fit.
+// over ends a request to watch users. It deletes an empty watch list once no earlier request can still fill the list. It may be called
+// twice for the same request if the output queue had no space for the response.
 func (t *Turn) over() {
 	l := t.v.lists[t.conv]
 	if l == nil {
@@ -166,7 +166,7 @@ func (v *Viewer) drop(u chat.UserID) {
 	}
 }
 
-// plan schedules the next permission check for a list. The caller must hold the tracker's lock.
+// plan schedules the next permission check for a list of users whose presence the client watches. The caller must hold the tracker's lock.
 func (v *Viewer) plan(conv chat.ConvID, l *list) {
 	wait := lookAgain
 	if conv == "" {
@@ -241,8 +241,8 @@ func (v *Viewer) lookNow() {
 	v.wake()
 }
 
-// looked applies the result of a permission check. Users without a result keep their current status. The caller must hold the
-// tracker's lock.
+// looked applies the result of a check of which watched users the client may still see. Users without a result keep their current status.
+// The caller must hold the tracker's lock.
 func (v *Viewer) looked(t *Turn, seen, open []chat.UserID) {
 	l := v.lists[t.conv]
 	if l == nil {
@@ -337,7 +337,8 @@ func (f *Tracker) Removed(conv chat.ConvID, user chat.UserID) {
 	}
 }
 
-// heard returns the result of FrontDeps.Heard. The caller must not hold the tracker's lock.
+// heard returns the result of FrontDeps.Heard, a number that stays the same as long as no member removal in the conversation was missed.
+// The caller must not hold the tracker's lock.
 func (f *Tracker) heard(conv chat.ConvID) uint64 {
 	if f.deps.Heard == nil || conv == "" {
 		return 0

@@ -51,7 +51,7 @@ func (f *Tracker) Join(user chat.UserID, device chat.DeviceID) *Member {
 	return m
 }
 
-// reach triggers a connection to a Raft group's owner, if the tracker has none yet.
+// reach triggers a connection to a Raft group's leader, if the tracker has none yet.
 func (f *Tracker) reach(d *groupState) {
 	if d.home == nil {
 		f.LeadersChanged()
@@ -63,7 +63,7 @@ func (m *Member) there() bool {
 	return (m.state == wire.StateOnline || m.state == wire.StateIdle) && !m.quiet.Load()
 }
 
-// report sends the device's state to the owner. The caller must hold the tracker's lock.
+// report sends the device's state to the leader of the user's Raft group. The caller must hold the tracker's lock.
 func (m *Member) report(now int64) {
 	if !m.there() {
 		return
@@ -103,7 +103,7 @@ func (m *Member) Set(state State) {
 	m.change(m.front.cfg.Now(), func() { m.state = state })
 }
 
-// change applies fn and reports the resulting change to the owner. The caller must hold the tracker's lock.
+// change applies fn and reports the resulting change to the leader of the user's Raft group. The caller must hold the tracker's lock.
 func (m *Member) change(now int64, fn func()) {
 	if m.until != 0 {
 		return
@@ -154,7 +154,7 @@ func (m *Member) Leave(closed bool) {
 	if m.there() {
 		m.end(now, time.Duration(left))
 	}
-	// Until the device expires, it is still reported to any new owner.
+	// Until the device expires, it is still reported to any new leader of the user's Raft group.
 	time.AfterFunc(time.Duration(left), func() {
 		f.mu.Lock()
 		delete(m.district.sessions, m.session)

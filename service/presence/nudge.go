@@ -2,13 +2,15 @@ package presence
 
 import "github.com/chatnode/chatnode/chat"
 
-// Values of [Item.Session] in Watch and Tell items. The owner forwards these values to all trackers that watch the user.
+// Values of [Item.Session] in Watch and Tell items. The leader of the user's Raft group forwards these values to all trackers that watch
+// the user.
 const (
 	visibilityChanged = 1 // the user's block list or contacts have changed
 	nudged            = 2
 )
 
-// Nudge tells a user's devices to reload the data that they share. It reaches every device that uses [Tracker.Listen], on any tracker.
+// Nudge tells a user's devices to reload the data that they share, such as drafts. It reaches every device that uses [Tracker.Listen], on
+// any tracker.
 func (f *Tracker) Nudge(user chat.UserID) { f.tell(user, nudged) }
 
 // Listen calls fn after each [Tracker.Nudge] for a user, and whenever such a call may have been missed. It continues until the returned

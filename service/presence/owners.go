@@ -28,8 +28,8 @@ type HomesDeps struct {
 	// Save writes users' last-seen times, in minutes, to the Raft group's log. It does not wait for the commit. If an update is lost, the
 	// time is written again when the user goes offline.
 	Save func(g shard.GroupID, seen map[chat.UserID]uint64)
-	// Arrived returns when a user's slot moved to the Raft group, on the clock of Config.Now. It may be nil, and is called under
-	// a table's lock.
+	// Arrived returns when the hash slot of a user's ID moved to the Raft group, on the clock of Config.Now. The function may be nil. It is
+	// called while the lock of a presence table is held.
 	Arrived func(g shard.GroupID, user chat.UserID) int64
 }
 
@@ -53,7 +53,7 @@ func NewHomes(cfg Config, deps HomesDeps) *Owners {
 	return &Owners{cfg: cfg, deps: deps, groups: make(map[shard.GroupID]*home)}
 }
 
-// lead returns the table of a Raft group, or nil if this node does not lead the group.
+// lead returns the presence table of a Raft group, or nil if this node does not lead the group.
 func (h *Owners) lead(g shard.GroupID) *home {
 	if !h.deps.Leads(g) {
 		return nil
@@ -77,7 +77,8 @@ func (h *Owners) list() []*home {
 	return slices.Collect(maps.Values(h.groups))
 }
 
-// Resign drops the tables of the Raft groups that this node no longer leads, and notifies the trackers. Call it after losing leadership.
+// Resign drops the presence tables of the Raft groups that this node no longer leads, and notifies the trackers. Call it after losing
+// leadership.
 func (h *Owners) Resign() {
 	for _, t := range h.list() {
 		if h.deps.Leads(t.group) {
@@ -117,7 +118,7 @@ func (h *Owners) Run(ctx context.Context) {
 	}
 }
 
-// Active returns the devices on which a user is currently active, according to the Raft group's table.
+// Active returns the devices on which a user is currently active, according to the Raft group's presence table.
 func (h *Owners) Active(g shard.GroupID, user chat.UserID) (devices []chat.DeviceID) {
 	t := h.lead(g)
 	if t == nil {
@@ -147,7 +148,7 @@ func (h *home) saveSeen() {
 	}
 }
 
-// Caller is the owner's end of a stream from a tracker.
+// Caller is a Raft leader's end of a stream from a [Tracker], which reports the devices that are connected to one process.
 type Caller struct {
 	homes  *Owners
 	stream Stream
@@ -161,7 +162,7 @@ func (h *Owners) Connect(s Stream) *Caller {
 	return &Caller{homes: h, stream: s, groups: make(map[shard.GroupID]*reporter)}
 }
 
-// Receive handles an item from the tracker.
+// Receive handles a presence message from the [Tracker] at the other end of the stream.
 func (c *Caller) Receive(it Item) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -208,8 +209,8 @@ func (c *Caller) Receive(it Item) {
 	}
 }
 
-// unknown reports whether a user's [Facts] must be read from storage. That is the case if they have not been read yet, or if the tracker
-// sends its Watch item again because they have changed.
+// unknown reports whether a user's stored presence data ([Facts]) must be read from storage. A read is needed if the data has not been read
+// yet, or if a tracker repeats its request to watch the user, which signals that the data has changed.
 func (h *home) unknown(r *reporter, user chat.UserID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

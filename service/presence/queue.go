@@ -2,7 +2,7 @@ package presence
 
 import "container/heap"
 
-// queue is a min-heap of the records that have a scheduled step, earliest first.
+// queue is a min-heap of the users' presence records that have a scheduled update, earliest first.
 type queue []*record
 
 var _ heap.Interface = (*queue)(nil)
@@ -36,7 +36,7 @@ func (q *queue) Pop() any {
 	return rec
 }
 
-// plan schedules the next step of a record. A time of 0 cancels it.
+// plan schedules the next update of a user's presence record. A time of 0 cancels the update.
 func (q *queue) plan(rec *record, at int64) {
 	rec.at = at
 	switch {

@@ -5,8 +5,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Regroup switches the tracker to a placement map in which slots have moved. For each affected user, it reports the sessions and
-// the displayed state to the new owner, as after a leader change. Other users are not affected.
+// Regroup switches the tracker to a placement map in which slots have moved. For each affected user, it reports the sessions and the
+// displayed state to the leader of the user's new Raft group, as after a leader change. Other users are not affected.
 func (f *Tracker) Regroup(m *shard.Map) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -50,7 +50,8 @@ func (f *Tracker) moveSubject(s *subject) {
 	s.nudge()
 }
 
-// since returns when this node became a user's owner. For a while after that time, some trackers may not have reported the user yet.
+// since returns when this node became responsible for a user's presence, as the leader of the user's Raft group. For a while after that
+// time, some trackers may not have reported the user yet.
 func (h *home) since(user chat.UserID) int64 {
 	if h.deps.Arrived == nil {
 		return h.begun

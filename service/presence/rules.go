@@ -11,7 +11,7 @@ import (
 // State is a user's presence state as others see it.
 type State = wire.PresenceState
 
-// Timing of state announcements, which dampens flapping.
+// These constants delay the publication of presence changes, so that a user's state does not switch back and forth rapidly.
 const (
 	onlineAfter = 3 * time.Second // how long a user must stay connected before being shown as online
 	changesIn   = 5 * time.Minute // a fifth state change within this window starts a hold (see holdFor)
@@ -62,8 +62,8 @@ func (p *person) step(now int64) (changed bool, next int64) {
 	return true, next
 }
 
-// withdraw makes the next step show immediately that the user has hidden or signed out. It also expires the devices that are in
-// their grace period, such as a web client that is reloading.
+// withdraw makes the next state update show immediately that the user has become invisible or signed out. It also expires the disconnected
+// devices that still count as online, such as a web client that is reloading.
 func (p *person) withdraw(now int64) {
 	p.withdrawn = true
 	for i := range p.devices {
@@ -82,8 +82,8 @@ func (p *person) notBefore(wish State) (at int64) {
 	return at
 }
 
-// announce makes a state visible, and starts a hold, which delays drops to idle or offline, if the user's state has been changing too
-// often.
+// announce makes a presence state visible to other users. If the user's state has been changing too often, announce also starts a period
+// during which changes to idle or offline are delayed.
 func (p *person) announce(state State, now int64) {
 	if p.shown != wire.StateUnknown { // the first state does not count as a change
 		flapping := p.told[0] != 0 && now-p.told[0] < int64(changesIn)
@@ -96,8 +96,8 @@ func (p *person) announce(state State, now int64) {
 	p.rising, p.shown = 0, state
 }
 
-// wish returns the most active state among the user's devices, and when the next device expires. A device in its grace period keeps a user
-// online, but cannot bring an offline user online.
+// wish returns the most active state among the user's devices, and the next time at which a device expires. A device that has disconnected
+// but not yet expired keeps a user online, but cannot bring an offline user online.
 func (p *person) wish() (wish State, next int64) {
 	wish = wire.StateOffline
 	vouched := false

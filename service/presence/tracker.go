@@ -85,8 +85,8 @@ func (f *Tracker) Linked(node shard.NodeID, s Stream) {
 	f.LeadersChanged()
 }
 
-// Unlinked reports that a stream to the [Owners] of a node has closed. The states received over that stream remain until another owner
-// replaces them.
+// Unlinked reports that a stream to a node's presence tables ([Owners]) has closed. The states received over that stream remain until
+// states from another Raft leader replaces them.
 func (f *Tracker) Unlinked(node shard.NodeID, s Stream) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -107,7 +107,7 @@ func (f *Tracker) lose(d *groupState) {
 	}
 }
 
-// LeadersChanged makes the tracker look up the owners of all Raft groups again.
+// LeadersChanged makes the tracker look up the leaders of all Raft groups again.
 func (f *Tracker) LeadersChanged() {
 	select {
 	case f.wake <- struct{}{}:
@@ -115,7 +115,7 @@ func (f *Tracker) LeadersChanged() {
 	}
 }
 
-// Run keeps the tracker synchronized with the owners until ctx is canceled.
+// Run keeps the tracker synchronized with the Raft leaders, which decide each user's presence state, until ctx is canceled.
 func (f *Tracker) Run(ctx context.Context) {
 	look := time.NewTicker(retryAfter)
 	defer look.Stop()
@@ -144,7 +144,7 @@ func (f *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// align sends the tracker's full state for a Raft group to the group's owner, if the owner has changed.
+// align sends the tracker's full state for a Raft group to the node that leads the group, if the leader has changed.
 func (f *Tracker) align(d *groupState, now int64) {
 	node, ok := f.deps.Leader(d.group)
 	next := f.links[node]
@@ -191,7 +191,7 @@ func (f *Tracker) groupState(user chat.UserID) *groupState {
 	return d
 }
 
-// Receive handles an item that an owner sent over a stream.
+// Receive handles a presence message that a Raft group's leader sent over a stream.
 func (f *Tracker) Receive(s Stream, it Item) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -243,7 +243,7 @@ func (f *Tracker) show(s *subject, it *Item) {
 	}
 }
 
-// Refresh makes a user's owner reload the user's stored presence data after a change.
+// Refresh makes the leader of a user's Raft group reload the user's stored presence data after a change.
 func (f *Tracker) Refresh(user chat.UserID) { f.tell(user, 0) }
 
 // Blocked reports that a user has blocked or unblocked someone. Clients that watch the user in a direct conversation then recheck
@@ -253,8 +253,8 @@ func (f *Tracker) Blocked(user chat.UserID) { f.tell(user, visibilityChanged) }
 // ContactChanged reports that a user has added or removed a contact, which may change who can see the user.
 func (f *Tracker) ContactChanged(user chat.UserID) { f.tell(user, visibilityChanged) }
 
-// tell sends a Watch item for a user to the owner again. If `change` is not 0, the owner forwards that value to all trackers that watch the
-// user.
+// tell repeats the tracker's request to watch a user (a Watch item) to the leader of the user's Raft group. If `change` is not 0, the
+// leader forwards that value to all trackers that watch the user.
 func (f *Tracker) tell(user chat.UserID, change uint64) {
 	if f == nil {
 		return
@@ -268,12 +268,12 @@ func (f *Tracker) tell(user chat.UserID, change uint64) {
 	}
 }
 
-// stale reports whether the tracker has not been synchronized with a Raft group's owner for longer than [Config.Limit].
+// stale reports whether the tracker has not been synchronized with a Raft group's leader for longer than [Config.Limit].
 func (f *Tracker) stale(d *groupState) bool {
 	return d.lost != 0 && f.cfg.Now()-d.lost > int64(f.cfg.Limit)
 }
 
-// presence returns a subject's state as it is sent to clients.
+// presence returns a watched user's state as it is sent to clients.
 func (f *Tracker) presence(s *subject) wire.Presence {
 	return wire.Presence{User: s.user, State: s.state, SeenMS: int64(s.seen) * time.Minute.Milliseconds(), Stale: f.stale(s.district)}
 }

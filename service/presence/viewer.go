@@ -60,8 +60,8 @@ func (f *Tracker) Look(ctx context.Context, viewer chat.UserID, users []chat.Use
 	return f.answer(ctx, &Viewer{front: f, user: viewer, knows: knows}, subjects)
 }
 
-// subjects returns the [subject] for each of the given users. For each user who was not watched before, it sends a watch request to the
-// user's owner. The caller must hold the tracker's lock.
+// subjects returns the tracker's record ([subject]) for each of the given users. For each user who was not watched before, it sends a watch
+// request to the leader of the user's Raft group. The caller must hold the tracker's lock.
 func (f *Tracker) subjects(users []chat.UserID) []*subject {
 	all := make([]*subject, 0, len(users))
 	for _, u := range users {
@@ -84,7 +84,7 @@ func (f *Tracker) subjects(users []chat.UserID) []*subject {
 	return all
 }
 
-// answer returns the subjects' states. It waits up to answerWait for states that are not known yet.
+// answer returns the presence states of the watched users. It waits up to answerWait for states that are not known yet.
 func (f *Tracker) answer(ctx context.Context, v *Viewer, subjects []*subject) []wire.Presence {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
@@ -94,7 +94,7 @@ func (f *Tracker) answer(ctx context.Context, v *Viewer, subjects []*subject) []
 	return v.see(context.WithoutCancel(ctx), subjects, false)
 }
 
-// await blocks until the owner has sent a user's state or ctx is canceled.
+// await blocks until the leader of a user's Raft group has sent the user's presence state, or ctx is canceled.
 func (f *Tracker) await(ctx context.Context, s *subject) {
 	f.mu.Lock()
 	told := s.told
@@ -107,7 +107,8 @@ func (f *Tracker) await(ctx context.Context, s *subject) {
 	}
 }
 
-// see returns the subjects' states as the viewer may see them. In an update, a user who has just become hidden gets an empty state.
+// see returns the presence states of the watched users as the viewer may see them. In an update, a user who has just become hidden gets an
+// empty state.
 func (v *Viewer) see(ctx context.Context, subjects []*subject, update bool) []wire.Presence {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
@@ -161,7 +162,7 @@ func (v *Viewer) planPush() {
 	}
 }
 
-// rest returns the time until the next push is allowed. The caller must hold the tracker's lock.
+// rest returns the time until presence changes may be sent to the client again. The caller must hold the tracker's lock.
 func (v *Viewer) rest() time.Duration {
 	return time.Duration(v.pushed + int64(pushEvery) - v.front.cfg.Now())
 }

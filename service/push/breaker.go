@@ -19,8 +19,8 @@ const (
 	fullWait    = time.Second // retry delay when the concurrency limit is reached
 )
 
-// Divisors of the total concurrency limit. They give the share that one fast host, one slow or new host, and all slow hosts together may
-// use.
+// The total limit on concurrent requests is divided by these constants to get three smaller limits: one for each fast host, one for each
+// slow or new host, and one for all slow hosts together.
 const (
 	promptPart = 4
 	slowPart   = 32
@@ -70,7 +70,7 @@ func (b *Breaker) Rests(name string) time.Duration {
 }
 
 // Do calls the function `send` to make a request to a host, and updates the host's state from the outcome. If the host is paused or at its
-// limit, Do returns [Later] with the time to wait instead.
+// concurrency limit, Do returns [Later] with the time to wait instead.
 func (b *Breaker) Do(name string, send func() Outcome) Outcome {
 	r, refused := b.enter(name)
 	if r.host == nil {

@@ -35,9 +35,9 @@ type present struct {
 	edit chat.Seq // the edit that supplied the text; 0 if the message is unedited
 }
 
-// messages returns the candidates for a conversation's notification, most important first: the latest mention, the latest reply
-// in a thread that the user follows, and, if the user wants all messages, the latest message. All are unread and not covered by
-// an earlier notification.
+// messages returns the messages that a conversation's notification could show, most important first: the latest mention, the latest reply
+// in a thread that the user follows, and, if the user wants all messages, the latest message. All are unread and not covered by an earlier
+// notification.
 func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []message, err error) {
 	var places []chat.Seq
 	if n.Mentions > 0 {

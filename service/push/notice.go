@@ -26,7 +26,8 @@ type Notice struct {
 	// Sealed replaces Text in an end-to-end encrypted conversation. It is omitted if the ciphertext is too long for a notification.
 	Sealed *Sealed `json:"sealed,omitempty"`
 
-	// Read retracts the conversation's notifications up to Seq. It is sent only to subscriptions that have set Retract.
+	// Read tells the device to remove the conversation's notifications up to the sequence number Seq, because the user has read those
+	// messages. Such a notice is sent only to subscriptions that have set Retract.
 	Read bool `json:"read,omitempty"`
 }
 
@@ -66,7 +67,7 @@ type Outcome struct {
 	After  time.Duration // for Later: the delay before a retry; 0 if unknown
 	Err    error         // why the delivery was not accepted
 
-	// OfTarget means that a Later result applies only to this subscription, and that the provider itself works.
+	// OfTarget means that a [Later] result (retry later) applies only to this subscription, and that the provider itself works.
 	OfTarget bool
 	// repeated means that the subscription has failed before, so this failure is not counted against its provider.
 	repeated bool
@@ -75,7 +76,7 @@ type Outcome struct {
 // Result classifies the outcome of a delivery attempt.
 type Result uint8
 
-// The possible results.
+// These are the possible results of a delivery attempt.
 const (
 	Accepted Result = iota
 	Gone            // the subscription no longer exists

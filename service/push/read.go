@@ -84,7 +84,7 @@ func readGroups(ctx context.Context, r Reader, groups []shard.GroupID, u chat.Us
 	return f, nil
 }
 
-// moves returns a channel that is signaled immediately, and then whenever the user's feed may have changed.
+// moves returns a channel that is signaled immediately, and then whenever the user's conversation list may have changed.
 func (w *Worker) moves(u chat.UserID) (signals <-chan struct{}, stop func()) {
 	moved := make(chan struct{}, 1)
 	return moved, w.deps.Follow(u, func() {

@@ -20,8 +20,8 @@ const (
 	watchPauseMax = time.Minute // maximum delay between reads of a feed that keeps changing
 )
 
-// screens tracks the notifications that a user's devices are displaying. It is kept only in memory. If a retraction is lost, the
-// notification stays until the device is used again.
+// screens tracks the notifications that a user's devices are displaying. It is kept only in memory. If the request to remove a notification
+// is lost, the notification stays until the device is used again.
 type screens struct {
 	mu    sync.Mutex // guards the fields below; held while retracting, so that a newer notification is not overtaken
 	shown map[sent]shown
@@ -47,7 +47,7 @@ func (w *Worker) replace(u chat.UserID, at sent) {
 	}
 }
 
-// watch arranges for a notification to be retracted once its message is read.
+// watch arranges for a notification to be removed from the device once its message is read.
 func (w *Worker) watch(ctx context.Context, t *task, to *target, n *Notice) {
 	for again := to.retracts(); again; {
 		s := w.screensOf(ctx, t.group, t.user)
@@ -63,7 +63,8 @@ func (w *Worker) watch(ctx context.Context, t *task, to *target, n *Notice) {
 	}
 }
 
-// screensOf returns a user's tracked notifications, and starts tracking if necessary. It returns nil if the node tracks too many users.
+// screensOf returns the record of the notifications that a user's devices are displaying, and starts tracking if necessary. It returns nil
+// if the node tracks too many users.
 func (w *Worker) screensOf(ctx context.Context, g shard.GroupID, u chat.UserID) *screens {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -90,7 +91,7 @@ func (w *Worker) screensOf(ctx context.Context, g shard.GroupID, u chat.UserID) 
 	return s
 }
 
-// retract retracts the notifications whose messages have been read, and reports whether any remain.
+// retract removes from a user's devices the notifications whose messages have been read, and reports whether any remain.
 func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s *screens) bool {
 	s.mu.Lock() // lock before reading the feed, which must be newer than the notifications
 	defer s.mu.Unlock()

@@ -32,7 +32,7 @@ type late struct {
 	setMS    int64     // when the subscription was registered
 }
 
-// lateOf returns the retry state of a subscription. It ignores the state of the device's previous subscription.
+// lateOf returns the retry state of a subscription. If the device has replaced its subscription, the retry state of the old one is ignored.
 func (t *task) lateOf(to *target) late {
 	if l := t.late[to.device]; l.setMS == to.setMS {
 		return l
@@ -151,7 +151,8 @@ func (w *Worker) sendOne(ctx context.Context, to *target, n *Notice, failedBefor
 	})
 }
 
-// warn logs the failure of a single subscription. The breaker logs only hosts with several failing subscriptions.
+// warn logs a failed delivery to a single push subscription. The circuit breaker would not log it, because the breaker logs only hosts with
+// several failing subscriptions.
 func (w *Worker) warn(to *Target, o Outcome) {
 	if held, ok := w.refused.Now(time.Now()); ok {
 		w.deps.Logger.Warn("cannot deliver a notification to a device or webhook; will retry", "host", to.Host(), "err", o.Err, "not_logged", held)

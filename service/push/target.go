@@ -129,6 +129,7 @@ func (t Target) Host() string {
 	return u.Host
 }
 
-// retracts reports whether the subscription's notifications are retracted. Notifications in Safari are never retracted. Safari requires
-// every push message to display a notification, so on an iPhone the retraction would appear next to the notification that it should remove.
+// retracts reports whether the subscription's notifications are retracted, that is, removed from the device once their messages are read.
+// Notifications in Safari are never retracted. Safari requires every push message to display a notification, so on an iPhone the retraction
+// would appear next to the notification that it should remove.
 func (t Target) retracts() bool { return t.Retract && !strings.HasSuffix(t.Host(), ".push.apple.com") }

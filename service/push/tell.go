@@ -143,7 +143,7 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 	return s, err
 }
 
-// rest returns how long it takes until at least one subscription may be tried again.
+// rest returns how long it takes until at least one of the user's push subscriptions may be tried again.
 func (w *Worker) rest(t *task, s *state) time.Duration {
 	least := time.Duration(1<<63 - 1)
 	waiting := make(map[chat.DeviceID]late)
@@ -160,15 +160,15 @@ func (w *Worker) rest(t *task, s *state) time.Duration {
 	return least
 }
 
-// postponed records which subscriptions must be retried.
+// postponed records which of a user's push subscriptions must be retried.
 func (w *Worker) postponed(t *task, waiting map[chat.DeviceID]late) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	t.late = waiting
 }
 
-// choose returns the conversations that a user must be notified about, and the pending records that are no longer needed. The result
-// `missing` is true if some conversations could not be decided because a Raft group did not respond.
+// choose returns the conversations that a user must be notified about, and the stored records of pending notifications that are no longer
+// needed. The result `missing` is true if some conversations could not be decided because a Raft group did not respond.
 func choose(all *feed, u chat.UserID, s *state) (listed []news, over []user.News, missing bool) {
 	for _, i := range s.items {
 		if i.Conv == "" {

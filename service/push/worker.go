@@ -91,7 +91,7 @@ type Worker struct {
 	looking map[shard.GroupID]*scan  // Raft groups being scanned for earlier pending records
 }
 
-// scan is the position of a scan for pending records in a Raft group.
+// scan is the position of a scan for stored records of pending notifications in a Raft group.
 type scan struct{ place []byte }
 
 // task is the scheduling state of a user who has pending notifications.
@@ -155,8 +155,8 @@ func (w *Worker) plan(g shard.GroupID, u chat.UserID, at time.Time) {
 	w.nudge()
 }
 
-// Leads reports that this node has become the leader of a Raft group, or that a group that it leads has received slots. The
-// worker then scans the group for stored pending records.
+// Leads reports that this node has become the leader of a Raft group, or that a group that it leads has taken over hash slots from another
+// group. The worker then scans the group for stored records of pending notifications.
 func (w *Worker) Leads(g shard.GroupID) {
 	if w == nil {
 		return
@@ -167,7 +167,7 @@ func (w *Worker) Leads(g shard.GroupID) {
 	w.nudge()
 }
 
-// Resign drops the users of Raft groups that this node no longer leads.
+// Resign stops processing notifications for the users of Raft groups that this node no longer leads.
 func (w *Worker) Resign() {
 	if w == nil {
 		return
@@ -236,7 +236,7 @@ func (w *Worker) Run(ctx context.Context) {
 	}
 }
 
-// look continues the scans for pending records that were written before this node became the leader.
+// look continues the scans for stored records of pending notifications that were written before this node became the leader.
 func (w *Worker) look() {
 	w.mu.Lock()
 	looking := maps.Clone(w.looking)

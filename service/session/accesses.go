@@ -25,7 +25,7 @@ type Accesses struct {
 	asking map[chat.ConvID]*asking
 }
 
-// asking represents a conversation with a query in flight. It lists the callers that wait for the next query.
+// asking represents a conversation with an access query in flight. It lists the callers that wait for the next query.
 type asking struct{ next []*asker }
 
 type asker struct {
@@ -52,7 +52,7 @@ func (a *Accesses) Close() {
 	a.all.Wait()
 }
 
-// page returns the conversation's head and the range that the user may read, as a page without entries.
+// page returns the conversation's latest sequence number and the range of entries that the user may read, as a page without entries.
 func (a *Accesses) page(ctx context.Context, id chat.ConvID, user chat.UserID, from chat.Seq) (page reads.Page, err error) {
 	got := a.ask(ctx, id, user)
 	if got.since != 0 {
@@ -85,7 +85,7 @@ func (a *Accesses) ask(ctx context.Context, id chat.ConvID, user chat.UserID) ac
 	}
 }
 
-// finish sends the collected checks in the background, and repeats until no more are waiting.
+// finish sends the collected access checks in the background, and repeats until no more are waiting.
 func (a *Accesses) finish(id chat.ConvID) {
 	a.mu.Lock()
 	on := a.asking[id]
@@ -139,8 +139,9 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 	return ok
 }
 
-// readAccess checks whether the user of a live subscription may still read. When a member is removed, every subscriber must check, so the
-// checks are batched. Only a user whose access has changed needs a separate read, to find the entry at which the access ended.
+// readAccess checks whether the user of a subscription in live mode (which may skip entries) may still read the conversation. When a member
+// is removed, every subscriber must check, so the checks are batched. Only a user whose access has changed needs a separate read, to find
+// the entry at which the access ended.
 func (s *Session) readAccess(ctx context.Context, b *subscription) (reads.Page, error) {
 	if s.followsOn(b, 0) {
 		page, err := s.deps.Accesses.page(ctx, b.conv, s.who.User, 0)

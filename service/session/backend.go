@@ -44,17 +44,18 @@ type Tail interface {
 	// Frame returns a pre-encoded frame, shared with other sessions, that contains the entries from `after`+1 to `last`. The result `more`
 	// reports whether further entries follow. The result `text` is nil if the session must encode its own frame.
 	Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool)
-	// Skip returns the last sequence number that a live subscription should skip, given that it has received the entries up to `after`. The
-	// result `ok` is false if the caller must first check in the log that the user may still read.
+	// Skip returns the last sequence number that a subscription in live mode (which may omit entries) should skip, given that the subscription has received
+	// the entries up to `after`. The result `ok` is false if the caller must first check in the log that the user may still read.
 	Skip(after, since chat.Seq) (to chat.Seq, ok bool)
 	// HearTyping registers fn to be called when a user is typing in the conversation. fn must not block.
 	HearTyping(fn func(user chat.UserID))
-	// Close releases the tail. A notification that is already in progress may call the callback `moved` once more.
+	// Close releases this buffer of recent entries. A notification that is already in progress may call the callback `moved`, which was
+	// passed to [Tails], once more.
 	Close()
 }
 
-// Tails opens the [Tail] of a conversation. Set `live` to get a tail that may skip entries. The callback `moved` is called whenever the
-// head advances. It must not block or call the tail.
+// Tails opens a conversation's in-memory buffer of recent entries ([Tail]). Set `live` to get a tail that may skip entries. The callback
+// `moved` is called whenever the conversation's latest sequence number increases. It must not block or call the tail.
 type Tails func(id chat.ConvID, live bool, moved func()) Tail
 
 var errNoMap = chat.E("route", chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)

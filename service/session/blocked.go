@@ -75,8 +75,8 @@ func outsiders(b Backend, questions []reads.Shared) (users []chat.UserID) {
 	return users
 }
 
-// blameBlock replaces the rejection of a command from [retryOnly] with the real reason, which is that the user `blocker` has blocked the
-// caller.
+// blameBlock replaces the rejection of a command that [retryOnly] deliberately made invalid with the real reason, which is that the user
+// `blocker` has blocked the caller.
 func blameBlock(r fsm.Result, blocker chat.UserID) fsm.Result {
 	if blocker == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r

@@ -32,7 +32,8 @@ const (
 	directTrustBrief = 5 * time.Second // used below feature level 3, or after a failed check
 )
 
-// blameDeleted replaces the rejection of a retry-only command with the real reason, which is that the user u has been deleted.
+// blameDeleted replaces the rejection of a command that [retryOnly] deliberately made invalid. The new result gives the real reason, which
+// is that the user u has been deleted.
 func blameDeleted(r fsm.Result, u chat.UserID) fsm.Result {
 	if u == "" || r.Code == chat.OK || r.Code == chat.Conflict {
 		return r

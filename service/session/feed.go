@@ -24,7 +24,8 @@ const (
 // unread is a user's number of unread messages in each Raft group.
 type unread map[shard.GroupID]uint64
 
-// unreadSums holds unread counts together with the placement map under which they were read. The zero value is empty.
+// unreadSums holds a user's unread counts for each Raft group, together with the placement map that was current when they were read. The
+// zero value is empty.
 type unreadSums struct {
 	by *shard.Map
 	unread

@@ -91,8 +91,8 @@ func (a groupFeeds) countUpTo(end reads.FeedPlace) (n int) {
 	return n
 }
 
-// merge combines the most recent rows of all Raft groups into one page. It advances the positions in `known` to the log indexes of the
-// responses.
+// merge combines the most recent rows of all Raft groups into one page of the conversation list. It advances the positions in `known` to
+// the log indexes of the responses.
 func (a groupFeeds) merge(known feedPosition, limit int, left unread) (out wire.Feed) {
 	// End the page at the earliest point where a group has more rows. Otherwise the next page would skip those rows.
 	end, more := reads.FeedPlace{TimeMS: math.MinInt64}, false

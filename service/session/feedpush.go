@@ -30,8 +30,9 @@ type feedPush struct {
 	timer     *time.Timer // fires the next retry
 }
 
-// followFeed starts to push the changes made after the response with the given sync token. Later responses do not advance the token,
-// because they may cover only one page, or may be handled by a different part of the client than the pushed changes.
+// followFeed starts to push the changes to the conversation list that were made after the response with the given sync token. Later
+// responses do not advance the token, because they may cover only one page, or may be handled by a different part of the client than the
+// pushed changes.
 func (s *Session) followFeed(token string) {
 	s.mu.Lock()
 	first := !s.feed.following && s.state == live

@@ -47,7 +47,7 @@ func (s *Session) fileBytes() uint64 {
 }
 
 // WithFiles fills in the metadata of the uploads that a message references, after a majority of their replicas has agreed to retain them.
-// It returns the callback to use instead of `done`.
+// It returns a completion callback that the caller must use instead of `done`.
 func (r *Registry) WithFiles(ctx context.Context, a *conv.Append, done func(fsm.Result, error)) (func(fsm.Result, error), error) {
 	if !hasUploads(a.Attachments) {
 		return done, nil

@@ -34,8 +34,8 @@ func (r *Registry) Forward(
 
 // readSource copies the source message, as the sender can currently read it, into the command `a`.
 //
-// A missing source is not an error here. An earlier attempt may already have forwarded the message, and only the state machine knows
-// whether it did.
+// It is not an error here if the message to forward is missing. An earlier attempt may already have forwarded the message, and only the
+// state machine knows whether it did.
 func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.Source, a *conv.Append) error {
 	if err := Authorize(who, auth.Read, nil); err != nil { // otherwise a send-only API key could read messages by forwarding them
 		return err

@@ -61,7 +61,7 @@ func (s *Session) sharedFrame() *Frame {
 	return s.out.share(text)
 }
 
-// fillFrame adds pending entries to the current frame, taking the ready subscriptions in turn. The caller holds s.mu.
+// fillFrame adds pending entries to the current frame, taking the subscriptions that have new entries in turn. The caller holds s.mu.
 func (s *Session) fillFrame() {
 	for n := len(s.subs.ready); n > 0 && s.out.filled() < s.cfg.FrameBytes && len(s.out.full) == 0; n-- {
 		b := s.subs.ready[0]
@@ -110,7 +110,7 @@ func (s *Session) appendNew(b *subscription) {
 	s.enqueueRead(&s.reading().subscribe, func() { s.catchUp(b) })
 }
 
-// skip advances the cursor of a live subscription past the entries that the subscription omits. It reports whether the in-memory buffer
+// skip advances the cursor of a subscription in live mode past the entries that this mode omits. It reports whether the in-memory buffer
 // (the tail) can supply the remaining entries. The caller holds s.mu.
 func (s *Session) skip(b *subscription) bool {
 	if !b.live {

@@ -13,23 +13,24 @@ import (
 // and later sends to the same conversation must not overtake it. These sends are therefore held in order in the conversation's send queue
 // (its pipeline).
 
-// heldBytesMax limits the memory of the frames that held sends retain. The router's own limit covers only proposed commands.
+// heldBytesMax limits the memory of the frames whose sends are waiting to be proposed to Raft. The router's own memory limit covers only
+// commands that have already been proposed.
 const heldBytesMax = 8 << 20
 
-// holds tracks the resources that a session's held sends use.
+// holds tracks the resources used by a session's sends that are waiting to be proposed to Raft.
 type holds struct {
 	pipelines  int // pipelines with held sends; each may be reading a whole message
 	bytes      int // the total size of the frames held since the session last had no held sends
 	frameBytes int // the size of the current frame until it is added to `bytes`; only Receive uses it
 }
 
-// heldSend is a send that waits in its pipeline.
+// heldSend is a send that cannot be proposed yet, because it must first fetch data or wait for an earlier send to the same conversation.
 type heldSend struct {
 	pending *pending
 	prepare func(context.Context) error // nil if the send only waits for earlier sends
 }
 
-// hold queues a send after the held sends of its conversation.
+// hold queues a send that cannot be proposed yet, after the other waiting sends to the same conversation.
 func (s *Session) hold(p *pending, prepare func(context.Context) error) {
 	s.mu.Lock()
 	line, all := p.pipeline, &s.writes.holds
@@ -48,7 +49,7 @@ func (s *Session) hold(p *pending, prepare func(context.Context) error) {
 	}
 }
 
-// mayHold returns an error if the session cannot hold another send. The caller holds s.mu.
+// mayHold returns an error if the session cannot queue another send that must wait before it is proposed. The caller holds s.mu.
 func (s *Session) mayHold(line *pipeline) error {
 	switch all := &s.writes.holds; {
 	case s.state >= ending: // Close may already be waiting for the goroutines
@@ -67,8 +68,8 @@ func (p *pending) fail(err error) {
 	p.complete(fsm.Result{}, err)
 }
 
-// release proposes the held sends of a pipeline until none is left. A send stays in the list until it has been proposed, so
-// that a new send queues after it.
+// release proposes the waiting sends to one conversation, in order, until none is left. A send stays in the list until it has been
+// proposed, so that a new send queues after it.
 func (s *Session) release(ctx context.Context, line *pipeline) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

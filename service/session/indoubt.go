@@ -17,7 +17,8 @@ import (
 // append such a message later, and the device's next message must not overtake it. The message is therefore proposed again, and
 // the next message references it as its predecessor.
 //
-// This works only for devices that let the node set `after` and stay connected to the same node.
+// This ordering works only if the device stays connected to the same node and lets the node fill in the `after` field, which identifies the
+// previous message.
 type inDoubt struct {
 	count atomic.Int64 // the number of messages; lets callers skip the lock when there are none
 
@@ -101,7 +102,7 @@ func errPredecessorInDoubt() error {
 	return e
 }
 
-// has reports whether a sender has a message in doubt.
+// has reports whether a sender has a message whose outcome is unknown.
 func (u *inDoubt) has(key sender) bool {
 	if u.count.Load() == 0 {
 		return false
@@ -115,8 +116,8 @@ func (u *inDoubt) has(key sender) bool {
 	return len(u.of[key]) > 0
 }
 
-// repeat proposes a sender's messages in doubt again, in order, stopping before the message with the ID `id`. It returns the ID of the last
-// one that it proposed.
+// repeat proposes again, in order, a sender's messages whose outcome is unknown. It stops before the message with the ID `id`, and returns
+// the ID of the last message that it proposed.
 func (u *inDoubt) repeat(b Backend, key sender, id chat.ClientID, deadline time.Time) (last chat.ClientID) {
 	u.mu.Lock()
 	before := slices.Clone(u.of[key])
@@ -131,8 +132,8 @@ func (u *inDoubt) repeat(b Backend, key sender, id chat.ClientID, deadline time.
 	return last
 }
 
-// resolve records the outcome of one attempt. A message stays in doubt if it was rejected temporarily, or because its
-// predecessor is missing and is itself in doubt.
+// resolve records the result of one attempt to append a message. The message's outcome stays unknown if the rejection was temporary. It
+// also stays unknown if the sender's previous message is missing from the log and has an unknown outcome too.
 func (u *inDoubt) resolve(key sender, id chat.ClientID, cmd []byte, r fsm.Result, err error) {
 	switch {
 	case chat.MayBeDone(err):
@@ -165,7 +166,7 @@ func (u *inDoubt) add(key sender, id chat.ClientID, cmd []byte) {
 	u.bytes += len(cmd)
 }
 
-// expire drops the messages that have been in doubt since the time `then` or earlier. The caller holds u.mu.
+// expire drops the messages whose outcome has been unknown since the time `then` or earlier. The caller holds u.mu.
 func (u *inDoubt) expire(then time.Time) {
 	for e := u.order.Front(); e != nil && !e.Value.(*message).since.After(then); e = u.order.Front() {
 		u.forget(e)

@@ -29,12 +29,12 @@ func (l logStates) has(p sealed.Pin) bool {
 	return int(p.Number) <= len(l.states) && l.states[p.Number-1] == p.State
 }
 
-// checkPins validates the references from a key statement to users' key logs (the signed histories of their devices and keys). It rejects
-// the statement if a referenced state is not in the key log. Clients cannot distinguish such a statement from a server that withholds part
-// of the log, so they would wait forever. One member could thus block a conversation permanently.
+// checkPins validates the references from a signed statement about encryption keys to users' key logs (the signed histories of their
+// devices and keys). It rejects the statement if a referenced state is not in the key log. Clients cannot distinguish such a statement from
+// a server that withholds part of the log, so they would wait forever. One member could thus block a conversation permanently.
 //
-// The state machine cannot check this, because the key logs are in other Raft groups. Checking here is safe because key logs
-// only grow.
+// The state machine cannot check references to users' key logs, because those logs are in other Raft groups. Checking before the command is
+// proposed is safe, because key logs only grow.
 func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) error {
 	var pins []sealed.Pin
 	switch req := req.(type) {
@@ -74,7 +74,8 @@ func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) err
 	return nil
 }
 
-// statesOf returns the states of a user's key log. The argument `page` is the first page of the log; the rest is read as needed.
+// statesOf returns the state hashes of a user's key log, which is the signed history of the user's devices and keys. The argument `page` is
+// the first page of the log; the rest is read as needed.
 func (p *Privacy) statesOf(ctx context.Context, b Backend, caller, user chat.UserID, page wire.KeyLog) (logStates, error) {
 	if l, ok := p.states.Get(user); ok && l.seen == page.Head {
 		return l, nil

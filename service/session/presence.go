@@ -145,7 +145,8 @@ func (b *subscription) hearTyping() {
 	})
 }
 
-// admitted reports whether the user's access to the conversation has been confirmed. The subscription's [Tail] is opened before that check.
+// admitted reports whether the user's access to the conversation has been confirmed. The subscription's buffer of recent entries ([Tail])
+// is opened before that check.
 func (b *subscription) admitted() bool {
 	b.s.mu.Lock()
 	defer b.s.mu.Unlock()

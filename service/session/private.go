@@ -39,9 +39,9 @@ func forbidden(req wire.Request, why string) error {
 	return chat.E(req.Type().String(), chat.Forbidden, why, nil)
 }
 
-// Check rejects a validated request that violates the operator's settings, or that would put plaintext from a private
-// conversation into a Raft log. The log retains even the commands that the state machine rejects. Check may block for a few
-// seconds to read the user's account or key logs.
+// Check rejects a validated request that violates the operator's settings, or that would put plaintext from a private conversation into a
+// Raft log. The log retains even the commands that the state machine rejects. Check may block for a few seconds to read the user's account
+// or key logs (the signed histories of users' devices and keys).
 func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now time.Time) error {
 	id := req.Head().Conv
 	if send, ok := req.(*wire.SendRequest); ok && chat.IsPrivate(send.Forward.Conv) {
@@ -174,7 +174,8 @@ func creation(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) (
 	return conv.CreatePrivate{Create: c, Statement: conv.Statement{Text: req.Text, Boxes: req.Boxes}}, c.Conv
 }
 
-// readKeys handles a keys request. Each requested key log gets an equal share of the response size.
+// readKeys handles a keys request. Each requested key log (the signed history of a user's devices and keys) gets an equal share of the
+// response size.
 func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRequest) ([]wire.KeyLog, error) {
 	m := b.Map()
 	if m == nil {
@@ -208,9 +209,9 @@ func readKeys(ctx context.Context, b Backend, user chat.UserID, req *wire.KeysRe
 	return logs, nil
 }
 
-// readCurrent is like ReadEach, but guarantees that each leader has applied all committed entries. A client treats a key log as tampered
-// with if the key log lacks entries that a faster replica has already delivered. The first query to each Raft group is therefore
-// linearizable, and the remaining queries run after it.
+// readCurrent is like ReadEach, but guarantees that each leader has applied all committed entries. A client treats a key log (a signed
+// history of encryption keys) as tampered with if the key log lacks entries that a faster replica has already delivered. The first query to
+// each Raft group is therefore linearizable, and the remaining queries run after it.
 func readCurrent(ctx context.Context, b Backend, parts []router.GroupRead) error {
 	first := make(map[shard.GroupID]int)
 	for i, part := range slices.Backward(parts) {

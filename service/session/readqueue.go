@@ -48,8 +48,7 @@ type readStart struct {
 // startRead starts the timeout of a read. The caller holds s.mu.
 func (s *Session) startRead() readStart { return readStart{at: time.Now(), paused: s.out.paused} }
 
-// timeLeft returns the remainder of a read's ReadWait. Time during which reads were paused by a full output queue is not
-// counted.
+// timeLeft returns the remainder of a read's timeout (ReadWait). Time during which reads were paused by a full output queue is not counted.
 func (s *Session) timeLeft(a readStart) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -62,7 +61,7 @@ func (s *Session) enqueueRead(q *readQueue, job func()) {
 	s.startWorker(q)
 }
 
-// startWorker starts a worker if the queue has a job and a free slot. The caller holds s.mu.
+// startWorker starts a worker if the queue has a job and is below its limit on concurrent reads. The caller holds s.mu.
 func (s *Session) startWorker(q *readQueue) {
 	if q.running < s.cfg.ReadersMax && len(q.jobs) > 0 && s.state < ending {
 		q.running++
@@ -139,11 +138,11 @@ func (p *readSlot) release() {
 	p.s.startWorker(p.queue)
 }
 
-// reacquire finishes a read, and reports whether its result may be queued for output. A read that kept its slot waits for space
-// in the output queue. Reads that released their slot do not wait, because many could return together and each would hold a
-// page in memory. If there is no space, their page is dropped and read again later.
+// reacquire finishes a read, and reports whether its result may be queued for output. A read that still counts against the concurrency
+// limit waits for space in the output queue. Slow reads that no longer count against that limit do not wait, because many could return
+// together and each would hold a page in memory. If there is no space, their page is dropped and read again later.
 //
-// The caller holds s.mu, and must queue the page before unlocking s.mu.
+// The caller holds s.mu, and must queue the read's result before unlocking s.mu.
 func (p *readSlot) reacquire() (room bool) {
 	p.timer.Stop()
 	p.done = true

@@ -83,8 +83,8 @@ func (r *Registry) unregister(k deviceKey, s *Session) {
 	}
 }
 
-// SignedIn appends the account session of each connection to dst. For a connection with an externally issued token, only the
-// user is set.
+// SignedIn appends the ID of each connection's sign-in session to dst. For a connection with an externally issued token, only the user is
+// set.
 func (r *Registry) SignedIn(dst []user.SessionID) []user.SessionID {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -78,7 +78,7 @@ type searched struct {
 	partial bool
 }
 
-// searchRound queries each Raft group once. The result `hits` contains all matches down to the position `next`, where the following round
+// searchRound queries each Raft group once. The result `hits` contains all matches down to the position `next`, from which the next call
 // continues. That position is zero if there are no more matches.
 func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q search.Query) (hits []chat.Hit, next search.Place, partial bool, err error) {
 	req, err := q.Request()

@@ -37,7 +37,7 @@ type failure struct {
 	frame    uint64
 }
 
-// idlePipelinesMax is how many idle pipelines a session keeps to avoid allocating them again.
+// idlePipelinesMax is how many empty per-conversation send queues a session keeps to avoid allocating them again.
 const idlePipelinesMax = 256
 
 // pending is a send in progress. Values are pooled, so that the done callback is allocated only once.
@@ -136,8 +136,8 @@ func AppendCommand(req *wire.SendRequest, id chat.ConvID, user chat.UserID, devi
 	}
 }
 
-// startSend adds a send to its pipeline. It returns the send's predecessor (invariant S4), and whether an earlier send is being
-// held.
+// startSend adds a send to its conversation's queue of unacknowledged sends. It returns the ID of the message that must be appended before
+// this one, and whether an earlier send is still waiting to be proposed.
 func (s *Session) startSend(p *pending, conv chat.ConvID, id, after chat.ClientID) (chat.ClientID, bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -156,7 +156,7 @@ func (s *Session) startSend(p *pending, conv chat.ConvID, id, after chat.ClientI
 	return after, len(line.held) > 0, nil
 }
 
-// pipeline returns the pipeline of a conversation, creating it if necessary. The caller holds s.mu.
+// pipeline returns a conversation's queue of unacknowledged sends, creating the queue if necessary. The caller holds s.mu.
 func (s *Session) pipeline(conv chat.ConvID) *pipeline {
 	line := s.writes.pipelines[conv]
 	if line == nil {
@@ -169,7 +169,7 @@ func (s *Session) pipeline(conv chat.ConvID) *pipeline {
 	return line
 }
 
-// chain records `id` as the latest send, and returns its predecessor.
+// chain records `id` as the latest send to the conversation, and returns the ID of the message that must be appended before it.
 func (line *pipeline) chain(id, after chat.ClientID) chat.ClientID {
 	if after.IsZero() && line.unacked+line.failed > 0 {
 		if after = line.last; after == id {
@@ -195,15 +195,15 @@ func (s *Session) failSend(req wire.Request, err error) {
 	s.unlockAndWake()
 }
 
-// addFailure keeps a rejected send in its pipeline's chain until the error that was just queued has been passed to the
-// transport. The caller holds s.mu.
+// addFailure records a rejected send, so that later sends to the conversation fail too instead of overtaking it. The record is kept until
+// the error that was just queued has been passed to the transport. The caller holds s.mu.
 func (s *Session) addFailure(line *pipeline) {
 	line.failed++
 	s.writes.failures = append(s.writes.failures, failure{line, s.out.number()})
 }
 
-// dropDelivered removes the rejected sends whose errors were passed to the transport before the current frame arrived. The
-// caller holds s.mu.
+// dropDelivered forgets the rejected sends whose errors were passed to the transport before the client's current frame arrived. The caller
+// holds s.mu.
 func (s *Session) dropDelivered() {
 	n := 0
 	for ; n < len(s.writes.failures) && s.writes.failures[n].frame <= s.out.taken; n++ {
@@ -216,7 +216,7 @@ func (s *Session) dropDelivered() {
 	}
 }
 
-// dropIdle deletes an idle pipeline if the session has more than idlePipelinesMax pipelines.
+// dropIdle deletes a conversation's send queue if the queue is idle and the session has more than idlePipelinesMax such queues.
 func (s *Session) dropIdle(line *pipeline) {
 	if line.unacked+line.failed == 0 && len(s.writes.pipelines) > idlePipelinesMax {
 		delete(s.writes.pipelines, line.conv)

@@ -39,7 +39,7 @@ type subscription struct {
 	live        bool // the subscription may skip entries
 }
 
-// moved is called by the conversation's [Tail] when the tail has new data.
+// moved is called by the conversation's in-memory buffer of recent entries ([Tail]) when the buffer has new data.
 func (b *subscription) moved() {
 	s := b.s
 	s.mu.Lock()
@@ -47,7 +47,7 @@ func (b *subscription) moved() {
 	s.unlockAndWake()
 }
 
-// markReady adds a subscription to the list that fillFrame processes. The caller holds s.mu.
+// markReady adds a subscription to the list of subscriptions that may have new entries for fillFrame to send. The caller holds s.mu.
 func (s *Session) markReady(b *subscription) {
 	if b.closed || b.listed || b.reading || !b.open || s.state >= ending {
 		return
@@ -108,7 +108,7 @@ func (s *Session) removeSubscription(b *subscription) {
 	}
 }
 
-// closeSubscription removes a subscription and closes its tail.
+// closeSubscription removes a subscription and closes its in-memory buffer of recent entries ([Tail]).
 func (s *Session) closeSubscription(b *subscription) {
 	s.mu.Lock()
 	was := b.closed
@@ -270,8 +270,8 @@ func (s *Session) sendPage(b *subscription, page *reads.Page) {
 	s.markReady(b)
 }
 
-// removal returns the sequence number of the entry that removes the user, or 0 if none is known. A removal within the page ends the
-// subscription even if the user has since rejoined and may read the entries in between.
+// removal returns the sequence number of the entry that removes the user, or 0 if none is known. A removal within the given page of entries
+// ends the subscription even if the user has since rejoined and may read the entries in between.
 func (b *subscription) removal(page *reads.Page) chat.Seq {
 	for i := range page.Entries {
 		e := &page.Entries[i]
@@ -304,7 +304,8 @@ func (s *Session) endRemoved(b *subscription) {
 	}
 }
 
-// closeTails closes the tails of the subscriptions that endRemoved has ended.
+// closeTails closes the in-memory entry buffers ([Tail]) of the subscriptions that ended because the user was removed from the
+// conversation.
 func (s *Session) closeTails() {
 	s.mu.Lock()
 	idle := s.subs.closingTails
@@ -315,7 +316,7 @@ func (s *Session) closeTails() {
 	}
 }
 
-// catchUp reads the entries after the cursor from the log, because they are no longer buffered in memory.
+// catchUp reads the entries after the subscription's current position from the log, because they are no longer buffered in memory.
 func (s *Session) catchUp(b *subscription) {
 	s.mu.Lock()
 	after := b.cursor
@@ -358,7 +359,8 @@ func (s *Session) catchUp(b *subscription) {
 	s.unlockAndWake()
 }
 
-// goOnLive resumes a live subscription if its user may still read, and otherwise ends it. The caller holds s.mu.
+// goOnLive resumes a subscription in live mode (which may skip entries) if its user may still read, and otherwise ends it. The caller holds
+// s.mu.
 func (s *Session) goOnLive(b *subscription, page *reads.Page) {
 	if until := b.removal(page); until != 0 {
 		s.skipTo(b, until)
@@ -369,7 +371,7 @@ func (s *Session) goOnLive(b *subscription, page *reads.Page) {
 	s.markReady(b)
 }
 
-// retryLater marks a subscription as ready again after RetryWait.
+// retryLater schedules another attempt to deliver a subscription's entries after RetryWait.
 func (s *Session) retryLater(b *subscription) {
 	s.wg.Go(func() {
 		if !mono.Sleep(s.reads.ctx, s.cfg.RetryWait) {

@@ -10,7 +10,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// NeedLevel3 returns an error below feature level 3. It is the equivalent of [CheckLevel] for operations that have no frame.
+// NeedLevel3 returns an error below feature level 3. It is the equivalent of [CheckLevel] for operations that have no WebSocket request
+// type.
 func NeedLevel3(level fsm.Level, op string) error {
 	if level >= fsm.Level3 {
 		return nil

@@ -80,8 +80,8 @@ func buildEntry(root, entry string, files map[string]string) error {
 			return fmt.Sprintf("import{%s}from%q;", m[1], up(name)+entry)
 		})
 	}
-	// The web client imports SDK functions from the SDK's index, while the SDK's own parts import them from individual modules.
-	// Export each name only once.
+	// The web client imports SDK functions from the SDK's index, while the SDK's own lazily loaded modules import them from individual
+	// modules. Export each name only once.
 	for statement := range exports {
 		if name, module, ok := strings.Cut(statement, `"./sdk/`); ok && !strings.HasPrefix(module, "index.js") {
 			delete(exports, name+"\"./sdk/index.js\";\n")

@@ -23,8 +23,8 @@ type accesses struct {
 	queues map[queueKey][]*batch
 }
 
-// A waiting request counts against the node's request limit. These bounds keep a conversation without a Raft leader from
-// exhausting that limit.
+// A waiting request counts against the node's request limit. These limits on waiting permission checks keep a conversation without a Raft
+// leader from exhausting that limit.
 const (
 	accessWait = 10 * time.Second
 	batchesMax = 4 // waiting batches per conversation
@@ -105,7 +105,7 @@ func (a *accesses) leave(b *batch) {
 	}
 }
 
-// serve sends the batches of a queue until it is empty.
+// serve sends the queued batches of permission checks until the queue is empty.
 func (a *accesses) serve(key queueKey) {
 	for b := a.next(key); b != nil; b = a.next(key) {
 		if b.err = b.ctx.Err(); b.err == nil {

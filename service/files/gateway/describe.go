@@ -13,8 +13,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Describe fills in the size, hash and type of validated attachments from their uploads. It also claims the uploads, so that a
-// majority of the replicas keeps them for the message.
+// Describe fills in the size, hash and type of validated attachments from their uploads. It also reserves the uploads, so that a majority
+// of the replicas keeps them for the message.
 //
 // A non-nil `refusal` result explains why a new message cannot use the attachments. The message may still be a retry, which only the Raft
 // log can determine, so the attachments are filled in as they were for the first attempt.

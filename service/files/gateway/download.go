@@ -70,13 +70,13 @@ func errExpired() error {
 
 type stateFunc func(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error)
 
-// state is a [stateFunc] that does not claim the upload.
+// state is a [stateFunc] that looks up an upload without reserving it for a message.
 func (s *Service) state(ctx context.Context, set []quorum.Replica, key files.Key, by chat.UserID) (files.State, error) {
 	u, err := s.spread.Find(ctx, set, key, by)
 	return u.State, err
 }
 
-// unsent returns the row that a user's finished upload will get when it is attached to a message.
+// unsent returns the attachment record that a user's finished upload will get when it is attached to a message.
 func (s *Service) unsent(ctx context.Context, ref Ref, state stateFunc) (f rows.File, ok bool, err error) {
 	set, key := s.replicas(ref.Conv), ref.key()
 	file, err := state(ctx, set, files.Key{FileKey: key}, ref.User)

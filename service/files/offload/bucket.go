@@ -86,8 +86,8 @@ func (s *Store) Close() { s.objects.Close() }
 // Takes reports whether a file of this size should be offloaded.
 func (s *Store) Takes(size int64) bool { return size >= s.fromBytes && size <= s3.ObjectBytesMax }
 
-// Claim fails unless the cluster owns the prefix and may therefore write and delete. If the prefix has no owner, the cluster
-// becomes its owner.
+// Claim fails unless the cluster owns the configured key prefix in the S3 bucket, and may therefore write and delete objects under it. If
+// the prefix has no owner, the cluster becomes its owner.
 func (s *Store) Claim(ctx context.Context, cluster string) error {
 	r, err := s.objects.Get(ctx, ownerKey, 0, -1)
 	if chat.CodeOf(err) == chat.NotFound {

@@ -9,7 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// answer is the response of one target.
+// answer is the response of one target of a concurrent call, such as a replica.
 type answer[T, V any] struct {
 	of    T
 	value V
@@ -23,8 +23,8 @@ type round[T, V any] struct {
 	over    chan struct{}
 }
 
-// ask starts a round. The caller must call collect on the round. If the function `drop` is not nil, it cleans up after each target that
-// failed or responded too late.
+// ask starts to call all targets concurrently. The caller must call collect on the result. If the function `drop` is not nil, it cleans up
+// after each target that failed or responded too late.
 func ask[T, V any](s *Spread, targets []T, call func(T) (V, error), drop func(T, V)) *round[T, V] {
 	r := &round[T, V]{targets: len(targets), answers: make(chan answer[T, V]), over: make(chan struct{})}
 	for _, t := range targets {
@@ -72,8 +72,8 @@ func (r *round[T, V]) collect(ctx context.Context, need int, enough func([]answe
 	return good, nil
 }
 
-// tooFew returns the error for a missing majority. If a replica returned a rejection that the user can act on, tooFew returns that
-// rejection instead of an error about unreachable nodes.
+// tooFew returns the error for an operation that did not succeed on a majority of the replicas. If a replica returned a rejection that the
+// user can act on, tooFew returns that rejection instead of an error about unreachable nodes.
 func tooFew(faults []error) error {
 	for _, err := range faults {
 		if slices.Contains([]chat.Code{chat.Exists, chat.TooLarge, chat.DiskFull, chat.Conflict}, chat.CodeOf(err)) {

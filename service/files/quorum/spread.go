@@ -64,7 +64,7 @@ func New() *Spread {
 // Wait waits for outstanding calls to slow replicas.
 func (s *Spread) Wait() { s.running.Wait() }
 
-// Open reads a copy from the first replica that has it. It fails with the error code `expired` if all replicas report that they have no
+// Open reads a file from the first replica that has it. It fails with the error code `expired` if all replicas report that they have no
 // copy.
 func Open(ctx context.Context, set []Replica, c files.Copy, offset, length int64) (io.ReadCloser, error) {
 	var failed error

@@ -30,8 +30,8 @@ func (s *Spread) Find(ctx context.Context, set []Replica, key files.Key, by chat
 	return u, err
 }
 
-// Claim is like [Spread.Find], but reserves the upload for a message. If the returned state is finished, a majority of the
-// replicas will keep the upload.
+// Claim queries the replicas for an upload, as [Spread.Find] does, and reserves the upload for a message. If the returned state shows a
+// finished upload, a majority of the replicas will keep the upload.
 func (s *Spread) Claim(ctx context.Context, set []Replica, key files.Key, by chat.UserID) (files.State, error) {
 	for range 2 {
 		u, err := s.stat(ctx, set, key, by, true)
@@ -47,7 +47,7 @@ func (s *Spread) Claim(ctx context.Context, set []Replica, key files.Key, by cha
 
 func (u *Upload) need() int { return u.s.quorum(len(u.set)) }
 
-// peers returns the replicas that are in exactly the given state.
+// peers returns the replicas that have exactly the given state of the upload.
 func (u *Upload) peers(have []held, at *files.State) (list []Replica) {
 	for _, h := range have {
 		if h.value.Upload == at.Upload && h.value.Done == at.Done && u.s.same(h.value.Mark, at.Mark) {
@@ -85,7 +85,8 @@ func (s *Spread) stat(ctx context.Context, set []Replica, key files.Key, by chat
 	return u, nil
 }
 
-// repair ensures that a majority of the replicas has reached the upload's checkpoint, and returns those replicas.
+// repair ensures that a majority of the replicas has reached the upload's checkpoint (its current offset and hash), and returns those
+// replicas.
 func (u *Upload) repair(ctx context.Context) (there []Replica, err error) {
 	if u.Mark.Offset == 0 && !u.Done {
 		for _, h := range u.have {

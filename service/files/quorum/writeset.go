@@ -60,7 +60,7 @@ func (t *writeSet) await(ctx context.Context) (last files.State, err error) {
 	return last, err
 }
 
-// write starts sending a piece. The buffer is returned to the pool when the last replica is done with it.
+// write starts sending one chunk of an upload to the replicas. The buffer is returned to the pool when the last replica is done with it.
 func (t *writeSet) write(buf []byte, n int) {
 	var users atomic.Int64
 	users.Store(int64(len(t.writers)))
@@ -86,7 +86,7 @@ func (t *writeSet) sync(ctx context.Context, m files.Mark) error {
 }
 
 // pump sends `body` to the replicas until the body ends or the offset `end` is reached. At that offset, the function `check` must accept
-// the checkpoint before the checkpoint is written.
+// the checkpoint (the offset and the hash of the data so far) before the checkpoint is written.
 func (t *writeSet) pump(ctx context.Context, body io.Reader, end int64, check func(files.Mark) error) (err error) {
 	hash, offset, marked := t.state.Mark.Resume(), t.state.Mark.Offset, mono.Now()
 	t.s.buffers.users.Add(1)

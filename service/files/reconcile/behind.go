@@ -16,11 +16,12 @@ import (
 )
 
 // behindFor limits how long the keeper keeps checking whether another Raft group has stored an upload. It is measured from the upload's
-// last write or claim. After that time, the upload is removed only when it expires or its file is deleted.
+// last write, or from when it was last reserved for a message. After that time, the upload is removed only when it expires or its file is
+// deleted.
 const behindFor = 10 * time.Minute
 
-// dropLeftBehind removes uploads whose conversation has moved to a Raft group on other nodes, once those nodes have stored the
-// content (K6).
+// dropLeftBehind removes uploads whose conversation has moved to a Raft group on other nodes, once those nodes have stored the content
+// (invariant K6 in the package documentation).
 func (k *Keeper) dropLeftBehind(ctx context.Context) {
 	for mono.Sleep(ctx, idlePause) {
 		m := k.deps.Map()
@@ -49,9 +50,9 @@ func (k *Keeper) dropLeftBehind(ctx context.Context) {
 	}
 }
 
-// dropGoneElsewhere removes uploads whose files were deleted in a Raft group that has no replica on this node (K6). It asks the
-// group's leader, because the replicas' directories are ambiguous: a replica that deleted a file looks the same as one that has
-// not received the upload yet.
+// dropGoneElsewhere removes uploads whose files were deleted in a Raft group that has no replica on this node. It asks the group's leader,
+// because the replicas' directories are ambiguous: a replica that deleted a file looks the same as one that has not received the upload
+// yet.
 func (k *Keeper) dropGoneElsewhere(ctx context.Context) {
 	for mono.Sleep(ctx, idlePause) {
 		m := k.deps.Map()
@@ -89,8 +90,8 @@ func (k *Keeper) dropGone(ctx context.Context, g shard.GroupID, all []rows.FileK
 	}
 }
 
-// storedAt reports whether every replica in `set` has c as a stored copy rather than as an upload. A stored copy shows that an attachment
-// row references the file.
+// storedAt reports whether every replica in `set` stores the file c under its final name rather than as an upload. The final name shows
+// that a sent message references the file.
 func storedAt(ctx context.Context, set []quorum.Replica, c files.Copy, by chat.UserID) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWait)
 	defer cancel()

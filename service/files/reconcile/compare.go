@@ -47,7 +47,8 @@ func (k *Keeper) round(ctx context.Context, m *shard.Map, id shard.GroupID) erro
 	return err
 }
 
-// read runs fn on a view of the group. It fails if the group's rows were replaced after the keeper caught up (K1).
+// read runs fn on a read-only view of the Raft group's state. It fails if the replica's rows were replaced after the replica was last
+// confirmed to be up to date, because no file may be deleted on the basis of stale rows (invariant K1).
 func (k *Keeper) read(id shard.GroupID, resets int, fn func(View) error) error {
 	v, err := k.deps.View(id)
 	if err != nil {
@@ -63,7 +64,7 @@ func (k *Keeper) read(id shard.GroupID, resets int, fn func(View) error) error {
 	return err
 }
 
-// follow reconciles the individual files listed in events.
+// follow reconciles the individual files that the set `events` lists as changed.
 func (k *Keeper) follow(id shard.GroupID, events fileSet, resets int) error {
 	found, erased := map[rows.FileKey]*rows.File{}, map[rows.FileKey]bool{}
 	err := k.read(id, resets, func(v View) error {
@@ -124,7 +125,8 @@ func (k *Keeper) settle(id shard.GroupID, key rows.FileKey, f *rows.File, erased
 	}
 }
 
-// obtain turns the matching local upload into a stored copy, or schedules a fetch if there is none.
+// obtain makes sure that this node gets the file c. It renames a matching local upload to its final name, or schedules a fetch from another
+// replica if there is no such upload.
 func (k *Keeper) obtain(id shard.GroupID, c files.Copy, timeMS int64) {
 	has, err := k.dir.Adopt(c)
 	k.report(err)
@@ -153,7 +155,7 @@ func (k *Keeper) prune(slot uint16, keep func(files.Name) bool) (kept []files.Na
 	return kept, err
 }
 
-// pruneGroup runs prune on each slot of a Raft group that is not being moved.
+// pruneGroup deletes the stored files of a Raft group for which the function `keep` returns false. It skips slots that are being moved.
 func (k *Keeper) pruneGroup(m *shard.Map, id shard.GroupID, keep func(files.Name) bool) (kept []files.Name, err error) {
 	slots, err := k.dir.Slots()
 	for _, slot := range slots {

@@ -61,12 +61,12 @@ const (
 	sweepEvery   = 10 * time.Minute
 	eventsMax    = 100_000 // maximum pending events per group; any more trigger a full comparison
 
-	// UnsentLife is how long an unsent upload is kept after its last write or claim. It far exceeds the time that a message can
-	// be in flight.
+	// UnsentLife is how long an upload that no message references is kept after it was last written or reserved for a message. The duration
+	// far exceeds the time that a message can be in flight.
 	UnsentLife = 24 * time.Hour
 )
 
-// Keeper reconciles one attachment directory.
+// Keeper keeps a node's attachment directory consistent with the attachment records in the node's Raft replicas.
 type Keeper struct {
 	dir     *files.Dir
 	deps    Deps

@@ -21,8 +21,8 @@ const (
 	scrubBytesPerSecond = 16 << 20
 )
 
-// scrubAll verifies the stored copies one slot at a time. The current slot is derived from the wall clock, so a restart does not
-// start over.
+// scrubAll verifies the stored attachments against their hashes, one hash slot at a time. The current slot is derived from the wall clock,
+// so a restart does not start over.
 func (k *Keeper) scrubAll(ctx context.Context) {
 	turn := func() int64 { return time.Now().UnixMilli() / scrubTurn.Milliseconds() }
 	for done := turn(); mono.Sleep(ctx, scrubTurn); {
@@ -79,7 +79,7 @@ type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(b []byte) (int, error) { return f(b) }
 
-// slowly limits a reader to the scrub rate.
+// slowly limits a reader to the rate at which stored files are verified in the background.
 func slowly(ctx context.Context, r io.Reader) io.Reader {
 	return readerFunc(func(b []byte) (int, error) {
 		n, err := r.Read(b)

@@ -2,7 +2,8 @@ package reconcile
 
 import "github.com/chatnode/chatnode/shard"
 
-// placing summarizes a Raft group's slots in the placement map. When it changes, the group's files are compared again.
+// placing summarizes a Raft group's slots in the placement map. When the summary changes, the group's attachment records are compared with
+// the files on disk again.
 type placing struct {
 	slots uint64 // from [shard.Map.SlotSum]
 	move  uint64 // ID of the slot move that involves the group; 0 if there is none
@@ -16,7 +17,8 @@ func placingOf(m *shard.Map, id shard.GroupID) placing {
 	return p
 }
 
-// settled reports whether the placement map assigns a slot to the Raft group and the slot is not being moved (K5).
+// settled reports whether the placement map assigns a slot to the Raft group and the slot is not being moved. The files of a slot that is
+// being moved must stay in place (invariant K5).
 func settled(m *shard.Map, id shard.GroupID, slot shard.Slot) bool {
 	move, moving := m.MoveOf(id)
 	return m.GroupOf(slot) == id && (!moving || !move.Slots.Has(slot))

@@ -6,8 +6,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// sweep schedules all unsent uploads for reconciliation. Uploads of Raft groups with no local replica have no rows on this node,
-// so they are removed by age.
+// sweep schedules a check of all uploads that are not attached to a message. Uploads of Raft groups with no local replica have no
+// attachment records on this node, so they are removed by age.
 func (k *Keeper) sweep(m *shard.Map) {
 	for _, key := range k.dir.Unsent() {
 		if g := m.GroupOf(shard.Slot(key.Slot())); k.deps.Holds(g) {

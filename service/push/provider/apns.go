@@ -134,7 +134,7 @@ func apnsAlert(n *push.Notice) map[string]any {
 	return aps
 }
 
-// login returns a provider token, which it caches for apnsToken.
+// login returns the token that authenticates this server to APNs. The token is cached for the duration apnsToken.
 func (a *APNS) login() (string, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -39,8 +39,8 @@ func (h *Hook) Post(ctx context.Context, t *push.Target, body []byte) push.Outco
 	return o.Outcome
 }
 
-// Send implements [push.Sender] for a webhook that receives notifications. As with entries, status 410 removes the webhook, and
-// any other status except 2xx causes a retry.
+// Send implements [push.Sender] for a webhook that receives notifications. As with webhooks that receive conversation entries, status 410
+// removes the webhook, and any other status except 2xx causes a retry.
 func (h *Hook) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Outcome {
 	body, err := json.Marshal(n)
 	if err != nil {

@@ -79,8 +79,8 @@ func (w *Web) Send(ctx context.Context, t *push.Target, n *push.Notice) push.Out
 	return o.Outcome
 }
 
-// Apple asks senders to renew their token at most once per hour. The library signs a new token for each request, valid for twelve
-// hours, so tokens are cached here.
+// Apple asks senders to renew their VAPID authentication token at most once per hour. The Web Push library signs a new token for each
+// request, valid for twelve hours, so tokens are cached here.
 const (
 	webTokenLife = 2 * time.Hour
 	webTokensMax = 1000
