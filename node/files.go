@@ -35,7 +35,7 @@ type Files struct {
 	MaxBytes  int64         `json:"max_bytes" help:"maximum size of an attachment in bytes"`
 	UserBytes int64         `json:"user_bytes" help:"storage quota in bytes for the attachments of each user (0 = unlimited)"`
 	Keep      time.Duration `json:"keep" help:"age at which attachments are deleted; their messages are kept (0 = never delete)"`
-	S3        string        `json:"s3" help:"S3 bucket for large attachments: s3://BUCKET/PREFIX?endpoint=URL&from=8MiB"`
+	S3        string        `json:"s3" help:"S3 bucket for large attachments: s3://BUCKET/PREFIX?endpoint=URL&from=8MiB (from= is the minimum attachment size)"`
 }
 
 func defaultFiles() Files { return Files{MaxBytes: 4 << 30} }
@@ -125,7 +125,7 @@ func (n *Node) catchUp(ctx context.Context, g shard.GroupID) (err error) {
 	var index uint64
 	switch leader, known := n.host.Leader(g); {
 	case !known || leader == "":
-		err = chat.E("files", chat.NotLeader, "the Raft group has no leader", nil)
+		err = chat.E("files", chat.NotLeader, "cannot access attachments because their Raft group has no leader", nil)
 	case leader == n.self:
 		index, err = n.host.Position(ctx, g)
 	default:

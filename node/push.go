@@ -92,7 +92,7 @@ func readKeyFile(file string) ([]byte, error) {
 		return nil, err
 	}
 	if textfile.Word(content) == "" {
-		return nil, fmt.Errorf("%s is empty", file)
+		return nil, fmt.Errorf("the key file %s is empty", file)
 	}
 	return textfile.Plain(content)
 }
@@ -217,7 +217,7 @@ func (n *Node) countTargets(ctx context.Context) (sum uint64, err error) {
 	}
 	for _, r := range reads {
 		if !r.Answered {
-			return 0, chat.E("push", chat.Unavailable, "a Raft group has no leader: try again later", nil)
+			return 0, chat.E("push", chat.Unavailable, "cannot count the push subscriptions because a Raft group has no leader: try again later", nil)
 		}
 		count, err := user.TargetCountQuery{}.Decode(r.Answer)
 		if err != nil {

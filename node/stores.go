@@ -20,7 +20,7 @@ func (n *Node) openStores() (err error) {
 		return err
 	}
 	if err := datadir.KeepBallast(n.dir, n.cfg.Storage.BallastBytes, int64(n.reserve.Free())-n.cfg.Storage.ReserveBytes); err != nil {
-		n.log.Warn("failed to create or resize the ballast file", "err", err)
+		n.log.Warn("failed to create or resize the ballast file, a placeholder that can be deleted to free space when the disk is full", "err", err)
 	}
 	n.background("disk watch", n.reserve.Run)
 	n.stores, err = datadir.OpenStores(n.dir, datadir.Options{

@@ -63,7 +63,7 @@ func (n *Node) newWaitingRoom(ctx context.Context, bound *ports, secret string) 
 		return w.own, nil
 	}
 	w.lobby.Told = func(why string) {
-		n.log.Info("the data directory is empty; the node is waiting for a cluster", "data_dir", n.cfg.DataDir, "reason", why)
+		n.log.Info("the data directory is empty; the node is waiting to join or create a cluster", "data_dir", n.cfg.DataDir, "reason", why)
 		if n.how.Waiting != nil {
 			n.how.Waiting(n.addrs, why)
 		}

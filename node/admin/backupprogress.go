@@ -139,7 +139,7 @@ func (b Backups) with(p tail.Progress, now time.Time) Backups {
 func (a *admin) backupProgress(r *http.Request) (any, error) {
 	text, err := io.ReadAll(r.Body)
 	if err != nil {
-		return nil, chat.E("backup", chat.Invalid, "cannot read the request body", err)
+		return nil, chat.E("backup", chat.Invalid, "cannot read the backup progress report from the request body", err)
 	}
 	p, err := decodeProgress(text)
 	if err != nil {

@@ -58,7 +58,7 @@ func (a *admin) moveLeader(ctx context.Context, g shard.GroupID, to shard.NodeID
 func (a *admin) leads(ctx context.Context, g shard.GroupID, id shard.NodeID) error {
 	s, err := a.Cluster.Status(ctx, id)
 	if err != nil {
-		return chat.E("transfer", chat.Unavailable, "the node is unreachable: check chatnode status", err)
+		return chat.E("transfer", chat.Unavailable, "a node involved in the leadership transfer is unreachable: check chatnode status", err)
 	}
 	for i := range s.Groups {
 		if st := &s.Groups[i]; st.Group == g && (st.Leads || st.Changing) {

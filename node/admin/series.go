@@ -152,7 +152,7 @@ type SeriesReport struct {
 func (a *admin) series(r *http.Request) (any, error) {
 	hours, err := number(r, "hours", spans[0])
 	if err == nil && !slices.Contains(spans, hours) {
-		err = chat.E("series", chat.Invalid, "hours must be 1, 6 or 24", nil)
+		err = chat.E("series", chat.Invalid, "the query parameter hours must be 1, 6 or 24", nil)
 	}
 	if err != nil {
 		return nil, err

@@ -124,7 +124,7 @@ func (a *admin) upgrade(r *http.Request) (any, error) {
 		if err := a.raise(ctx, req.Level); err != nil {
 			return nil, err
 		}
-		a.by(r).Info("finalized the upgrade", "level", req.Level)
+		a.by(r).Info("finalized the upgrade by raising the cluster's feature level", "level", req.Level)
 	}
 	a.awaitLevel(ctx, req.Level)
 	return req, nil

@@ -35,7 +35,7 @@ func Incarnation(dir string) (id [16]byte, err error) {
 		err = store.ReplaceFile(dir, incarnationFile, append(b, '\n'))
 	}
 	if err != nil {
-		return id, fmt.Errorf("read the node's incarnation ID: %w", err)
+		return id, fmt.Errorf("read the data directory's random ID (incarnation ID): %w", err)
 	}
 	if n, err := hex.Decode(id[:], []byte(strings.TrimSpace(string(b)))); err != nil || n != len(id) {
 		return id, chat.E("read "+file, chat.Corrupt, "the file is corrupt: join the cluster again with an empty data directory and a new node ID", err)
@@ -108,7 +108,7 @@ func ReadPlan(dir string) (p Plan, ok bool, err error) {
 		err = json.Unmarshal(b, &p)
 	}
 	if err != nil {
-		return p, false, fmt.Errorf("%s: %w", planFile, err)
+		return p, false, fmt.Errorf("read the plan for creating the cluster from the file %s: %w", planFile, err)
 	}
 	return p, true, nil
 }

@@ -150,7 +150,7 @@ func (a *Agent) readOwn() *shard.Map {
 	defer v.Close() //nolint:errcheck // a view is read-only, so a failed Close loses no data
 	m, ok, err := meta.Read(v)
 	if err != nil && !a.State.LeaveToRepair(err) {
-		a.fatal(fmt.Errorf("read the placement map: %w", err))
+		a.fatal(fmt.Errorf("read the placement map (cluster metadata): %w", err))
 	}
 	if err != nil || !ok {
 		return nil
@@ -181,7 +181,7 @@ func (a *Agent) adopt(m *shard.Map) error {
 		err = a.holder.follow(m)
 	}
 	if err != nil {
-		err = fmt.Errorf("save the placement map: %w", err)
+		err = fmt.Errorf("save the placement map (cluster metadata) to disk: %w", err)
 		if !errors.Is(err, store.ErrClosed) {
 			a.fatal(err)
 		}

@@ -71,7 +71,7 @@ func Attach(ctx context.Context, d Deps, id *peer.Identity, limit time.Duration,
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("connecting to the cluster was interrupted: %w", ctx.Err())
 		default:
-			return nil, permanent.Transient(fmt.Errorf("gave up after %v: %w", limit, err))
+			return nil, permanent.Transient(fmt.Errorf("gave up connecting to the cluster after %v: %w", limit, err))
 		}
 	}
 }

@@ -222,7 +222,7 @@ func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 		err = a.Host.Start(shard.Meta)
 	}
 	if err != nil {
-		return fmt.Errorf("bootstrap: %w", err)
+		return fmt.Errorf("bootstrap the new cluster: %w", err)
 	}
 	err = a.propose(ctx, "bootstrap", meta.Bootstrap{Cluster: p.Cluster, Groups: uint32(p.Groups), Token: meta.HashToken(p.Token), Founder: a.own})
 	if err == nil {
@@ -259,7 +259,7 @@ func (a *Agent) UseLevel(ctx context.Context, to fsm.Level) error {
 func (a *Agent) adoptOwn() error {
 	m := a.readOwn()
 	if m == nil {
-		return errors.New("the meta group (Raft group 0) has no placement map after applying its first command")
+		return errors.New("cannot create the cluster: the meta group (Raft group 0) has no cluster metadata after applying its first command")
 	}
 	return a.adopt(m)
 }

@@ -116,7 +116,7 @@ func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, nil, fmt.Errorf("stopped while waiting for a cluster: %w", ctx.Err())
+			return nil, nil, fmt.Errorf("stopped while waiting to join or create a cluster: %w", ctx.Err())
 		case <-time.After(pause):
 		case answer := <-l.orders:
 			if err := r.claimFounding(ctx, prover); err != nil {

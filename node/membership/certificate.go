@@ -202,7 +202,7 @@ func (a *Agent) renew(ctx context.Context) error {
 		if got, err = a.renewAt(ctx, addr); err == nil {
 			return a.useRenewed(got)
 		}
-		err = fmt.Errorf("at %s: %w", addr, err)
+		err = fmt.Errorf("request a new peer certificate from %s: %w", addr, err)
 	}
 	return err
 }

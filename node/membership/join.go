@@ -169,7 +169,7 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 			if err := stopped.Err(); err != nil {
 				return nil, fmt.Errorf("joining the cluster was interrupted: %w", err)
 			}
-			err := fmt.Errorf("gave up after %v: %w", r.JoinTimeout, errors.Join(why...))
+			err := fmt.Errorf("gave up joining the cluster after %v: %w", r.JoinTimeout, errors.Join(why...))
 			if wrong+silent == len(why) {
 				return nil, permanent.Error(err)
 			}

@@ -22,7 +22,7 @@ const (
 	copiesMin = 3
 )
 
-var errNeeded = errors.New("too few replicas of the Raft group are reachable and intact to form a majority")
+var errNeeded = errors.New("too few replicas of the Raft group are reachable and intact to form a majority without this node")
 
 // Replaceable reports whether every Raft group with a replica on the node would still have a majority without that
 // node.

@@ -66,7 +66,7 @@ func (a *Agent) remove(g shard.GroupID) error {
 	if err == nil && a.Host.IsLeader(g) && slices.ContainsFunc(servers, func(s raftgroup.Server) bool { return s.ID == a.own.ID }) {
 		return nil
 	}
-	a.Logger.Info("replica removed", "group", uint32(g))
+	a.Logger.Info("removed this node's replica of a Raft group", "group", uint32(g))
 	err = a.Host.Remove(g)
 	if g == shard.Meta {
 		a.metaIdx.Store(0) // without a replica, there is no applied index to wait for
@@ -87,7 +87,7 @@ func (a *Agent) clear(m *shard.Map) error {
 		}
 		left, err := a.Host.Holds(g.ID)
 		if err == nil && left {
-			a.Logger.Info("removing the leftover data of a replica", "group", uint32(g.ID))
+			a.Logger.Info("removing the leftover data of a replica whose removal was interrupted", "group", uint32(g.ID))
 			err = a.Host.Remove(g.ID)
 		}
 		if err != nil {
@@ -118,6 +118,6 @@ func (a *Agent) Resume(m *shard.Map) error {
 	if _, unfinished, err := datadir.ReadPlan(a.Dir.Path()); unfinished || err != nil {
 		return err // [Agent.Found] resumes the interrupted bootstrap
 	}
-	a.Logger.Warn("the placement map file is missing; restoring it from this node's replica of the meta group")
+	a.Logger.Warn("the placement map (cluster metadata) file is missing; restoring it from this node's replica of the meta group")
 	return a.Host.Start(shard.Meta)
 }

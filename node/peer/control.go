@@ -90,7 +90,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 	case call.Op != opJoin && call.Op != opAttach && call.Cluster != own, call.Cluster != "" && call.Cluster != own:
 		return chat.E("control", chat.WrongClust, "this node belongs to another cluster", nil)
 	case call.To != "" && call.To != s.deps.Identity.Self:
-		return chat.E("control", chat.NotFound, "this address now belongs to a different node", nil)
+		return chat.E("control", chat.NotFound, "the request reached the wrong node: this address now belongs to a different node", nil)
 	}
 	var m *shard.Map
 	switch call.Op {
@@ -120,7 +120,7 @@ func (s *Server) serveControl(ctx context.Context, in []byte, out *controlAnswer
 		out.Status = &st
 	case opChange:
 		if call.Change == nil {
-			return chat.E("control", chat.Invalid, "the request does not specify a cluster change", nil)
+			return chat.E("control", chat.Invalid, "the request to change the cluster does not specify which change to make", nil)
 		}
 		err = s.deps.Control.Change(ctx, *call.Change)
 	case opPosition:
@@ -171,7 +171,7 @@ func invoke(ctx context.Context, cc *grpc.ClientConn, call *controlCall) (out co
 }
 
 // ErrUnanswered is in the errors of calls that nobody has answered; see [Diagnose].
-var ErrUnanswered = errors.New("no response")
+var ErrUnanswered = errors.New("no response from the other node")
 
 type unanswered struct{ error }
 

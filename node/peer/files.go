@@ -47,7 +47,7 @@ func (s *Server) AdmitFiles(c net.Conn, greeting []byte) error {
 	case err != nil || own == "" || one(md, headerCluster) != own:
 		return chat.E("connect", chat.WrongClust, "", err)
 	case one(md, headerTo) != string(s.deps.Identity.Self):
-		return chat.E("connect", chat.Moved, "this address now belongs to a different node", nil)
+		return chat.E("connect", chat.Moved, "the connection reached the wrong node: this address now belongs to a different node", nil)
 	case one(md, headerRole) == roleFrontend:
 		if err := s.proven(md); err != nil {
 			return err

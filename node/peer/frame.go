@@ -48,7 +48,7 @@ const (
 	messageMax     = 512 // of an error's text
 )
 
-var errFrame = errors.New("malformed frame")
+var errFrame = errors.New("malformed frame in a stream between nodes")
 
 // item is one item of a received frame; body is a part of the frame.
 type item struct {

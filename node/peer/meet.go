@@ -50,7 +50,7 @@ func MeetAt(ctx context.Context, dial Dialer, addr, cluster string, own shard.No
 	if out.Status.Epoch > have {
 		met.Map, err = mapOf(invokeAt(ctx, dial, addr, &controlCall{Op: opMap, Cluster: cluster}))
 		if err == nil && met.Map.Cluster != cluster {
-			err = chat.E("control", chat.WrongClust, "the placement map belongs to another cluster", nil)
+			err = chat.E("control", chat.WrongClust, "the cluster metadata received from the other node belongs to another cluster", nil)
 		}
 	}
 	return met, err

@@ -169,7 +169,7 @@ func (p *Pool) Read(ctx context.Context, node shard.NodeID, g shard.GroupID, wir
 		return a.body, a.err
 	case <-ctx.Done():
 		s.abandon(id)
-		err := chat.E("read", chat.Timeout, "the read timed out", ctx.Err())
+		err := chat.E("read", chat.Timeout, "the read request forwarded to another node timed out", ctx.Err())
 		span.End(err)
 		return nil, err
 	}

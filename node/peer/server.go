@@ -335,7 +335,7 @@ func (c *serverStream) read(it item) error {
 		span.End(err)
 		switch {
 		case err != nil && ctx.Err() != nil:
-			c.fail(it.id, chat.E("read", chat.Timeout, "the read timed out", err))
+			c.fail(it.id, chat.E("read", chat.Timeout, "the read request timed out on the node that it was forwarded to", err))
 		case err != nil:
 			c.fail(it.id, c.s.deps.Backend.Refused(group, err))
 		case len(*out) > itemBytesMax:

@@ -36,7 +36,7 @@ type Waiter struct {
 
 // Errors that [AskWaiter] returns after it has connected to the address.
 var (
-	ErrNoWaiter    = errors.New("the peer did not respond as a node that is waiting for a cluster")
+	ErrNoWaiter    = errors.New("the peer did not identify itself as a node that has yet to join a cluster")
 	ErrOtherSecret = errors.New("the peer has a different auth.secret or auth.audience")
 )
 
