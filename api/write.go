@@ -28,7 +28,7 @@ func (s *Server) write(t wire.Type) handler {
 		}
 		h := req.Head()
 		if !h.ID.IsZero() && h.ID != id {
-			return invalid("id in the request body differs from the header " + headerIdempotency + "; remove id from the body")
+			return invalid("the id field in the request body differs from the header " + headerIdempotency + "; remove id from the body")
 		}
 		h.ID, h.Capitals, h.Conv = id, chat.CapitalsOf(strings.Trim(key, `"`)), cmp.Or(c.conv, h.Conv)
 		if err := cmp.Or(session.CheckLevel(s.deps.Backend.Level(), req), c.complete(req), req.Check()); err != nil {

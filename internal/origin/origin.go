@@ -78,7 +78,7 @@ func hostName(host string) (string, error) {
 	}
 	host = strings.TrimSuffix(host, ".") // it says that the name is whole
 	if err != nil || host == "" {
-		return "", errors.New("the host is missing or invalid")
+		return "", errors.New("the host is missing or invalid in this origin")
 	}
 	if last := host[strings.LastIndexByte(host, '.')+1:]; strings.Trim(last, "0123456789") == "" {
 		return "", fmt.Errorf("%s is not a valid host name or IP address", host)

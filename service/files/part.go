@@ -245,7 +245,7 @@ func (p *part) Sync(m Mark) (s State, err error) {
 	err = p.step(func() error {
 		s = State{Upload: p.u.Upload, Mark: m, Done: m.Offset == p.u.Length}
 		if m.Offset != p.offset {
-			return chat.E(opUpload, chat.Invalid, "the upload checkpoint does not match the number of bytes received", nil)
+			return chat.E(opUpload, chat.Invalid, "cannot save the upload's progress: the offset to save does not match the number of bytes received", nil)
 		}
 		if m == p.u.Mark && !s.Done {
 			return nil

@@ -57,8 +57,8 @@ func NewBreaker(most int, restMost time.Duration, log *slog.Logger) *Breaker {
 }
 
 var (
-	errResting = errors.New("deliveries to this host are paused after repeated failures")
-	errFull    = errors.New("too many deliveries to this host are in progress")
+	errResting = errors.New("deliveries to this push service or webhook host are paused after repeated failures")
+	errFull    = errors.New("too many deliveries to this push service or webhook host are in progress")
 )
 
 // Rests returns how long a request to the host must wait.

@@ -65,7 +65,7 @@ func (a groupFeeds) ask(ctx context.Context, b Backend, groups []shard.GroupID, 
 		}
 		f, err := q.Decode(p.Answer)
 		if err != nil {
-			return chat.E("feed", chat.Internal, "cannot decode the response from a Raft group", err)
+			return chat.E("feed", chat.Internal, "cannot load the conversation list: cannot decode the response from a Raft group", err)
 		}
 		if f.Index >= known[p.Group] { // an older log index comes from a former leader
 			a[p.Group] = f

@@ -53,7 +53,7 @@ func (s *Session) hold(p *pending, prepare func(context.Context) error) {
 func (s *Session) mayHold(line *pipeline) error {
 	switch all := &s.writes.holds; {
 	case s.state >= ending: // Close may already be waiting for the goroutines
-		return chat.E("send", chat.Canceled, "the connection is closing", nil)
+		return chat.E("send", chat.Canceled, "the message was not sent because the connection is closing", nil)
 	case len(line.held) == 0 && all.pipelines >= s.cfg.RequestsMax:
 		return busy(s.cfg.RequestsMax, "conversations with forwarded messages or attachments")
 	case all.bytes+all.frameBytes > heldBytesMax:

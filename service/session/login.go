@@ -74,7 +74,7 @@ func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time)
 // renew replaces the session's token with a new one, so that the connection stays open when the old token expires.
 func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 	if req.Token == "" {
-		s.refuse(req.Ref, chat.E("hello", chat.Invalid, "a repeated hello frame must contain a new token", nil))
+		s.refuse(req.Ref, chat.E("hello", chat.Invalid, "this connection is already authenticated, so a repeated hello frame must contain a new token", nil))
 		return
 	}
 	who, err := s.deps.Verify(req.Token)

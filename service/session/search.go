@@ -96,7 +96,7 @@ func searchRound(ctx context.Context, b Backend, groups []shard.GroupID, q searc
 		}
 		f, err := q.Decode(r.Answer)
 		if err != nil {
-			return nil, next, false, chat.E("search", chat.Internal, "cannot decode the response from a Raft group", err)
+			return nil, next, false, chat.E("search", chat.Internal, "the search failed: cannot decode the response from a Raft group", err)
 		}
 		hits = append(hits, f.Hits...)
 		if f.Next != (search.Place{}) && (next == (search.Place{}) || f.Next.Compare(next) < 0) {

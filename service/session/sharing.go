@@ -214,7 +214,7 @@ func (s *Sharing) request(a *sharingAnswer) {
 		}
 		of, err := a.queries[r.Group].Decode(r.Answer)
 		if err != nil {
-			a.err = chat.E("watch", chat.Internal, "cannot decode the response from a Raft group", err)
+			a.err = chat.E("watch", chat.Internal, "cannot check whose presence you may see: cannot decode the response from a Raft group", err)
 			return
 		}
 		a.of[r.Group] = of

@@ -169,7 +169,7 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 	case !member:
 		err = chat.E("subscribe", chat.NotFound, "the conversation does not exist, or you are not a member of it", nil)
 	case from > page.Head+1:
-		err = chat.E("subscribe", chat.Behind, "the from field is greater than the next sequence number of the conversation", nil)
+		err = chat.E("subscribe", chat.Behind, "cannot subscribe: the from field is greater than the next sequence number of the conversation", nil)
 	}
 	if err != nil {
 		s.closeSubscription(b)

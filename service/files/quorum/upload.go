@@ -140,7 +140,7 @@ func (u *Upload) catchUp(ctx context.Context, source, to Replica, from files.Mar
 	defer t.close()
 	err = t.pump(ctx, io.LimitReader(body, n), u.Mark.Offset, func(m files.Mark) error {
 		if !u.s.same(m, u.Mark) {
-			return chat.E("upload", chat.Corrupt, "the uploaded data differs between replicas", nil)
+			return chat.E("upload", chat.Corrupt, "the uploaded data differs between replicas, so the upload cannot be copied from one to another", nil)
 		}
 		return nil
 	})

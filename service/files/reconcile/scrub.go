@@ -28,7 +28,7 @@ func (k *Keeper) scrubAll(ctx context.Context) {
 	for done := turn(); mono.Sleep(ctx, scrubTurn); {
 		for done = max(done, turn()-shard.Slots); done < turn() && ctx.Err() == nil; done++ {
 			if err := k.scrub(ctx, uint16(done%shard.Slots)); err != nil && ctx.Err() == nil {
-				k.deps.Logger.Info("cannot verify attachments against their hashes", "err", err)
+				k.deps.Logger.Info("the periodic background check cannot verify attachments against their hashes", "err", err)
 			}
 		}
 	}
