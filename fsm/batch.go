@@ -110,10 +110,10 @@ type Batch struct {
 // by [Batch.Next] and share the bytes of b.
 func ReadBatch(b []byte) (Batch, error) {
 	if len(b) < batchHeader || len(b) > batchMax || b[0] != batchFormat {
-		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch has an unknown format", nil)
+		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch of commands in a Raft log entry has an unknown format", nil)
 	}
 	if crc32.Checksum(b[batchSumStart:], castagnoli()) != binary.LittleEndian.Uint32(b[1:]) {
-		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch does not match its checksum", nil)
+		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch of commands in a Raft log entry does not match its checksum", nil)
 	}
 	out := Batch{
 		Level: Level(binary.LittleEndian.Uint32(b[5:])),
@@ -122,17 +122,17 @@ func ReadBatch(b []byte) (Batch, error) {
 	}
 	n := binary.LittleEndian.Uint32(b[17:])
 	if n > BatchCommandsMax {
-		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch contains too many commands", nil)
+		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch in a Raft log entry contains too many commands", nil)
 	}
 	out.Count = int(n)
 	walk := out
 	for range out.Count {
 		if _, _, ok := walk.Next(); !ok {
-			return Batch{}, chat.E("read batch", chat.Corrupt, "the batch is truncated", nil)
+			return Batch{}, chat.E("read batch", chat.Corrupt, "the batch of commands in a Raft log entry is truncated", nil)
 		}
 	}
 	if len(walk.rest) != 0 {
-		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch has trailing bytes after its last command", nil)
+		return Batch{}, chat.E("read batch", chat.Corrupt, "the batch in a Raft log entry has trailing bytes after its last command", nil)
 	}
 	return out, nil
 }

@@ -105,7 +105,7 @@ func Decode(b []byte) (*Map, error) {
 			if n, err = DecodeNode(data); err == nil && len(m.Nodes) < NodesMax {
 				m.Nodes = append(m.Nodes, n)
 			} else if err == nil {
-				err = fmt.Errorf("%w: too many nodes", errMap)
+				err = fmt.Errorf("%w: the map lists too many nodes", errMap)
 			}
 		case mapRun:
 			slots, err = AddRun(slots, v)
@@ -142,7 +142,7 @@ func DecodeGroup(b []byte) (Group, error) {
 			g.Epoch = v
 		case groupReplica:
 			if len(g.Replicas) == ReplicasMax {
-				return fmt.Errorf("%w: too many replicas", errMap)
+				return fmt.Errorf("%w: a Raft group in the map has too many replicas", errMap)
 			}
 			g.Replicas = append(g.Replicas, NodeID(data))
 		}
@@ -185,7 +185,7 @@ func DecodeNode(b []byte) (Node, error) {
 			n.Level = uint32(min(v, math.MaxUint32))
 		case 7:
 			if len(data) != len(n.Incarnation) {
-				return fmt.Errorf("%w: node incarnation has an invalid length of %d bytes", errMap, len(data))
+				return fmt.Errorf("%w: the incarnation ID, which identifies a node's data directory, has an invalid length of %d bytes", errMap, len(data))
 			}
 			copy(n.Incarnation[:], data)
 		}
@@ -200,7 +200,7 @@ func EachField(b []byte, fn func(num protowire.Number, v uint64, data []byte) er
 	for len(b) > 0 {
 		num, typ, n := protowire.ConsumeTag(b)
 		if n < 0 {
-			return fmt.Errorf("%w: invalid field tag", errMap)
+			return fmt.Errorf("%w: invalid protobuf field tag", errMap)
 		}
 		b = b[n:]
 		var v uint64
@@ -211,10 +211,10 @@ func EachField(b []byte, fn func(num protowire.Number, v uint64, data []byte) er
 		case protowire.BytesType:
 			data, n = protowire.ConsumeBytes(b)
 		default:
-			return fmt.Errorf("%w: unsupported wire type %d", errMap, typ)
+			return fmt.Errorf("%w: unsupported protobuf wire type %d", errMap, typ)
 		}
 		if n < 0 {
-			return fmt.Errorf("%w: field %d is truncated", errMap, num)
+			return fmt.Errorf("%w: protobuf field %d is truncated", errMap, num)
 		}
 		b = b[n:]
 		if err := fn(num, v, data); err != nil {

@@ -78,7 +78,7 @@ func (m *Map) checkMoves() error {
 		case mv.From == mv.To || min(mv.From, mv.To) == Meta || int64(max(mv.From, mv.To)) >= int64(len(m.Groups)) || from != mv || to != mv:
 			return fmt.Errorf("%w: invalid source or target group in slot move %d", errMap, mv.ID)
 		case mv.Slots.Len() == 0 || mv.Slots.Minus(m.SlotsOf(holder)).Len() > 0:
-			return fmt.Errorf("%w: invalid slots in slot move %d", errMap, mv.ID)
+			return fmt.Errorf("%w: slot move %d lists no slots, or lists slots that the map assigns to another Raft group", errMap, mv.ID)
 		}
 	}
 	return nil

@@ -119,7 +119,7 @@ func DecodeSlotSet(b []byte) (set SlotSet, err error) {
 		least = last + 2
 	}
 	if len(b) > 0 {
-		return SlotSet{}, fmt.Errorf("%w: invalid slot set", errMap)
+		return SlotSet{}, fmt.Errorf("%w: an encoded set of slots is invalid", errMap)
 	}
 	return set, nil
 }

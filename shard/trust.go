@@ -78,7 +78,7 @@ func decodeTrust(b []byte) (t Trust, err error) {
 			t.Mode = TLSMode(min(v, math.MaxUint8))
 		case 3:
 			if len(t.Authorities) == AuthoritiesMax || len(data) == 0 || len(data) > AuthorityBytesMax {
-				return fmt.Errorf("%w: invalid certificate authorities", errMap)
+				return fmt.Errorf("%w: the list of trusted certificate authorities is invalid", errMap)
 			}
 			t.Authorities = append(t.Authorities, slices.Clone(data))
 		case 4:

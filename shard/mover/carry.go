@@ -224,7 +224,7 @@ func (j *job) tellMeta(ctx context.Context, c fsm.Command) error {
 		err = res.Err("move slots")
 	}
 	if err != nil {
-		return fmt.Errorf("group 0: %w", err)
+		return fmt.Errorf("update the slot move in the meta group (Raft group 0): %w", err)
 	}
 	return nil
 }

@@ -145,7 +145,7 @@ func (t *transfer) mayFreeze(ctx context.Context) error {
 	m, err := t.deps.CurrentMap(ctx) // if the meta group were unavailable, no node could learn the slots' new group
 	switch {
 	case err != nil:
-		return fmt.Errorf("group 0: %w", err)
+		return fmt.Errorf("contact the meta group (Raft group 0) before pausing writes to the moving slots: %w", err)
 	case m.MovesPaused || isAborting(m, t.Move):
 		return errors.New("the slot move has just been paused or aborted")
 	}
@@ -243,7 +243,7 @@ func (t *transfer) count(ctx context.Context, s move.Source) (err error) {
 
 func (t *transfer) deliver(ctx context.Context, page *move.Page) error {
 	if page.To.Index < t.target.At.Index {
-		return fmt.Errorf("source group %d has a new leader", t.From)
+		return fmt.Errorf("this attempt to move slots has stopped because source group %d has a new leader", t.From)
 	}
 	if page.Empty {
 		return nil

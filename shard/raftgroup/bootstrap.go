@@ -28,7 +28,7 @@ func configuration(self shard.NodeID, servers []Server) (c raft.Configuration, e
 		c.Servers = append(c.Servers, raft.Server{Suffrage: suffrage, ID: raft.ServerID(s.ID), Address: raft.ServerAddress(s.ID)})
 	}
 	if !hasVoter(c, raft.ServerID(self)) {
-		return c, errors.New("bootstrap: this node must be one of the voters")
+		return c, errors.New("bootstrap: this node must be one of the voters of the new Raft group")
 	}
 	return c, nil
 }

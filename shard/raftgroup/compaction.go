@@ -102,7 +102,7 @@ const (
 	calmShare = 32
 )
 
-var errInstalling = errors.New("a snapshot is being installed")
+var errInstalling = errors.New("the Raft log cannot be compacted while a snapshot is being installed")
 
 // compact makes the state durable and removes what is applied of the log before the entry
 // first. It does not wait for a snapshot that comes in, which may take minutes.

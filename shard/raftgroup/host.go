@@ -162,11 +162,11 @@ func (h *Host) Bootstrap(g shard.GroupID, servers []Server) error {
 		return errStopping
 	}
 	if g > shard.GroupsMax {
-		return fmt.Errorf("group ID %d exceeds the limit of %d", g, shard.GroupsMax)
+		return fmt.Errorf("Raft group ID %d exceeds the limit of %d", g, shard.GroupsMax)
 	}
 	if gr := h.groups[g].Load(); gr != nil {
 		if gr.logs.log.LastIndex() == 0 && gr.machine.applied.Load() == 0 {
-			return fmt.Errorf("cannot bootstrap group %d: its replica is already running and waiting to be added", g)
+			return fmt.Errorf("cannot bootstrap group %d: its replica is already running and waiting to be added to the existing Raft group", g)
 		}
 		return nil
 	}
@@ -182,7 +182,7 @@ func (h *Host) Start(g shard.GroupID) error {
 		return errStopping
 	}
 	if g > shard.GroupsMax {
-		return fmt.Errorf("group ID %d exceeds the limit of %d", g, shard.GroupsMax)
+		return fmt.Errorf("Raft group ID %d exceeds the limit of %d", g, shard.GroupsMax)
 	}
 	if h.groups[g].Load() != nil {
 		return nil

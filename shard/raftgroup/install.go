@@ -128,7 +128,7 @@ func (g *group) rebuild(m *raft.InstallSnapshotRequest, in *store.Install) error
 		err = g.launch()
 	}
 	if err != nil {
-		err = fmt.Errorf("rebuild group %d: %w", g.id, err)
+		err = fmt.Errorf("restart the local replica of Raft group %d after receiving a snapshot: %w", g.id, err)
 		g.host.fatal.fail(err)
 	}
 	return err

@@ -120,7 +120,7 @@ func (f *machine) apply(logs []*raft.Log, out []any) error {
 		}
 		if err != nil {
 			b.Close()
-			return fmt.Errorf("entry %d of term %d: %w", l.Index, l.Term, err)
+			return fmt.Errorf("Raft log entry %d of term %d: %w", l.Index, l.Term, err)
 		}
 	}
 	level, err := f.m.Level(b)
@@ -243,7 +243,7 @@ type persist struct{ f *machine }
 func (p persist) Persist(sink raft.SnapshotSink) error {
 	s, ok := sink.(*snapshotSink)
 	if !ok {
-		return fmt.Errorf("unexpected snapshot sink type %T", sink)
+		return fmt.Errorf("cannot save a Raft snapshot: unexpected snapshot sink type %T", sink)
 	}
 	if err := p.f.advance(s.meta); err != nil {
 		return err
@@ -291,7 +291,7 @@ func (f *machine) Restore(rc io.ReadCloser) error {
 	}
 	in, ok := rc.(*received)
 	if !ok {
-		return fmt.Errorf("unexpected snapshot type %T", rc)
+		return fmt.Errorf("cannot restore a Raft snapshot: unexpected snapshot type %T", rc)
 	}
 	if h, _ := in.install.Header(); f.logged() >= h.Index {
 		return fmt.Errorf("the snapshot at index %d is outdated: the Raft log has already reached that index", h.Index)

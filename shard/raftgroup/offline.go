@@ -60,7 +60,7 @@ func EachEntry(log store.GroupLog, after, last uint64, fn func(index, term uint6
 	var e store.LogEntry
 	for i := after + 1; i <= last; i++ {
 		if err := log.Entry(i, &e); err != nil {
-			return fmt.Errorf("log entry %d: %w", i, err)
+			return fmt.Errorf("read Raft log entry %d: %w", i, err)
 		}
 		var batch []byte
 		if raft.LogType(e.Type) == raft.LogCommand {

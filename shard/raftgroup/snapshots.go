@@ -65,7 +65,7 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	h := snap.Header()
 	c, err := decodeConfiguration(h.Configuration)
 	if err != nil || h.Index == 0 {
-		return nil, nil, errors.Join(fmt.Errorf("snapshot at index %d: %w", h.Index, store.ErrNotFound), err, snap.Close())
+		return nil, nil, errors.Join(fmt.Errorf("open the Raft snapshot at index %d: %w", h.Index, store.ErrNotFound), err, snap.Close())
 	}
 	return &raft.SnapshotMeta{
 		Version: raft.SnapshotVersionMax, ID: stateID, Index: h.Index, Term: h.Term,
@@ -129,7 +129,7 @@ func (k *snapshotSink) Close() error {
 	h, ok := k.install.Header()
 	if !ok || h.Index != k.meta.Index || h.Term != k.meta.Term {
 		k.install.Abort()
-		return fmt.Errorf("the snapshot stream has index %d and term %d, but index %d and term %d were announced: %w",
+		return fmt.Errorf("the snapshot stream has index %d and term %d, but the sender announced index %d and term %d: %w",
 			h.Index, h.Term, k.meta.Index, k.meta.Term, store.ErrCorrupt)
 	}
 	if err := k.store.installing(k.meta.Configuration); err != nil {

@@ -129,7 +129,7 @@ func (v *failedTransfers) waits(to shard.NodeID, term, durable uint64) bool {
 	return ok && t.term == term && durable <= t.durable
 }
 
-var errNoContact = errors.New("the target node is unreachable or too far behind")
+var errNoContact = errors.New("the node chosen as the next leader is unreachable or too far behind in the Raft log")
 
 // keepsUp reports whether a transfer to a voter can end. Raft v1.7.3 hands each
 // transfer to the goroutine that replicates to its target. While that waits for a

@@ -97,7 +97,7 @@ func (g *group) promiseIn(c raft.Configuration) error {
 	}
 	g.promiseVoter(term)
 	if g.host.deps.Watermarks != nil && !g.promised.Load() {
-		return errors.New("cannot record in the promises file that this replica is a voter")
+		return errors.New("cannot record that this replica is a Raft voter: writing the file named promises in the data directory failed")
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func Ask[T any](ctx context.Context, r Reader, q Query[T]) (answer T, err error)
 		return answer, err
 	}
 	if answer, err = q.Decode(b); err != nil {
-		err = chat.E("read", chat.Internal, "cannot decode the response to a read request", err)
+		err = chat.E("read", chat.Internal, "cannot decode a Raft group's response to a read request", err)
 	}
 	return answer, err
 }

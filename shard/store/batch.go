@@ -106,10 +106,10 @@ func (b *Batch) Delete(key []byte) error {
 // check keeps a machine within its range.
 func (b *Batch) check(key, val []byte) error {
 	if bytes.Compare(key, b.g.lower) < 0 || bytes.Compare(key, b.g.upper) >= 0 {
-		return fmt.Errorf("key %x is outside the range of group %d", key, b.g.id)
+		return fmt.Errorf("cannot write a row: key %x is outside the key range of Raft group %d", key, b.g.id)
 	}
 	if len(key) > rowbuf.KeyBytesMax || len(val) > rowbuf.ValueBytesMax {
-		return fmt.Errorf("row with a %d-byte key and a %d-byte value is too large", len(key), len(val))
+		return fmt.Errorf("row with a %d-byte key and a %d-byte value is too large for the state store", len(key), len(val))
 	}
 	return nil
 }

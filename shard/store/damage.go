@@ -127,7 +127,7 @@ func (s *State) Scrub(ctx context.Context) {
 		case pebble.IsCorruptionError(err):
 			s.engine.found(t.file, err)
 		case err != nil && !errors.Is(err, fs.ErrNotExist): // a missing file has been compacted in the meantime
-			s.log.Warn("failed to verify a table file", "file", t.file, "err", err)
+			s.log.Warn("failed to verify the checksums of a table file in the state store", "file", t.file, "err", err)
 		}
 		if !mono.Sleep(ctx, time.Duration(t.bytes)*time.Second/scrubBytesPerSec) {
 			return

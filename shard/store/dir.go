@@ -84,7 +84,7 @@ func (d *Dir) loadIdentity() error {
 			return err
 		}
 	case !errors.Is(err, os.ErrNotExist):
-		return chat.E("open data directory", chat.Invalid, "cannot read the identity file", err)
+		return chat.E("open data directory", chat.Invalid, "cannot read the identity file, which holds the cluster ID and the node ID", err)
 	}
 	return nil
 }
@@ -97,7 +97,7 @@ func (d *Dir) loadPromises() error {
 		d.promises, err = readPromises(b)
 		return err
 	case !errors.Is(err, os.ErrNotExist):
-		return chat.E("open data directory", chat.Invalid, "cannot read the promises file", err)
+		return chat.E("open data directory", chat.Invalid, "cannot read the promises file, which records the Raft terms and indexes acknowledged so far", err)
 	}
 	return nil
 }

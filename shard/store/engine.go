@@ -192,7 +192,7 @@ func (e *Engine) end(err error) {
 // engineLogger passes on what Pebble says.
 type engineLogger struct{ e *Engine }
 
-var errEngine = errors.New("storage engine")
+var errEngine = errors.New("storage engine failure")
 
 // Infof implements [pebble.Logger].
 func (l engineLogger) Infof(string, ...any) {}

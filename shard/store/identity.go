@@ -56,7 +56,7 @@ func (d *Dir) Claim(cluster string, node shard.NodeID) error {
 	}
 	id := Identity{Cluster: cluster, Node: node, Level: fsm.Level1}
 	if err := ReplaceFile(d.path, identityFile, id.appendTo(nil)); err != nil {
-		return chat.E("claim data directory", chat.Internal, "cannot write the identity file", err)
+		return chat.E("claim data directory", chat.Internal, "cannot write the identity file of this node", err)
 	}
 	d.identity = id
 	return nil
@@ -73,7 +73,7 @@ func (d *Dir) Raise(to fsm.Level) error {
 	id := d.identity
 	id.Level = to
 	if err := ReplaceFile(d.path, identityFile, id.appendTo(nil)); err != nil {
-		return chat.E("raise the feature level of the data directory", chat.Internal, "cannot write the identity file", err)
+		return chat.E("raise the feature level of the data directory", chat.Internal, "cannot write the identity file of this node", err)
 	}
 	d.identity = id
 	return nil

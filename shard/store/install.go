@@ -53,7 +53,7 @@ func (in *Install) Write(p []byte) (int, error) {
 
 func (in *Install) begin(h Header) error {
 	if h.Group != in.g.id {
-		return fmt.Errorf("received a snapshot of group %d for group %d", h.Group, in.g.id)
+		return fmt.Errorf("received a snapshot of group %d, but expected a snapshot of group %d", h.Group, in.g.id)
 	}
 	return nil
 }

@@ -41,7 +41,7 @@ func (s *State) waitForMerges() bool {
 		case layers >= l0Stop && m.Compact.NumInProgress > 0:
 			if !stopped {
 				stopped = true
-				s.log.Warn("state writes are stalled until compaction catches up", "layers", layers)
+				s.log.Warn("writes to the state store are stalled until the storage engine's compaction catches up", "layers", layers)
 			}
 		case left <= 0:
 			return true

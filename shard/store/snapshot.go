@@ -206,7 +206,7 @@ func (s *Snapshot) fill() error {
 		s.g.mu.Lock()
 		s.g.doubt = true // the next one is counted beforehand
 		s.g.mu.Unlock()
-		return fmt.Errorf("snapshot of group %d exceeds its announced size of %d bytes", s.g.id, s.header.Size)
+		return fmt.Errorf("snapshot of group %d exceeds the size of %d bytes that its header declares", s.g.id, s.header.Size)
 	}
 	return nil
 }

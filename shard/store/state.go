@@ -119,7 +119,7 @@ func (s *State) removeOrphans() error {
 		if err := s.fs.Remove(s.fs.PathJoin(s.dir, name)); err != nil {
 			return err
 		}
-		s.log.Info("removed an incomplete table file", "file", name)
+		s.log.Info("removed an incomplete table file that an earlier run left in the state store", "file", name)
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func (s *State) Group(g shard.GroupID) (*GroupState, error) {
 		return gs, nil
 	}
 	if len(s.groups) >= GroupsMax {
-		return nil, fmt.Errorf("a node can hold at most %d groups", GroupsMax)
+		return nil, fmt.Errorf("a node can hold at most %d Raft groups", GroupsMax)
 	}
 	gs, err := openGroup(s, g)
 	if err != nil {
@@ -159,7 +159,7 @@ func (s *State) Close() error {
 	close(s.stop)
 	err := s.fatal.Outlast(s.finish)
 	if errors.Is(err, ErrClosed) {
-		s.log.Warn("the disk is full, so the state was not flushed; it will be recovered from the Raft log at the next start")
+		s.log.Warn("the disk is full, so recent state changes were not written to disk; they will be recovered from the Raft log at the next start")
 		s.wg.Wait()
 		if err = s.engine.Close(); errors.Is(err, ErrClosed) {
 			return nil

@@ -41,7 +41,7 @@ func (p Watermark) CheckMark(mark uint64) error {
 	if p.Mark == 0 || p.Mark == mark {
 		return nil
 	}
-	return fmt.Errorf("the Raft log has ID %016x, but the promises file expects %016x: %w", mark, p.Mark, ErrPromise)
+	return fmt.Errorf("the Raft log has ID %016x, but this node recorded ID %016x in the file named promises: %w", mark, p.Mark, ErrPromise)
 }
 
 // Watermark gives the promise of a group's replica; ok is false when it made none.
@@ -103,7 +103,7 @@ func (d *Dir) ForgetAll() error {
 
 func (d *Dir) writePromises(next map[shard.GroupID]Watermark) error {
 	if err := ReplaceFile(d.path, promiseFile, appendPromises(nil, next)); err != nil {
-		return chat.E("write promises file", chat.Internal, "cannot write the promises file", err)
+		return chat.E("write promises file", chat.Internal, "cannot write the promises file, which records the acknowledged Raft terms and indexes", err)
 	}
 	d.promises = next
 	return nil

@@ -54,7 +54,7 @@ const (
 )
 
 var (
-	errFrame  = errors.New("malformed frame")
+	errFrame  = errors.New("malformed frame on a Raft connection between nodes")
 	castTable = crc32.MakeTable(crc32.Castagnoli)
 )
 
@@ -228,7 +228,7 @@ func decodeAppend(b []byte, from raft.RPCHeader) (*raft.AppendEntriesRequest, er
 				return nil, fmt.Errorf("invalid Raft log entry type %d: %w", l.Type, errFrame)
 			}
 			if l.Type == raft.LogConfiguration && !validConfiguration(l.Data) {
-				return nil, fmt.Errorf("invalid configuration entry: %w", errFrame)
+				return nil, fmt.Errorf("invalid Raft membership configuration entry: %w", errFrame)
 			}
 			m.Entries[i] = l
 		}

@@ -71,7 +71,7 @@ func rewrite(path string) error {
 		return errors.Join(err, from.Close())
 	}
 	if err := errors.Join(copyBuckets(to, from), to.Close(), from.Close()); err != nil {
-		return errors.Join(fmt.Errorf("rewrite %s: %w", path, err), os.Remove(fresh))
+		return errors.Join(fmt.Errorf("rewrite the Raft log file %s to purge deleted data: %w", path, err), os.Remove(fresh))
 	}
 	if err := os.Rename(fresh, path); err != nil {
 		return err

@@ -101,7 +101,7 @@ func Open(dir string, o Options) (store.Log, error) {
 		if pebble.IsCorruptionError(err) {
 			return nil, store.Corrupt("open log", err)
 		}
-		return nil, fmt.Errorf("open log: %w", err)
+		return nil, fmt.Errorf("open the Raft log: %w", err)
 	}
 	l.db = db
 	if err := l.load(); err != nil {

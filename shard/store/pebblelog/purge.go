@@ -24,7 +24,7 @@ func (l *pebbleLog) Purge() error {
 	defer l.fs.fresh.Store(false)
 	for range stopWrites + 3 { // each flush starts a new file; cycle through the recycled files, the current one and their successors
 		if err := l.fatal.Outlast(l.db.Flush); err != nil {
-			return fmt.Errorf("purge log: %w", err)
+			return fmt.Errorf("purge deleted entries from the Raft log files: %w", err)
 		}
 	}
 	return l.engine.Compact(context.Background(), nil, []byte{0xff})

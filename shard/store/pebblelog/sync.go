@@ -199,7 +199,7 @@ func (l *pebbleLog) Drop(id shard.GroupID) error {
 func (l *pebbleLog) load() (err error) {
 	it, err := l.db.NewIter(nil)
 	if err != nil {
-		return fmt.Errorf("open log: %w", err)
+		return fmt.Errorf("open the Raft log: %w", err)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for ok := it.First(); ok; {

@@ -119,10 +119,10 @@ func Open(dir string, o Options) (store.Log, error) {
 	}
 	l.opts.FilesMax = max(l.opts.FilesMax, filesKept)
 	if n := l.opts.SegmentBytes; n < segmentBytesMin || n > segmentBytesMax {
-		return nil, fmt.Errorf("segment size of %d bytes must be between %d and %d", n, segmentBytesMin, segmentBytesMax)
+		return nil, fmt.Errorf("the Raft log segment size of %d bytes must be between %d and %d", n, segmentBytesMin, segmentBytesMax)
 	}
 	if err := l.recover(); err != nil {
-		return nil, errors.Join(fmt.Errorf("open log %s: %w", dir, err), l.closeFiles())
+		return nil, errors.Join(fmt.Errorf("open the Raft log in %s: %w", dir, err), l.closeFiles())
 	}
 	l.open = true
 	go l.write()
