@@ -79,8 +79,8 @@ func doubtSecret(secret string) (short, odd error) {
 	return short, odd
 }
 
-// mark computes the key IDs of the signing secret and the accepted secrets. Nodes compare key IDs to detect different
-// token settings. A key ID reveals no more about a secret than a token does.
+// mark computes the key IDs (fingerprints) of the signing secret and the accepted secrets. Nodes compare key IDs to
+// detect different token settings. A key ID reveals no more about a secret than a token does.
 func (n *base) mark(secret []byte, accepted ...[]byte) {
 	var ids []string
 	for _, secret := range append([][]byte{secret}, accepted...) {
@@ -91,7 +91,7 @@ func (n *base) mark(secret []byte, accepted ...[]byte) {
 	n.secretMarks.Store(&ids)
 }
 
-// keyIDs returns the key IDs computed by [base.mark], or nil if there is no secret yet.
+// keyIDs returns the fingerprints of the auth secrets, as computed by [base.mark], or nil if there is no secret yet.
 func (n *base) keyIDs() []string {
 	if ids := n.secretMarks.Load(); ids != nil {
 		return *ids
@@ -99,7 +99,7 @@ func (n *base) keyIDs() []string {
 	return nil
 }
 
-// tokenMark returns the key ID of the signing secret, or "" if there is none.
+// tokenMark returns the key ID (fingerprint) of the secret that signs tokens, or "" if there is none.
 func (n *base) tokenMark() string {
 	if ids := n.keyIDs(); len(ids) > 0 {
 		return ids[0]

@@ -123,7 +123,8 @@ func (n *base) background(name string, fn func(ctx context.Context)) {
 	n.onStop(name, func() { cancel(); running.Wait() })
 }
 
-// onStop is like [base.run], for a component whose stop function cannot fail.
+// onStop registers a function that stops a component on shutdown. It is the variant of [base.run] for a function that
+// cannot fail.
 func (n *base) onStop(name string, stop func()) {
 	n.run(name, func(context.Context) error { stop(); return nil })
 }

@@ -32,8 +32,9 @@ func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error
 		Bootstrap: n.how.Bootstrap, JoinPeers: n.how.JoinPeers, JoinTimeout: c.JoinTimeout,
 		Groups: c.Groups, HasToken: c.JoinToken != "" || c.JoinTokenFile != "", Tokens: c.joinToken, Unfit: n.unfit,
 		NewTLS: n.cfg.TLS.PeerAuto, Exposed: n.cfg.exposedPeer(),
-		// A waiting node joins whichever cluster it finds. The setting `insecure` alone does not allow joining without TLS, because the
-		// operator may have intended it only for the client port.
+		// A node that starts with an empty data directory and waits for its peers joins whichever cluster it finds. The setting
+		// `insecure` alone does not allow joining without TLS, because the operator may have intended it only for the client
+		// port.
 		OnlyTLS: len(n.how.JoinPeers) == 0 && n.cfg.TLS.PeerAuto && !loopback(n.cfg.Listen.Peer),
 	})
 	n.self = m.Node
@@ -45,8 +46,8 @@ func (n *Node) resolveCluster(ctx context.Context) (membership.Membership, error
 	return m, err
 }
 
-// found creates the cluster that this node has planned. The plan file is deleted last, when the placement map is on
-// disk and the join token no longer has to be shown to the operator.
+// found creates the cluster described by p, the bootstrap plan that holds the new cluster's ID and join token. The plan
+// file is deleted last, when the placement map is on disk and the join token no longer has to be shown to the operator.
 func (n *Node) found(ctx context.Context, p *datadir.Plan) error {
 	err := n.agent.Found(ctx, p)
 	if err == nil && (n.token == "" || n.how.Dev) {

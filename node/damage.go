@@ -18,9 +18,9 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A corrupt table file affects only one replica, and the membership agent replaces that replica while the node runs.
-// The Raft log and the other files are shared by all Raft groups, so corruption in those files is repaired at the next
-// start. See [Node.discardStores].
+// A corrupt table file (SSTable) of the state store affects only one replica, and the membership agent replaces that
+// replica while the node runs. The Raft log and the other files are shared by all Raft groups, so corruption in those
+// files is repaired at the next start. See [Node.discardStores].
 
 const scrubFirst = time.Minute // maximum delay before the first scrub after a start
 

@@ -30,8 +30,8 @@ func (n *base) Drain(over time.Duration) {
 	n.log.Info("draining: redirecting clients to other servers", "connections", n.front.ws.Len(), "over_ms", n.front.time(over).Milliseconds())
 }
 
-// Drain redirects the clients, and also transfers the leadership of all Raft groups to other nodes. The placement loop
-// assigns no leadership to a draining node.
+// Drain redirects the clients, and also transfers the leadership of all Raft groups to other nodes. The placement loop,
+// which balances replicas and leaders across the nodes, assigns no leadership to a draining node.
 func (n *Node) Drain(over time.Duration) {
 	n.base.Drain(over)
 	select {

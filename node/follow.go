@@ -41,7 +41,7 @@ func (n *base) followSlots(name string, changed func(m *shard.Map)) {
 	})
 }
 
-// arrivals records when each slot moved to its current Raft group.
+// arrivals records when each slot (hash range of IDs) moved to its current Raft group.
 type arrivals struct {
 	mu sync.Mutex // guards the fields below; never held with another lock
 	m  *shard.Map
@@ -115,8 +115,8 @@ func serves(r fsm.Reader, m *shard.Map, g shard.GroupID, req []byte) error {
 	return nil
 }
 
-// receives reports whether Raft group g is the target of an unfinished slot move whose slots the placement map m
-// already assigns to g.
+// receives reports whether Raft group g is the target of an unfinished move of slots (hash ranges of IDs). It considers
+// only moves for which the placement map m already assigns the slots to g.
 func receives(m *shard.Map, g shard.GroupID) bool {
 	if m == nil {
 		return false
@@ -126,7 +126,7 @@ func receives(m *shard.Map, g shard.GroupID) bool {
 }
 
 // filesCopied returns an error while the target Raft group of a slot move is still fetching attachments. The slots
-// should not be frozen until the target group has the attachments.
+// should not be frozen (closed to requests for the handover) until the target group has the attachments.
 func (n *Node) filesCopied(ctx context.Context, mv shard.Move) error {
 	return n.targetHasFiles(ctx, mv, func(_ *shard.NodeStatus, s *shard.GroupStatus) bool { return s.FilesMissing == 0 })
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/chatnode/chatnode/shard/router"
 )
 
-// openMover creates the mover, which moves slots out of the Raft groups that this node leads.
+// openMover creates the component that moves slots (hash ranges of IDs) out of the Raft groups that this node leads.
 func (n *Node) openMover() {
 	n.mover = mover.New(mover.DefaultConfig(), mover.Deps{
 		Map: n.agent.Map, Leads: n.host.IsLeader, View: n.wholeView, Local: n.proposeLed, Propose: n.router.ProposeTo, Logger: n.log,
@@ -29,7 +29,7 @@ func (n *Node) wholeView(g shard.GroupID) (mover.View, error) {
 }
 
 // proposeLed proposes a command to a Raft group that this node leads. It proposes even if the free disk space is below
-// the reserve, because moving slots to another group frees space.
+// the setting storage.reserve_bytes, because moving slots to another group frees space.
 func (n *Node) proposeLed(ctx context.Context, g shard.GroupID, c fsm.Command) (fsm.Result, error) {
 	type answer struct {
 		res fsm.Result
@@ -46,7 +46,7 @@ func (n *Node) proposeLed(ctx context.Context, g shard.GroupID, c fsm.Command) (
 }
 
 // decidesMove reports whether cmd is one of the small commands that a slot move needs in order to finish. Rejecting
-// such a command could leave the slots frozen.
+// such a command could leave the moving slots frozen, so that they accept no writes.
 func decidesMove(cmd []byte) bool {
 	tag, _, _ := fsm.Split(cmd)
 	return tag == fsm.TagBeginSlots || tag == fsm.TagAdvanceSlots || tag == fsm.TagActivateSlots

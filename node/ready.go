@@ -54,7 +54,8 @@ func (n *base) awaitService(ctx context.Context) error {
 	}
 }
 
-// awaitQuorum keeps waiting for readiness in the background.
+// awaitQuorum keeps waiting in the background until the process is ready for clients, if the Raft groups had no quorum
+// during startup.
 func (n *base) awaitQuorum(ctx context.Context) {
 	for !n.view.Serves() {
 		if !mono.Sleep(ctx, time.Second) {

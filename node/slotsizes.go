@@ -10,7 +10,7 @@ import (
 
 const measureSlotsEvery = 20 * time.Second
 
-// measureSlots periodically updates the slot sizes in the load meter until ctx is canceled.
+// measureSlots periodically updates the recorded data size of each slot (hash range of IDs) until ctx is canceled.
 func (n *Node) measureSlots(ctx context.Context) {
 	size := func(g shard.GroupID, first, last shard.Slot) int64 {
 		state, err := n.stores.State.Group(g)

@@ -19,7 +19,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// InitPath is the endpoint that tells a waiting node to create the cluster. It exists only while the node is waiting.
+// InitPath is the endpoint that tells a node to create a new cluster. The endpoint exists only until the node has
+// joined or created a cluster.
 const InitPath = "/v1/admin/init"
 
 // Initialized is the response of [InitPath].
@@ -28,7 +29,7 @@ type Initialized struct {
 	JoinToken string `json:"join_token,omitempty"` // set only if the node generated the token
 }
 
-// Limits for a node that is waiting for a cluster.
+// Limits for a node that has not joined or created a cluster yet.
 const (
 	waitingSeats = 64 // connections per port
 	acceptPause  = 100 * time.Millisecond

@@ -109,7 +109,8 @@ type target struct {
 	Scopes   any `json:"scopes,omitempty"`
 }
 
-// targetOf extracts the target from the request, and restores the body so that the handler can read it.
+// targetOf extracts the object of an admin action (such as a user or a node) from the request for the audit log, and
+// restores the body so that the handler can read it.
 func targetOf(r *http.Request) string {
 	var seen bytes.Buffer
 	var t target
@@ -137,7 +138,8 @@ func targetOf(r *http.Request) string {
 
 func (a *admin) audits() bool { return a.Router.Level() >= fsm.LevelOf(fsm.TagAudit) }
 
-// record writes an audit record on its own, not as part of a change. If the write fails, record only logs the failure.
+// record writes an audit record as a separate Raft log entry, instead of together with a cluster change. If the write
+// fails, record only logs the failure.
 func (a *admin) record(ctx context.Context, rec meta.Record) {
 	rec.ID = rand.Text()
 	a.logRecord(rec)

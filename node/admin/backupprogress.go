@@ -43,7 +43,7 @@ type Backups struct {
 
 // Archives supports continuous backups: it serves Raft log segments, delays log truncation until the segments are
 // backed up, and tracks backup progress. Each node stores the progress in a local file instead of replicating it
-// through Raft, so that tracking works at every feature level (ADR 0064).
+// through Raft, so that tracking also works before the cluster enables newer data formats (ADR 0064).
 type Archives struct {
 	copies *Copies
 	dir    string
@@ -134,8 +134,8 @@ func (b Backups) with(p tail.Progress, now time.Time) Backups {
 	return b
 }
 
-// backupProgress forwards a progress report to all reachable nodes. An unreachable node catches up with the next
-// report.
+// backupProgress forwards a backup's progress report to all reachable nodes. An unreachable node catches up with the
+// next report.
 func (a *admin) backupProgress(r *http.Request) (any, error) {
 	text, err := io.ReadAll(r.Body)
 	if err != nil {

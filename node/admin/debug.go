@@ -36,8 +36,8 @@ type DebugAnswer struct {
 	Content []byte `json:"content"`
 }
 
-// recallDebug is the prefix of the kinds of data for which [History.Recall] returns a file of a debug bundle. For these
-// kinds, the argument of Recall is the profile duration in seconds.
+// recallDebug is the prefix of the argument `kind` that makes [History.Recall] return a file of a debug bundle. With
+// this prefix, the numeric argument of Recall is the profile duration in seconds.
 const recallDebug = "debug "
 
 func (a *admin) debug(r *http.Request) (any, error) {

@@ -188,8 +188,8 @@ func (a *admin) isolate(ctx context.Context, c *groupsChange) ([]fsm.Command, er
 	return []fsm.Command{cmd}, nil
 }
 
-// spareGroup returns a Raft group that can be dedicated to slot s, or 0 if there is none. A group qualifies if it is
-// already reserved for s, if it owns only s, or if it is empty and will stay empty.
+// spareGroup returns a Raft group that can be dedicated to slot s (a hash range of IDs), or 0 if there is none. A group
+// qualifies if it is already reserved for s, if it owns only s, or if it is empty and will stay empty.
 func spareGroup(m *shard.Map, s shard.Slot) shard.GroupID {
 	if g, ok := m.Balance.GroupFor(s); ok {
 		return g

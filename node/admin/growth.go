@@ -24,9 +24,9 @@ type step struct {
 
 func newGrowth(steps int) growth { return growth{steps: make([]step, steps)} }
 
-// growthOf converts a node's samples into the time steps of a series. The argument `every` is the number of ticks
-// between two samples, and `end` is the number of the last sample. A step is left as a gap unless there is a sample at
-// both its start and its end.
+// growthOf converts a node's samples into the time steps of a series. The argument `every` is the number of sampling
+// intervals ([SampleEvery]) between two samples, and `end` is the number of the last sample. A step is left as a gap
+// unless there is a sample at both its start and its end.
 func growthOf(r Recent, every, end int64) growth {
 	g := newGrowth(samplesMax - 1)
 	g.bounds = r.Bounds

@@ -39,9 +39,9 @@ func (a *admin) observe(r *http.Request) (any, error) {
 	return out, err
 }
 
-// trust implements [account.Trust]. It trusts a replica only if the replica has received a commit index from a leader
-// since the replica started. Any other replica may be months out of date, or may have lost its unflushed state in a
-// crash.
+// trust implements [account.Trust]. It allows credentials to be checked against the local replica only if the replica
+// has received a commit index from a leader since the replica started. Any other replica may be months out of date, or
+// may have lost its unflushed state in a crash.
 func (a *admin) trust(ctx context.Context, u chat.UserID) error {
 	m, err := a.known("observe")
 	if err != nil {

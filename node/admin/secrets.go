@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// signer describes a node or front-end and the key IDs of its auth secrets. The ID of the secret that signs tokens
-// comes first.
+// signer describes a node or front-end and the key IDs (fingerprints) of its auth secrets. The ID of the secret that
+// signs tokens comes first.
 type signer struct {
 	id   shard.NodeID
 	keys []string

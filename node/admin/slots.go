@@ -40,8 +40,8 @@ type MoveReport struct {
 	Waits      string        `json:"waits,omitempty"`
 }
 
-// HotSlot describes a single slot that receives more commands than a whole Raft group should receive. HotSlot contains
-// no conversation IDs, because they can contain user names.
+// HotSlot describes a single slot (a hash range of IDs) that receives more commands than a whole Raft group would
+// receive under an even load. HotSlot contains no conversation IDs, because they can contain user names.
 type HotSlot struct {
 	Slot  shard.Slot    `json:"slot"`
 	Group shard.GroupID `json:"group"`
@@ -65,8 +65,8 @@ func (a *admin) rules() placement.Rules {
 	return r
 }
 
-// addSlots adds slot information to the report. It runs the same planner as the placement loop, so any node can explain
-// why a move is waiting.
+// addSlots adds slot information to the report. It runs the same planner as the placement loop (the background task
+// that balances the cluster), so any node can explain why a move is waiting.
 func (r *ClusterReport) addSlots(m *shard.Map, rules placement.Rules, answers map[shard.NodeID]answer) {
 	v := viewOf(m, answers)
 	w := placement.Weigh(v)
@@ -124,9 +124,9 @@ func moveReport(move *shard.Move, leader shard.NodeID, answers map[shard.NodeID]
 	return out
 }
 
-// hotSlots returns up to three of the busiest slots that share their Raft group with other slots. In a cluster with n
-// Raft groups for conversations, a slot qualifies if it receives at least 1/n of all commands. If n is less than four,
-// the threshold is a quarter of all commands.
+// hotSlots returns up to three of the busiest slots (hash ranges of IDs) that share their Raft group with other slots.
+// In a cluster with n Raft groups for conversations, a slot qualifies if it receives at least 1/n of all commands. If n
+// is less than four, the threshold is a quarter of all commands.
 func hotSlots(m *shard.Map, w *placement.Weights) []HotSlot {
 	hot, counts := []HotSlot{}, m.SlotCounts()
 	for s, rate := range w.Rates {

@@ -144,7 +144,7 @@ func (a *admin) raise(ctx context.Context, to uint32) error {
 }
 
 // awaitLevel waits until every reachable node and its Raft groups use the feature level, or until ctx is canceled. Even
-// if ctx is canceled, the placement loop completes the upgrade in the background.
+// if ctx is canceled, the cluster completes the upgrade in the background.
 func (a *admin) awaitLevel(ctx context.Context, level uint32) {
 	for {
 		m := a.Map()

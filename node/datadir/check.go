@@ -133,8 +133,8 @@ func (c *checker) check(ctx context.Context, r *Report) error {
 		r.Groups = append(r.Groups, one)
 	}
 	r.Sound = r.Sound && len(r.Files.Damaged) == 0
-	// A joining node saves the placement map before its identity, and a node that creates a cluster keeps its plan until the meta group
-	// exists. Either the map or the plan must therefore be present.
+	// A joining node saves the placement map before its identity, and a node that creates a cluster keeps its bootstrap
+	// plan file until the meta group exists. Either the map or the plan must therefore be present.
 	if m == nil && !unfinished && len(r.Groups) == 0 {
 		r.Fault, r.Sound = "the data directory has an identity file but no placement map and no replicas: its data is missing", false
 	}

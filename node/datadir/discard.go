@@ -13,8 +13,9 @@ const DamageAdvice = "keep this directory, because it may be the only copy of th
 	"start them and then restart this node, or replace this node once chatnode status shows a leader for every Raft group. Otherwise, " +
 	"salvage the intact data with chatnode recover, or restore a backup with chatnode restore"
 
-// DiscardStores deletes the watermarks, Raft logs and state of a node that has left all its Raft groups. Each store is
-// removed atomically. The order of removal ensures that the directory is either usable or repairable after a crash.
+// DiscardStores deletes the watermarks (the terms and indexes that the replicas have acknowledged), Raft logs and state
+// of a node that has left all its Raft groups. Each store is removed atomically. The order of removal ensures that the
+// directory is either usable or repairable after a crash.
 func DiscardStores(dir *store.Dir) error {
 	kind, err := logKind(dir)
 	if err != nil {

@@ -113,7 +113,7 @@ func ReadPlan(dir string) (p Plan, ok bool, err error) {
 	return p, true, nil
 }
 
-// Write atomically saves the plan in the data directory.
+// Write atomically saves the bootstrap plan, which holds a new cluster's ID and join token, in the data directory.
 func (p Plan) Write(dir string) error {
 	b, err := json.Marshal(p)
 	if err != nil {
@@ -122,7 +122,8 @@ func (p Plan) Write(dir string) error {
 	return store.ReplaceFile(dir, planFile, b)
 }
 
-// RemovePlan deletes the plan and syncs the directory, so that the plan cannot reappear after a power failure.
+// RemovePlan deletes the bootstrap plan, which holds a new cluster's ID and join token, and syncs the directory, so
+// that the plan cannot reappear after a power failure.
 func RemovePlan(dir string) error {
 	if err := os.Remove(filepath.Join(dir, planFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

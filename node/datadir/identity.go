@@ -14,8 +14,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// The identity and incarnation files cannot be recovered from other nodes, so the directory keeps a second copy of
-// both.
+// The identity file (the node and cluster IDs) and the incarnation file (the data directory's random ID) cannot be
+// recovered from other nodes, so the directory keeps a second copy of both.
 
 // identityCopy is the content of identityCopyFile. In the file, a checksum precedes this content.
 type identityCopy struct {
@@ -25,7 +25,8 @@ type identityCopy struct {
 	Incarnation []byte       `json:"incarnation"`
 }
 
-// Open restores a corrupt identity or incarnation file from its copy, and then calls [store.OpenDir].
+// Open restores a corrupt identity file (the node and cluster IDs) or incarnation file (the data directory's random ID)
+// from its copy, and then calls [store.OpenDir].
 func Open(path string, log *slog.Logger) (*store.Dir, error) {
 	if c, ok := readIdentityCopy(path); ok {
 		if err := c.restore(path, log); err != nil {
@@ -53,8 +54,8 @@ func (c *identityCopy) restore(path string, log *slog.Logger) error {
 	if id, _ := dir.Identity(); id.Cluster != c.Cluster || id.Node != c.Node {
 		return nil // a stale copy from before the directory was emptied
 	}
-	// The incarnation ID never changes, so compare it with the copy. The incarnation file has no checksum, so a corrupt file can look
-	// valid.
+	// The incarnation ID (the data directory's random ID) never changes, so compare it with the copy. The incarnation file
+	// has no checksum, so a corrupt file can look valid.
 	if b, err := os.ReadFile(dir.Join(incarnationFile)); err != nil || !bytes.Equal(b, c.Incarnation) {
 		return replace(incarnationFile, c.Incarnation)
 	}

@@ -204,9 +204,9 @@ func (r remote) state(body []byte) (s files.State, err error) {
 	return s, nil
 }
 
-// ask performs a call that continues even if ctx is canceled. Callers often stop waiting once a majority of the
-// replicas has responded. Canceling the call to the remaining replica would close the connection to it, and would leave
-// an aborted upload on that slow replica.
+// ask sends a request to the remote node, and lets the request finish even if ctx is canceled. Callers often stop
+// waiting once a majority of the replicas has responded. Canceling the request to the remaining replica would close the
+// connection to that replica, and would leave an aborted upload there.
 func (r remote) ask(ctx context.Context, kind byte, q question) ([]byte, error) {
 	wait := answerWait
 	if !r.Up(r.node) {

@@ -167,8 +167,8 @@ func (c *served) answer(body []byte, refusal error) error {
 	return writeFrame(c.conn, kindFail, flat.Encode(nil, f.walk))
 }
 
-// sendBytes is the minimum amount of data that must be sent within each period of [idleWait]. The amount is small
-// because the receiver forwards the data only as fast as its client reads.
+// sendBytes is the minimum amount of data that must be sent within each timeout period ([idleWait]) while a file is
+// transferred. The amount is small because the receiver forwards the data only as fast as its client reads.
 const sendBytes = 256 << 10
 
 func (c *served) send(ctx context.Context, s span) error {

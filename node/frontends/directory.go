@@ -122,7 +122,8 @@ func (d *Directory) List() []Frontend {
 	return all
 }
 
-// Followed reports whether all listed front-ends have applied the given version of the trust settings.
+// Followed reports whether all listed front-ends have applied the given version of the cluster's trust settings (the
+// TLS mode and the trusted CAs).
 func (d *Directory) Followed(trust uint64) bool {
 	return !slices.ContainsFunc(d.List(), func(f Frontend) bool { return f.Trust < trust })
 }

@@ -20,8 +20,9 @@ type Pages struct {
 	Frontends func(ctx context.Context) []Frontend // returns the front-ends; may block on a remote call
 }
 
-// Run records the cluster's origins until ctx is canceled. The origins must be recorded in advance: by the time that
-// the web clients of a failed front-end fail over to this process, that front-end is no longer listed.
+// Run records the web origins (scheme, host and port) of the cluster's servers until ctx is canceled. The origins must
+// be recorded in advance: by the time that the web clients of a failed front-end fail over to this process, that
+// front-end is no longer listed.
 func (p *Pages) Run(ctx context.Context) {
 	p.Own.Remember(originsOf(p.Nodes()))
 	tick := time.NewTicker(Every)
@@ -36,7 +37,7 @@ func (p *Pages) Run(ctx context.Context) {
 	}
 }
 
-// Refresh records the current origins and returns the front-ends.
+// Refresh records the web origins of the cluster's current servers, and returns the front-ends.
 func (p *Pages) Refresh(ctx context.Context) []Frontend {
 	fronts := p.Frontends(ctx)
 	p.Own.Remember(originsOf(append(p.Nodes(), fronts...)))

@@ -45,9 +45,9 @@ func Handler(list func(ctx context.Context) []Frontend) http.Handler {
 	})
 }
 
-// Choose returns a few front-ends that accept clients. Front-ends in the given zone come first. For each position,
-// Choose picks the less loaded of two random candidates, because sending all clients to the least loaded front-end
-// would overload that front-end.
+// Choose returns a few front-ends that accept clients. Front-ends in the given zone come first. For each entry of the
+// result, Choose picks the less loaded of two random front-ends, because sending all clients to the least loaded
+// front-end would overload that front-end.
 func Choose(all []Frontend, zone string) []Frontend {
 	var near, far []Frontend
 	for _, f := range all {

@@ -50,7 +50,7 @@ func (b *batch) tell(ctx context.Context) (failed map[chat.ConvID]bool, err erro
 	return failed, err
 }
 
-// ask queries which of the users have a push subscription. It skips users for whom the result is already known.
+// ask queries which of the users have a push subscription. It skips users for whom the answer is already cached.
 func (b *batch) ask(ctx context.Context, news []user.News) error {
 	var users []chat.UserID
 	asked := make(map[chat.UserID]bool)

@@ -264,7 +264,7 @@ func (m *mover) auditObject(ctx context.Context, g shard.GroupID, key rows.FileK
 	if err != nil || named {
 		return err
 	}
-	// The view may be stale, so let a command in the Raft log make the decision. The command schedules the object for deletion unless a row
-	// references the object.
+	// The local snapshot of the state may be stale, so let a command in the Raft log make the decision. The command
+	// schedules the object for deletion unless a row references the object.
 	return Propose(ctx, m.Propose, g, conv.MoveFile{Key: key, To: rows.InBucket})
 }

@@ -54,7 +54,8 @@ func NewBackfill(deps Deps) *Backfill {
 	return &Backfill{deps: deps, wake: make(chan struct{}, 1), done: map[shard.GroupID]bool{}, kept: map[chat.UserID]struct{}{}}
 }
 
-// Wake triggers another check, for example after a change of leadership or feature level.
+// Wake makes the job check again whether any Raft group needs a backfill, for example after a change of leadership or
+// feature level.
 func (b *Backfill) Wake() {
 	select {
 	case b.wake <- struct{}{}:
@@ -78,8 +79,8 @@ func (b *Backfill) Run(ctx context.Context) {
 	}
 }
 
-// round advances the backfill of each Raft group by one step. It returns the delay before the next round, or 0 to wait
-// for [Backfill.Wake].
+// round advances the creation of missing conversation list entries in each Raft group by one step. It returns the delay
+// before the next round, or 0 to wait for [Backfill.Wake].
 func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 	if b.deps.Level() < fsm.Level2 {
 		return 0
@@ -108,8 +109,8 @@ func (b *Backfill) round(ctx context.Context) (wait time.Duration) {
 	return wait
 }
 
-// look reports whether a Raft group has all its feed rows. If rows are missing, look also returns the users that the
-// next backfill step affects.
+// look reports whether a Raft group has all its feed rows (the entries of users' conversation lists). If rows are
+// missing, look also returns the users that the next backfill step affects.
 func (b *Backfill) look(g shard.GroupID) (has bool, users map[chat.UserID]struct{}, err error) {
 	v, err := b.deps.View(g)
 	if err != nil {
@@ -127,8 +128,8 @@ func (b *Backfill) step(ctx context.Context, g shard.GroupID) error {
 	return Propose(ctx, b.deps.Propose, g, conv.Backfill{})
 }
 
-// proposeUnlessMoved is like [Propose], but ignores the error that reports that the slot has moved to another Raft
-// group. Use it only for work that the leader of the slot's new group will find and do on its own.
+// proposeUnlessMoved is like [Propose], but ignores the error that the command's slot (hash range of IDs) has moved to
+// another Raft group. Use it only for work that the leader of the slot's new group will find and do on its own.
 func proposeUnlessMoved(ctx context.Context, to func(shard.GroupID, []byte, func(fsm.Result, error)), g shard.GroupID, c fsm.Command) error {
 	if err := Propose(ctx, to, g, c); chat.CodeOf(err) != chat.Moved {
 		return err

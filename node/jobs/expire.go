@@ -18,7 +18,7 @@ type Expire struct {
 	Deps Deps
 }
 
-// expireRowsMax is the number of attachment rows scanned in one view.
+// expireRowsMax is the number of attachment rows scanned in one read-only snapshot of a Raft group's state.
 const expireRowsMax = 10_000
 
 // Run deletes expired attachments until ctx is canceled.

@@ -127,9 +127,9 @@ func (n *News) Leads(g shard.GroupID) {
 	n.nudge()
 }
 
-// Gained records that a Raft group receives slots at the given log index. That index may not be visible in a view yet.
-// The group is then rescanned, because the slots' previous Raft group may not have processed their latest messages.
-// Gained does not block.
+// Gained records that a Raft group receives slots at the given log index. Reads of the group's state may not reflect
+// that index yet. The group is then rescanned, because the slots' previous Raft group may not have processed their
+// latest messages. Gained does not block.
 func (n *News) Gained(g shard.GroupID, index uint64) {
 	if n == nil {
 		return
@@ -230,7 +230,7 @@ func (n *News) pass(ctx context.Context) bool {
 }
 
 // group processes the changes in one Raft group, and requeues the conversations whose processing fails. It keeps no
-// view open while it waits for other Raft groups, because an open view keeps old state on disk.
+// state snapshot open while it waits for other Raft groups, because an open snapshot keeps old state on disk.
 func (n *News) group(ctx context.Context, g shard.GroupID) (err error) {
 	began := time.Now()
 	p, convs, index, err := n.take(g)
@@ -270,7 +270,7 @@ func (n *News) some(ctx context.Context, g shard.GroupID, p *progress, ids []cha
 	return failed, err
 }
 
-// read adds the users with unread messages in the given conversations to b.
+// read adds the users with unread messages in the given conversations to b, the batch of users to notify.
 func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[chat.ConvID]uint64, b *batch) error {
 	v, err := n.deps.View(g)
 	if err != nil {
@@ -299,9 +299,9 @@ func (n *News) read(g shard.GroupID, p *progress, ids []chat.ConvID, convs map[c
 	return nil
 }
 
-// take returns the changed conversations of a Raft group. While a rescan is looking for changes from before this node
-// became the leader, the result also includes the next batch of that rescan. Once the rescan is complete, every change
-// up to the returned log index has been returned or was already processed.
+// take returns the changed conversations of a Raft group. A new leader rescans the group for changes from before its
+// election. During the rescan, the result also includes the next batch of that rescan. Once the rescan is complete,
+// every change up to the returned log index has been returned or was already processed.
 func (n *News) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint64, index uint64, err error) {
 	v, err := n.deps.View(g) // must be opened before the changes are taken
 	if err != nil {
@@ -348,7 +348,8 @@ func (n *News) take(g shard.GroupID) (p *progress, convs map[chat.ConvID]uint64,
 	return p, convs, v.Index(), nil
 }
 
-// save periodically records in the Raft log that all changes up to the given log index have been processed.
+// save periodically records in the Raft log that all changes up to the given log index have been checked for push
+// notifications.
 func (n *News) save(ctx context.Context, g shard.GroupID, p *progress, index uint64) error {
 	every := cursorIdle
 	if p.told {

@@ -20,8 +20,8 @@ type Replicas interface {
 }
 
 // Purge removes the content of deleted messages from this node's files within the time limit in the field Within. Each
-// node purges its own files. Purge processes all pending deletions together, twice in each such period, because purging
-// many messages costs about as much as purging one.
+// node purges its own files. Purge processes all pending deletions together, twice within each period of length Within,
+// because purging many messages costs about as much as purging one.
 type Purge struct {
 	Within   time.Duration
 	Level    func() fsm.Level // the cluster's feature level; purging requires level 2

@@ -25,7 +25,7 @@ type Retention struct {
 	Logger  *slog.Logger
 }
 
-// trimListMax is the number of conversations read from one view.
+// trimListMax is the number of conversations read from one read-only snapshot of a Raft group's state.
 const trimListMax = 1000
 
 // Run enforces retention until ctx is canceled.
@@ -83,8 +83,8 @@ func (t *Retention) group(ctx context.Context, g shard.GroupID) (more bool, err 
 	return more, nil
 }
 
-// due returns the trim commands for the next batch of conversations. The last batch also includes the deleted
-// conversations.
+// due returns the commands that delete expired messages for the next batch of conversations. The last batch also
+// includes the deleted conversations.
 func (t *Retention) due(g shard.GroupID, after chat.ConvID) (due []conv.Trim, next chat.ConvID, last bool, err error) {
 	v, err := t.View(g)
 	if err != nil {

@@ -11,15 +11,15 @@ import (
 )
 
 // strays tracks objects that this node may have uploaded to the object store without recording them in a Raft log, for
-// example because the slot moved during the upload. The new leader's check for unreferenced objects ([mover.audit])
-// misses an object that arrives after that check has run.
+// example because the attachment's slot (hash range of IDs) moved to another Raft group during the upload. The new
+// leader's check for unreferenced objects ([mover.audit]) misses an object that arrives after that check has run.
 type strays struct {
 	mu   sync.Mutex // guards keys; never held with another lock
 	keys map[rows.FileKey]struct{}
 }
 
-// add records an object whose upload has stopped. It tracks only as many objects as fit into one query, and leaves any
-// further objects for [mover.audit] to find.
+// add records an object whose upload to the object store has stopped, and which may therefore be unreferenced. It
+// tracks only as many objects as fit into one query, and leaves any further objects for [mover.audit] to find.
 func (s *strays) add(key rows.FileKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -28,7 +28,8 @@ func (s *strays) add(key rows.FileKey) {
 	}
 }
 
-// take removes all tracked objects, and returns them keyed by their current Raft group.
+// take returns and forgets the keys of all uploaded objects that may be unreferenced. The keys are grouped by the Raft
+// group that now stores each attachment.
 func (s *strays) take(m *shard.Map) map[shard.GroupID][]rows.FileKey {
 	s.mu.Lock()
 	defer s.mu.Unlock()

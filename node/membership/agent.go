@@ -103,7 +103,7 @@ func (a *Agent) Placed(g shard.GroupID, id shard.NodeID) bool {
 	return ok && row.Has(id)
 }
 
-// Epoch returns the epoch of the latest placement map, or 0 if no map is known yet.
+// Epoch returns the epoch (version number) of the latest placement map, or 0 if no map is known yet.
 func (a *Agent) Epoch() uint64 {
 	if m := a.Router.Map(); m != nil {
 		return m.Epoch

@@ -194,8 +194,8 @@ func (a *Attached) up() bool {
 	return slices.ContainsFunc(a.Map().Nodes, func(n shard.Node) bool { return a.pool.Up(n.ID) })
 }
 
-// adopt switches to m unless it is older than the current map. It accepts a map of the same epoch, because node
-// addresses may differ.
+// adopt switches to the placement map m unless it is older than the current map. It accepts a map of the same epoch,
+// because node addresses may differ.
 func (a *Attached) adopt(m *shard.Map) error {
 	a.adopting.Lock()
 	defer a.adopting.Unlock()
@@ -244,7 +244,7 @@ func (a *Attached) otherCluster(m *shard.Map) error {
 // Map returns the latest placement map. It is never nil after [Attach] succeeds.
 func (a *Attached) Map() *shard.Map { return a.present.Load() }
 
-// Epoch returns the epoch of the latest placement map.
+// Epoch returns the epoch (version number) of the latest placement map.
 func (a *Attached) Epoch() uint64 { return a.Map().Epoch }
 
 // Serves reports whether the front-end can serve at least some conversations. The front-end stays ready even if some

@@ -63,5 +63,6 @@ func (a *Attached) renew(ctx context.Context) error {
 	return a.adopt(m)
 }
 
-// Followed returns the latest version of the cluster's trust settings that this front-end has fully applied.
+// Followed returns the latest version of the cluster's trust settings (the TLS mode and the trusted CAs) that this
+// front-end has fully applied.
 func (a *Attached) Followed() uint64 { return a.holder.Followed() }

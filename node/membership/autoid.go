@@ -9,12 +9,12 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// autoIDBytes is the number of bytes of the data directory's incarnation ID that an automatic node ID includes. These
-// bytes distinguish the automatic IDs of nodes on the same host.
+// autoIDBytes is the number of random bytes in an automatically generated node ID. The bytes come from the data
+// directory's random ID (its incarnation ID), and distinguish the generated IDs of nodes on the same host.
 const autoIDBytes = 3
 
-// autoID derives a node ID from the host name and the data directory's incarnation ID. A node that crashes during its
-// first join gets the same ID again, and a node that has lost its disk gets a different ID.
+// autoID derives a node ID from the host name and the data directory's random ID (its incarnation ID). A node that
+// crashes during its first join gets the same ID again, and a node that has lost its disk gets a different ID.
 func autoID(host shard.NodeID, incarnation [16]byte) shard.NodeID {
 	suffix := "-" + hex.EncodeToString(incarnation[:autoIDBytes])
 	return host[:min(len(host), shard.NodeIDBytesMax-len(suffix))] + shard.NodeID(suffix)

@@ -36,7 +36,8 @@ type Deps struct {
 	JoinTokens      func() ([]string, error) // see [Config.Tokens]
 }
 
-// record returns this node's entry for the placement map, including its incarnation ID.
+// record returns this node's entry for the placement map, including its incarnation ID (the random ID of its data
+// directory).
 func (d *Deps) record() (own shard.Node, err error) {
 	own = d.Node
 	own.Incarnation, err = datadir.Incarnation(d.Dir.Path())
@@ -186,7 +187,8 @@ func (r *resolver) resumePlan(p datadir.Plan) (*datadir.Plan, error) {
 	return &p, err
 }
 
-// useToken sets the plan's join token to the configured one, if there is one.
+// useToken sets the join token of the cluster that is about to be created to the configured token, if one is
+// configured.
 func (r *resolver) useToken(p *datadir.Plan) error {
 	tokens, err := r.Tokens()
 	if err != nil || len(tokens) == 0 {
@@ -211,9 +213,10 @@ func (r *resolver) unusedToken(why string) {
 const foundTimeout = 30 * time.Second
 
 // Found creates the cluster described by the plan p. It starts the meta group with this node as the only voter, and
-// proposes the bootstrap command. Every step is repeated after a crash, because the store's watermark shows only that
-// the meta group was started, not that the group's first log entry was written. The plan file is kept because it
-// contains the join token; the cluster itself stores only a hash of the token.
+// proposes the bootstrap command. Every step is repeated after a crash, because the store's watermark (the saved term
+// and index that a replica has acknowledged) shows only that the meta group was started, not that the group's first log
+// entry was written. The plan file is kept because it contains the join token; the cluster itself stores only a hash of
+// the token.
 func (a *Agent) Found(ctx context.Context, p *datadir.Plan) error {
 	ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 	defer cancel()

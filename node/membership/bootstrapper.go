@@ -20,7 +20,7 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// Timing of a waiting node's attempts to find a cluster.
+// Timing of the attempts to find a cluster by a node that has not joined one yet.
 const (
 	lobbyPause    = time.Second
 	refusedPause  = 10 * time.Second // pause after a rejection; long, because each attempt adds an entry to the cluster's log
@@ -30,13 +30,14 @@ const (
 // Bootstrapper keeps a node with an empty data directory waiting until the node can join the cluster of a peer, or
 // until an operator runs `chatnode init`. It never creates a cluster automatically.
 //
-// To create a cluster, a node first sets its "founding" flag. Every peer must then prove that it is waiting and has not
-// set that flag. If two nodes try at the same time, at least one sees the other's flag, so nodes that list each other
-// as peers never create two clusters (ADR 0062).
+// To create a cluster, a node first sets its "founding" flag. Every peer must then prove that it has no cluster yet and
+// has not set that flag. If two nodes try at the same time, at least one sees the other's flag, so nodes that list each
+// other as peers never create two clusters (ADR 0062).
 type Bootstrapper struct {
-	// Open starts serving requests from other nodes and operators. It is called only if the node has to wait.
+	// Open starts serving requests from other nodes and operators. It is called only if the node has no cluster yet and has
+	// to wait for one.
 	Open func() (peer.Prover, error)
-	// Told is called whenever the reason for waiting changes.
+	// Told is called whenever there is a new reason why the node cannot join a cluster yet.
 	Told func(why string)
 
 	id       [16]byte
@@ -52,7 +53,7 @@ type founded struct {
 	err  error
 }
 
-// NewLobby returns a [Bootstrapper]. Set its Open and Told functions before passing it to [Resolve].
+// NewLobby returns a [Bootstrapper]. Set the callback fields `Open` and `Told` before passing it to [Resolve].
 func NewLobby() *Bootstrapper {
 	l := &Bootstrapper{orders: make(chan chan<- founded), left: make(chan struct{})}
 	_, _ = rand.Read(l.id[:]) // never returns an error
@@ -60,16 +61,17 @@ func NewLobby() *Bootstrapper {
 	return l
 }
 
-// Waiter returns the waiting state that the node reports to its peers.
+// Waiter returns the state that this node reports to its peers while it has not joined or created a cluster yet.
 func (l *Bootstrapper) Waiter() peer.Waiter {
 	return peer.Waiter{ID: l.id, Founding: l.founding.Load()}
 }
 
-// Why returns the reason why the node is still waiting.
+// Why returns the reason why the node has not joined or created a cluster yet.
 func (l *Bootstrapper) Why() string { return *l.why.Load() }
 
-// Init tells the node to create a cluster, and returns once the plan is on disk. If the plan's Given field is false,
-// the node generated the join token, and the caller must show it to the operator.
+// Init tells the node to create a cluster, and returns once the bootstrap plan (the new cluster's ID and join token) is
+// on disk. If the plan's Given field is false, the node generated the join token, and the caller must show it to the
+// operator.
 func (l *Bootstrapper) Init(ctx context.Context) (datadir.Plan, error) {
 	answer := make(chan founded, 1)
 	select {
@@ -84,7 +86,7 @@ func (l *Bootstrapper) Init(ctx context.Context) (datadir.Plan, error) {
 }
 
 // await blocks until the node joins a cluster or is told to create one. It returns the placement map in the first case
-// and the plan in the second.
+// and the bootstrap plan (the new cluster's ID and join token) in the second.
 func (r *resolver) await(ctx context.Context) (*shard.Map, *datadir.Plan, error) {
 	l := r.Lobby
 	defer close(l.left)
@@ -145,7 +147,8 @@ func lastGood(read func() ([]string, error)) func() ([]string, error) {
 	}
 }
 
-// planFor plans the new cluster and sends the plan, with its join token, to the caller of [Bootstrapper.Init].
+// planFor chooses the new cluster's ID and join token, and sends them as a bootstrap plan to the caller of
+// [Bootstrapper.Init].
 func (r *resolver) planFor(answer chan<- founded) (*datadir.Plan, error) {
 	p, err := r.newPlan()
 	if err != nil {
@@ -171,7 +174,7 @@ func (s *sighting) String() string {
 	return s.err.Error()
 }
 
-// sightPeers checks concurrently whether each peer is waiting for a cluster.
+// sightPeers checks concurrently whether each peer is a running node that has not joined or created a cluster yet.
 func (r *resolver) sightPeers(ctx context.Context, p peer.Prover) []sighting {
 	addrs := slices.Compact(slices.Sorted(slices.Values(r.Peers)))
 	all := make([]sighting, len(addrs))

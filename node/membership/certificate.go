@@ -21,8 +21,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// holder renews the certificate of a node or front-end, and closes connections that the cluster's trust settings no
-// longer allow.
+// holder renews the certificate of a node or front-end, and closes connections that the cluster's trust settings (the
+// TLS mode and the trusted CAs) no longer allow.
 type holder struct {
 	keys     *certs.Keyring // nil with operator-supplied certificates
 	log      *slog.Logger
@@ -35,7 +35,8 @@ func newHolder(d *Deps) *holder {
 	return &holder{keys: d.Keys, log: d.Logger, wake: make(chan struct{}, 1)}
 }
 
-// Followed returns the latest version of the cluster's trust settings that this process has fully applied.
+// Followed returns the latest version of the cluster's trust settings (the TLS mode and the trusted CAs) that this
+// process has fully applied.
 func (h *holder) Followed() uint64 { return h.followed.Load() }
 
 // follow applies the trust settings (the TLS mode and the trusted CAs) of a newer placement map. Call follow before any
@@ -73,8 +74,9 @@ func (h *holder) keep(ctx context.Context, look func(context.Context) (done bool
 	}
 }
 
-// refresh applies the trust settings of the placement map m. It calls the function `renew` if a new certificate is due,
-// and the function `save` to persist the state. It reports whether both calls succeeded.
+// refresh applies the trust settings (the TLS mode and the trusted CAs) of the placement map m. It calls the function
+// `renew` if a new certificate is due, and the function `save` to persist the state. It reports whether both calls
+// succeeded.
 func (h *holder) refresh(ctx context.Context, m *shard.Map, renew func(context.Context) error, save func() error) bool {
 	if h.keys.Mode() == shard.TLSOff {
 		return true
@@ -166,8 +168,8 @@ func (a *Agent) flushTrust(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A flush can run out of space even if the free disk space is above the reserve. The flush then blocks until space is freed or the
-	// store is closed, and the disk is reported as full in the meantime.
+	// A flush can run out of space even if the free disk space is above the setting storage.reserve_bytes. The flush then
+	// blocks until space is freed or the store is closed, and the disk is reported as full in the meantime.
 	done := make(chan error, 1)
 	go func() { done <- state.Barrier() }()
 	for !a.reserve.Full() {

@@ -13,7 +13,8 @@ type Cluster struct{ a *Agent }
 
 var _ placement.Cluster = Cluster{}
 
-// Cluster returns the interface through which the placement loop and the admin API act on the cluster.
+// Cluster returns the interface through which the placement loop (the background task that assigns replicas to nodes)
+// and the admin API act on the cluster.
 func (a *Agent) Cluster() Cluster { return Cluster{a} }
 
 // LeadsMeta implements [placement.Cluster].

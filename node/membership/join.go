@@ -52,8 +52,8 @@ func (r *resolver) join(ctx context.Context) (*shard.Map, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Save the certificate and the map before the identity, so that a node with an identity can always reconnect to the
-	// others.
+	// Save the certificate and the placement map before the identity file, which binds the data directory to the cluster. A
+	// node that has an identity file can then always reconnect to the other nodes.
 	if got.Certificate != nil {
 		if err := cmp.Or(r.Keys.Follow(m), r.Keys.Use(got.Credentials), r.saveCertificate()); err != nil {
 			return nil, fmt.Errorf("save the peer certificate: %w", err)
@@ -182,8 +182,9 @@ func (r *resolver) askPeers(ctx context.Context, let func(ctx context.Context, a
 // errNoPeer indicates that a peer address is unusable, so that retrying the address cannot help.
 var errNoPeer = errors.New("this node cannot join the cluster through this peer address")
 
-// askAt calls the function `let` to join or attach through one peer, and adds advice for the operator to any error. The
-// context `stopped` limits how long the diagnosis of a failed connection may run.
+// askAt calls the function `let` to join the cluster (as a node) or connect to it (as a front-end) through one peer,
+// and adds advice for the operator to any error. The context `stopped` limits how long the diagnosis of a failed
+// connection may run.
 func (d *Deps) askAt(ctx, stopped context.Context, op, addr string, let func(ctx context.Context, addr string) (*shard.Map, error)) (*shard.Map, error) {
 	op += " at " + addr
 	if addr == d.Node.Peer {

@@ -57,9 +57,10 @@ func ask(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.NodeID
 }
 
 // leader returns the Raft group's leader if two conditions hold. First, the leader has a committed configuration, and a
-// majority of its voters report the same term and the same voters in the survey. A deposed leader has no such majority.
-// Second, these agreeing voters are also a majority of all the group's replicas. The second condition is needed because
-// wiped replicas vote for any candidate, and could elect a replica that does not know that they were removed.
+// majority of its voters report the same term and the same voters in s, the collected status of the replicas. A deposed
+// leader has no such majority. Second, these agreeing voters are also a majority of all the group's replicas. The
+// second condition is needed because wiped replicas vote for any candidate, and could elect a replica that does not
+// know that they were removed.
 func (s survey) leader(replicas int) (shard.NodeID, bool) {
 	for id, r := range s {
 		agree := 0
@@ -96,8 +97,8 @@ func leave(ctx context.Context, pool *peer.Pool, g *shard.Group, self shard.Node
 }
 
 // LeaveAll removes a node from all its Raft groups. It is used when the node's stores cannot be opened. The node stays
-// in the placement map, so the placement loop adds the node's replicas back to their groups once the replicas are
-// running again.
+// in the placement map, so the placement loop (the background task that assigns replicas to nodes) adds the node's
+// replicas back to their groups once the replicas are running again.
 func LeaveAll(ctx context.Context, pool *peer.Pool, m *shard.Map, self shard.NodeID) error {
 	for i := range m.Groups {
 		if g := &m.Groups[i]; g.Has(self) {

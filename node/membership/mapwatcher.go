@@ -36,7 +36,8 @@ func newHearing(log *slog.Logger) mapWatcher {
 // connect sets the router and the connection pool. Call it before any ping is received.
 func (h *mapWatcher) connect(r *router.Router, p *peer.Pool) { h.router, h.pool = r, p }
 
-// Wake triggers a reconciliation. It does not block.
+// Wake makes the process compare its state with the latest placement map, which assigns Raft groups to nodes. It does
+// not block.
 func (h *mapWatcher) Wake() { wake(h.wake) }
 
 func wake(c chan<- struct{}) {
@@ -46,8 +47,8 @@ func wake(c chan<- struct{}) {
 	}
 }
 
-// Heard handles a ping from another node. The ping carries the epoch of that node's placement map, and the Raft groups
-// that the node leads.
+// Heard handles a ping from another node. The ping carries the epoch (version number) of that node's placement map, and
+// the Raft groups that the node leads.
 func (h *mapWatcher) Heard(node shard.NodeID, epoch uint64, led []shard.GroupID) {
 	for _, g := range led {
 		h.router.LeaderChanged(g, node)

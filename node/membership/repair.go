@@ -18,8 +18,8 @@ const (
 )
 
 // repair wipes each corrupt replica whose Raft group still has a majority without that replica. [Agent.follow] then
-// restarts the replica with no data, and the placement loop adds the replica back to its group. repair returns true if
-// there was no known corruption.
+// restarts the replica with no data, and the placement loop (the background task that assigns replicas to nodes) adds
+// the replica back to its group. repair returns true if there was no known corruption.
 func (a *Agent) repair(ctx context.Context, m *shard.Map) bool {
 	damaged := a.State.Damaged()
 	for id := range damaged { // transfer the leadership of all these groups first, because reads wait for a new leader

@@ -99,8 +99,9 @@ func (a *Agent) clear(m *shard.Map) error {
 
 // Resume starts the replicas of a restarting node, before anything depends on them. The placement map m is nil if the
 // first start was interrupted or the map file was lost. In that case Resume starts only the local meta group replica,
-// which contains the map. The store's watermark for the meta group shows whether that replica exists: the watermark is
-// written when a replica starts, and is the first thing deleted when the replica is removed.
+// which contains the map. The store's watermark (the saved term and index that a replica has acknowledged) for the meta
+// group shows whether that replica exists: the watermark is written when a replica starts, and is the first thing
+// deleted when the replica is removed.
 func (a *Agent) Resume(m *shard.Map) error {
 	if m != nil {
 		if err := a.adopt(m); err != nil {

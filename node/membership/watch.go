@@ -23,7 +23,8 @@ func (w *watchedMeta) Replay(tx fsm.Writer, index uint64, payload []byte) error 
 	return w.Machine.Replay(tx, index, payload)
 }
 
-// Reset implements [fsm.Machine]. It wakes the agent, because installing a snapshot replaces the placement map.
+// Reset implements [fsm.Machine]. It wakes the membership [Agent], because installing a snapshot replaces the placement
+// map.
 func (w *watchedMeta) Reset() {
 	w.Machine.Reset()
 	w.applied(0)

@@ -71,7 +71,8 @@ type Applicant struct {
 	text, proof []byte
 }
 
-// Knows reports whether the applicant proved that it knows the secret of the prover p.
+// Knows reports whether the process that requests a certificate has proved that it knows the shared secret that p
+// holds.
 func (a *Applicant) Knows(p Prover) bool { return p.Proves(a.text, a.proof) }
 
 // Grant is the response to an [Applicant]: either a certificate and the placement map, or other nodes to try.
@@ -82,7 +83,8 @@ type Grant struct {
 	Elsewhere   []string // peer addresses to try instead
 }
 
-// Registrar approves or rejects a certificate request. The code of a returned error is passed on to the applicant.
+// Registrar approves or rejects a certificate request. The code of a returned error is passed on to the process that
+// requested the certificate.
 type Registrar func(context.Context, *Applicant) (Grant, error)
 
 type question struct {
@@ -114,13 +116,15 @@ func (t TokenProver) Prove(text []byte) []byte {
 // Proves implements [Prover].
 func (t TokenProver) Proves(text, proof []byte) bool { return hmac.Equal(t.Prove(text), proof) }
 
-// Each proof includes the sender's role, so that one side's proof cannot be replayed as the other's.
+// Each proof of the shared secret includes the sender's role (client or server), so that one side's proof cannot be
+// replayed as the other's.
 const (
 	sideAsks    = "asks"
 	sideAnswers = "answers"
 )
 
-// boundText returns the data that a proof covers: the sender's role, its message and the TLS session.
+// boundText returns the data that a proof of the shared secret authenticates: the sender's role, its message and the
+// TLS session.
 func boundText(c withTLS, side string, body []byte) ([]byte, error) {
 	state := c.ConnectionState()
 	exported, err := state.ExportKeyingMaterial("EXPORTER-"+ALPNEnrol, nil, sha256.Size)
@@ -128,7 +132,8 @@ func boundText(c withTLS, side string, body []byte) ([]byte, error) {
 	return slices.Concat([]byte(ALPNEnrol+"\x00"+side+"\x00"), exported, sum[:]), err
 }
 
-// say sends a message, with a proof unless p is nil.
+// say sends a message of the certificate request protocol. Unless p is nil, say adds a proof that the sender knows the
+// shared secret that p holds.
 func say(c secured, side string, message any, p Prover) error {
 	body, err := json.Marshal(message)
 	if err != nil {
@@ -149,7 +154,8 @@ func say(c secured, side string, message any, p Prover) error {
 	return err
 }
 
-// hear reads a message. The caller must verify that the result `proof` is valid for the result `text`.
+// hear reads a message of the certificate request protocol. The caller must authenticate the message, by verifying that
+// the result `proof` is the HMAC of the result `text` under the shared secret.
 func hear(c secured, side string, bytesMax uint32, message any) (text, proof []byte, err error) {
 	body, proof, err := readMessage(c, bytesMax)
 	if err == nil {
@@ -240,8 +246,8 @@ type Enrolled struct {
 var ErrPlain = errors.New("the node does not use TLS")
 
 // EnrolAt requests a certificate from the node at addr, and follows redirects to other nodes. It trusts a response in
-// two cases: the response proves knowledge of the secret of the prover p, or the response comes from a cluster node
-// that the keyring `keys` can verify.
+// two cases: the response proves that its sender knows the shared secret that p holds, or the response comes from a
+// cluster node that the keyring `keys` can verify.
 func EnrolAt(ctx context.Context, keys *certs.Keyring, addr string, e Enrolment, p Prover) (Enrolled, error) {
 	got, elsewhere, err := enrolOnce(ctx, keys, addr, e, p)
 	if errors.Is(err, errNoHandshake) && answersPlainly(ctx, addr) {

@@ -13,13 +13,15 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// The file protocol is identified by its ALPN name with TLS, and by its first byte without TLS.
+// The protocol that transfers attachments between nodes is identified by its ALPN name with TLS, and by its first byte
+// without TLS.
 const (
 	ALPNFiles      = "chatnode-files/1"
 	firstByteFiles = 'F'
 )
 
-// DialFiles opens a file protocol connection. The dialer must be one for [ALPNFiles].
+// DialFiles opens a connection for transferring attachments between nodes. The dialer must have been created for the
+// protocol [ALPNFiles].
 func DialFiles(ctx context.Context, dial Dialer, addr string) (net.Conn, error) {
 	c, err := dial(ctx, addr)
 	if _, named := c.(withTLS); err != nil || named {

@@ -34,8 +34,8 @@ const (
 	UnitFrontend = certs.UnitFrontend
 )
 
-// Prover creates and verifies proofs that a process knows a shared secret. [auth.HS256] implements it for the token
-// secret.
+// Prover creates and verifies proofs that a process knows a shared secret. [auth.HS256] implements it for the auth
+// secret, which signs tokens.
 type Prover interface {
 	Prove(text []byte) []byte
 	Proves(text, proof []byte) bool
@@ -52,8 +52,8 @@ func proofText(cluster, to, from, minute string) []byte {
 	return []byte(strings.Join([]string{"chatnode frontend 1", cluster, to, from, minute}, "\x00"))
 }
 
-// outgoing adds the cluster ID, both node IDs and the wire version to the request metadata, plus a proof for a
-// front-end.
+// outgoing adds the cluster ID, both node IDs and the wire version to the request metadata, plus a proof of the auth
+// secret if this process is a front-end.
 func (id *Identity) outgoing(ctx context.Context, cluster string, to shard.NodeID) context.Context {
 	ctx = metadata.AppendToOutgoingContext(ctx, headerCluster, cluster, headerTo, string(to), headerFrom, string(id.Self), headerWire, wireText(id.Wire))
 	if !id.Frontend {
@@ -128,7 +128,7 @@ func FrontendCertificate(c *x509.Certificate) bool {
 }
 
 // attachMax returns how many conversations the calling process may subscribe to. The argument `most` is the limit that
-// applies if the calling process is a store node.
+// applies if the calling process is a store node and not a front-end.
 func (c remote) attachMax(most int) int {
 	if c.frontend {
 		return max(most, attachMaxFrontend)

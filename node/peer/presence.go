@@ -78,16 +78,16 @@ func (h *homes) Put(it presence.Item) {
 	}
 }
 
-// Put implements [presence.Stream]. It sends an item from the presence state that this node keeps to the presence
-// tracker of another process.
+// Put implements [presence.Stream]. It sends a presence update from this node, which stores users' online status, to
+// the process at the other end of the stream.
 func (f *feedStream) Put(it presence.Item) {
 	f.mu.Lock()
 	f.closed = !f.insistLocked(kindPresence+byte(it.Kind), it.Session, nil, appendPresence(nil, &it))
 	f.unlock()
 }
 
-// present delivers a presence item from the presence tracker of another process to the presence state that this node
-// keeps.
+// present applies a presence update that another process sent about its clients to the online status that this node
+// stores.
 func (s *Server) present(f *feedStream, in item) error {
 	it, err := readPresence(in)
 	if err != nil {
@@ -142,7 +142,8 @@ func readTyping(body []byte, fn func(chat.ConvID, chat.UserID)) error {
 	return nil
 }
 
-// absent disconnects the remote presence tracker when its stream closes.
+// absent tells this node's presence state that the stream from another process has closed, so that process no longer
+// reports its clients' online status.
 func (f *feedStream) absent() {
 	if f.front != nil {
 		f.silent.Stop()

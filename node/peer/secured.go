@@ -23,7 +23,7 @@ type bulkBuffer = [bulkBytes + recordsFraming]byte
 
 var bulkBuffers = sync.Pool{New: func() any { return new(bulkBuffer) }}
 
-// secured is a TLS connection that transfers many records per system call, and whose Close never blocks.
+// secured is a TLS connection that transfers many TLS records per system call, and whose Close never blocks.
 type secured struct {
 	*tls.Conn
 	below *buffered

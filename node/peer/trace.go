@@ -4,7 +4,8 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 )
 
-// traceBytesMax limits the body of a trace item. A traceparent has 55 bytes.
+// traceBytesMax limits the size of the stream message that carries a trace context. A W3C traceparent value has 55
+// bytes.
 const traceBytesMax = 256
 
 // traceItem is the latest trace context received on a stream. The context applies to the call with the same ID. That

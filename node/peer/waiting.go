@@ -12,13 +12,14 @@ import (
 	"time"
 )
 
-// Nodes that are waiting for a cluster have no certificates yet. They probe each other over plain TCP with one request,
-// which changes nothing and reveals no secret. Both sides prove that they have the auth secret:
+// Nodes that have not joined or created a cluster have no certificates yet. They probe each other over plain TCP with
+// one request, which changes nothing and reveals no secret. Both sides prove that they have the auth secret:
 //
 //	request:  magic, nonce, proof(magic, nonce)
 //	response: magic, id, founding, proof(magic, nonce, id, founding)
 //
-// A node that belongs to a cluster does not recognize the magic, and closes the connection.
+// A node that belongs to a cluster does not recognize the magic bytes that start the probe from a node without a
+// cluster, and closes the connection.
 const (
 	waitMagic     = "Waiting1"
 	nonceBytes    = 16
@@ -40,7 +41,7 @@ var (
 	ErrOtherSecret = errors.New("the peer has a different auth.secret or auth.audience")
 )
 
-// AskWaiter checks whether the node at addr is waiting for a cluster.
+// AskWaiter checks whether the node at addr is running but has not joined or created a cluster yet.
 func AskWaiter(ctx context.Context, addr string, p Prover) (Waiter, error) {
 	limited, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
@@ -68,8 +69,8 @@ func AskWaiter(ctx context.Context, addr string, p Prover) (Waiter, error) {
 	return Waiter{ID: [16]byte(state), Founding: state[stateBytes-1] != 0}, nil
 }
 
-// AnswerWaiter responds to [AskWaiter] on c and closes the connection. It calls state only after the request has
-// arrived.
+// AnswerWaiter responds to [AskWaiter] on c and closes the connection. It calls the function `state` only after the
+// request has arrived.
 func AnswerWaiter(ctx context.Context, c net.Conn, p Prover, state func() Waiter) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()

@@ -21,7 +21,8 @@ const headerWire = "chatnode-wire"
 // wireFirst is the wire version used until the remote side announces a higher one.
 const wireFirst = 1
 
-// since maps each item kind to the wire version that introduced it. A kind that is not listed is never sent.
+// since maps each kind of item (a message within a stream between nodes) to the wire version that introduced it. A kind
+// that is not listed is never sent.
 var since = [...]uint8{
 	kindPropose: 1, kindRead: 1, kindPing: 1, kindResult: 1, kindFail: 1, kindData: 1, kindPong: 1,
 	kindAttach: 1, kindDetach: 1, kindAttached: 1, kindEntry: 1, kindGap: 1, kindLost: 1,
@@ -30,14 +31,14 @@ var since = [...]uint8{
 	kindTyping: 2, kindTrace: 3,
 }
 
-// spoken reports whether an item kind may be sent in the given wire version.
+// spoken reports whether a kind of stream message may be sent in the given version of the protocol between nodes.
 func spoken(kind byte, wire uint32) bool {
 	return int(kind) < len(since) && since[kind] != 0 && uint32(since[kind]) <= wire
 }
 
 func wireText(own uint32) string { return strconv.FormatUint(uint64(max(own, wireFirst)), 10) }
 
-// agreed returns the wire version to use with the sender of md.
+// agreed returns the protocol version that both this process and the sender of the gRPC metadata md support.
 func agreed(own uint32, md metadata.MD) uint32 {
 	var theirs uint64
 	if v := md.Get(headerWire); len(v) == 1 {

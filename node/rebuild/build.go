@@ -218,8 +218,8 @@ func groupsOf(s *store.State, n int) (all []*store.GroupState, err error) {
 	return all, nil
 }
 
-// load calls the function `one` to load each Raft group that the source has, and then recreates the lost groups as
-// empty groups.
+// load calls the function `one` to load each Raft group for which the backup or the surviving directories have data. It
+// then recreates the other Raft groups, whose data is lost, as empty groups.
 func (r *building) load(groups []*store.GroupState, one func(*store.GroupState) (fsm.Level, error)) error {
 	for _, g := range groups {
 		if !r.from.has(g.ID()) {

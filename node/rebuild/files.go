@@ -14,7 +14,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// filesAtOnce is the number of attachment rows read from one view.
+// filesAtOnce is the number of attachment rows read from one read-only snapshot of a Raft group's state.
 const filesAtOnce = 1000
 
 // lostFilesMax is the maximum number of missing attachments listed in a [Report].

@@ -15,8 +15,9 @@ import (
 // its new group. Each slot is restored from the copy that has the slot's latest rows. That copy may be the state of a
 // Raft group just before the group handed the slot over.
 
-// errMoved aborts the attempt to load each Raft group directly. It means that slots have moved, so the rows must be
-// redistributed: a new cluster spreads the slots evenly over its Raft groups.
+// errMoved aborts the attempt to restore each old Raft group into the new group with the same number. It means that
+// slots (hash ranges of IDs) were moved between the old groups. The rows must then be redistributed, because a new
+// cluster spreads the slots evenly over its Raft groups.
 var errMoved = errors.New("slots have moved")
 
 // holder identifies the state of a Raft group at one point in its log.
@@ -31,10 +32,11 @@ type claim struct {
 	age uint64 // see [fsm.SlotOwnership.Age]; 0 if the group never took part in a move
 }
 
-// claims records the most recent copy of each slot.
+// claims records which old Raft group has the most recent rows of each slot (hash range of IDs).
 type claims [shard.Slots]claim
 
-// add records that the holder `by` has a copy of the given slots, unless a more recent copy is known.
+// add records that `by`, the state of a Raft group at one point in its log, has a copy of the given slots, unless a
+// more recent copy is known.
 func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	for s := range slots.All() {
 		if h.Age() >= c[s].age {
@@ -43,12 +45,12 @@ func (c *claims) add(by holder, h *fsm.SlotOwnership, slots shard.SlotSet) {
 	}
 }
 
-// takes reports whether slot s is restored from the given holder. A Raft group that never took part in a slot move
-// contains only its own slots, so that group's rows are always used.
+// takes reports whether slot s is restored from `from`, the state of a Raft group at one point in its log. A Raft group
+// that never took part in a slot move contains only its own slots, so that group's rows are always used.
 func (c *claims) takes(from holder, s shard.Slot) bool { return c[s].holder == from || c[s].age == 0 }
 
-// released returns the holders that refer to an earlier state of a Raft group: the state just before the group handed
-// slots over to another group.
+// released returns the earlier states of Raft groups from which slots (hash ranges of IDs) must be restored. Each is
+// the state just before a group handed slots over to another group.
 func (c *claims) released() (all []holder) {
 	for _, one := range c {
 		if one.until != 0 && !slices.Contains(all, one.holder) {

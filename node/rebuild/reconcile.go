@@ -48,7 +48,7 @@ func (a *allGroups) close() {
 	}
 }
 
-// at returns the index of a key's Raft group in views and batches.
+// at returns the position of a key's Raft group in the slices `views` and `batches` of [allGroups].
 func at(key []byte) uint32 { return binary.BigEndian.Uint32(key) - 1 }
 
 // Get implements [user.Cluster].

@@ -18,8 +18,8 @@ import (
 const moveBytes = 4 << 20
 
 // regroup moves the rows of the old Raft groups into the new groups that own the rows' slots, and leaves the old groups
-// empty. The rows for conversation heads and read positions store Raft log indexes, which readers compare to detect
-// changes. Every new group therefore starts at the highest index and term of the old groups.
+// empty. The rows for each conversation's latest sequence number and for read positions store Raft log indexes, which
+// readers compare to detect changes. Every new group therefore starts at the highest index and term of the old groups.
 func regroup(ctx context.Context, src Source, newest *claims, old, groups []*store.GroupState, level fsm.Level) error {
 	m := mover{newest: newest, to: groups, spread: shard.Spread(len(groups)), batches: make([]*store.Batch, len(groups)), hasFeeds: true}
 	defer m.close()
@@ -71,7 +71,8 @@ type mover struct {
 	key     []byte
 }
 
-// empty moves all rows out of the old Raft group g, and then drops g. The holder h identifies the state that g is in.
+// empty moves all rows out of the old Raft group g, and then drops g. The argument h identifies the point in the old
+// group's Raft log that the rows of g reflect.
 func (m *mover) empty(ctx context.Context, g *store.GroupState, h holder) error {
 	m.from = h
 	if err := m.move(ctx, g); err != nil {
@@ -145,8 +146,8 @@ func (m *mover) close() {
 	m.pending = 0
 }
 
-// describe writes the rows that describe a new Raft group as a whole. It derives them from the rows that were moved
-// into the group.
+// describe writes the group-wide metadata rows of a new Raft group, which belong to no single conversation or user. It
+// derives these rows from the rows that were moved into the group.
 func describe(w fsm.Writer, group uint32, level fsm.Level, hasFeeds bool) error {
 	if level < fsm.Level2 {
 		return nil

@@ -16,7 +16,7 @@ import (
 
 // loadGroup installs a Raft group's snapshot, replays the log entries that follow the snapshot, and returns the group's
 // resulting feature level. If the function `held` is not nil, loadGroup calls it for each log index at which the group
-// has a slot ownership record.
+// has a record of the slots (hash ranges of IDs) that it owns.
 func loadGroup(ctx context.Context, src Source, state *store.GroupState, held func(index uint64, h *fsm.SlotOwnership) error) (fsm.Level, error) {
 	in, err := state.NewInstall()
 	if err != nil {
@@ -107,7 +107,7 @@ func (r replayer) level() (fsm.Level, error) {
 	return r.machine.Level(b)
 }
 
-// add applies a synthetic command as the next log entry.
+// add applies a command that the restore itself generated, as if the command were the next entry of the Raft log.
 func (r replayer) add(cmd fsm.Command) error {
 	var w fsm.BatchWriter
 	w.Add(chat.Salt{}, fsm.Encode(nil, cmd))

@@ -60,8 +60,9 @@ const (
 	sweepWithin = 5 * time.Second
 )
 
-// Sweep closes the connections that the current trust settings would reject. It ignores certificate expiry: if a
-// certificate has expired during a connection, the remote process has renewed it in the meantime.
+// Sweep closes the connections that the current trust settings (the TLS mode and the trusted CAs) would reject. It
+// ignores certificate expiry: if a certificate has expired during a connection, the remote process has renewed it in
+// the meantime.
 func (k *Keyring) Sweep(ctx context.Context) {
 	r, o := k.ring(), &k.open
 	var stale []connection

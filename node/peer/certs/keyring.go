@@ -55,7 +55,7 @@ func (k *Keyring) Require() {
 	_ = k.change(func(r *ring) error { r.strict = true; return nil }) // fn cannot fail
 }
 
-// Follow applies the trust settings of m, unless the keyring already has a newer map.
+// Follow applies the TLS mode and the trusted CAs of the placement map m, unless the keyring already has a newer map.
 func (k *Keyring) Follow(m *shard.Map) error {
 	return k.change(func(r *ring) error {
 		if r.m != nil && r.m.Epoch > m.Epoch {
@@ -126,8 +126,8 @@ func (k *Keyring) RenewAt() time.Time {
 	return leaf.NotAfter.Add(-leaf.NotAfter.Sub(leaf.NotBefore) / 3)
 }
 
-// issuedBy compares only the issuer name, which is random and therefore unique for each CA. It does not check the
-// signature.
+// issuedBy reports whether the CA certificate `authority` is the issuer of the certificate `leaf`. It compares only the
+// issuer name, which is random and therefore unique for each CA. It does not check the signature.
 func issuedBy(leaf, authority *x509.Certificate) bool {
 	return slices.Equal(leaf.RawIssuer, authority.RawSubject)
 }
