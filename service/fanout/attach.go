@@ -9,7 +9,7 @@ import (
 
 var _ Receiver = (*Hub)(nil)
 
-// attach subscribes a topic to its conversation's leader, unless it is already subscribed there.
+// attach subscribes this node to a conversation's new entries at the conversation's leader, unless this node is already subscribed there.
 func (h *Hub) attach(t *topic) {
 	node, ok := h.deps.Leaders.LeaderOf(t.conv)
 	t.mu.Lock()
@@ -44,7 +44,8 @@ func (h *Hub) attach(t *topic) {
 	}
 }
 
-// attached reads the conversation's latest sequence number once after each subscription to a leader (invariant F3).
+// attached reads the conversation's latest sequence number once after each subscription to a leader of the conversation, so that no entry
+// appended before the subscription is missed (invariant F3).
 func (h *Hub) attached(t *topic, attachment uint64) {
 	t.mu.Lock()
 	outdated := attachment != t.attachment || t.synced >= attachment
@@ -116,8 +117,8 @@ func (h *Hub) Lost(conv chat.ConvID) {
 	signal(h.retry) // retry after a delay, because the new leader may not be known yet
 }
 
-// catchUp reads the entries that the fan-out stream did not deliver. Only one catch-up runs per topic. If catchUp is called while a
-// catch-up is running, the running catch-up repeats once more.
+// catchUp reads the entries that the leader's stream did not deliver to this node. Only one such read runs per conversation. If catchUp is
+// called while a read is running, that read repeats once more.
 func (h *Hub) catchUp(t *topic) {
 	t.mu.Lock()
 	if t.closed || h.ctx.Err() != nil {
@@ -160,7 +161,7 @@ func (h *Hub) runCatchUp(t *topic) {
 	}
 }
 
-// readToHead reads entries up to the conversation's current head. The result timedOut reports whether a read timed out.
+// readToHead reads entries up to the conversation's latest sequence number. The result timedOut reports whether a read timed out.
 func (h *Hub) readToHead(t *topic, at *readSlots) (timedOut bool, err error) {
 	select {
 	case at.tokens <- struct{}{}:

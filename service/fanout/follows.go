@@ -29,14 +29,14 @@ type Follows struct {
 	users map[chat.UserID]map[*func(shard.GroupID)]struct{}
 }
 
-// NewFollows returns the Follows for a node.
+// NewFollows returns the [Follows] for a node, which tracks the subscriptions to users' conversation lists.
 func NewFollows(local *Moves, others func(user chat.UserID, on bool)) *Follows {
 	return &Follows{local: local, others: others, again: make(chan struct{}, 1), users: make(map[chat.UserID]map[*func(shard.GroupID)]struct{})}
 }
 
-// Open subscribes to a user's feed until the returned function `stop` is called. It calls the callback `moved` immediately, and then
-// whenever the feed may have changed in a Raft group. If the callback receives [shard.Meta], the feed may have changed in any group. The
-// callback must not block.
+// Open subscribes to a user's conversation list (feed) until the returned function `stop` is called. It calls the callback `moved`
+// immediately, and then whenever the feed may have changed in a Raft group. If the callback receives [shard.Meta], the feed may have
+// changed in any group. The callback must not block.
 func (f *Follows) Open(user chat.UserID, moved func(shard.GroupID)) (stop func()) {
 	f.mu.Lock()
 	if f.users[user] == nil {
@@ -72,14 +72,14 @@ func (f *Follows) FeedMoved(user chat.UserID, g shard.GroupID) {
 	}
 }
 
-// Users returns the users who are subscribed to their feeds.
+// Users returns the users who are subscribed to their conversation lists (feeds).
 func (f *Follows) Users() []chat.UserID {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Collect(maps.Keys(f.users))
 }
 
-// Renew makes all subscribers refresh their feeds, because a leader may have failed before it reported a change.
+// Renew makes all subscribers refresh their conversation lists (feeds), because a leader may have failed before it reported a change.
 func (f *Follows) Renew() { signal(f.again) }
 
 // Run performs the refreshes that Renew requests, until ctx is canceled.

@@ -55,8 +55,8 @@ type Hub struct {
 }
 
 // readSlots limits the number of concurrent reads. A read from a Raft group without a quorum blocks until it times out, and there may be
-// thousands of such reads. After one timeout, a topic's reads therefore count against a separate limit, so that they delay other topics
-// only briefly.
+// thousands of such reads. After one timeout, a conversation's reads therefore count against a separate limit, so that they delay other
+// conversations only briefly.
 type readSlots struct {
 	tokens chan struct{} // holds one token per running read
 	wait   time.Duration // timeout of one read
@@ -97,7 +97,8 @@ func (h *Hub) Close() {
 }
 
 // Open subscribes to a conversation. Set `live` if the subscriber needs only the latest entries and may skip older ones. The callback
-// `moved` is called, from any goroutine, after the head has advanced. The callback must not block or call methods of the watch.
+// `moved` is called, from any goroutine, after the conversation has received new entries. The callback must not block or call methods of
+// the watch.
 func (h *Hub) Open(conv chat.ConvID, live bool, moved func()) *Watch {
 	if t := h.topic(conv); t != nil {
 		if w := t.open(live, moved); w != nil {
@@ -119,7 +120,7 @@ func (h *Hub) Open(conv chat.ConvID, live bool, moved func()) *Watch {
 	}
 }
 
-// open adds a watcher, unless the topic is closed.
+// open adds a subscriber to the conversation, unless this topic has been closed.
 func (t *topic) open(live bool, moved func()) *Watch {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -158,8 +159,8 @@ func (h *Hub) leave(w *Watch) {
 	}
 }
 
-// reattach subscribes a conversation to its leader again if a client reopened the conversation while its previous topic was being detached.
-// The detach may have removed the new subscription.
+// reattach subscribes a conversation to its leader again if a client reopened the conversation while the previous subscription was being
+// canceled. The cancellation may have removed the new subscription.
 func (h *Hub) reattach(conv chat.ConvID) {
 	if t := h.topic(conv); t != nil {
 		t.mu.Lock()
@@ -206,7 +207,8 @@ func (h *Hub) goUnlessClosed(fn func()) bool {
 	return true
 }
 
-// run reattaches topics when leaders change, and shortly after a topic loses its stream.
+// run subscribes the open conversations to their leaders again when leaders change, and shortly after a conversation loses its stream of
+// new entries.
 func (h *Hub) run() {
 	var retry <-chan time.Time
 	for {

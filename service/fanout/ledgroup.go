@@ -35,7 +35,7 @@ type ledGroup struct {
 	rested int64               // when loading may continue, from mono.Now
 }
 
-// GroupMoves receives the feed events of one Raft group.
+// GroupMoves receives the events of one Raft group that change users' conversation lists (feeds).
 type GroupMoves struct {
 	m *Moves
 	g *ledGroup
@@ -71,8 +71,9 @@ func (m *Moves) readAll(g *ledGroup) {
 	g.unread, g.gained = slices.Collect(maps.Values(m.users)), false
 }
 
-// Gained records that a Raft group has received slots, and with them conversations whose members this node has not loaded. The memberships
-// of all users are loaded again, but only after the current queue is done, because slot moves often come in quick succession.
+// Gained records that slots have moved to a Raft group, and with them conversations whose members this node has not loaded. The memberships
+// of all subscribed users are loaded again. That reload waits for the loads that are already queued, because slot moves often come in quick
+// succession.
 func (m *Moves) Gained(id shard.GroupID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -160,7 +161,7 @@ func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index u
 	return users, g.index
 }
 
-// tell notifies the subscribers whose feeds have changed, once the changes are visible to reads.
+// tell notifies the subscribers whose conversation lists (feeds) have changed, once the changes are visible to reads.
 func (m *Moves) tell(ctx context.Context, g *ledGroup) {
 	users, index := m.take(g, mono.Now())
 	if len(users) == 0 || m.source.WaitApplied(ctx, g.id, index) != nil {
@@ -180,8 +181,8 @@ func (m *Moves) tell(ctx context.Context, g *ledGroup) {
 	}
 }
 
-// read loads the memberships of the next batch of users. It then schedules a notification for them, because changes before the
-// load were not reported.
+// read loads the conversation memberships of the next batch of subscribed users. It then schedules a notification for those users, because
+// changes to their conversation lists were not reported before the load.
 func (m *Moves) read(ctx context.Context, g *ledGroup) {
 	began := mono.Now()
 	m.mu.Lock()

@@ -28,8 +28,8 @@ func (b *Bus) Marked(id chat.ConvID, m reads.Mark) {
 	signal(b.wake)
 }
 
-// marks holds the recently changed read positions of an open conversation, the latest one per member. Sessions read any others
-// from storage.
+// marks holds the read positions that changed recently in an open conversation, the latest one for each member. Sessions load all other
+// read positions from storage.
 type marks struct {
 	wanted map[*Watch]struct{} // the watchers that have asked for read positions
 	begins uint64
@@ -37,7 +37,8 @@ type marks struct {
 	list   []numberedMark
 }
 
-// listedMarksMax exceeds the member count of any conversation that has read receipts.
+// listedMarksMax limits the list of recently changed read positions in one conversation. It is larger than the member count of any
+// conversation that has read receipts.
 const listedMarksMax = 2 * rows.MarkMembersMax
 
 type numberedMark struct {

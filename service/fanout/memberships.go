@@ -9,7 +9,7 @@ import (
 // as members of all conversations (anyConv).
 const membershipsMax = 4_000_000
 
-// anyConv is the conversation index that stands for all conversations.
+// anyConv is a special conversation number. A user recorded with it is treated as a member of every conversation.
 const anyConv = 0
 
 // memberships records which subscribed users are members of which conversations in a Raft group. Users and conversations are

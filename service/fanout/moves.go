@@ -19,8 +19,8 @@ const (
 	keepFollowed = time.Minute // how long to keep a user without subscribers, in case the user reconnects
 )
 
-// Follower is notified that a user's feed may have changed in a Raft group. The group [shard.Meta] stands for any group.
-// FeedMoved must not block.
+// Follower is notified that a user's conversation list (feed) may have changed in a Raft group. The group [shard.Meta] stands for any
+// group. FeedMoved must not block.
 type Follower interface {
 	FeedMoved(user chat.UserID, g shard.GroupID)
 }
@@ -48,7 +48,7 @@ type Moves struct {
 	groups   map[shard.GroupID]*ledGroup
 }
 
-// followed is a user whose feed has subscribers, or had them recently.
+// followed is a user whose conversation list (feed) has subscribers, or had them recently.
 type followed struct {
 	id        chat.UserID
 	number    uint32
@@ -61,12 +61,13 @@ type idleUser struct {
 	since int64
 }
 
-// NewMoves returns the Moves for a node.
+// NewMoves returns the [Moves] for a node, which reports changes to users' conversation lists.
 func NewMoves(s Source) *Moves {
 	return &Moves{source: s, wake: make(chan struct{}, 1), users: make(map[chat.UserID]*followed), groups: make(map[shard.GroupID]*ledGroup)}
 }
 
-// Follow subscribes f to a user's feed. It notifies f once when change tracking has started, and then after each change.
+// Follow subscribes f to a user's conversation list (feed). It notifies f once when change tracking has started, and then after each
+// change.
 func (m *Moves) Follow(user chat.UserID, f Follower) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -87,7 +88,7 @@ func (m *Moves) Follow(user chat.UserID, f Follower) {
 	signal(m.wake)
 }
 
-// Unfollow cancels the subscription of f to a user's feed.
+// Unfollow cancels the subscription of f to a user's conversation list (feed).
 func (m *Moves) Unfollow(user chat.UserID, f Follower) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

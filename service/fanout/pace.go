@@ -7,21 +7,21 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// Notifying a watcher only queues its connection for a writer goroutine, and all other writes wait behind the queued connections. A
-// conversation with many watchers therefore notifies them in batches (slices), with a pause after each slice.
+// Notifying a subscribed session only queues its connection for a writer goroutine, and all other writes wait behind the queued
+// connections. A conversation with many subscribers therefore notifies them in batches (called slices), with a pause after each batch.
 const (
 	slicePerProc = 16 // watchers in one slice, for each CPU core
 	slicesAtOnce = 16 // an audience of up to this many slices is notified without pauses
 	paceFactor   = 8  // one audience may use at most 1/paceFactor of the writers' time
 
-	// Bounds on the estimated time to serve one watcher. The upper bound keeps small audiences from being delayed when the node is slow for
-	// unrelated reasons.
+	// Bounds on the estimated time to serve one subscriber. The upper bound keeps conversations with few subscribers from being delayed
+	// when the node is slow for unrelated reasons.
 	costLeast = 250 * time.Nanosecond
 	costMost  = 12 * time.Microsecond
 )
 
-// pace measures how fast the watchers of an audience are served, which depends on the number of CPU cores, on TLS and on other
-// load. It is guarded by the topic's lock.
+// pace measures how fast new entries are sent to a set of subscribed sessions. The speed depends on the number of CPU cores, on TLS and on
+// other load. A pace is guarded by the lock of the conversation's [topic].
 type pace struct {
 	slice int           // watchers per slice
 	cost  time.Duration // moving average of the elapsed time per watcher
@@ -37,10 +37,10 @@ func newPace(now int64) pace {
 	return pace{slice: slicePerProc * procs, cost: max(write/time.Duration(procs), costLeast), calledAt: now}
 }
 
-// atOnce returns the maximum number of watchers that are notified without a pause.
+// atOnce returns the maximum number of subscribed sessions that are notified without a pause.
 func (p *pace) atOnce() int { return slicesAtOnce * p.slice }
 
-// call records that n watchers are being notified now.
+// call records that n watchers (subscribed sessions) are being notified now.
 func (p *pace) call(n int, now int64) {
 	if p.measures() && p.served < p.called/2 {
 		p.learn(costMost) // the writers have not kept up
@@ -48,21 +48,22 @@ func (p *pace) call(n int, now int64) {
 	p.calledAt, p.called, p.served = now, n, 0
 }
 
-// serve records that a watcher has fetched entries. Only the first half of a slice is timed, because stalled clients fetch late or never.
+// serve records that a notified subscriber has fetched its entries. Only the first half of each batch of subscribers is timed, because
+// stalled clients fetch late or never.
 func (p *pace) serve() {
 	if p.served++; p.measures() && p.served == p.called/2 {
 		p.learn(mono.Since(p.calledAt) / time.Duration(p.served))
 	}
 }
 
-// measures reports whether the last slice is large enough to estimate the cost from.
+// measures reports whether the last batch of notified subscribers was large enough to estimate the time needed per subscriber.
 func (p *pace) measures() bool { return p.called >= slicePerProc }
 
 func (p *pace) learn(cost time.Duration) {
 	p.cost += (min(max(cost, costLeast), costMost) - p.cost) / 8
 }
 
-// nextAt returns when the next slice of an audience of the given size may be notified.
+// nextAt returns when the next batch of subscribers may be notified, given the total number of subscribers.
 func (p *pace) nextAt(watchers int) int64 {
 	if watchers < roundsFrom {
 		return p.calledAt

@@ -8,8 +8,8 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// A conversation with many watchers is delivered in rounds. Each round carries all entries since the previous round, because a delivery to
-// a watcher costs one write regardless of how many entries it contains.
+// In a conversation with many subscribed sessions, new entries are delivered in periodic rounds. Each round carries all entries since the
+// previous round, because a delivery to a session costs one write regardless of how many entries it contains.
 const (
 	roundsFrom = 50          // minimum number of watchers for delivery in rounds
 	roundMax   = time.Second // maximum duration of a round, from its start until the next may start
@@ -18,7 +18,8 @@ const (
 	livePerSec = 20 // entries per second for watchers that may skip entries; also the burst size
 )
 
-// audience is a set of watchers of one conversation that are served in the same way. It is guarded by the topic's lock.
+// audience is a set of sessions subscribed to one conversation (watchers) that receive new entries in the same way. It is guarded by the
+// lock of the conversation's [topic].
 type audience struct {
 	watchers map[*Watch]struct{}
 	moved    []func() // cached callbacks of the watchers; nil if stale; never modified in place
@@ -40,7 +41,7 @@ func newAudience(live bool) *audience {
 	return &audience{watchers: make(map[*Watch]struct{}), live: live, allowed: livePerSec, roundAt: now, pace: newPace(now)}
 }
 
-// functions returns the callbacks to run when the head has advanced. The list is built lazily rather than whenever a watcher
+// functions returns the callbacks to run when the conversation has new entries. The list is built lazily rather than whenever a watcher
 // joins or leaves, because thousands of watchers may do so at the same time.
 func (a *audience) functions() []func() {
 	if a.moved == nil {
@@ -55,7 +56,7 @@ func (a *audience) functions() []func() {
 // behind reports whether any watcher has not yet been notified of the entries up to the sequence number `last`.
 func (a *audience) behind(last chat.Seq) bool { return len(a.uncalled) > 0 || a.told != last }
 
-// dueAt returns when the current round continues or the next one starts.
+// dueAt returns when the current round of deliveries to these subscribers continues, or when the next round starts.
 func (a *audience) dueAt() int64 {
 	at := a.pace.nextAt(a.size)
 	if a.live && len(a.uncalled) == 0 {
@@ -81,11 +82,12 @@ func (a *audience) begin(base, last chat.Seq, now int64) {
 	a.frames = slices.DeleteFunc(a.frames, func(f roundFrame) bool { return f.last <= a.before })
 }
 
-// next returns the callbacks to run now: those of the round's next batch of watchers, or those of all remaining watchers.
+// next returns the notification callbacks to run now. They belong to the next batch of subscribers in this delivery round or, if `all` is
+// set, to all remaining subscribers.
 func (a *audience) next(now int64, all bool) []func() {
 	n := len(a.uncalled)
 	if !all && a.size > a.pace.atOnce() {
-		// Timers fire late on a busy node. The batches of watchers then grow, so that the round still finishes in time.
+		// Timers fire late on a busy node. The batches of subscribers then grow, so that the delivery round still finishes in time.
 		late := int(time.Duration(now-a.roundAt).Seconds()/roundMax.Seconds()*float64(a.size)) - (a.size - n)
 		n = min(n, max(a.pace.slice, late), a.pace.atOnce())
 	}
@@ -97,7 +99,8 @@ func (a *audience) next(now int64, all bool) []func() {
 	return called
 }
 
-// rounds advances the rounds that are due and schedules the next step. It returns the callbacks to run. The caller must hold t.mu.
+// rounds advances the conversation's delivery rounds that are due and schedules the next step. It returns the callbacks to run. The caller
+// must hold t.mu.
 func (t *topic) rounds() (moved []func()) {
 	now := mono.Now()
 	for _, a := range t.audiences {
@@ -151,8 +154,8 @@ func (t *topic) plannedRound() {
 	}
 }
 
-// audience returns one of the topic's two audiences: the live watchers, which may skip entries, or the watchers that receive every entry.
-// The caller must hold t.mu.
+// audience returns one of the conversation's two sets of subscribers. If `live` is true, these are the subscribers that need only the
+// latest entries. Otherwise they are the subscribers that receive every entry. The caller must hold t.mu.
 func (t *topic) audience(live bool) *audience {
 	if !live {
 		return t.audiences[0]
@@ -165,8 +168,8 @@ func (t *topic) audience(live bool) *audience {
 	return t.audiences[1]
 }
 
-// filling reports whether an audience must be notified early. Otherwise entries would drop out of the buffer of recent entries (the tail)
-// before they are delivered, and every watcher would have to read them from storage. The caller must hold t.mu.
+// filling reports whether a set of subscribers must be notified early. Otherwise entries would drop out of the buffer of recent entries
+// (the tail) before they are delivered, and every watcher would have to read them from storage. The caller must hold t.mu.
 func (t *topic) filling(a *audience) bool {
 	return !a.live && t.over(tailFactor/2) && (len(a.uncalled) > 0 || int(t.last-a.told) > len(t.tail)/2)
 }

@@ -62,7 +62,8 @@ type tailEntry struct {
 	edits   chat.Seq      // for an edit, the edited message; otherwise 0
 }
 
-// deliver adds an entry from the fan-out stream. The result missing is true if earlier entries have not arrived.
+// deliver adds an entry that the conversation's leader has streamed to this node. The result `missing` is true if earlier entries have not
+// arrived.
 func (t *topic) deliver(e *chat.Entry) (moved []func(), missing bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -122,8 +123,8 @@ func (t *topic) push(e *chat.Entry) {
 	if e.Type == chat.Edit {
 		entry.edits = e.Target
 	}
-	// A substring match is needed because the edit may change other settings too. The match cannot be triggered by a conversation title,
-	// because quotes inside a title are escaped.
+	// Search for a substring of the JSON, because the edit may change other settings of the conversation too. A conversation title cannot
+	// cause a false match, because quotes inside a title are escaped.
 	entry.closes = e.Type == chat.Edit && e.Target == 1 && (strings.Contains(e.Body.Text, `"open":false`) || e.Body.Text == `{"deleted":true}`)
 	if entry.closes || entry.removed != nil {
 		t.access = e.Seq
@@ -145,8 +146,8 @@ func (t *topic) push(e *chat.Entry) {
 	}
 }
 
-// addRead adds the result of a catch-up read: the entries after the last known one, and the head at the time of the read. The argument
-// `known` is the value of t.known when the read started.
+// addRead adds the result of reading missed entries: the entries after the last known one, and the conversation's latest sequence number at
+// the time of the read. The argument `known` is the value of t.known when the read started.
 func (t *topic) addRead(entries []chat.Entry, head chat.Seq, known bool) (moved []func(), more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

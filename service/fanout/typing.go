@@ -16,8 +16,8 @@ func (b *Bus) Typing(conv chat.ConvID, user chat.UserID) {
 	}
 }
 
-// typingWatchersMax is the maximum number of watchers that a conversation may have and still send typing indicators. Notifying more
-// watchers would cost as much as a delivery round, but would not be paced like one.
+// typingWatchersMax is the maximum number of subscribed sessions that a conversation may have and still send typing indicators. Notifying
+// more sessions would cost as much as delivering a message, but without the pauses that limit the load of message delivery.
 const typingWatchersMax = 500
 
 // Typing implements [TypingReceiver].

@@ -5,7 +5,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// Watch is one session's subscription to a conversation. It implements the session's Tail interface.
+// Watch is one client session's subscription to a conversation. It implements the Tail interface, through which a session reads recent
+// entries.
 type Watch struct {
 	t      *topic
 	a      *audience
@@ -78,9 +79,9 @@ func (w *Watch) Append(dst []byte, after, since chat.Seq, user chat.UserID, byte
 	return dst, last, false, true
 }
 
-// Skip returns the last entry that a live watcher should skip, given that the watcher has received the entries up to the sequence number
-// `after`. The user was a member at the sequence number `since`. The result `ok` is false if only a read from storage can determine whether
-// the user still has access.
+// Skip is for a subscriber that needs only the latest entries. Given that the subscriber has received the entries up to the sequence number
+// `after`, Skip returns the last entry to skip. The user was a member at the sequence number `since`. The result `ok` is false if only a
+// read from storage can determine whether the user still has access.
 func (w *Watch) Skip(after, since chat.Seq) (to chat.Seq, ok bool) {
 	w.t.mu.Lock()
 	defer w.t.mu.Unlock()
@@ -88,7 +89,7 @@ func (w *Watch) Skip(after, since chat.Seq) (to chat.Seq, ok bool) {
 	return to, to == after || w.t.access <= max(after, since)
 }
 
-// skip is like Skip, without the access check. The caller must hold the topic's lock.
+// skip is like [Watch.Skip], but does not check that the user still has access to the conversation. The caller must hold the topic's lock.
 func (w *Watch) skip(after chat.Seq) chat.Seq {
 	if !w.a.live || !w.t.known || after >= w.a.told {
 		return after
@@ -96,7 +97,7 @@ func (w *Watch) skip(after chat.Seq) chat.Seq {
 	return min(max(after, w.a.skipped, w.t.base), w.a.told)
 }
 
-// framesKept is the number of shared frames that an audience caches for slow watchers.
+// framesKept is the number of encoded frames that are cached for a set of subscribers, so that slow subscribers can still share them.
 const framesKept = 8
 
 // roundFrame is an encoded frame shared by all watchers that have received the entries up to the sequence number `after`.
@@ -108,7 +109,7 @@ type roundFrame struct {
 
 // Frame returns an encoded frame of up to about bytesMax bytes with the entries that follow the sequence number `after`. All watchers at
 // the same position share the frame. The result `more` reports whether further entries follow `last`, the final entry in the frame. Frame
-// returns nil if the audience is small or a member may have been removed.
+// returns nil if the conversation has few subscribers, or if a member may have been removed.
 func (w *Watch) Frame(after, since chat.Seq, bytesMax int) (text []byte, last chat.Seq, more bool) {
 	t, a := w.t, w.a
 	t.mu.Lock()

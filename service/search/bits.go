@@ -77,7 +77,8 @@ func (r *bitReader) unary() (n int) {
 	return n
 }
 
-// gammaBits limits the size of a number that gamma reads. The positions in a block need no more bits.
+// gammaBits limits the bit length of a number that is read in Elias gamma code. This length is enough for every word position in an index
+// block.
 const gammaBits = entryBits + placeBits
 
 func (r *bitReader) gamma() int {

@@ -20,8 +20,8 @@ const (
 	tailEntries  = blockEntries / 4
 )
 
-// A block or tail that has more postings than this limit is not indexed, and searches always read its messages. Only very long texts reach
-// the limit.
+// If a range of entries that is indexed as one unit has more word occurrences (postings) than this limit, the range is not indexed, and
+// searches always read its messages. Only very long messages reach the limit.
 const (
 	postingsMax     = 1 << 20
 	tailPostingsMax = 32 << 10
@@ -38,7 +38,8 @@ type update struct {
 	idle     bool // there was nothing to write
 }
 
-// change runs fn with a view and a batch, and commits the batch together with the new indexing progress.
+// change runs fn with a read view and a write batch for the index. It then commits the batch together with the conversation's new indexing
+// progress.
 func (u *update) change(ctx context.Context, s *store.GroupState, fn func() error) error {
 	return u.work(ctx, u.group, func(v View) error {
 		if err := checkShown(v, u.group, u.place); err != nil {
@@ -57,8 +58,8 @@ func (u *update) change(ctx context.Context, s *store.GroupState, fn func() erro
 	})
 }
 
-// forget rewrites the oldest blocks if message retention has removed texts from those blocks. The result `more` reports whether further
-// blocks may need to be rewritten.
+// forget rewrites a conversation's oldest index blocks if the retention policy has deleted messages that those blocks cover. The result
+// `more` reports whether further blocks may need to be rewritten.
 func (u *update) forget() (more bool, err error) {
 	in := rows.Interval{From: u.first, To: min(u.seen, u.first+partEntries)}
 	last, err := reads.FirstText(u.view, uint32(u.group), u.place, in)
@@ -145,8 +146,8 @@ func (u *update) writeOlder() error {
 	return nil
 }
 
-// rewriteBlock replaces a block whose messages have changed. The old postings may come from deleted text, so they are purged from disk,
-// together with the tail rows that held the block's entries before the block was full.
+// rewriteBlock replaces the index rows for a block of entries whose messages have changed. The old rows may contain words from deleted
+// text, so they are purged from disk. So are the temporary (tail) rows that indexed the same entries before the block was full.
 func (u *update) rewriteBlock(block uint64) error {
 	u.batch.Erase(partKey(u.group, u.place, 0, block), partKey(u.group, u.place, partCount, block), time.Now().UnixMilli())
 	for part := range byte(partCount) {
@@ -191,8 +192,8 @@ func (u *update) collect(in rows.Interval) error {
 	})
 }
 
-// dropTail deletes the tail row, which indexes the entries after the sequence number `high`. If the row indexed deleted text, the row is
-// also purged from disk.
+// dropTail deletes the index row for a conversation's most recent entries (the tail row), which covers the entries after the sequence
+// number `high`. If the row indexed deleted text, the row is also purged from disk.
 func (u *update) dropTail(high chat.Seq, erased bool) error {
 	key := tailKey(u.group, u.place, high)
 	if erased {
@@ -201,7 +202,8 @@ func (u *update) dropTail(high chat.Seq, erased bool) error {
 	return u.batch.Delete(key)
 }
 
-// writeTail adds the entries starting at the sequence number `from` to the tail row, which indexes the entries that are not in a block yet.
+// writeTail adds the entries starting at the sequence number `from` to the conversation's tail row. That row indexes the most recent
+// entries until they are moved into an index block.
 func (u *update) writeTail(from chat.Seq) error {
 	key := tailKey(u.group, u.place, u.high)
 	if from > u.seen {

@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// ReadKind is the read kind that identifies search requests. See [fsm.ReadHeader].
+// ReadKind is the request type number that identifies a search among the read requests to a Raft group. See [fsm.ReadHeader].
 const ReadKind = 13
 
 // The wire format version that each kind of read requires. A new field raises the version only for the requests that use that field.
@@ -46,7 +46,8 @@ func (p Place) Compare(q Place) int {
 	return cmp.Or(cmp.Compare(q.TimeMS, p.TimeMS), cmp.Compare(p.Conv, q.Conv), cmp.Compare(q.Seq, p.Seq))
 }
 
-// Found is a Raft group's response to a query: all of its hits up to some position.
+// Found is a Raft group's response to a search query. It contains all of the group's matching messages up to some position in the result
+// order.
 type Found struct {
 	Hits []chat.Hit
 	Next Place // cursor for the next page; zero if there are no more hits
@@ -115,7 +116,7 @@ type TimeQuery struct {
 	TimeMS int64
 }
 
-// timeOption is the value of the first header option that identifies a [TimeQuery].
+// timeOption marks a search request as a [TimeQuery]. It is sent as the first option in the request's header.
 const timeOption = 1
 
 // Request encodes the query as a read request.

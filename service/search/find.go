@@ -118,7 +118,7 @@ type walk struct {
 
 func (w *walk) place() Place { return Place{w.timeMS, w.conv, w.next} }
 
-// walks is a heap of walks, ordered by their next position in the results.
+// walks is a heap of the conversations that are being searched. The conversation whose next hit could come first in the results is on top.
 type walks []*walk
 
 func (w walks) Len() int           { return len(w) }
@@ -154,8 +154,8 @@ func (s *searching) begin() error {
 	return nil
 }
 
-// admit starts searching the waiting conversations, until no remaining conversation can have a more recent message than the walk at the top
-// of the heap.
+// admit starts searching further conversations. It stops when none of the conversations that are still unsearched can have a more recent
+// message than the most recent one left in the conversations already being searched.
 func (s *searching) admit() {
 	for ; len(s.waiting) > 0; s.waiting = s.waiting[1:] {
 		c := s.waiting[0]
@@ -171,7 +171,7 @@ func (s *searching) admit() {
 	}
 }
 
-// begun opens one of the listed conversations.
+// begun starts the search in one of the conversations that [searching.begin] listed.
 func (s *searching) begun(w *walk) error {
 	err := s.openTexts(w)
 	if chat.CodeOf(err) == chat.NotFound { // the conversation is being deleted
@@ -219,8 +219,8 @@ func (s *searching) openTexts(w *walk) error {
 	return nil
 }
 
-// step advances the search of one conversation by some index blocks or some messages. The conversation is opened only when the index yields
-// a candidate or does not cover the entries.
+// step advances the search of one conversation by some index blocks or some messages. The conversation is opened only when the index finds
+// a message that may match, or when the index does not cover the entries.
 func (s *searching) step(w *walk) error {
 	if w.later {
 		return s.begun(w)
@@ -240,8 +240,7 @@ func (s *searching) step(w *walk) error {
 	case w.texts == nil:
 		return s.begun(w)
 	}
-	// Start with a small read. Only the first of these messages may be needed, because other conversations may have more recent hits than
-	// the rest.
+	// Read only a few messages at first. Perhaps only the most recent one is needed, because the next hits may be in other conversations.
 	w.part = min(max(2*w.part, partLeast), blockEntries)
 	if indexed {
 		w.next = w.found[0]
@@ -254,11 +253,12 @@ func (s *searching) step(w *walk) error {
 	return s.read(w, from+1)
 }
 
-// nearEntries is the largest gap, in entries, between two candidates that are read in one scan. Reading across such a gap is faster than
-// another seek.
+// nearEntries is the largest gap, in entries, between two possibly matching messages that are read from storage in one scan. Reading across
+// such a gap is faster than another seek.
 const nearEntries = 8
 
-// run returns the oldest candidate that is read in the same scan as the most recent candidate.
+// run returns the sequence number at which the next storage scan ends. The scan starts at the most recent message that may match, and also
+// covers older possible matches that are close together.
 func (w *walk) run() (from chat.Seq) {
 	from = w.found[0]
 	for _, seq := range w.found[1:] {
@@ -270,7 +270,7 @@ func (w *walk) run() (from chat.Seq) {
 	return from
 }
 
-// pass skips the index blocks that were examined and had no further candidates.
+// pass advances the search of a conversation past the index blocks that were examined and contain no further possible matches.
 func (s *searching) pass(w *walk) error {
 	if w.next = w.looked; w.next == 0 {
 		return nil
@@ -281,7 +281,7 @@ func (s *searching) pass(w *walk) error {
 	return err
 }
 
-// read compares messages with the query, starting at w.next and going back to the sequence number `from`.
+// read compares messages with the query, starting at the sequence number w.next and going back to the sequence number `from`.
 func (s *searching) read(w *walk, from chat.Seq) error {
 	hits := 0
 	s.messages -= int(w.next-from) + 1 + openCost
@@ -326,7 +326,7 @@ func (s *searching) enough() bool {
 	return n >= s.query.Limit
 }
 
-// result returns the hits that are certain: those before the first position that has not been searched.
+// result returns the hits whose order is final: those that come before every message that has not been searched yet.
 func (s *searching) result() (f Found) {
 	slices.SortFunc(s.hits, func(a, b chat.Hit) int { return PlaceOf(&a).Compare(PlaceOf(&b)) })
 	f.Hits = s.hits

@@ -11,7 +11,7 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// Limits on the work that is done with one view of a Raft group.
+// Limits on how much the indexer does with one read snapshot of a Raft group's state.
 const (
 	movedMax    = 256              // conversations
 	partEntries = 4 * blockEntries // entries of one conversation
@@ -55,7 +55,7 @@ func (x *Index) Follow(ctx context.Context, g shard.GroupID) (more bool, err err
 	return x.older(ctx, g, s)
 }
 
-// newer indexes the changes since the previous pass.
+// newer indexes the changes to a Raft group's conversations since the previous indexing pass.
 func (x *Index) newer(ctx context.Context, g shard.GroupID, s *store.GroupState) error {
 	after, _ := s.Applied()
 	var index uint64
@@ -159,7 +159,8 @@ func (x *Index) older(ctx context.Context, g shard.GroupID, s *store.GroupState)
 	return more, err
 }
 
-// unfinished lists the conversations whose history is not fully indexed, starting after the given key prefix.
+// unfinished lists the conversations whose history is not fully indexed. The list starts after the conversation with the key prefix
+// `behind`.
 func unfinished(s *store.GroupState, g shard.GroupID, behind reads.Place) (list []reads.Place, more bool, err error) {
 	v, err := s.View()
 	if err != nil {

@@ -91,7 +91,7 @@ func (x *Index) open() {
 	}
 }
 
-// failed is called for the first failed write. The existing index remains readable.
+// failed is called when a write to the search index fails for the first time. The existing index remains readable.
 func (x *Index) failed(err error) {
 	x.stuck.Store(true)
 	x.Logger.Error("cannot write to the search index; indexing is stopped until the node restarts", "dir", x.Dir, "err", err)
@@ -194,7 +194,7 @@ func (x *Index) renew() {
 	x.open()
 }
 
-// note reports whether a step succeeded, and logs the error if it did not.
+// note reports whether an indexing step for a Raft group succeeded, and logs the error if it did not.
 func (x *Index) note(g shard.GroupID, err error) bool {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err == nil

@@ -56,8 +56,8 @@ func (x *Index) lookup(g shard.GroupID) (*lookup, func()) {
 	return nil, func() {}
 }
 
-// enter determines which entries of a conversation are indexed, and which blocks have changed since they were indexed. If the index lags
-// too far behind, the index is not used for the conversation.
+// enter prepares the index lookup for one conversation. It determines which entries are indexed, and which index blocks cover messages that
+// have changed since. If the index lags too far behind, the index is not used for the conversation.
 func (l *lookup) enter(s *searching, w *walk) error {
 	w.entered = true
 	if l == nil {
@@ -88,7 +88,8 @@ const (
 	windowMax   = 128
 )
 
-// look finds the candidates in the next window of blocks, from w.next downwards.
+// look uses the index to find the messages that may match the query. It examines the next few index blocks, going back from the sequence
+// number w.next.
 func (l *lookup) look(s *searching, w *walk) error {
 	last := blockOf(w.next)
 	first := max(last+1, s.window) - s.window
@@ -128,7 +129,8 @@ func (l *lookup) look(s *searching, w *walk) error {
 	return nil
 }
 
-// readTail loads a conversation's tail row, which indexes its most recent entries, if that row belongs to the last block of the window.
+// readTail loads the index row for a conversation's most recent entries (the tail row), if that row belongs to block `last`, the newest
+// block being examined.
 func (l *lookup) readTail(w *walk, last uint64) (err error) {
 	l.hasTail = false
 	if w.high < w.seen && blockOf(w.high+1) == last {
@@ -138,7 +140,8 @@ func (l *lookup) readTail(w *walk, last uint64) (err error) {
 	return err
 }
 
-// find fills l.blocks with the messages that may match all clauses. It evaluates the most selective clauses and terms first.
+// find fills l.blocks with the messages that, according to the index, may match every part (clause) of the query. It evaluates the most
+// selective clauses and words first.
 func (l *lookup) find(s *searching, p reads.Place, first, last uint64) error {
 	n := int(last - first + 1)
 	l.blocks = slices.Grow(l.blocks[:0], n)[:n]
@@ -193,12 +196,13 @@ func (l *lookup) findTerm(p reads.Place, first, last uint64, c *clause, i int) e
 	return err
 }
 
-// wants reports whether term i of a clause can still affect the block's result.
+// wants reports whether looking up term i of the query clause c can still change which messages of this index block may match.
 func (b *blockPlaces) wants(c *clause, i int) bool {
 	return b.may != [len(b.may)]uint64{} && (c.any || b.terms == i)
 }
 
-// join merges the positions of a clause's term i into the block's result, and clears the scratch space `at`.
+// join merges the word positions found for term i of the query clause c into this index block's result. It then clears the buffer `at`,
+// which held those positions.
 func (b *blockPlaces) join(at *places, c *clause, i int) {
 	if b.terms == 0 {
 		for k := range b.places {
@@ -218,7 +222,7 @@ func (b *blockPlaces) join(at *places, c *clause, i int) {
 	clear(at[:])
 }
 
-// narrow drops the candidates that do not satisfy a clause, and reports whether any remain.
+// narrow drops the possibly matching messages that do not satisfy the query clause c, and reports whether any messages remain.
 func (l *lookup) narrow(c *clause) (left bool) {
 	for i := range l.blocks {
 		b := &l.blocks[i]

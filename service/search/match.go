@@ -36,7 +36,7 @@ func (s *sought) fits(w *word) bool {
 // initial reports whether s is a single-letter prefix. The index cannot look those up.
 func (s *sought) initial() bool { return s.prefix && utf8.RuneCount(s.letters) == 1 }
 
-// signsBehind returns the trailing + and # symbols that turn a word into a different word.
+// signsBehind returns the + and # symbols that directly follow a word and make it a different word, as in C++ and C#.
 func signsBehind(text []byte, at int) string {
 	end := at
 	for end < len(text) && (text[end] == '+' || text[end] == '#') {
@@ -55,7 +55,7 @@ type clause struct {
 	found int      // number of messages that matched so far
 }
 
-// placed is a term of a clause.
+// placed is an index term (a numeric word code) that is part of a query clause.
 type placed struct {
 	termRange
 	place int // position in the phrase
@@ -109,8 +109,8 @@ func (m *matcher) addPhrase(text []byte, unfinished bool) {
 	}
 }
 
-// addClauses builds the index clauses for the phrases. A single letter counts as a prefix only if the query also has a longer word, because
-// the longer word limits the number of messages to read.
+// addClauses converts the query's phrases to conditions (clauses) that the index can evaluate. A single letter counts as a prefix only if
+// the query also has a longer word, because the longer word limits the number of messages to read.
 func (m *matcher) addClauses() {
 	longer := slices.ContainsFunc(slices.Concat(m.phrases...), func(s sought) bool { return !s.initial() })
 	for _, phrase := range m.phrases {

@@ -7,7 +7,8 @@ import (
 	"github.com/chatnode/chatnode/shard"
 )
 
-// readMentionsMax limits the mention rows that one request reads, including those skipped because the user may no longer see them.
+// readMentionsMax limits how many stored mentions of a user one request reads. Mentions that are skipped because the user may no longer see
+// the message count toward the limit.
 const readMentionsMax = 1000
 
 // findMentions returns the most recent messages that mention the user and that the user may read.

@@ -28,7 +28,7 @@ type pace struct {
 	own    time.Duration // the indexer's work time since the sample
 }
 
-// pause is called after each unit of work, and sleeps long enough to keep the indexer within its share.
+// pause is called after each unit of work, and sleeps long enough to keep the indexer within its permitted share of CPU time.
 func (p *pace) pause(ctx context.Context, worked time.Duration) error {
 	p.worked += worked
 	p.own += worked
@@ -51,8 +51,8 @@ func (p *pace) pause(ctx context.Context, worked time.Duration) error {
 	return nil
 }
 
-// partsOf returns the divisor for the indexer's share of time, given the elapsed time, the process's CPU time, and the indexer's
-// part of that CPU time.
+// partsOf returns n such that the indexer may run for 1/n of the time. It computes n from the elapsed time, the CPU time that the whole
+// process used, and the CPU time that the indexer itself used.
 func partsOf(elapsed, used, own time.Duration) int {
 	others := used - own*7/5 // compaction and garbage collection add to the indexer's cost
 	return min(max(int(10*busyParts*others/elapsed), idleParts), busyParts)

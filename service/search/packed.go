@@ -5,7 +5,7 @@ import (
 	"math/bits"
 )
 
-// A row holds sorted postings in a bit-packed encoding:
+// An index row holds sorted postings (occurrences of words in messages) in a bit-packed encoding:
 //
 //	row   = size of terms in bytes, uvarint ‖ terms ‖ highs
 //	terms = for each term: digits shared with the previous term, unary ‖ number of further digits minus one, unary ‖
@@ -16,19 +16,20 @@ import (
 // a word position in it, and a gap is the number of slots between two postings. The gaps use Rice coding, split into two streams
 // so that the postings of other words can be skipped without decoding them. An empty row matches every word.
 
-// scope is the prefix that all terms of a row share, and that the row therefore omits.
+// scope describes the leading bits that all terms (numeric word codes) in an index row have in common. The row does not store those bits.
 type scope struct {
 	first term // the smallest term with that prefix
 	bits  int
 }
 
-// tailScope is the scope of a tail row, which indexes a conversation's most recent entries. The scope is empty, because a tail row has
-// terms from all partitions.
+// tailScope is the common term prefix (scope) of the index row for a conversation's most recent entries. The prefix is empty, because that
+// row can contain any term.
 var tailScope scope
 
 func partScope(part byte) scope { return scope{term(part) << (termBits - partBits), partBits} }
 
-// digitAt returns the index of the digit that contains a term's bit, counted from the most significant bit.
+// digitAt returns the number of the bit field (digit) of an index term that contains the given bit. Bits are counted from the most
+// significant one.
 func digitAt(bit int) (digit int) {
 	for digitEnds[digit+1] <= bit {
 		digit++
@@ -36,9 +37,10 @@ func digitAt(bit int) (digit int) {
 	return digit
 }
 
-// slotBits returns the number of position bits per slot, and the number of low bits per gap, for a term with `count` postings. A word that
-// occurs once in a block needs no position, because it yields only one candidate. A tail row keeps the position anyway, because more
-// entries will be added to that row.
+// slotBits returns two bit widths for encoding a term that occurs `count` times in an index row: the width of a word's position in its
+// message, and the number of low bits of the gap between two occurrences. A word that occurs once in a block needs no position, because
+// only one message has to be read. The row for the most recent entries keeps the position anyway, because more entries will be added to
+// that row.
 func (in scope) slotBits(t term, count int) (place, low int) {
 	if count > 1 || t&aloneBit != 0 || in == tailScope {
 		place = t.placeBits()
@@ -130,12 +132,13 @@ func (u *unpacker) postings(fn func(entry, place int)) {
 	}
 }
 
-// likeFirst returns a bitmap of the positions that the current term's postings cannot distinguish from position 0.
+// likeFirst returns a bitmap of the word positions that are stored in the same way as position 0 for the current term. Different positions
+// can look the same because the index stores only their low bits.
 func (u *unpacker) likeFirst() uint32 {
 	return [placeBits + 1]uint32{0xffffffff, 0x55555555, 0x11111111, 0x01010101, 0x00010001, 1}[u.placeBits]
 }
 
-// appendTail decodes a tail row and appends its postings to dst.
+// appendTail decodes the index row for a conversation's most recent entries (the tail row), and appends the row's postings to dst.
 func appendTail(dst []posting, tail []byte) []posting {
 	for u := unpack(tail, tailScope); u.next(); {
 		u.postings(func(entry, place int) { dst = append(dst, postingOf(u.term, entry, place)) })

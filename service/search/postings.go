@@ -51,7 +51,7 @@ func sorted(postings []posting) []posting {
 	return slices.Compact(postings)
 }
 
-// eachPart sorts postings and calls fn for each partition.
+// eachPart sorts postings, groups them by the first bits of their terms, and calls fn for each group (partition).
 func eachPart(postings []posting, fn func(part byte, postings []posting) error) error {
 	for postings = sorted(postings); len(postings) > 0; {
 		part := postings[0].term().part()
@@ -70,7 +70,7 @@ func eachPart(postings []posting, fn func(part byte, postings []posting) error) 
 // places holds, for each message of a block, a bitmap of the word positions (modulo 32) at which a term may occur.
 type places [blockEntries]uint32
 
-// read adds the positions at which a row has any term in the range, and reports whether it found one.
+// read adds to p the word positions that an index row records for any term in the range `want`. It reports whether the row has such a term.
 func (p *places) read(row []byte, in scope, want termRange) (found bool) {
 	if len(row) == 0 {
 		for i := range p {
@@ -95,7 +95,8 @@ func (p *places) add(other *places) {
 	}
 }
 
-// follow keeps only the positions that precede a position in `next` by exactly the given number of words.
+// follow is a step of phrase matching. It keeps a word position in p only if `next` has a position exactly `by` words later in the same
+// message.
 func (p *places) follow(next *places, by int) {
 	for i := range p {
 		p[i] &= bits.RotateLeft32(next[i], -by)

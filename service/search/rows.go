@@ -17,8 +17,9 @@ import (
 //	AreaConv ‖ conversation key prefix ‖ part ‖ block u64   postings
 //	AreaConv ‖ conversation key prefix ‖ 32 ‖ block u64     the tail: postings of all partitions
 
-// format is the version of the row format. It is stored in the field that otherwise holds a group's Raft term. An index with another
-// version is dropped and rebuilt, so also increase the version whenever the tokenization changes.
+// format is the version of the index's row format. The index is kept in the same kind of store as a Raft group, and saves this version in
+// the store's field for the Raft term. An index with another version is dropped and rebuilt, so also increase the version whenever the
+// tokenization changes.
 const format = 6
 
 // current reports whether a Raft group's index has the current format.
@@ -36,7 +37,8 @@ func partKey(g shard.GroupID, p reads.Place, part byte, block uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(key, part), block)
 }
 
-// tailKey returns the key of the tail row, which indexes the entries after the sequence number `high`.
+// tailKey returns the key of the index row for a conversation's most recent entries (the tail row). That row covers the entries after the
+// sequence number `high`.
 func tailKey(g shard.GroupID, p reads.Place, high chat.Seq) []byte {
 	return partKey(g, p, partCount, blockOf(high+1))
 }
@@ -60,7 +62,7 @@ type standing struct {
 	first chat.Seq // the first indexed entry that has text; 0 if there is none
 }
 
-// rangeOf returns the indexed entries of a block.
+// rangeOf returns the range of sequence numbers that the given index block currently covers.
 func (st *standing) rangeOf(block uint64) rows.Interval {
 	from := chat.Seq(block * blockEntries)
 	return rows.Interval{From: from + 1, To: min(from+blockEntries, st.high)}

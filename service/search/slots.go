@@ -12,8 +12,8 @@ import (
 	"github.com/chatnode/chatnode/shard/store"
 )
 
-// A slot that moves into a Raft group needs no special handling. The head rows of the slot's conversations get a new log index, so the
-// indexer finds those conversations as if they were new.
+// The indexer needs no special handling for a slot that moves into a Raft group. The move gives the latest-state (head) row of each
+// conversation in the slot a new Raft log index, so the indexer finds those conversations as if they were new.
 
 // forgetMax is the maximum number of index rows that one batch deletes.
 const forgetMax = 4096
@@ -60,7 +60,7 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 			left.Add(slot)
 		}
 	}
-	// Delete the progress rows first. If a crash leaves postings without a progress row, those postings are never read.
+	// Delete the rows that record indexing progress first. If a crash then leaves some index data behind, that data is never read.
 	for _, area := range [...]byte{fsm.AreaFeed, fsm.AreaConv} {
 		for first, last := range left.Runs() {
 			if err := erase(s, slotKey(g, area, first), slotKey(g, area, last+1)); err != nil {
@@ -72,13 +72,15 @@ func (x *Index) forgetLeft(g shard.GroupID, s *store.GroupState) error {
 	return nil
 }
 
-// holding is a Raft group's visible slots and its move ID. The ID detects a slot that moved in and out again between two indexing passes.
+// holding records which slots (hash ranges of IDs) a Raft group serves, and the ID of the group's slot move. The move ID reveals a slot
+// that moved into the group and out again between two indexing passes.
 type holding struct {
 	shown shard.SlotSet
 	move  uint64
 }
 
-// slotKey returns the first key of a slot in an area. For [shard.Slots], it returns the first key of the next area.
+// slotKey returns the first storage key of a slot within an area, which is the key range for one kind of row. If `slot` is [shard.Slots],
+// one past the last slot, it returns the first key of the next area.
 func slotKey(g shard.GroupID, area byte, slot shard.Slot) []byte {
 	if slot == shard.Slots {
 		return fsm.AppendPrefix(nil, uint32(g), area+1)

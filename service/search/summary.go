@@ -14,9 +14,9 @@ const (
 	summarizeBytesMax = 384 << 10        // bytes of postings that one request may turn into summaries
 )
 
-// summary lists the terms of a short conversation. With thousands of conversations, index lookups dominate the search time, and in-memory
-// summaries rule out nearly all of those conversations. A summary covers only the entries up to the sequence number `seen`, so it can be
-// outdated but never wrong.
+// summary is an in-memory list of the index terms (numeric word codes) in a short conversation. With thousands of conversations, index
+// lookups dominate the search time, and summaries rule out nearly all of those conversations without a lookup. A summary covers only the
+// entries up to the sequence number `seen`, so it can be outdated but never wrong.
 type summary struct {
 	seen  chat.Seq
 	terms []uint32 // the terms' upper 32 bits, sorted; nil matches every word
@@ -26,7 +26,7 @@ func (m summary) Bytes() int { return 96 + 4*len(m.terms) }
 
 func (t term) upper() uint32 { return uint32(t >> (termBits - 32)) }
 
-// lacks reports whether the summary proves that no message satisfies a clause.
+// lacks reports whether the summary of a conversation's words proves that no message satisfies the query clause c.
 func (m summary) lacks(c *clause) bool {
 	found := 0
 	for _, t := range c.terms {
@@ -37,7 +37,7 @@ func (m summary) lacks(c *clause) bool {
 	return found < len(c.terms) && (!c.any || found == 0)
 }
 
-// rulesOut reports whether a conversation is certain to have no hit.
+// rulesOut reports whether it is certain that no message in a conversation matches the query.
 func (l *lookup) rulesOut(clauses []*clause, c *reads.Listed) bool {
 	if l == nil || c.Head > summaryEntriesMax {
 		return false
@@ -55,7 +55,7 @@ func (l *lookup) rulesOut(clauses []*clause, c *reads.Listed) bool {
 	return m.seen >= c.Head && m.terms != nil && slices.ContainsFunc(clauses, m.lacks)
 }
 
-// summarize builds a conversation's summary from its postings, if the conversation is fully indexed.
+// summarize builds the in-memory list of a conversation's indexed words from the index rows, if the conversation is fully indexed.
 func (l *lookup) summarize(c *reads.Listed) (summary, error) {
 	st, err := standingOf(l.view, l.group, c.At)
 	if err != nil || st.low > 0 || st.seen < c.Head || st.seen > summaryEntriesMax {
@@ -70,8 +70,8 @@ func (l *lookup) summarize(c *reads.Listed) (summary, error) {
 	return m, nil
 }
 
-// termsOf returns the upper bits of a conversation's terms. The result `known` is false if the conversation's texts are too long to
-// summarize.
+// termsOf returns the upper bits of the index terms (numeric word codes) that occur in a conversation. The result `known` is false if the
+// conversation's messages are too long to be summarized in this way.
 func (l *lookup) termsOf(p reads.Place, st standing) (terms []uint32, known bool, err error) {
 	end := l.summarized + summarizeBytesMax
 	tail, hasTail, err := readTail(l.view, tailKey(l.group, p, st.high))

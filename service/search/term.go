@@ -15,9 +15,9 @@ import (
 //
 //	hash of letters 1 and 2 ‖ whether letter 1 is a word by itself ‖ letters 3, 4, 5, 6 ‖ hash of a longer word
 //
-// Each of these parts, except the second, starts a bit field called a digit. A shorter word has zeros in its missing digits,
-// which take no space in a row. A single character that is a word by itself has a hash instead of letters 3 and 4, because there
-// are thousands of such characters.
+// Each part of the layout above, except the second, starts a bit field, which this package calls a digit. A short word has zeros in the
+// fields for its missing letters, and those fields take no space in an index row. A single character that is a word by itself, as in
+// Chinese, has a hash instead of letters 3 and 4, because there are thousands of such characters.
 type term uint64
 
 const (
@@ -28,14 +28,14 @@ const (
 	hashBits      = 4
 )
 
-// digitEnds holds the bit offset of each digit in a term, followed by the total size. Five bits distinguish all letters of most
-// alphabets, and four bits all decimal digits.
+// digitEnds holds the offset of each bit field (digit) in an index term, followed by the term's total size in bits. A field of five bits
+// distinguishes all letters of most alphabets, and a field of four bits distinguishes the numerals 0 to 9.
 var digitEnds = [...]int{0, headBits, 20, 25, 29, termBits - hashBits, termBits}
 
-// spelled is the number of letters that a term encodes.
+// spelled is the number of leading letters of a word that its index term (numeric word code) encodes.
 const spelled = 6
 
-// placeBits returns the number of position bits in the term's postings.
+// placeBits returns how many bits the index uses to store a word's position within a message, for this term.
 func (t term) placeBits() int {
 	if t&aloneBit != 0 {
 		return placeBits
@@ -48,7 +48,7 @@ type termRange struct{ first, last term }
 
 func only(t term) termRange { return termRange{t, t} }
 
-// termOf returns the term for the normalized letters of a word.
+// termOf returns the index term (the numeric word code) for the normalized letters of a word.
 func termOf(letters []byte) term {
 	t, _, rest := spell(letters)
 	switch {
@@ -60,22 +60,23 @@ func termOf(letters []byte) term {
 	return t
 }
 
-// hashed returns a term whose first three digits are a hash of b.
+// hashed returns an index term whose first three bit fields hold a hash of b.
 func hashed(b []byte) term {
 	return term(xxhash.Sum64(b)) >> (64 - digitEnds[3]) << (termBits - digitEnds[3])
 }
 
-// digitOf maps v to a nonzero digit of the given width.
+// digitOf maps v to a nonzero value that fits in a bit field of the given width.
 func digitOf(v uint64, bits int) term { return term(v%(1<<bits-1) + 1) }
 
-// termsBeginning returns the range of terms for all words with a prefix of two or more letters.
+// termsBeginning returns the range of index terms (numeric word codes) for all words that begin with the given prefix. The prefix must have
+// two or more letters.
 func termsBeginning(letters []byte) termRange {
 	t, free, _ := spell(letters)
 	return termRange{t, t | (1<<free - 1)}
 }
 
-// spell sets the bits of a term that the word's first letters determine. It also returns the number of unset low bits, and the
-// letters that did not fit.
+// spell encodes the first letters of a word into the high bits of an index term. It also returns the number of low bits that remain unset,
+// and the letters that did not fit.
 func spell(letters []byte) (t term, free int, rest []byte) {
 	take := func() uint64 {
 		r, size := utf8.DecodeRune(letters)
@@ -97,7 +98,7 @@ func spell(letters []byte) (t term, free int, rest []byte) {
 	return t, free, letters
 }
 
-// piecesMax is the maximum number of terms per word.
+// piecesMax is the maximum number of pieces into which a long word is split for indexing.
 const piecesMax = 3
 
 // pieces yields the parts of a word that are indexed. IDs and numbers often differ only near their end. For a word that contains

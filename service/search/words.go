@@ -95,7 +95,7 @@ func ignored(r rune) bool {
 	return false
 }
 
-// alone reports whether r is a word by itself.
+// alone reports whether the character r counts as a whole word by itself, as Chinese characters and emoji do.
 func alone(r rune) bool {
 	switch {
 	case r < 0x0e00:
