@@ -7,9 +7,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// Fingerprint returns a hash of all rows of a conversation group, and verifies each row's checksum. The hash excludes
-// the group ID. Replicas at the same Raft log index have the same fingerprint, because the rows depend only on the log
-// (F1).
+// Fingerprint returns a hash of all rows of a Raft group that stores conversations, and verifies each row's checksum. The hash
+// excludes the group ID. Replicas at the same Raft log index have the same fingerprint, because the rows depend only on the log
+// (invariant F1).
 func Fingerprint(r Reader, group uint32) (chat.Hash, error) {
 	sum := sha256.New()
 	var size [8]byte

@@ -16,14 +16,14 @@ type Part interface {
 	Apply(b *Tx, tag Tag, body []byte) (Result, error)
 	// Raise is called before the group's feature level increases. If the part returns a rejection, the feature level stays unchanged.
 	Raise(b *Tx, to Level) (Result, error)
-	// End is called after the last command of each batch and before each step of a slot move. The part may still fill in the
+	// End is called after the last command of each batch and before each step of a slot move. The [Part] may still fill in the
 	// results of earlier commands of the batch.
 	End(b *Tx) error
 	// Reset discards all in-memory state. It is called when the Raft group's stored rows have been replaced, for example by a snapshot.
 	Reset()
 }
 
-// Tx is the context of the batch that is being applied. A part may keep the pointer from Apply until End.
+// Tx is the context of the batch that is being applied. A state machine [Part] may keep the pointer from Apply until End.
 type Tx struct {
 	W       Writer
 	Group   uint32
@@ -132,7 +132,7 @@ func (g *group) run(w Writer, index uint64, payload []byte) error {
 	return b.end()
 }
 
-// end lets each part flush its deferred writes.
+// end lets each component ([Part]) of the state machine flush the writes that the component has deferred.
 func (b *Tx) end() error {
 	for _, p := range b.parts {
 		if err := p.End(b); err != nil {

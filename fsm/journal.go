@@ -22,7 +22,8 @@ func JournalKey(dst []byte, group uint32, index uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(AppendPrefix(dst, group, AreaMove), 'j'), index)
 }
 
-// writeTo sets the Writer that the parts use, and wraps it in the journal if the group is sending slots.
+// writeTo sets the Writer that the state machine's components use. While the Raft group is the source of a slot move, writeTo
+// wraps the Writer in a [journal], which records the changed rows.
 func (b *Tx) writeTo(w Writer) {
 	b.W, b.journal.Writer, b.journal.tx = w, w, b
 	if w != nil && b.holding != nil && b.holding.Step == Sending {

@@ -156,8 +156,8 @@ type SlotPart interface {
 func (b *Tx) Holding() *SlotOwnership { return b.holding }
 
 // Serves reports whether the group accepts commands for the given conversation or user ID. The routing key of a command is
-// checked before the command reaches a part. A command that also changes the rows of other IDs must first call Serves for each
-// of them.
+// checked before the command reaches a state machine [Part]. A command that also changes the rows of other IDs must first call
+// Serves for each of them.
 func (b *Tx) Serves(id string) bool { return b.holding.ServesKey(id) }
 
 // Moved returns the rejection of a command for a slot that the group does not serve, and schedules the command for
@@ -178,7 +178,8 @@ func (b *Tx) EraseCommand() {
 	}
 }
 
-// Hold stores h as the group's slot ownership and notifies every [SlotPart].
+// Hold stores h as the record of which slots the Raft group serves, and notifies each state machine component that implements
+// [SlotPart].
 func (b *Tx) Hold(h *SlotOwnership) error {
 	if err := b.end(); err != nil { // flush the parts' pending writes, which belong to the previous step
 		return err

@@ -13,9 +13,10 @@ import (
 //
 //	wire u8 ‖ kind u8 ‖ level u8 ‖ options 2 ‖ key str8
 //
-// Kind numbers are unique across all state machines and are never reused. For example, 0 is a multi-group read, 7 reads
-// the placement map, 12 users, 13 search and 23 failed sign-ins. Package fsm/conv/reads lists the kinds for
-// conversations. The numbers 2, 5 and 6 are retired, but nodes of release 0.1.0 still interpret them.
+// The Kind field identifies the type of a read. Its values are unique across all state machines and are never reused. For
+// example, 0 reads from several Raft groups, 7 reads the placement map, 12 reads users, 13 is a search, and 23 reads failed
+// sign-ins. Package fsm/conv/reads lists the kinds for conversations. The values 2, 5 and 6 are retired, but nodes of release
+// 0.1.0 still interpret them.
 type ReadHeader struct {
 	Wire    uint8 // the peer protocol version that the request requires; the request is not sent to older nodes
 	Kind    uint8

@@ -17,7 +17,8 @@ type slotRule struct {
 	stays  bool                                         // the row describes the group itself and never moves
 }
 
-// areas holds the rule for each key area of a conversation group, except [AreaGroup].
+// areas holds the [slotRule] for each key area (section of the key space) of a Raft group that stores conversations, except
+// [AreaGroup].
 var areas = [256]slotRule{
 	AreaConv:    {slot: byPlace, placed: true},
 	AreaFeed:    {slot: byPlace, placed: true},
@@ -32,7 +33,7 @@ var areas = [256]slotRule{
 	AreaSummary: {slot: byPlace, placed: true},
 }
 
-// letters holds the rule for each kind of row in [AreaGroup].
+// letters holds the [slotRule] for each kind of row in [AreaGroup], indexed by the letter in the key that identifies the kind.
 var letters = [256]slotRule{
 	'D': {slot: byID},     // a deleted user
 	'E': {slot: byID},     // a deleted conversation
@@ -75,8 +76,9 @@ type Range struct {
 	Shared       bool // the range also contains rows of other slots; use [SlotOfRow] to filter them
 }
 
-// RangesOf returns, in ascending order, the key ranges in which a group may store rows of the given slots. The ranges
-// include unknown key areas, so that a row in such an area is detected and not silently left behind.
+// RangesOf returns, in ascending order, the key ranges in which a group may store rows of the given slots. The ranges include
+// sections of the key space that this version does not know, so that a slot move detects a row there instead of leaving the row
+// behind.
 func RangesOf(group uint32, slots *shard.SlotSet) (ranges []Range) {
 	for area := AreaGroup; area < AreaEnd; area++ {
 		lower, upper := AppendPrefix(nil, group, area), AppendPrefix(nil, group, area+1)
@@ -106,8 +108,8 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 	return ranges
 }
 
-// ScanSlots calls fn for each row of the given slots in one key area. The keys of that area must start with the key prefix that
-// is hashed from an ID. fn must not use r.
+// ScanSlots calls fn for each row of the given slots in one key area (a section of the Raft group's key space). The keys in
+// that area must start with the hash of an ID. fn must not use r.
 func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(key, val []byte) error) error {
 	for _, in := range appendPlaced(nil, group, area, slots) {
 		if err := r.Scan(in.Lower, in.Upper, false, func(key, val []byte) (bool, error) { return true, fn(key, val) }); err != nil {
@@ -117,8 +119,8 @@ func ScanSlots(r Reader, group uint32, area byte, slots *shard.SlotSet, fn func(
 	return nil
 }
 
-// placeBytes is the length of place(id), the key prefix of an ID. The prefix consists of two hashes of the ID, and its first 12
-// bits are the slot.
+// placeBytes is the length of the key prefix that is derived from a conversation or user ID, written as place(id) in key
+// layouts. The prefix consists of two hashes of the ID, and its first 12 bits are the slot.
 const placeBytes = 16
 
 func byPlace(rest []byte) (shard.Slot, bool) {

@@ -2,8 +2,8 @@ package fsm
 
 import "github.com/chatnode/chatnode/shard"
 
-// Shown returns the slots whose rows are visible in the group's views: the slots that it serves and those that are
-// frozen. h must not be nil.
+// Shown returns the slots whose rows are visible to readers of the Raft group. These are the slots that the group serves, and
+// the slots whose writes are paused (frozen) for a slot move. h must not be nil.
 func (h *SlotOwnership) Shown() shard.SlotSet {
 	if h.Step == Frozen {
 		return h.Served.Union(h.Slots)
@@ -11,7 +11,7 @@ func (h *SlotOwnership) Shown() shard.SlotSet {
 	return h.Served
 }
 
-// Shows reports whether the rows of a slot are visible in the group's views.
+// Shows reports whether the rows of a slot are visible to readers of the Raft group's state.
 func (h *SlotOwnership) Shows(s shard.Slot) bool {
 	return h.Serves(s) || h.Step == Frozen && h.Slots.Has(s)
 }

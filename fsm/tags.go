@@ -105,8 +105,8 @@ const (
 	TagEndLinked        Tag = 354
 )
 
-// commands lists every command with its feature level and its scope. If a tag is missing here, or has no level or no scope,
-// [Split] rejects the tag as unknown, and so no other code accepts it.
+// commands lists every command with its feature level and its scope, which determines how the command is routed. If a tag is
+// missing here, or has no level or no scope, [Split] rejects the tag as unknown, and so no other code accepts it.
 var commands = [...]struct {
 	since Level // the feature level that introduced the command
 	about scope // how the command is routed to a Raft group

@@ -110,7 +110,8 @@ type growth struct {
 	added   []NewGroup
 }
 
-// applyGrowth validates a command against the whole placement map and writes the resulting changes.
+// applyGrowth validates a command that adds, reserves or rebalances Raft groups against the whole placement map and writes the
+// resulting changes.
 func applyGrowth(w fsm.Writer, cmd fsm.Command) (res fsm.Result, changed bool, err error) {
 	m, _, err := Read(w)
 	if err != nil {
@@ -152,7 +153,7 @@ func (g *growth) add(d AddGroups) fsm.Result {
 	return g.found(d.First, d.Groups)
 }
 
-// found validates new Raft groups and records them in g.added.
+// found validates the Raft groups that a command creates and records them in g.added.
 func (g *growth) found(first shard.GroupID, groups []NewGroup) fsm.Result {
 	if int64(first) != int64(len(g.m.Groups)) {
 		return fsm.Refuse(chat.Conflict, "the number of Raft groups changed during the request: try again")

@@ -48,7 +48,8 @@ type Activate struct {
 	Clock uint64 // the source's [fsm.SlotOwnership.Base] plus a Raft log index of the source at or after the freeze
 }
 
-// Drop deletes hidden rows: journal records, or rows of slots that the group does not serve.
+// Drop deletes rows that are hidden from readers: the records of a slot move's change journal, or rows of slots that the group
+// does not serve.
 type Drop struct {
 	Move uint64
 	Keys []string // without the group prefix

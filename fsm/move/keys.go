@@ -23,7 +23,8 @@ func inGroup[T ~string | ~[]byte](group uint32, key T) []byte {
 	return append(binary.BigEndian.AppendUint32(make([]byte, 0, fsm.GroupBytes+len(key)), group), key...)
 }
 
-// spans tracks the lowest key and the highest key in a set of keys, separately for each key area.
+// spans tracks the lowest key and the highest key in a set of keys, separately for each key area (a section of the Raft group's
+// key space).
 type spans []span
 
 type span struct{ first, last []byte }

@@ -14,7 +14,7 @@ type Machine struct {
 	files   func(rows.FileKey)
 }
 
-// New returns a Machine without watchers.
+// New returns a Machine without callbacks. Use [Machine.Watch] or [Machine.WatchFiles] to add them.
 func New() Machine { return Machine{} }
 
 // Watch returns a Machine that calls fn for each step of a slot move. fn is called on every replica before the step is
@@ -56,7 +56,7 @@ func (m Machine) SlotsChanged(_ *fsm.Tx, c fsm.SlotChange) error {
 	return nil
 }
 
-// step is the context in which one command is applied.
+// step is the context in which one command of a slot move is applied.
 type step struct {
 	Machine
 	*fsm.Tx

@@ -47,8 +47,8 @@ func (s step) importRows(c *Import) (fsm.Result, error) {
 		return res, nil
 	}
 	state, err := readState(s.Tx)
-	// Ignore pages that are out of order. A page read from an older view could undo changes that a later page has
-	// delivered.
+	// Ignore pages that are out of order. A page of rows that was read from an older snapshot of the source group could undo
+	// changes that a later page has delivered.
 	if err != nil || c.To.Pages != state.At.Pages+1 || c.To.Index < state.At.Index {
 		s.EraseCommand()
 		return res, err
@@ -68,8 +68,9 @@ func (s step) importRows(c *Import) (fsm.Result, error) {
 	return res, s.set(moveKey(s.Group, rowState), fsm.Write(nil, state))
 }
 
-// unfit reports whether an imported row must be rejected. Head rows and read state rows must be decodable, because the
-// target rewrites them. For all other rows, only the slot, the key length and the checksum are checked.
+// unfit reports whether an imported row must be rejected. A conversation's head row (its current state) and a member's read
+// state row must be decodable, because the target Raft group rewrites them. For all other rows, only the slot, the key length
+// and the checksum are checked.
 func (s step) unfit(r Row) bool {
 	slot, moves, _ := fsm.SlotOfRow(r.Key)
 	if !moves || !s.Holding().Slots.Has(slot) || len(r.Key) > keyBytesMax {
@@ -110,10 +111,10 @@ func (s step) put(r Row, state *State, replaced *spans) error {
 	if r.Key[0] != fsm.AreaMark {
 		return s.W.Set(key, r.Value)
 	}
-	// For a current member, an item in the conversation list counts as changed whenever the head row changes. When the target
-	// starts serving the slots, it therefore need not update the many read state rows of current members. It must update the
-	// rows of former members, whose items do not depend on the head row. Those rows are sorted by user and not by slot, so
-	// their keys are recorded in a list here.
+	// For a current member, an item in the conversation list counts as changed whenever the conversation's head row (its
+	// current state) changes. When the target starts serving the slots, it therefore need not update the many read state rows
+	// of current members. It must update the rows of former members, whose items do not depend on the head row. Those rows are
+	// sorted by user and not by slot, so their keys are recorded in a list here.
 	former, err := s.stampMark(key, r.Value)
 	if former && err == nil {
 		err = s.set(append(moveKey(s.Group, rowFormer), r.Key...), nil)
@@ -156,8 +157,8 @@ func (s step) activate(c *Activate) (fsm.Result, error) {
 	return res, s.Hold(&h)
 }
 
-// stampHeads sets the log index in the imported head rows to the current index. Readers use that index to find out what
-// has changed in this group.
+// stampHeads updates the head row (the current state) of each conversation that a slot move has imported. It sets the Raft log
+// index in the row to the current index. Readers use that index to find out what has changed in this Raft group.
 func (s step) stampHeads() error {
 	var stamped []Row
 	err := fsm.ScanSlots(s.W, s.Group, fsm.AreaFeed, &s.Holding().Slots, func(key, val []byte) error {
@@ -173,7 +174,8 @@ func (s step) stampHeads() error {
 	return err
 }
 
-// stampFormer sets the log index in the imported read state rows of former members to the current index.
+// stampFormer updates the read state rows that a slot move has imported for former members of conversations. It sets the Raft
+// log index in each of these rows to the target group's current index.
 func (s step) stampFormer() error {
 	list := moveKey(s.Group, rowFormer)
 	listed, err := rows.Keys(s.W, list, moveKey(s.Group, rowFormer+1), math.MaxInt)

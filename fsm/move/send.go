@@ -16,7 +16,7 @@ const (
 	looksMax     = 64 << 10                     // rows scanned, including rows of other slots
 )
 
-// View is a consistent snapshot of a Raft group's state that includes hidden rows.
+// View is a consistent snapshot of a Raft group's state that includes the rows that a slot move hides from other readers.
 type View interface {
 	fsm.Reader
 	Index() uint64 // the index of the last Raft log entry that the view includes
@@ -74,7 +74,8 @@ func (s Source) Page(at Position, copyBytes int) (Page, error) {
 	return p, err
 }
 
-// follow adds the rows that are listed in the journal to p, and reports whether it reached the end of the journal.
+// follow adds to the page p the rows that have changed during the slot move, as listed in the move's journal. It reports
+// whether it reached the end of the journal.
 func (s Source) follow(p *Page) (current bool, err error) {
 	from := fsm.JournalKey(nil, s.Group, 0)
 	if len(p.To.Journal) > 0 {
@@ -99,7 +100,8 @@ func (s Source) follow(p *Page) (current bool, err error) {
 	return len(notes) < followMax, nil
 }
 
-// journal returns the keys of journal records, starting at the key `from`. The parameter `most` limits the number of results.
+// journal returns the keys of journal records (the list of rows changed during the slot move), starting at the key `from`. The
+// parameter `most` limits the number of results.
 func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	err = s.View.Scan(from, fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(key, _ []byte) (bool, error) {
 		notes = append(notes, string(key))
@@ -108,7 +110,8 @@ func (s Source) journal(from []byte, most int) (notes []string, err error) {
 	return notes, err
 }
 
-// JournalOver reports whether the number of journal records exceeds the limit `most`.
+// JournalOver reports whether the number of journal records (the list of rows changed during the slot move) exceeds the limit
+// `most`.
 func (s Source) JournalOver(most int) (over bool, err error) {
 	err = s.View.Scan(fsm.JournalKey(nil, s.Group, 0), fsm.JournalKey(nil, s.Group, math.MaxUint64), false, func(_, _ []byte) (bool, error) {
 		most--
@@ -166,8 +169,8 @@ func (s Source) Count(sum *Sum, from []byte) (next []byte, err error) {
 	})
 }
 
-// Recount updates the checksum `sum`, which was computed for an older view, to match this view. It rereads only the rows that
-// the journal lists as changed.
+// Recount updates `sum`, a checksum of the moving rows in an older snapshot, to match the current snapshot. It rereads only the
+// rows that the slot move's journal lists as changed.
 func (s Source) Recount(sum *Sum, older View) error {
 	notes, err := s.journal(fsm.JournalKey(nil, s.Group, older.Index()+1), math.MaxInt)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 )
 
-// Sum is an order-independent checksum of a set of rows. The source and the target both update it row by row, so
-// neither has to read all rows while the slots are frozen.
+// Sum is an order-independent checksum of a set of rows. The source and the target both update it row by row, so neither has to
+// read all rows while writes to the moving slots are paused.
 type Sum struct {
 	Rows  uint64
 	Bytes uint64 // total size of the keys and contents

@@ -32,7 +32,7 @@ func (c SetActive) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
 func (c SetActive) user() chat.UserID { return c.User }
 
-// kindLastOrder is the kind of the row with a [lastOrder].
+// kindLastOrder is the key byte that identifies the row with an account's last SCIM update ([lastOrder]).
 const kindLastOrder byte = 0x16
 
 // lastOrder records the last SCIM update ([Order]) that was applied to an account.

@@ -23,8 +23,8 @@ type DueCheck struct {
 }
 
 // BeginCheck starts the revalidation of one SSO session of a user whose check is due. It returns the [Link] that was checked
-// least recently. An identity provider may accept each refresh token only once, so the Raft log decides which node uses the
-// token. The result is empty if there is nothing to check.
+// least recently. An identity provider may accept each refresh token only once, so this command goes through the Raft log to
+// ensure that only one node uses the token. The result is empty if there is nothing to check.
 type BeginCheck struct {
 	User    chat.UserID
 	EveryMS int64 // interval until the next check
@@ -79,7 +79,8 @@ func (in *change) beginCheck(c BeginCheck) (fsm.Result, error) {
 	return fsm.Result{Data: appendRow(nil, string(next.Device), fsm.Write(nil, *next))}, in.writeLink(next)
 }
 
-// ReadBegun decodes the link from the result of a successful [BeginCheck]. ok is false if there was nothing to check.
+// ReadBegun decodes the result of a successful [BeginCheck], which is the SSO [Link] to revalidate. ok is false if no SSO
+// session needed revalidation.
 func ReadBegun(data []byte) (l Link, ok bool, err error) {
 	all, err := readList(data, readLink)
 	if err != nil || len(all) == 0 {

@@ -116,8 +116,8 @@ func (in *change) saveDraft(c SaveDraft) (fsm.Result, error) {
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	// A draft often becomes a message that may be deleted later, so the draft's earlier versions must be purged from disk. This
-	// also applies to a command that changes nothing, because the command's text is still in the Raft log.
+	// A draft often becomes a message that may be deleted later, so the draft's earlier versions must be purged from disk. The
+	// purge is needed even if the command changes nothing, because the command's text is still in the Raft log.
 	in.Erase(key, key)
 	switch {
 	case had && old.Text == c.Text && old.Reply == c.Reply: // a retry, or another browser tab saved the same draft first

@@ -90,7 +90,7 @@ func indexKey(group uint32, index byte, by []byte, rest string) []byte {
 	return append(append(append(fsm.AppendPrefix(nil, group, fsm.AreaGroup), 'I', index), by...), rest...)
 }
 
-// nameKeys returns the index keys that are used to find the link when the identity provider reports a logout.
+// nameKeys returns the index keys that are used to find an SSO session's [Link] when the identity provider reports a logout.
 func (in *change) nameKeys(l *Link) (keys [][]byte) {
 	for _, name := range [][]byte{l.Subject, l.SID} {
 		if len(name) > 0 {
@@ -150,8 +150,8 @@ func (in *change) links() (all []Link, err error) {
 	return all, err
 }
 
-// dropLink deletes the SSO [Link] of a device. It leaves the user's next SSO revalidation scheduled, because that revalidation
-// finds out whether any Link remains.
+// dropLink deletes the [Link] between a device's session and its SSO sign-in. The user's next SSO revalidation stays scheduled,
+// because that revalidation itself detects whether the user has any SSO session left.
 func (in *change) dropLink(device chat.DeviceID) error {
 	l, ok, err := in.findLink(device)
 	if !ok || err != nil {

@@ -9,7 +9,8 @@ import (
 // FindableSetting is the name of the setting that controls who can find a user in user search.
 const FindableSetting = "findable"
 
-// Place is the key prefix of a user's rows, which follows the area byte.
+// Place is the key prefix that all rows of one user share. It is a hash of the user ID, and follows the byte that selects the
+// section of the key space.
 type Place = [16]byte
 
 const placeAt = fsm.GroupBytes + 1
@@ -23,7 +24,8 @@ type Listing struct {
 	Handles  []string // unverified email addresses
 }
 
-// ReadListing reads the listing of the user with the given key prefix. ok is false if there is no such user.
+// ReadListing reads the user search data ([Listing]) of the user whose rows have the given key prefix. ok is false if there is
+// no such user.
 func ReadListing(r fsm.Reader, group uint32, at Place) (l Listing, ok bool, err error) {
 	l.Account, ok, err = find[Account](r, append(append(fsm.AppendPrefix(nil, group, fsm.AreaUser), at[:]...), kindAccount))
 	if !ok || err != nil {
@@ -61,10 +63,11 @@ func Places(r fsm.Reader, group uint32) (all []Place, err error) {
 	return all, err
 }
 
-// Watcher is notified of changes to listings while a batch is applied, before the changes are visible in any view. It
-// must not block.
+// Watcher is notified when the data that user search needs ([Listing]) changes. The notification comes while a batch of
+// commands is applied, before readers can see the change. A Watcher must not block.
 type Watcher interface {
-	// Changed is called when the listing with the given key prefix may have changed at the given Raft log index.
+	// Changed is called when the user search data ([Listing]) of the user with the given key prefix may have changed at the
+	// given Raft log index.
 	Changed(at Place, index uint64)
 	// Replaced is called when any row may have changed.
 	Replaced()

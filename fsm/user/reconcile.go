@@ -51,7 +51,7 @@ func RecountTargets(w fsm.Writer, group uint32) error {
 	return set(w, targetsKey(group), fsm.Write(nil, n))
 }
 
-// scanArea calls fn for each row in a key area, after verifying the row's checksum.
+// scanArea calls fn for each row in one section (area) of a Raft group's key space, after verifying the row's checksum.
 func scanArea(r fsm.Reader, group uint32, area byte, fn func(key, val []byte) error) error {
 	return r.Scan(fsm.AppendPrefix(nil, group, area), fsm.AppendPrefix(nil, group, area+1), false, func(key, val []byte) (bool, error) {
 		val, err := fsm.VerifyChecksum(key, val)
@@ -62,7 +62,8 @@ func scanArea(r fsm.Reader, group uint32, area byte, fn func(key, val []byte) er
 	})
 }
 
-// cutKind parses the kind and the name that follow the key prefix in a key of [fsm.AreaUser].
+// cutKind parses the key of a user's row ([fsm.AreaUser]). It returns the row's type byte and name, which follow the hash of
+// the user ID.
 func cutKind(key []byte) (kind byte, name string) {
 	const at = fsm.GroupBytes + 1 + 16
 	if len(key) <= at {
@@ -91,9 +92,9 @@ func (r *reconciler) userRow(key, val []byte) (err error) {
 	return err
 }
 
-// checkAccount handles a deleted user whose conversations were restored to a time before the user was removed from them. It
-// puts that user back on the list of users to remove from their conversations. It also tracks the administrator with the oldest
-// account.
+// checkAccount repairs one account after a restore from backup. A deleted user may be a member of conversations again, if those
+// were restored to an earlier time. checkAccount then schedules the user's removal from the conversations again. It also tracks
+// the administrator with the oldest account.
 func (r *reconciler) checkAccount() error {
 	a := &r.account
 	if a.Flags&Admin != 0 && (r.admin.User == "" || a.CreatedMS < r.admin.CreatedMS) {
@@ -121,7 +122,7 @@ func (r *reconciler) checkNote(key []byte, handle string) error {
 	return r.Delete(key)
 }
 
-// handleRow releases an email address that its user's account does not list. Nothing else would release the address, so it
+// handleRow frees an email address that is claimed for a user but is missing from that user's account. Otherwise the address
 // would stay claimed even after the account is deleted.
 func (r *reconciler) handleRow(key, val []byte) error {
 	row, err := readRow[ClaimHandle](val)
@@ -149,7 +150,8 @@ func (r *reconciler) checkHook(key []byte, name string, val []byte) error {
 	return set(r, key, fsm.Write(nil, count{uint64(seq)}))
 }
 
-// dueRow rewinds push notification positions that are past the end of their conversations.
+// dueRow repairs a user's push notification state after a restore. It lowers each message number that is past the end of its
+// conversation.
 func (r *reconciler) dueRow(key, val []byte) error {
 	d, err := readRow[dueRow](val)
 	if err != nil {

@@ -76,16 +76,17 @@ func (l *Record) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 8, &l.Stamp, math.MaxInt64)
 }
 
-// IDTerm returns the search term that finds a record by its ID.
+// IDTerm returns the search term that finds the [Record] of a SCIM-provisioned user by the record's ID.
 func IDTerm(id chat.ClientID) string { return "\x00i" + string(id[:]) }
 
-// KeyTerm returns the search term that finds a record by its Key.
+// KeyTerm returns the search term that finds the [Record] of a SCIM-provisioned user by the record's Key field.
 func KeyTerm(key string) string { return "\x00k" + key }
 
 func userTerm(u chat.UserID) string { return "\x00u" + string(u) }
 
-// isUnique reports whether a term is an ID, key or user term. The rows of these terms are read by exact key, so commands never
-// need a scan. A scan would traverse all of the roster's rows in the store's write buffer.
+// isUnique reports whether a search term identifies a single SCIM record by its ID, key or user. The index rows of these terms
+// are read by exact key, so commands never need a scan. A scan would traverse all of the identity provider's rows in the
+// store's write buffer.
 func isUnique(term string) bool { return strings.HasPrefix(term, "\x00") }
 
 func (l *Record) allTerms() []string {
@@ -107,7 +108,7 @@ func (o *Order) Walk(f *fsm.Codec) {
 	fsm.Bool(f, 3, &o.Gone)
 }
 
-// SetRecord adds, replaces or removes a record. Its result is a [RosterChange].
+// SetRecord adds, replaces or removes the [Record] of a user who was provisioned through SCIM. Its result is a [RosterChange].
 type SetRecord struct {
 	Roster string
 	Record Record // Record.Stamp must be the stamp that the caller read, or 0 for a new record
@@ -170,7 +171,8 @@ func (EndOrder) Tag() fsm.Tag { return fsm.TagEndOrder }
 // AppendBody implements [fsm.Command].
 func (c EndOrder) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
-// rosterCounts is the row with the totals of a roster.
+// rosterCounts is the row with the totals of a roster, the set of users that one identity provider has provisioned through
+// SCIM.
 type rosterCounts struct{ records, number, stamp uint64 }
 
 // Walk implements [fsm.Walker].
@@ -180,7 +182,7 @@ func (h *rosterCounts) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 3, &h.stamp, math.MaxInt64)
 }
 
-// roster reads the rows of one roster.
+// roster reads the rows of one roster, the set of users that one identity provider has provisioned through SCIM.
 type roster struct {
 	r     fsm.Reader
 	place []byte
@@ -208,7 +210,7 @@ func (ro roster) termKey(term string, number uint64) []byte {
 
 func numberOf(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(key)-8:]) }
 
-// numbers returns the numbers of the records that match a search term, starting after the record number `after`.
+// numbers returns the numbers of the SCIM user records that match a search term, starting after the record number `after`.
 func (ro roster) numbers(term string, after uint64, most int) (all []uint64, err error) {
 	if isUnique(term) {
 		n, err := findCount(ro.r, ro.termKey(term, 0))
@@ -225,7 +227,7 @@ func (ro roster) numbers(term string, after uint64, most int) (all []uint64, err
 	return all, err
 }
 
-// first returns the oldest record that matches a term.
+// first returns the oldest SCIM user record that matches a search term.
 func (ro roster) first(term string) (l Record, ok bool, err error) {
 	found, err := ro.numbers(term, 0, 1)
 	if err != nil || len(found) == 0 {
@@ -260,7 +262,8 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 			return res, err
 		}
 	}
-	// Derive the version stamp from the current time, so that accounts still accept updates after a restore has rolled the roster back.
+	// Derive the version stamp from the current time. Accounts reject SCIM updates with an older stamp, so the stamp must keep
+	// increasing even after an older backup has been restored.
 	counts.stamp = max(counts.stamp+1, uint64(tx.TimeMS))
 	done := RosterChange{Stamp: counts.stamp}
 	l.Number, l.CreatedMS, l.Stamp = old.Number, old.CreatedMS, counts.stamp
@@ -285,7 +288,7 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 	return fsm.Result{Data: fsm.Write(nil, done)}, cmp.Or(err, set(tx.W, ro.key(rosterHead), fsm.Write(nil, counts)))
 }
 
-// refuseTaken rejects a record whose key or user ID already belongs to another record.
+// refuseTaken rejects a SCIM user record whose key or user ID already belongs to another record.
 func (ro roster) refuseTaken(l *Record) (fsm.Result, error) {
 	for _, unique := range [][2]string{{KeyTerm(l.Key), "this user name"}, {userTerm(l.User), "the user ID " + string(l.User)}} {
 		other, ok, err := ro.first(unique[0])

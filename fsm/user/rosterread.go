@@ -123,7 +123,7 @@ func scanRows(r fsm.Reader, lower, upper []byte, fn func(key, val []byte) (more 
 	})
 }
 
-// OrdersQuery asks for a batch of a roster's pending account updates.
+// OrdersQuery asks for a batch of the account updates that are pending for one identity provider's SCIM users.
 type OrdersQuery struct{ Roster string }
 
 // Request encodes the query.

@@ -202,7 +202,8 @@ func (j *job) advance(ctx context.Context, g shard.GroupID, from, to fsm.Step) (
 	return j.ask(ctx, g, move.Advance{Move: j.ID, From: from, To: to})
 }
 
-// ask proposes a command to the source or the target, and returns that group's state after the command.
+// ask proposes a command to the source or the target Raft group of the slot move, and returns that group's state after
+// the command.
 func (j *job) ask(ctx context.Context, g shard.GroupID, c fsm.Command) (state move.State, err error) {
 	propose := j.deps.Propose
 	if g == j.group {

@@ -31,7 +31,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// View is a snapshot of a local replica that includes hidden rows.
+// View is a snapshot of a local replica that includes the rows that a slot move hides from other readers.
 type View interface {
 	move.View
 	Close() error

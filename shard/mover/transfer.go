@@ -123,8 +123,8 @@ func (t *transfer) proceed(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// dropFollowed deletes the journal records that the target has applied. It deletes them in batches until the number of
-// remaining records is below the threshold `least`.
+// dropFollowed deletes the journal records (the list of rows changed during a slot move) whose changes the target group
+// has applied. It deletes them in batches until the number of remaining records is below the threshold `least`.
 func (t *transfer) dropFollowed(ctx context.Context, least int) error {
 	for len(t.followed) >= max(least, 1) {
 		n := min(len(t.followed), max(t.cfg.DropRows, 1))
@@ -183,9 +183,9 @@ func (t *transfer) activate(ctx context.Context) error {
 	return err
 }
 
-// idle runs one round of a paused move. It copies no new rows, but still replays the journal of recent writes on the
-// target. This ensures that deleted data is also removed from the target, and that the journal does not grow without
-// bound.
+// idle runs one iteration of a slot move that an operator has paused. It copies no new rows, but still replays the
+// journal of recent writes on the target. This ensures that deleted data is also removed from the target, and that the
+// journal does not grow without bound.
 func (t *transfer) idle(ctx context.Context) error {
 	t.forget()
 	t.cleared = false
@@ -207,7 +207,8 @@ func (t *transfer) idle(ctx context.Context) error {
 	return errors.Join(err, ctx.Err())
 }
 
-// send opens a new view, updates the checksum to match that view, and sends the next page of rows from the view.
+// send opens a new snapshot of the source group's state, and updates the checksum of the moving rows to match that
+// snapshot. It then sends the next page of rows from the snapshot to the target group.
 func (t *transfer) send(ctx context.Context) (page move.Page, err error) {
 	s, v, err := t.read()
 	if err != nil {

@@ -35,8 +35,8 @@ func Founders(v *View, r Rules, count int) ([][]shard.NodeID, error) {
 
 // beginning reports whether a newly added group is still at epoch 1, the first version of its placement. At that epoch,
 // each of the group's nodes bootstraps the group by writing the first Raft log entry. The group must move to a later
-// epoch before it receives slots. A replica whose disk is wiped later then starts empty and without a vote, instead of
-// bootstrapping again.
+// epoch before it receives slots. From then on, a replica whose disk is wiped starts empty and without a vote, instead
+// of bootstrapping again.
 func (p *planner) beginning(g *shard.Group) bool {
 	return g.ID != shard.Meta && g.Epoch == 1 && len(g.Replicas) > 1 && p.v.Map.SlotCounts()[g.ID] == 0
 }

@@ -16,8 +16,8 @@ const (
 	moveBytesMax = 32 << 20 // on-disk size; a move of a single slot may exceed it
 )
 
-// nodeMovesMax limits the concurrent slot moves that involve replicas on one node, because the copying for one move
-// lengthens the write pause of another.
+// nodeMovesMax limits the number of concurrent slot moves that involve replicas on one node. Each move briefly pauses
+// writes to its slots, and that pause gets longer while the node copies data for another move.
 const nodeMovesMax = 2
 
 const (
@@ -126,7 +126,8 @@ func newSlotPlanner(v *View, r Rules, w *Weights) *slotPlanner {
 	return p
 }
 
-// isolate plans moves that bring a slot to its reserved group and remove all other slots from that group.
+// isolate plans the slot moves for a Raft group that is reserved for a single slot. The moves bring that slot to the
+// group and remove all other slots from the group.
 func (p *slotPlanner) isolate(kept shard.Reservation) {
 	own := &p.groups[kept.Group]
 	if from := p.owner[kept.Slot]; from != kept.Group {
@@ -143,7 +144,8 @@ func (p *slotPlanner) isolate(kept shard.Reservation) {
 	}
 }
 
-// missing returns the number of ordinary slots that the underweight groups need to reach their target weight.
+// missing returns how many slots of ordinary weight the underloaded Raft groups must receive to reach their intended
+// share of the cluster's load.
 func (p *slotPlanner) missing() (slots int) {
 	for _, g := range p.open {
 		slots += int(max(p.share-g.weight, 0)/p.w.Light + rounding)
@@ -166,8 +168,8 @@ func (p *slotPlanner) pairUp(pick func(from, to *holder) []shard.Slot) {
 	}
 }
 
-// bulk chooses slots to move so that either the source or the destination group reaches its target weight. It chooses
-// either one unusually heavy slot or many ordinary slots.
+// bulk chooses slots to move so that either the source or the destination group reaches its target weight (its intended
+// share of the cluster's load). It chooses either one unusually heavy slot or many ordinary slots.
 func (p *slotPlanner) bulk(from, to *holder) []shard.Slot {
 	gap := min(from.weight-p.share, p.share-to.weight)
 	for i, s := range from.heavy {
@@ -179,7 +181,7 @@ func (p *slotPlanner) bulk(from, to *holder) []shard.Slot {
 }
 
 // single chooses one slot to move when [slotPlanner.bulk] has found nothing and a group is still far from its target
-// weight. Moving that slot may take both groups past their target weight.
+// weight (its intended share of the cluster's load). Moving that slot may take both groups past their target weight.
 func (p *slotPlanner) single(from, to *holder) []shard.Slot {
 	if max(from.weight-p.share, p.share-to.weight) <= max(p.w.Light, tolerance*p.share) {
 		return nil
@@ -194,12 +196,12 @@ func (p *slotPlanner) single(from, to *holder) []shard.Slot {
 	return slots
 }
 
-// closer reports whether moving the given weight reduces the difference in weight between two groups. A sequence of
-// such moves cannot form a cycle.
+// closer reports whether moving slots of the given weight (share of the cluster's load) reduces the load difference
+// between two Raft groups. A sequence of such moves cannot form a cycle.
 func closer(from, to *holder, weight float64) bool { return weight < from.weight-to.weight-rounding }
 
-// last returns up to n ordinary slots of a group, choosing the highest slot numbers and staying within the limits of
-// one move. Adjacent slots are cheap to move, because they form one key range.
+// last returns up to n slots of a Raft group that are not unusually busy or large, choosing the highest slot numbers
+// and staying within the limits of one move. Adjacent slots are cheap to move, because they form one key range.
 func (p *slotPlanner) last(g *holder, n int) []shard.Slot {
 	n = min(n, len(g.light), moveSlotsMax, int(max(moveBytesMax/max(p.w.LightBytes, 1), 1)))
 	return g.light[len(g.light)-n:]
@@ -221,8 +223,8 @@ func (p *slotPlanner) crowded(from, to shard.GroupID) bool {
 	})
 }
 
-// begin records that a move is needed, and adds it to the plan if it can start now. It reports whether the move was
-// added.
+// begin records that a slot move is needed, and adds it to the plan if it can start now. It reports whether the move
+// was added.
 func (p *slotPlanner) begin(from, to *holder, slots []shard.Slot) bool {
 	p.due = true
 	if from.busy || to.busy || p.v.Map.MovesPaused || len(p.v.Map.Moves)+len(p.plan.Begin) >= shard.MovesMax || p.crowded(from.id, to.id) {

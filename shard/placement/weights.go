@@ -27,7 +27,7 @@ type Weights struct {
 	Stored map[shard.Slot]int64
 }
 
-// Of returns the weight of a slot.
+// Of returns the weight of a slot, which is the slot's share of the cluster's traffic and stored bytes.
 func (w *Weights) Of(s shard.Slot) float64 {
 	if heavy, ok := w.Heavy[s]; ok {
 		return heavy
@@ -84,8 +84,8 @@ func Weigh(v *View) *Weights {
 	return w
 }
 
-// shares returns the fraction of `total` that belongs to each outlier slot, and the fraction that belongs to each of
-// the other slots.
+// shares returns the fraction of `total` that belongs to each outlier (an unusually busy or large slot), and the
+// fraction that belongs to each of the other slots.
 func shares[T int64 | float64](measured map[shard.Slot]T, total, least T, notable float64) (heavy map[shard.Slot]float64, light float64) {
 	heavy, rest := map[shard.Slot]float64{}, 1.0
 	for s := range shard.Slot(shard.Slots) { // iterate in a fixed order, because floating-point sums depend on it

@@ -32,9 +32,9 @@ func (h *Host) Snapshot(g shard.GroupID) (*store.Snapshot, error) {
 	return gr.machine.state.Snapshot()
 }
 
-// Adopt durably turns a state from another cluster into the state of a Raft group whose only member is the node `self`.
-// It stores the term of the last applied entry in the new log. Raft would otherwise start at term 1, but new entries
-// must not have a lower term than the entries that were already applied.
+// Adopt durably turns state that was copied from another cluster into the state of a Raft group whose only member is
+// the node `self`. It stores the term of the last applied entry in the new log. Raft would otherwise start at term 1,
+// but new entries must not have a lower term than the entries that were already applied.
 func Adopt(logs store.Log, state *store.GroupState, self shard.NodeID) error {
 	index, term := state.Applied()
 	if index == 0 || term == 0 {

@@ -32,8 +32,8 @@ func (w *worker) trace(start time.Time, index uint64, o *outcome) {
 	}
 }
 
-// stamp records the start and end times of a transaction in each of the transaction's outcomes. The end time is the
-// current time.
+// stamp records the start and end times of a state store transaction in the outcome of each Raft log entry that the
+// transaction applied. The end time is the current time.
 func stamp(outcomes []any, began time.Time) {
 	ended := time.Now()
 	for _, out := range outcomes {

@@ -146,8 +146,8 @@ func (g *group) gather(m *shard.Map) {
 	}
 }
 
-// requeue puts a proposal into the waiting list, from which the router's background goroutine sends it before all newer
-// proposals. The caller must hold g.mu.
+// requeue puts a proposal back into the list of proposals that wait to be sent. The router's background goroutine sends
+// this proposal before all newer ones. The caller must hold g.mu.
 func (g *group) requeue(p *proposal, now int64) {
 	p.list.remove(p)
 	g.waiting.insert(p)

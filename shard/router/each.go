@@ -21,8 +21,8 @@ import (
 // requests those again.
 //
 // At feature level 3 or later, the header has the option withSums, and each request is preceded by the
-// [shard.Map.SlotSum] of its group as a u64. A node skips a request without a key if its own map has a different sum
-// (R8).
+// [shard.Map.SlotSum] of its group as a u64. A node skips a request without a key if its own placement map gives a
+// different checksum, because the two nodes then disagree on the group's slots (invariant R8).
 const (
 	partsMax      = 2 * shard.GroupsMax
 	readEach      = 0
@@ -59,8 +59,8 @@ func (q GroupRead) wire() uint8 {
 // whole call.
 //
 // A read also stays unanswered if the group's leader runs a version that does not support it. ReadEach returns an error
-// for this only if all reads are unsupported. A read with a key follows its slot to a new group. For reads without a
-// key, see [WithStableMap].
+// for an unsupported read only if all reads are unsupported. If a read has a routing key whose slot has moved, the read
+// is sent to the slot's new Raft group. For reads without a key, see [WithStableMap].
 func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Duration) error {
 	if len(reads) == 0 {
 		return nil
@@ -89,7 +89,7 @@ func (r *Router) ReadEach(ctx context.Context, reads []GroupRead, wait time.Dura
 	return chat.E("read", chat.Unavailable, "no Raft group has a reachable leader", ctx.Err())
 }
 
-// readWithin retries until all groups have responded or the time limit has passed.
+// readWithin repeats the reads until all Raft groups have responded or the time limit has passed.
 func (r *Router) readWithin(ctx context.Context, reads []GroupRead, limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()

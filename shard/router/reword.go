@@ -65,8 +65,9 @@ func rewordMessage(cmd []byte) []byte {
 	return fsm.Encode(nil, a)
 }
 
-// rewordMembers searches for an existing entry that lists the same members in a different order, and retries the
-// command in that order.
+// rewordMembers handles a retried command that was rejected because it differs from the original. It searches the
+// conversation for an entry that lists the same members in a different order, and proposes the command again with the
+// members in that order.
 func (r *Router) rewordMembers(p *taken) {
 	ctx, cancel := context.WithDeadline(r.life, p.deadline)
 	defer cancel()
@@ -84,7 +85,8 @@ func (r *Router) inItsOrder(ctx context.Context, cmd []byte) []byte {
 	}
 	switch c := c.(type) {
 	case conv.Create:
-		// The entry lists the creator first, whether or not the command includes the creator.
+		// The stored entry that created the conversation lists the creator first, whether or not the command includes
+		// the creator.
 		others := slices.DeleteFunc(slices.Clone(c.Members), func(m chat.Change) bool { return m.User == c.Creator })
 		if len(others) < 2 {
 			return nil
@@ -107,8 +109,8 @@ func (r *Router) inItsOrder(ctx context.Context, cmd []byte) []byte {
 	return nil
 }
 
-// find pages backward through the history until it finds a matching entry. It returns nil if there is none within
-// rewordPages pages.
+// find pages backward through a conversation's history until it finds a matching entry. It returns nil if there is none
+// within rewordPages pages.
 func (r *Router) find(ctx context.Context, q reads.Query, is func(*chat.Entry) bool) *chat.Entry {
 	select {
 	case r.rewords <- struct{}{}:

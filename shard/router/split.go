@@ -22,7 +22,7 @@ func gathers(cmd []byte) bool {
 	return tag == fsm.TagMarks || tag == fsm.TagTouch || tag == fsm.TagDue
 }
 
-// split divides a batching command into one command per slot.
+// split divides a command that contains items of several slots into one command per slot.
 func split(cmd []byte) (map[shard.Slot][]byte, error) {
 	switch tag, body, _ := fsm.Split(cmd); tag {
 	case fsm.TagMarks:
@@ -53,8 +53,8 @@ func bySlot[T any](items []T, key func(T) string, command func([]T) fsm.Command)
 	return cmds
 }
 
-// proposeApart splits a batching command and proposes the parts. When all parts have completed, it calls the function
-// `done` with the first failure, if any.
+// proposeApart splits a command that contains items of several slots, and proposes one part for each slot. When all
+// parts have completed, it calls the function `done` with the first failure, if any.
 func (r *Router) proposeApart(cmd []byte, deadline time.Time, done func(fsm.Result, error)) {
 	parts, err := split(cmd)
 	if err != nil || len(parts) == 0 {

@@ -15,7 +15,8 @@ type Mapper interface{ Map() *shard.Map }
 
 // WithStableMap runs a read that selects Raft groups from the placement map or merges the responses of several groups.
 // It calls the function `read` again if a slot moved in the meantime, because the rows of that slot may have been read
-// twice or missed. Together with invariant R8, this ensures that the result covers each slot exactly once.
+// twice or missed. A group also serves such a read only if both nodes agree on the group's slots (invariant R8). The
+// result therefore covers each slot exactly once.
 func WithStableMap[T any](maps Mapper, read func(m *shard.Map) (T, error)) (none T, err error) {
 	for range steadyTries {
 		m := maps.Map()

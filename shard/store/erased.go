@@ -22,7 +22,8 @@ type erased struct {
 	first, last []byte // keys without the group's prefix
 }
 
-// erasedMax limits the number of separate ranges. Beyond this limit, ranges are merged, which makes Purge do more work.
+// erasedMax limits the number of separate key ranges that await purging from disk. Beyond this limit, ranges are
+// merged, which makes Purge do more work.
 const erasedMax = 512
 
 // Erase implements [fsm.Eraser].
@@ -36,8 +37,8 @@ func (b *Batch) Erase(first, last []byte, timeMS int64) {
 	})
 }
 
-// addErased returns the ranges in the slice `all`, extended by the ranges that a batch has erased. The argument `index`
-// is the batch's last log index.
+// addErased adds the key ranges that a batch has erased to the slice `all`, which lists the ranges that await purging
+// from disk. The argument `index` is the batch's last Raft log index.
 func addErased(all, more []erased, index uint64) []erased {
 	all = slices.Clone(all) // a flush may still be reading the old slice
 	for _, e := range more {
@@ -72,7 +73,7 @@ type Erasures struct {
 	Index   uint64    // log entries up to this index may contain the data
 }
 
-// Erasures returns the erasures that have not been purged yet.
+// Erasures returns a summary of the deleted data that has not been purged from the replica's files yet.
 func (g *GroupState) Erasures() (e Erasures) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -63,10 +63,12 @@ func (in *Install) put(key, val []byte) error {
 	return in.tables.put(in.key, val, false)
 }
 
-// installSmall is the size up to which a snapshot may use the reserved disk space.
+// installSmall is the maximum size in bytes of a snapshot that may be installed even if free disk space falls below the
+// configured reserve.
 const installSmall = 8 << 20
 
-// room returns an error if writing another table would use the reserved disk space.
+// room returns an error if writing another table file of the snapshot would take free disk space below the configured
+// reserve.
 func (in *Install) room() error {
 	if in.stream.header.Size <= installSmall || in.stream.stage != wantFrame {
 		return nil
@@ -102,7 +104,8 @@ func (in *Install) Commit() error {
 	return nil
 }
 
-// putOwnRows writes the table with the store's metadata rows, which sort before all other rows.
+// putOwnRows writes the table file with the store's own metadata rows for the Raft group. These rows sort before all
+// other rows.
 func (in *Install) putOwnRows() error {
 	h := in.stream.header
 	own := storeRows{

@@ -3,7 +3,7 @@ package store
 import "fmt"
 
 // CheckAppend returns an error if an entry is too large, or if the entries' indexes do not continue without a gap from
-// `last`, the last index of the log (invariant S1).
+// `last`, the last index of the log. This enforces invariant S1: log entries have consecutive indexes.
 func CheckAppend(last uint64, entries []LogEntry) error {
 	for i := range entries {
 		e := &entries[i]

@@ -9,21 +9,22 @@ import (
 	"github.com/chatnode/chatnode/internal/mono"
 )
 
-// The polling interval and the timeout with which a purge waits for readers.
+// The polling interval and the timeout with which a purge of deleted data waits for open views and snapshots to close.
 const (
 	readersPoll = 10 * time.Millisecond
 	readersWait = time.Minute
 )
 
-// readers counts the open views and snapshots of a group in two alternating generations. A purge uses the counts to
-// wait for the readers that were opened before the purge, because those readers keep old tables on disk.
+// readers counts the open views and snapshots of a group in two counters, called generations. A purge of deleted data
+// directs new readers to the other counter, and then waits for the readers that were opened before the purge, because
+// those readers keep old tables on disk.
 type readers struct {
 	turn atomic.Uint32
 	open [2]atomic.Int64
 }
 
-// enter registers a reader and returns the generation to pass to the method leave. The reader must call enter before
-// accessing any table.
+// enter registers a reader and returns the generation (one of two reader counters) in which the reader is counted. Pass
+// that value to the method leave. The reader must call enter before accessing any table.
 func (r *readers) enter() uint32 {
 	turn := r.turn.Load() & 1
 	r.open[turn].Add(1)

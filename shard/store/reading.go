@@ -71,7 +71,8 @@ func (r *reading) take(p []byte) (rest []byte, err error) {
 	return p, err
 }
 
-// need returns the length of the header or frame that is being buffered, as far as it is known yet.
+// need returns the length of the snapshot stream's header or frame that is being buffered, as far as the bytes received
+// so far reveal that length.
 func (r *reading) need() (int, error) {
 	if r.stage == wantHeader {
 		return headerNeed(r.buf)

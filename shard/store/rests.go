@@ -14,7 +14,7 @@ const (
 	restMax   = 20 * time.Millisecond
 )
 
-// rests throttles one flush.
+// rests throttles one flush of buffered rows to disk by making the flush sleep periodically.
 type rests struct {
 	s     *State
 	bytes int   // bytes of rows written since the last sleep

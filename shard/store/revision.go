@@ -9,7 +9,7 @@ type Revision struct {
 	end   rowbuf.Mark
 }
 
-// Revision returns the revision of the rows in the view.
+// Revision returns a value that identifies the version of the rows in this view, for use with [View.Changes].
 func (v *View) Revision() Revision { return Revision{v.g, v.mem.seq, v.mem.snaps[0].Mark()} }
 
 // Changes calls fn with each key that was set or deleted after the revision `since`, up to the revision of this view.

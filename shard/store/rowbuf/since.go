@@ -2,7 +2,7 @@ package rowbuf
 
 import "encoding/binary"
 
-// Mark returns the position at which the snapshot ends.
+// Mark returns the position in the write buffer at which this snapshot of the buffer ends.
 func (s *Snap) Mark() Mark { return s.limit }
 
 // KeysSince calls fn with the key of each row that was added after the position `from`, which is where an earlier

@@ -45,7 +45,8 @@ func (r onDemand) WriteAt(b []byte, off int64) (n int, err error) {
 // Sync implements [File].
 func (r onDemand) Sync() error { return r.with(File.Sync) }
 
-// WriteBack implements [File]. It does nothing, because nothing is appended to such a segment.
+// WriteBack implements [File]. It does nothing, because nothing is appended to an old log segment that is opened only
+// on demand.
 func (r onDemand) WriteBack(int64, int64) {}
 
 // Size implements [File].

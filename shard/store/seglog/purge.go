@@ -38,7 +38,7 @@ func (l *segLog) Purge() error {
 	}
 }
 
-// renew executes the pending purge request, if there is one.
+// renew executes the pending request to remove deleted Raft log entries from disk, if there is one.
 func (l *segLog) renew() error {
 	l.mu.Lock()
 	p := l.purge
@@ -74,8 +74,8 @@ func (l *segLog) freshFile() (string, error) {
 	return l.makeSpare()
 }
 
-// goOnIn continues the log in the new zero-filled file `fresh`, and removes the old segment files that were kept for
-// reuse.
+// goOnIn continues the Raft log in the new zero-filled file `fresh`, and removes the old segment files that were kept
+// for reuse.
 func (l *segLog) goOnIn(fresh string) error {
 	l.mu.Lock()
 	old := l.spares
