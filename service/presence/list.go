@@ -104,7 +104,7 @@ func (t *Turn) Watch(ctx context.Context, users, open []chat.UserID) ([]wire.Pre
 		}
 	}
 	if total > wire.WatchedMax {
-		return nil, chat.E("watch", chat.TooLarge, "a connection can watch the presence of at most 200 users: close watch lists that are no longer displayed", nil)
+		return nil, chat.E("watch", chat.TooLarge, "a connection can watch the presence of at most 200 users: stop watching users you no longer display", nil)
 	}
 	l := v.lists[t.conv]
 	if l == nil { // the request has already been ended once

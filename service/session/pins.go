@@ -67,7 +67,7 @@ func (p *Privacy) checkPins(b Backend, caller chat.UserID, req wire.Request) err
 				return err
 			}
 			if !l.has(pin) {
-				return chat.E(req.Type().String(), chat.Invalid, "the statement references a state that is not in the key log of the user "+string(pin.User), nil)
+				return chat.E(req.Type().String(), chat.Invalid, "the signed statement cites an unknown state of the key history of "+string(pin.User), nil)
 			}
 		}
 	}
