@@ -6,8 +6,8 @@ import "encoding/base64"
 // limit and sign-in requirement. The server does not verify the statement's signature; only clients do.
 type Purpose uint8
 
-// Statement purposes. Statements with any purpose other than Routine are urgent. They have a separate rate limit,
-// because a user needs them to lock out an attacker.
+// The purposes of a statement (a signed change to a user's devices or keys). Statements with any purpose other than
+// Routine are urgent. They have a separate rate limit, because a user needs them to lock out an attacker.
 const (
 	Routine   Purpose = 1 // adds a device, or renews or rotates keys
 	Denial    Purpose = 2 // disputes a key reset
@@ -15,8 +15,8 @@ const (
 	StartAnew Purpose = 4 // resets the user's keys
 )
 
-// PurposeOf returns the purpose of a key log statement by parsing its header. It returns 0 if text is not a
-// statement. All replicas must agree on the result.
+// PurposeOf returns the purpose of a statement (a signed change to a user's devices or keys) by parsing the statement's
+// header. It returns 0 if text is not a statement. All replicas must agree on the result.
 func PurposeOf(text string) Purpose {
 	const (
 		kindAt, cardBytes                = 1 + 32 + 16 + 64, 221

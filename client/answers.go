@@ -49,7 +49,7 @@ func (c *Client) completeAcks(cn *conn) {
 // Buffering lets the messages that those callbacks send share one frame.
 const corkObjects = 32
 
-// resume continues sending to a conversation after one of its sends got a response.
+// resume continues sending a conversation's queued messages after the server has responded to one of them.
 func (c *Client) resume(l *convOutbox) {
 	if l.stalled {
 		if wait := l.restart(time.Now()); wait > 0 && l.timer == nil {

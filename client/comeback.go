@@ -58,7 +58,8 @@ func (b *comeback) failed(err error) *comeback {
 	return b.end()
 }
 
-// end cancels the failover delay. It returns nil, which means that the client tries other nodes.
+// end cancels the delay before the client fails over to another node. It returns nil, which means that the client tries
+// other nodes.
 func (b *comeback) end() *comeback {
 	if b != nil {
 		b.leave()
@@ -66,7 +67,8 @@ func (b *comeback) end() *comeback {
 	return nil
 }
 
-// over returns a channel that is closed when the failover delay has passed, or nil if there is no delay.
+// over returns a channel that is closed when the delay before failing over to another node has passed, or nil if there
+// is no delay.
 func (b *comeback) over() <-chan struct{} {
 	if b == nil {
 		return nil

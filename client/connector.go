@@ -110,7 +110,7 @@ func (r *connector) disconnected(err error) state {
 
 func (r *connector) backingOff(ctx context.Context) state {
 	cfg := &r.c.cfg
-	// Cap the delay that the node requested, because another node may have capacity now.
+	// Cap the retry delay that the node requested, because another node may have capacity now.
 	pause := max(jitter(cfg.BackoffMin, r.c.longestPause(), r.attempt), min(retryAfter(r.lastErr), cfg.BackoffMax))
 	r.c.log.Info("client is reconnecting", "err", r.lastErr, "pause_ms", pause.Milliseconds(), "attempt", r.attempt)
 	r.attempt++

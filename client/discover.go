@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Limits and route for front-end discovery.
+// The limits and the HTTP route with which a client discovers front-ends (gateways that accept client connections).
 const (
 	discoverTimeout  = 3 * time.Second
 	discoverBytesMax = 64 << 10

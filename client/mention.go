@@ -25,7 +25,7 @@ type Mention struct {
 }
 
 var (
-	// Code and web addresses are matched only to skip them.
+	// The pattern also matches Markdown code and URLs, but only so that mentions inside them are skipped.
 	atSign = regexp.MustCompile("(?s)```.*?```|``[^\n]+?``|`[^`\n]+`|(?i:https?)://[!-_a-~]+|@")
 	// A user ID without trailing punctuation: bob, staff:bob, cas@example.org, auth0|17.
 	bareID      = regexp.MustCompile(`^\w+(?:(?:[.:@|+=]|-+)\w+)*`)

@@ -149,7 +149,7 @@ func (c *Client) SetPresence(ctx context.Context, state wire.PresenceState) erro
 	return err
 }
 
-// sayState resends the presence state on a new connection. The caller must hold c.mu.
+// sayState resends this device's presence state on a new connection. The caller must hold c.mu.
 func (c *Client) sayState() {
 	if c.state != wire.StateUnknown {
 		waiting := c.callWait // send the presence state first: a read receipt sent before the state "invisible" would reveal that the user is online

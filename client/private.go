@@ -26,8 +26,8 @@ var (
 	ErrRolledBack = errors.New("the server was restored from a backup, or its data was tampered with; ask the operator")
 )
 
-// Limits on the cached state of private conversations. When a limit is reached, the client discards the keyring and
-// rebuilds it.
+// Limits on the cached state of private conversations. When a limit is reached, the client discards the cached state
+// and rebuilds it.
 const (
 	roomsMax = 4096
 	usersMax = 100_000
@@ -75,7 +75,8 @@ type room struct {
 	own     map[chat.ClientID]ownChange
 }
 
-// keyring returns the current keyring, and creates a new one if it is missing or no longer usable.
+// keyring returns the client's cache of encryption state, and creates a new cache if the current one is missing or no
+// longer usable.
 func (c *Client) keyring(op string) (*keyring, error) {
 	if c.cfg.Keys == nil {
 		return nil, fault(op, chat.Forbidden, "private conversations require a key store for this device: set Config.Keys", nil)
@@ -106,7 +107,7 @@ func (k *keyring) usable() bool {
 	return k.spoilt == nil && len(k.rooms) < roomsMax && len(k.users) < usersMax
 }
 
-// locked calls the function `do` while holding k.mu, unless the keyring is no longer usable.
+// locked calls the function `do` while holding k.mu, unless the cached encryption state in k is no longer usable.
 func (k *keyring) locked(do func() error) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()

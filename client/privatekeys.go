@@ -14,7 +14,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// refresh fetches the conversation's key entries, and the key logs of its members and of the users in `others`.
+// refresh fetches the conversation's key and membership entries. It also fetches the key logs (the signed records of
+// devices and keys) of the conversation's members and of the users in `others`.
 func (r *room) refresh(ctx context.Context, others ...chat.UserID) error {
 	began := time.Now()
 	if err := r.sync(ctx); err != nil {
@@ -36,8 +37,8 @@ func usersOf(changes []chat.Change) (users []chat.UserID) {
 	return users
 }
 
-// dueLocked reports whether this device must create a key before it sends. It returns an error if the device may
-// neither send nor create keys.
+// dueLocked reports whether this device must create a new conversation key before it sends a message. It returns an
+// error if the device may neither send nor create keys.
 func (r *room) dueLocked(op string, nowMS int64) (sealed.Need, error) {
 	if r.device == nil {
 		return 0, lockedError(op)
@@ -166,7 +167,7 @@ func (c *Client) rekey(ctx context.Context, op string, conv chat.ConvID, id chat
 	return chat.Ack{}, errRaces(op)
 }
 
-// propose creates the statement for a conversation's next key. The caller must hold k.mu.
+// propose creates the signed statement that introduces a conversation's next encryption key. The caller must hold k.mu.
 func (k *keyring) propose(op string, keys *sealed.Conv, plan sealed.Plan) (sealed.Proposal, error) {
 	if k.device == nil {
 		return sealed.Proposal{}, lockedError(op)
@@ -249,15 +250,16 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 	ack, err := c.removedBefore(ctx, req)
 	repeat := ack.Dup // a retry: the first call may not have rotated the key, and the user may have rejoined
 	if err == nil && !repeat {
-		// A removal needs no key. A member therefore cannot block the removal by repeatedly creating new keys, and an
-		// unapproved device can still leave.
+		// Removing a member does not require a new conversation key. A member therefore cannot block the removal by
+		// repeatedly creating new keys, and an unapproved device can still leave.
 		ack, err = c.act(ctx, req)
 	}
 	gone := usersOf(req.Changes)
 	if err != nil || c.cfg.Keys == nil || slices.Contains(gone, c.Welcome().User) {
 		return ack, err
 	}
-	// Rotate the key, because until then only the server enforces the removal.
+	// Rotate the conversation key. Until the key is rotated, only the server keeps the removed member from reading new
+	// messages.
 	r, err := c.writable(ctx, op, req.Conv, true)
 	switch {
 	case chat.CodeOf(err) == chat.Forbidden: // the next member who sends a message rotates the key

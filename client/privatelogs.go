@@ -141,9 +141,9 @@ func (k *keyring) skipped(conv chat.ConvID, seq chat.Seq, why error) {
 	}
 }
 
-// sync brings the conversation's keys and members up to date. If a statement refers to a state of a user's key log
-// that the server has not returned yet, sync waits for it. Skipping the statement would make this client disagree
-// with the other members.
+// sync brings the conversation's keys and members up to date. A signed statement may refer to a part of a user's key
+// log (the record of that user's devices) that the server has not returned yet. In that case, sync waits for that part.
+// Skipping the statement would make this client disagree with the other members.
 func (r *room) sync(ctx context.Context) error {
 	r.mu.Lock()
 	log := &keyLog{KeysOf: wire.KeysOf{Conv: r.id, After: r.keys.Seen()}}

@@ -71,7 +71,8 @@ func (k *keyring) storedDevices() (all []*sealed.Device, err error) {
 	return all, nil
 }
 
-// chooseDevice selects the stored key pair that is active in the user's key log. The caller must hold k.mu.
+// chooseDevice selects the stored key pair that the user's key log (the signed record of the user's devices) lists as
+// active. The caller must hold k.mu.
 //
 // If no stored pair is active, chooseDevice selects a pair that a key reset replaced. That pair keeps working in
 // conversations that have not readmitted the user, so an attacker with a stolen password cannot lock the user out.
@@ -98,9 +99,9 @@ func (k *keyring) chooseDevice() error {
 	return nil
 }
 
-// prepare maintains the user's own key log. It creates the user's first keys, rotates a user key that this device
-// cannot decrypt, and renews the device's keys when they are due. If it ran recently, it does nothing unless the
-// parameter `now` is true. An unapproved device is not an error here.
+// prepare maintains the user's own key log (the signed record of the user's devices and keys). It creates the user's
+// first keys, rotates a user key that this device cannot decrypt, and renews the device's keys when they are due. If it
+// ran recently, it does nothing unless the parameter `now` is true. An unapproved device is not an error here.
 func (k *keyring) prepare(ctx context.Context, now bool) error {
 	k.mu.Lock()
 	recent := k.device != nil && time.Since(k.checked) < refreshAfter

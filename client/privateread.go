@@ -81,8 +81,8 @@ func (c *Client) openPage(ctx context.Context, conv chat.ConvID, p Page) (Page, 
 	return p, err
 }
 
-// editsOf reconstructs the edit entries from the notes of a page, so that they can be decrypted. It assumes that
-// each edit is by the message's sender; the signature check fails otherwise.
+// editsOf reconstructs the edit entries from the per-message summaries ([chat.Note]) in a page of history, so that the
+// edits can be decrypted. It assumes that each edit is by the message's sender; the signature check fails otherwise.
 func editsOf(p *Page) (edits []chat.Entry) {
 	for _, n := range p.Notes {
 		i, ok := slices.BinarySearchFunc(p.Entries, n.Seq, func(e chat.Entry, seq chat.Seq) int { return cmp.Compare(e.Seq, seq) })
@@ -103,8 +103,8 @@ func changesKeys(e *chat.Entry) bool {
 	return e.Type == chat.Key || e.Type == chat.Created || e.Type >= chat.MemberAdded && e.Type <= chat.RoleChanged
 }
 
-// cover ensures that the client knows all key changes and member removals that precede the given entries. No request
-// is needed if those entries directly follow the known entries and change no keys.
+// cover ensures that the client knows all encryption key changes and member removals that precede the given entries. No
+// request is needed if those entries directly follow the known entries and change no keys.
 func (in *reading) cover(ctx context.Context) error {
 	covered := func() bool {
 		in.mu.Lock()

@@ -124,8 +124,8 @@ func (r *room) consistent(ctx context.Context, a, b Root) (bool, error) {
 	return err == nil && merkle.VerifyConsistency(uint64(a.Size), uint64(b.Size), a.Hash, b.Hash, reply.Proof.Path) == nil, err
 }
 
-// checkRoots rejects messages whose senders saw a different history. One proof per sender is enough, because the
-// root in a sender's latest message covers the earlier ones.
+// checkRoots rejects messages whose senders saw a different conversation history than this device. One proof per sender
+// is enough, because the Merkle root in a sender's latest message covers the earlier ones.
 func (in *reading) checkRoots(ctx context.Context) error {
 	proven := make(map[chat.UserID]chat.Seq)
 	for i, t := range slices.Backward(in.texts) {

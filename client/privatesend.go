@@ -88,8 +88,9 @@ func (c *Client) sealLocked(l *convOutbox) {
 	}
 }
 
-// unsealLocked handles a stale_key error. The server will never accept the current ciphertext of the message o, or
-// the later messages that depend on o. All of these messages are therefore encrypted again.
+// unsealLocked handles a stale_key error, which means that a message was encrypted with an outdated conversation key.
+// The server will never accept the current ciphertext of the message o, or the later messages that depend on o. All of
+// these messages are therefore encrypted again.
 func (c *Client) unsealLocked(o *pending) {
 	l := o.conv
 	for o.inDoubt = false; o != nil; o = o.convNext {

@@ -86,7 +86,7 @@ func (s *Subscription) nextClear(ctx context.Context, most int) ([]chat.Entry, e
 	return entries, nil
 }
 
-// openQueued waits for an entry, and then decrypts all queued entries.
+// openQueued waits until the subscription has received an entry, and then decrypts all queued entries.
 func (s *Subscription) openQueued(ctx context.Context) error {
 	o := s.opener
 	if len(o.sealed) == 0 {

@@ -120,9 +120,9 @@ func (c *Client) isOtherCluster(id string) bool {
 
 const seqInDoubt = "the server was restored from a backup, so the sequence number may now refer to a different entry: reload the conversation"
 
-// doubt handles a connection to a restored cluster. It fails the operations that refer to sequence numbers, and
-// keeps the subscriptions closed until their histories have been compared. Call it with c.mu held, before
-// writing to the connection.
+// doubt handles a connection to a cluster that was restored from a backup. It fails the operations that refer to
+// sequence numbers, and keeps the subscriptions closed until the client has compared each conversation's history with
+// the server's. Call it with c.mu held, before writing to the connection.
 func (c *Client) doubt(ctx context.Context) {
 	c.log.Warn("the cluster ID changed: the server was restored from a backup", "cluster", c.cluster)
 	for _, k := range c.calls {
@@ -237,6 +237,6 @@ func (s *Subscription) reach(last *chat.Entry) {
 	s.next, s.seen = last.Seq+1, position{last.Seq, last.TimeMS, true}
 }
 
-// reachUnseen records that all entries before s.next exist by now. It is used when the client has not received the
-// last of those entries.
+// reachUnseen records that the server wrote all entries before s.next no later than the current time. It is used when
+// the client has not received the last of those entries.
 func (s *Subscription) reachUnseen() { s.seen = position{timeMS: s.c.ids.clock.now(time.Now())} }

@@ -216,7 +216,7 @@ func (u *uploading) step(ctx context.Context) error {
 	return nil
 }
 
-// bodyError is the error of a request with a body, and records the body's size.
+// bodyError wraps the error from an HTTP request that had a body, and records the size of that body.
 type bodyError struct {
 	error
 	size int64

@@ -16,10 +16,10 @@ type Reason string
 // Error implements error.
 func (r Reason) Error() string { return string(r) }
 
-// Reasons for rejecting a statement or message.
+// Reasons for rejecting an encrypted message or a statement (a signed change of devices, members or keys).
 const (
 	ErrMalformed Reason = "its bytes are malformed" // the encoding is invalid
-	// The statement does not extend the latest valid statement.
+	// The signed statement does not directly follow the latest valid statement in the log.
 	ErrBefore    Reason = "it does not follow the newest statement"
 	ErrSignature Reason = "its signature does not hold"           // the signature or authentication tag is invalid
 	ErrDevice    Reason = "its device is not one of its writer's" // the device is not an active device of the sender
@@ -27,7 +27,7 @@ const (
 	ErrCard Reason = "it brings a device that cannot be let in"
 	ErrFull Reason = "there would be too many devices, recovery codes or members" // a limit would be exceeded
 	ErrRole Reason = "its writer's role does not allow it"                        // the sender's role does not allow the action
-	// The statement reuses a key or refers to an outdated state.
+	// The signed statement reuses an encryption key or refers to an outdated version of a user's device record.
 	ErrOlder    Reason = "it goes back to an earlier state"
 	ErrDiffers  Reason = "its writer was shown another history" // the sender saw a different history
 	ErrOldKey   Reason = "it is not under the newest key"       // the message was encrypted with an outdated key
@@ -36,8 +36,8 @@ const (
 	ErrCode     Reason = "the code is wrong"                    // the pairing code is wrong
 )
 
-// MissingError reports that an operation needs more of User's key log than has been read. It does not mean that
-// the input is invalid: read the rest of the key log and try again.
+// MissingError reports that an operation needs more of User's key log (the signed record of that user's devices and
+// keys) than has been read. It does not mean that the input is invalid: read the rest of the key log and try again.
 type MissingError struct{ User chat.UserID }
 
 // Error implements error.

@@ -93,8 +93,8 @@ func ParseRecoveryCode(user chat.UserID, code string) (*Device, error) {
 	return recoveryDevice(user, seed), nil
 }
 
-// Code returns the user's key fingerprint. Two people compare fingerprints to confirm that they see the same key
-// log. The fingerprint changes with every statement.
+// Code returns the user's key fingerprint. Two people compare fingerprints to confirm that they see the same devices
+// and keys for this user. The fingerprint changes whenever those devices or keys change.
 func (l *UserLog) Code() string {
 	state := l.State()
 	sum := sha256.Sum256(append([]byte("chatnode person 1"), state[:]...))

@@ -114,7 +114,8 @@ func (c *Conv) State(number uint32) chat.Hash {
 	return c.keys[number-1].state
 }
 
-// Founder returns the user who signed the first valid statement, or "" if there is none.
+// Founder returns the user who created the conversation by signing its first valid statement, or "" if there is no such
+// statement.
 func (c *Conv) Founder() chat.UserID {
 	if len(c.keys) == 0 {
 		return ""
@@ -136,14 +137,15 @@ func (c *Conv) Members() (list []chat.Change) {
 	return list
 }
 
-// Ghosts returns the users who are on the server's member list although no valid statement has added them. These
-// users receive no keys.
+// Ghosts returns the users who are on the server's member list although no member has validly signed their addition.
+// These users receive no keys.
 func (c *Conv) Ghosts() []chat.UserID {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.listed)), func(u chat.UserID) bool { return c.members[u].role() != chat.NoRole })
 }
 
-// StartedAnew reports whether the owner of the key log l is a member who has reset their keys and has not been
-// readmitted. Until another member readmits the user, the user's new devices have no access to the conversation.
+// StartedAnew reports whether the user whose devices the log l records is a member who has reset their encryption keys
+// and has not been readmitted. Until another member readmits the user, the user's new devices have no access to the
+// conversation.
 func (c *Conv) StartedAnew(l *UserLog) bool {
 	m := c.members[l.user]
 	return m.role() != chat.NoRole && m.now().number <= l.Number() && l.endOfLife(m.now().number) < l.Number()

@@ -16,9 +16,9 @@ const (
 	textsPerKey   = 1 << 24             // far below the limit of 2³² messages for random IVs
 )
 
-// Unlock decrypts the conversation keys that are wrapped for the local user, and the older keys that they link to.
-// The parameter `own` is the local user's key log. Call [UserLog.Unlock] on that log first. Call Conv.Unlock again
-// after adding entries.
+// Unlock decrypts the conversation keys that were encrypted for the local user, and then the older keys that those keys
+// can decrypt. The parameter `own` is the local user's key log. Call [UserLog.Unlock] on that log first. Call
+// Conv.Unlock again after adding entries.
 func (c *Conv) Unlock(own *UserLog) {
 	for _, k := range slices.Backward(c.keys) {
 		if number := c.members[own.user].at(k.seq).number; k.secret == nil && k.box != "" && number > 0 {
@@ -106,7 +106,7 @@ func (c *Conv) Due(logs Logs, head chat.Seq, nowMS int64) Need {
 }
 
 // MayWrite returns nil if messages and keys signed by d would currently be valid. Otherwise it returns [ErrRole] or
-// [ErrDevice]. The parameter `own` is the key log of the user who owns d.
+// [ErrDevice]. The parameter `own` is the key log (the signed record of devices and keys) of the user who owns d.
 func (c *Conv) MayWrite(d *Device, own *UserLog) error {
 	switch {
 	case c.members[d.user].role() < chat.Writer:
@@ -118,7 +118,7 @@ func (c *Conv) MayWrite(d *Device, own *UserLog) error {
 }
 
 // Reaches reports whether the device d will be able to decrypt the conversation's future keys. The parameter `own` is
-// the key log of the user who owns d.
+// the key log (the signed record of devices and keys) of the user who owns d.
 func (c *Conv) Reaches(d *Device, own *UserLog) bool {
 	m := c.members[d.user]
 	return m.role() != chat.NoRole && own.since(own.endOfLife(m.now().number), d.id) != nil
@@ -135,9 +135,9 @@ type Plan struct {
 // CutsHistory reports whether the user `self` should create an extra key, with an empty plan, before creating the key
 // for the plan p.
 //
-// Under [chat.FromJoin], a key that adds a member does not link to older keys. Another member may have created one of
-// those older keys with invalid wrapped keys or links. Such damage cannot be repaired once a member has been added,
-// so the extra key repairs it first.
+// Under [chat.FromJoin], a key that adds a member contains no links (encrypted copies of older keys). Another member
+// may have created one of those older keys with invalid wrapped keys or links. Such damage cannot be repaired once a
+// member has been added, so the extra key repairs it first.
 func (c *Conv) CutsHistory(self chat.UserID, p Plan) bool {
 	if c.policy != chat.FromJoin || len(c.keys) == 0 {
 		return false

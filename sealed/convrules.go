@@ -6,8 +6,9 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// judge validates a statement as the next one in the conversation. Checks that need no key log come first, so that a
-// malformed statement never makes clients wait for a key log.
+// judge validates the conversation's next statement (a signed change of members or keys). Checks that need no user's
+// key log (the record of that user's devices) come first, so that a malformed statement never makes clients wait for a
+// key log.
 func (c *Conv) judge(sender chat.UserID, text string, logs Logs) (*statement, *convBody, error) {
 	s, signed := parseStatement(c.id, sender, text)
 	body, whole := parseConvBody(s.body)
@@ -38,8 +39,9 @@ func (c *Conv) judge(sender chat.UserID, text string, logs Logs) (*statement, *c
 			number = it.Number
 		}
 	}
-	// The device must already be active in the key log state that the statement refers to. Otherwise the user could add
-	// the device later, and an invalid statement would become valid retroactively.
+	// The signing device must already be approved in the version of the user's device record (key log) that the signed
+	// statement refers to. Otherwise the user could add the device later, and an invalid statement would become valid
+	// retroactively.
 	signer := logs(sender).since(number, s.device)
 	switch {
 	case signer == nil || signer.came > number:

@@ -85,8 +85,8 @@ func (d *Device) public() Card {
 // Card returns the public keys that another device needs to approve d. name is the device's display name, and is
 // truncated to 32 bytes.
 //
-// The card is valid only in a key log that contains the current state of the log l. A malicious server therefore
-// cannot copy the card into a forged key log.
+// The returned [Card] is valid only in a key log (the signed record of a user's devices and keys) that contains the
+// current state of the log l. A malicious server therefore cannot copy the card into a forged key log.
 func (d *Device) Card(l *UserLog, name string) Card {
 	c := d.public()
 	c.at = l.State()

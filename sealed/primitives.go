@@ -80,7 +80,7 @@ func (p place) link(s, older *secret) link {
 	return link(encrypt(p.derive(s, "link"), older[:], p.before[:]))
 }
 
-// follow decrypts the older secret in a link. It returns nil if decryption fails.
+// follow decrypts a link, which is an older secret encrypted with a newer one. It returns nil if decryption fails.
 func (p place) follow(s *secret, l *link) *secret {
 	older, ok := decrypt(p.derive(s, "link"), l[:], p.before[:])
 	if !ok {

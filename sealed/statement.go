@@ -27,7 +27,8 @@ func (s *statement) state() chat.Hash { return sha256.Sum256(s.say()) }
 
 func (s *statement) signedBy(c *Card) bool { return verify(c.sign, s.say(), &s.signature) }
 
-// state signs a statement body and returns the encoded text for the statement's log entry.
+// state signs the body of a statement (a change of devices, members or keys) and returns the encoded text for the
+// statement's log entry.
 func (d *Device) state(at place, body []byte) string {
 	s := statement{place: at, user: d.user, device: d.id, body: body}
 	s.signature = d.signature(s.say())
@@ -47,16 +48,16 @@ func parseStatement(conv chat.ConvID, sender chat.UserID, text string) (*stateme
 	return s, !r.bad
 }
 
-// Proposal is a signed statement together with the other fields of the "key" request that submits it. Creating a
-// proposal changes no local state. The proposal takes effect only when its entry is read back from the server and
-// added to the log.
+// Proposal is a signed statement (a change of devices, members or keys) together with the other fields of the "key"
+// request that submits it. Creating a proposal changes no local state. The proposal takes effect only when its entry is
+// read back from the server and added to the log.
 type Proposal struct {
 	Seen    chat.Seq      // sequence number of the last log entry that had been read when the statement was created
 	Text    string        // the encoded statement
 	Changes []chat.Change // the changes to the server's member list
 	Boxes   []chat.Box    // the wrapped keys, one per recipient
 
-	// Number is the number that the statement will have in the log if it is accepted.
+	// Number is the position that the signed statement will have among the log's valid statements if it is accepted.
 	Number uint32
 	State  chat.Hash // the log's state after the statement
 }
@@ -200,8 +201,9 @@ func parseConvBody(b []byte) (*convBody, bool) {
 	return c, r.done()
 }
 
-// Named returns the key log states that a conversation statement refers to, without validating the statement. Use it
-// to find the key logs to read before [Conv.Add]. It returns nil if text is malformed.
+// Named returns the versions of users' key logs (their signed records of devices and keys) that a conversation's signed
+// statement refers to. It does not validate the statement. Use it to find the key logs to read before [Conv.Add]. It
+// returns nil if text is malformed.
 func Named(text string) (pins []Pin) {
 	s, ok := parseStatement("", "", text)
 	if !ok {

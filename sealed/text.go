@@ -87,7 +87,7 @@ func (k *convKey) decrypt(sealed, head []byte) ([]byte, error) {
 	return inner, nil
 }
 
-// open validates an entry. The function `reveal` supplies the decrypted payload.
+// open validates an encrypted entry. The function `reveal` supplies the decrypted payload.
 func (c *Conv) open(e *chat.Entry, logs Logs, reveal func(k *convKey, sealed, head []byte) ([]byte, error)) (*Text, error) {
 	t := &Text{Type: e.Type, Target: e.Target}
 	tag, key, r := split(e)
@@ -188,8 +188,8 @@ func (c *Conv) Taggers(message chat.Seq) iter.Seq[func(emoji string) string] {
 	}
 }
 
-// repeats detects replays. It remembers the sequence numbers of the most recently decrypted messages: at least
-// repeatsMax and at most twice as many.
+// repeats detects replayed encrypted messages. It remembers the sequence numbers of the most recently decrypted
+// messages: at least repeatsMax and at most twice as many.
 type repeats struct{ newer, older map[textName]chat.Seq }
 
 const repeatsMax = 1 << 14

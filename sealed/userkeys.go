@@ -20,8 +20,8 @@ func (l *UserLog) Unlock(d *Device) {
 	}
 }
 
-// learn finds the key in `keys` whose public key is derived from the secret s. It stores s in that key and follows
-// the key's links to older keys. It returns the key, or nil if no key matches.
+// learn finds the key in `keys` whose public key is derived from the secret s. It stores s in that key and decrypts the
+// older keys that were encrypted with that key. It returns the key, or nil if no key matches.
 func (l *UserLog) learn(s *secret, keys []*userKey) *userKey {
 	for _, k := range slices.Backward(keys) {
 		if k.secret != nil {
@@ -51,8 +51,8 @@ func (l *UserLog) learn(s *secret, keys []*userKey) *userKey {
 // should replace the key with [UserLog.Rotate].
 func (l *UserLog) Unlocked() bool { return l.Number() > 0 && l.newest().key.secret != nil }
 
-// Start returns a statement that makes d the user's only device, with the given display name. The statement's kind is
-// [Begin] if the log is empty, and otherwise [Anew] (a key reset).
+// Start returns a signed statement that makes d the user's only device, with the given display name. The statement's
+// kind is [Begin] if the log is empty, and otherwise [Anew] (a key reset).
 func (l *UserLog) Start(d *Device, name string) (Proposal, error) {
 	body := userBody{kind: Anew, cards: []Card{d.Card(l, name)}}
 	if l.Number() == 0 {
@@ -79,7 +79,8 @@ func (l *UserLog) Renew(d, next *Device, name string) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Renew, cards: []Card{next.Card(l, name)}, gone: []DeviceID{d.id}}, true)
 }
 
-// Deny returns a statement that disputes a key reset. d must be a device that the reset replaced.
+// Deny returns a signed statement that disputes a reset of the user's encryption keys. d must be a device that the
+// reset replaced.
 func (l *UserLog) Deny(d *Device) (Proposal, error) {
 	return l.propose(d, &userBody{kind: Deny}, false)
 }
@@ -133,8 +134,9 @@ type linker[K any] interface {
 	linked() (known bool, older []K)
 }
 
-// unreached returns the smallest set of keys, newest first, from which every key with a known secret can be reached
-// by following links. It omits keys that can already be reached from the keys in the parameter `from`.
+// unreached returns the smallest set of keys, newest first, from which every key with a known secret can be reached by
+// following links. A link is an older key encrypted with a newer one. It omits keys that can already be reached from
+// the keys in the parameter `from`.
 func unreached[K linker[K]](keys, from []K) (roots []K) {
 	reached := make(map[K]bool)
 	for _, k := range from {

@@ -27,8 +27,8 @@ type UserLog struct {
 	denied bool // the key reset that started the current generation is disputed
 }
 
-// Logs returns a user's key log as far as it has been read. It must return an empty log, not nil, for a user
-// whose log has not been read.
+// Logs returns a user's key log (the signed record of the user's devices and keys) as far as it has been read. It must
+// return an empty log, not nil, for a user whose log has not been read.
 type Logs func(chat.UserID) *UserLog
 
 type step struct {
@@ -40,7 +40,7 @@ type step struct {
 	boxes   map[DeviceID]string
 }
 
-// held is the card (the public keys) of a device that was added to the key log.
+// held holds the public keys of a device that was added to the signed record of a user's devices.
 type held struct {
 	Card
 	id         DeviceID
@@ -60,7 +60,8 @@ type userKey struct {
 	reaches []*userKey // the older keys that can be reached through this key's valid links
 }
 
-// NewUserLog returns an empty key log for the given user. Pass entries to it with [UserLog.Add].
+// NewUserLog returns an empty key log (a signed record of devices and keys) for the given user. Pass entries to it with
+// [UserLog.Add].
 func NewUserLog(user chat.UserID) *UserLog {
 	return &UserLog{user: user, cards: make(map[DeviceID]*held)}
 }
@@ -74,8 +75,8 @@ func (l *UserLog) Number() uint32 { return uint32(len(l.steps)) }
 // State returns the hash of the latest valid statement, which covers all earlier statements.
 func (l *UserLog) State() chat.Hash { return l.pin(l.Number()).State }
 
-// StateAt returns the log's state after the given number of valid statements. It is zero if there is no such
-// statement.
+// StateAt returns the hash that identifies the log's content after the given number of valid signed statements. The
+// hash is zero if there is no such statement.
 func (l *UserLog) StateAt(number uint32) chat.Hash {
 	if number > l.Number() {
 		return chat.Hash{}
@@ -86,7 +87,8 @@ func (l *UserLog) StateAt(number uint32) chat.Hash {
 // Has reports whether p refers to the current state or an earlier state of this log.
 func (l *UserLog) Has(p Pin) bool { return p.Number <= l.Number() && l.pin(p.Number) == p }
 
-// Denied reports whether a device from before the latest key reset has disputed that reset.
+// Denied reports whether the user's latest reset of encryption keys was disputed by one of the devices that the reset
+// replaced.
 func (l *UserLog) Denied() bool { return l.denied }
 
 func (l *UserLog) pin(number uint32) Pin {
@@ -111,8 +113,8 @@ func (l *UserLog) endOfLife(number uint32) uint32 {
 	return number
 }
 
-// since returns a device's card if the device was active at the given statement or was added later but before the
-// user's next key reset. Otherwise it returns nil.
+// since returns a device's public keys if the device was active at the given statement or was added later but before
+// the user's next key reset. Otherwise it returns nil.
 func (l *UserLog) since(number uint32, id DeviceID) *held {
 	h := l.cards[id]
 	if h == nil || l.at(h.came).life != l.at(number).life || h.went != 0 && h.went <= number {
@@ -127,7 +129,8 @@ func (l *UserLog) In(id DeviceID) bool { return l.Number() > 0 && l.since(l.Numb
 // Gone reports whether the device was removed, or has a new ID because it renewed its keys.
 func (l *UserLog) Gone(id DeviceID) bool { return l.Went(id) != 0 }
 
-// Went returns the number of the statement that removed or renewed the device, or 0 if there is none.
+// Went returns the number of the signed log statement that removed the device or renewed its keys, or 0 if there is
+// none.
 func (l *UserLog) Went(id DeviceID) uint32 {
 	if h := l.cards[id]; h != nil {
 		return h.went
@@ -195,7 +198,7 @@ func (l *UserLog) judge(sender chat.UserID, text string) (*statement, *userBody,
 	return s, body, l.judgeCards(body)
 }
 
-// wellFormed reports whether the body has the fields that its kind requires, and no others.
+// wellFormed reports whether the body of a signed statement has the fields that its kind requires, and no others.
 func (u *userBody) wellFormed(signer DeviceID) bool {
 	keyed := u.public != nil
 	if keyed && !usableBoxKey(*u.public) {
@@ -215,8 +218,8 @@ func (u *userBody) wellFormed(signer DeviceID) bool {
 	return false
 }
 
-// signer returns the card of the device with the given ID if that device may sign the statement body. Otherwise it
-// returns nil.
+// signer returns the public keys of the device with the given ID if that device may sign the statement body. Otherwise
+// it returns nil.
 func (l *UserLog) signer(id DeviceID, body *userBody) *Card {
 	switch {
 	case body.kind == Begin || body.kind == Anew:

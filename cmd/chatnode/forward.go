@@ -28,7 +28,7 @@ func (c *commands) typed(ctx context.Context, m client.Message) client.Message {
 	return c.mention.fill(ctx, m)
 }
 
-// share runs /forward, /keep, /reactions or /nopreview.
+// share runs the slash command /forward, /keep, /reactions or /nopreview.
 func (c *commands) share(ctx context.Context, conv chat.ConvID, name, rest string) (string, error) {
 	if !slices.Contains(c.c.Welcome().Features, "forward") {
 		return "", errors.New(name + " is not supported by this cluster: the operator must upgrade it and finalize the upgrade")

@@ -184,7 +184,8 @@ func (a *app) awaitMoves(ctx context.Context, c *caller, epoch uint64) error {
 	}
 }
 
-// slotsText returns one line with the number of slots left to move and any reason for a delay.
+// slotsText returns one line with the number of hash slots that must still move between Raft groups, and any reason for
+// a delay.
 func slotsText(s admin.SlotsReport) string {
 	text := fmt.Sprintf("slots left to move: %d", s.Left)
 	if s.Balancing {

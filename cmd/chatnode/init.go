@@ -70,7 +70,7 @@ func (a *app) initCluster(cmd *cobra.Command, until time.Time) error {
 				continue
 			}
 		}
-		// not_found means that the node joined a cluster between the two requests.
+		// The error code not_found means that the node joined a cluster between the two requests.
 		if code := chat.CodeOf(err); code != chat.Unavailable && code != chat.Timeout && code != chat.NotFound || time.Now().After(until) {
 			return err
 		}

@@ -122,7 +122,7 @@ func (c *commands) add(ctx context.Context, conv chat.ConvID, users []string) (s
 		strings.Join(invited, ", "), conv), err
 }
 
-// findMembers runs /members.
+// findMembers runs the slash command /members, which lists or searches the conversation's members.
 func (c *commands) findMembers(ctx context.Context, conv chat.ConvID, text string) (string, error) {
 	found, err := c.c.FindMembers(ctx, client.MemberQuery{Conv: conv, Text: text})
 	if err != nil {
@@ -141,7 +141,7 @@ func (c *commands) findMembers(ctx context.Context, conv chat.ConvID, text strin
 	return strings.Join(lines, "\n"), nil
 }
 
-// whois runs /whois.
+// whois runs the slash command /whois, which shows information about a user.
 func (c *commands) whois(ctx context.Context, users []string) (string, error) {
 	if len(users) != 1 {
 		return "", errNobody

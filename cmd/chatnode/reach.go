@@ -26,7 +26,7 @@ const (
 	lookPauseLongest = time.Second
 )
 
-// sight is the result of probing an address.
+// sight is the result of probing whether a node responds at an address.
 type sight struct {
 	base string    // the probed URL, or its HTTPS redirect on the same host
 	time time.Time // the server's clock; zero if there was no response
