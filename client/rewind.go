@@ -225,7 +225,7 @@ func (c *Client) settle(r *RewoundError, s *Subscription, acked []acknowledged) 
 	}
 	c.mu.Unlock()
 	if r.Common < r.Seen {
-		c.log.Warn("the server lost entries in a restore from backup", "conv", r.Conv, "common", r.Common, "seen", r.Seen)
+		c.log.Warn("the server lost conversation entries when it was restored from a backup", "conv", r.Conv, "common", r.Common, "seen", r.Seen)
 		if c.cfg.OnRewound != nil {
 			c.cfg.OnRewound(r)
 		}

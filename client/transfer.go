@@ -167,7 +167,7 @@ type request struct {
 }
 
 var (
-	errStalled  = errors.New("the transfer stalled and timed out")
+	errStalled  = errors.New("the transfer stalled and timed out: no data was sent or received over HTTP")
 	errProxy413 = errors.New("a proxy in front of the server rejects requests of this size; raise its request body limit")
 )
 

@@ -57,10 +57,10 @@ func (f *clearFile) conversation(t Tree) (_ []byte, err error) {
 // the message signatures cover them.
 func (f *clearFile) key(e *chat.Entry) ([]byte, error) {
 	if f.running || f.tree.Conv == f.Conv || e.Seq <= f.keys.Seen() {
-		return nil, fmt.Errorf("unexpected key entry (sequence number %d) at this position in the file", e.Seq)
+		return nil, fmt.Errorf("unexpected encryption key or membership entry (sequence number %d) at this position in the file", e.Seq)
 	}
 	if missing, ok := errors.AsType[*sealed.MissingError](f.keys.Add(e, "", f.log)); ok {
-		return nil, fmt.Errorf("entry %d refers to devices of %s that are missing from the file", e.Seq, missing.User)
+		return nil, fmt.Errorf("entry %d refers to devices of user %s whose public keys are missing from the file", e.Seq, missing.User)
 	}
 	return append(wire.AppendEntry([]byte(`{"type":"`+typeKey+`","entry":`), e), "}\n"...), nil
 }

@@ -305,7 +305,7 @@ func (d *devices) acceptRestore(ctx context.Context, _ []string) error {
 func (d *devices) forget(ctx context.Context, _ []string) error {
 	dir := d.ownDir(d.cmd, d.c).path
 	if _, err := os.Stat(dir); err != nil {
-		return errors.New("this machine has no device keys for your account")
+		return errors.New("this machine has no device keys (end-to-end encryption keys) for your account")
 	}
 	warning := "To read private conversations on this machine again, you will need another approved device or a recovery code."
 	if st, err := d.d.Status(ctx); err == nil && st.Ready && !slices.ContainsFunc(st.Devices, func(l sealed.Listed) bool { return l.ID != st.Own }) {

@@ -169,7 +169,7 @@ func (a *app) awaitMoves(ctx context.Context, c *caller, epoch uint64) error {
 	for {
 		var r admin.ClusterReport
 		if err := c.poll(ctx, "/v1/admin/status", &r); err != nil {
-			return fmt.Errorf("%w; the slot moves continue in the background: run chatnode status to see their progress", err)
+			return fmt.Errorf("%w; the slot moves between Raft groups continue in the background: run chatnode status to see their progress", err)
 		}
 		if r.Epoch >= epoch && r.Slots.Done {
 			return a.printf("all slot moves are complete\n")

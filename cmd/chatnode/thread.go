@@ -49,7 +49,7 @@ func (c *commands) notify(ctx context.Context, conv chat.ConvID, word string) (s
 	}
 	span, err := time.ParseDuration(word)
 	if err != nil || span <= 0 {
-		return "", errors.New("/notify requires all, mentions, none, default, or a mute duration such as 1h")
+		return "", errors.New("/notify requires one of these arguments: all, mentions, none, default, or a mute duration such as 1h")
 	}
 	until := time.Now().Add(span)
 	return "muted until " + until.Format("Mon 15:04"), c.c.Mute(ctx, conv, until)
