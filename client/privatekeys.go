@@ -250,7 +250,7 @@ func (c *Client) changePrivate(ctx context.Context, req *wire.MembersRequest) (c
 	ack, err := c.removedBefore(ctx, req)
 	repeat := ack.Dup // a retry: the first call may not have rotated the key, and the user may have rejoined
 	if err == nil && !repeat {
-		// Removing a member does not require a new conversation key. A member therefore cannot block the removal by
+		// The removal request itself carries no new conversation key. A member therefore cannot block the removal by
 		// repeatedly creating new keys, and an unapproved device can still leave.
 		ack, err = c.act(ctx, req)
 	}

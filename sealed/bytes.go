@@ -27,7 +27,7 @@ const (
 	ErrCard Reason = "it brings a device that cannot be let in"
 	ErrFull Reason = "there would be too many devices, recovery codes or members" // a limit would be exceeded
 	ErrRole Reason = "its writer's role does not allow it"                        // the sender's role does not allow the action
-	// The signed statement reuses an encryption key or refers to an outdated version of a user's device record.
+	// The signed statement reuses an encryption key or refers to an outdated version of a log of devices and keys.
 	ErrOlder    Reason = "it goes back to an earlier state"
 	ErrDiffers  Reason = "its writer was shown another history" // the sender saw a different history
 	ErrOldKey   Reason = "it is not under the newest key"       // the message was encrypted with an outdated key
