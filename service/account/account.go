@@ -101,8 +101,8 @@ type Grant struct {
 	Joined  chat.ConvID // the conversation that a new user joined during registration
 }
 
-// askAll sends the same query to every Raft group that owns slots. Each user and conversation appears in exactly one response,
-// even while slots move.
+// askAll sends the same query to every Raft group that stores users and conversations. Each user and conversation appears in exactly one
+// response, even while data moves between groups.
 func (s *Service) askAll(ctx context.Context, op string, request func() ([]byte, error)) ([]router.GroupRead, error) {
 	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) { return s.askGroups(ctx, op, m.Holders(), request) })
 }

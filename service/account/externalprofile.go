@@ -52,8 +52,8 @@ func (s *Service) Provision(ctx context.Context, u chat.UserID, c ExternalProfil
 		_, err := s.do(ctx, "provision", string(u), user.SetIdentity{User: u, Identity: id})
 		return err
 	}
-	// Record that the provider granted administrator rights before granting them, and clear that record only after revoking them. A failure
-	// between the two steps then never leaves rights that the provider cannot revoke.
+	// Record that the administrator rights come from the identity provider before granting them, and clear that record only after revoking
+	// them. A failure between the two steps then never leaves rights that the provider cannot revoke.
 	id.Known, id.Admin = true, id.Admin || c.Admin != nil && *c.Admin
 	if err := save(); err != nil {
 		return err
@@ -148,7 +148,8 @@ func (s *Service) reserve(ctx context.Context, u chat.UserID) error {
 	} else if !strings.EqualFold(string(owner), string(u)) {
 		return chat.E("disable", chat.NotFound, "no account has this ID, but it is an email address of the user "+string(owner)+"; disable that user instead", nil)
 	}
-	// A name with uppercase letters would mislead the operator in the same way, because sign-in ignores case.
+	// Sign-in ignores case. Disabling a new account under a name with uppercase letters would make the operator wrongly believe that the
+	// user with the lowercase name is locked out.
 	if lower := chat.UserID(strings.ToLower(string(u))); lower != u {
 		if known, err := s.account(ctx, lower); err != nil {
 			return err

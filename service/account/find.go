@@ -51,7 +51,8 @@ func (s *Service) FindPeople(ctx context.Context, search Search) (found []userse
 }
 
 // Addresses returns the email addresses that identity providers supplied for the given users. A user is included only if the user's ID is
-// opaque and everyone may find the user. The addresses only help to tell users apart, so read errors are ignored.
+// not a readable name and the user is visible to everyone in user search. The addresses only help to tell users apart, so read errors are
+// ignored.
 func (s *Service) Addresses(ctx context.Context, users []chat.UserID) map[chat.UserID]string {
 	if s.deps.Findable != usersearch.Everyone || s.needLevel3(opFind) != nil {
 		return nil
@@ -109,8 +110,8 @@ func byGroup(m *shard.Map, keys []fsm.UserKey) map[shard.GroupID][]fsm.UserKey {
 	return all
 }
 
-// readSome sends the queries that the function `ask` builds from the placement map. It calls the function `take` for each response that
-// arrives in time.
+// readSome sends queries to several Raft groups and tolerates missing responses. The function `ask` builds the queries from the cluster's
+// placement map. The function `take` is called for each response that arrives in time.
 func (s *Service) readSome(ctx context.Context, ask func(*shard.Map) ([]router.GroupRead, error), take func(answer []byte) error) (partial bool, err error) {
 	parts, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]router.GroupRead, error) {
 		parts, err := ask(m)

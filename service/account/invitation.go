@@ -105,7 +105,7 @@ func (s *Service) registers(ctx context.Context, i *reads.Invitation) (bool, err
 	return s.deps.Inviters != Admins || maker.Flags&user.Admin != 0, nil
 }
 
-// admitByLink checks that a link currently allows a new user to register and join.
+// admitByLink checks that an invitation link currently allows a new user to register and join.
 func (s *Service) admitByLink(ctx context.Context, link Link, address string) (admission, error) {
 	refuse := func(code chat.Code, msg string) (admission, error) { return nil, chat.E("register", code, msg, nil) }
 	switch o, err := s.Offer(ctx, link, address); {

@@ -109,8 +109,8 @@ func (s *Service) KeepReleasedKeys(ctx context.Context, secrets ...*auth.HS256) 
 	return failed
 }
 
-// keepReleased records the API key that release 0.2.0 issued for one session. It does so only once per session, because a key derived from
-// a later auth secret was never issued.
+// keepReleased records in the cluster the API key that a node of version 0.2.0 issued for one bot session, so that the key stays valid when
+// the auth secret is rotated. It records only one key per session, because a key derived from a later auth secret was never issued.
 func (s *Service) keepReleased(ctx context.Context, t auth.SessionToken, secrets []*auth.HS256) error {
 	const op = "record a key"
 	done := fmt.Sprintf("key-kept:%s:%s:%d", t.User, t.Device, t.Epoch)

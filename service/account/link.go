@@ -59,7 +59,7 @@ func (s *Service) BeginCheck(ctx context.Context, u chat.UserID, every time.Dura
 	return user.ReadBegun(r.Data)
 }
 
-// EndCheck records the result of a revalidation.
+// EndCheck records the result of checking with the identity provider that an SSO session is still valid.
 func (s *Service) EndCheck(ctx context.Context, c user.EndCheck) error {
 	_, err := s.do(ctx, opCheck, string(c.User), c)
 	if c.Refused {

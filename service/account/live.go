@@ -16,7 +16,8 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
-// These intervals determine how quickly a revoked session is noticed; see invariant N2.
+// These intervals determine how quickly a revoked session is noticed. All nodes must reject its tokens and close its connections within
+// five seconds (invariant N2).
 const (
 	recentFor  = 3 * time.Second
 	watchEvery = 2 * time.Second
@@ -160,8 +161,9 @@ func (s *Service) Watch(ctx context.Context, sockets Sockets) {
 	}
 }
 
-// strangerDue reports whether a user with an external token should be included in this round's batched check. A user's first check, which
-// also reserves the user name, uses a separate read instead. So do all checks below feature level 3.
+// strangerDue reports whether a user with an externally issued token should be included in the next periodic check, which reads many
+// accounts in one request. A user's first check also reserves the user name, and uses a separate read instead. Below feature level 3, all
+// checks use separate reads.
 func (s *Service) strangerDue(sockets Sockets, id user.SessionID) bool {
 	now := s.deps.Now()
 	last, known := s.recent.last(id)
@@ -250,7 +252,8 @@ func (s *Service) LookAtUsers(ctx context.Context) {
 	wg.Wait()
 }
 
-// lookAtQueued is one worker of [Service.LookAtUsers]. After a failure, it pauses and queues the user again.
+// lookAtQueued is one worker of [Service.LookAtUsers]. It checks the accounts of queued users who have externally issued tokens. After a
+// failure, it pauses and queues the user again.
 func (s *Service) lookAtQueued(ctx context.Context) {
 	for {
 		select {

@@ -35,8 +35,8 @@ type Trust func(context.Context, chat.UserID) error
 // IsPass reports whether a bearer token has the format of a pass, the restricted token that administrators get while there is no quorum.
 func IsPass(token string) bool { return strings.HasPrefix(token, passPrefix) }
 
-// PassByPassword returns a pass for an administrator, or "" if the quorum is available and [Service.Login] should be used.
-// Wrong passwords are throttled as in Login.
+// PassByPassword checks an administrator's password and returns a pass, a restricted token for viewing the cluster's health while there is
+// no quorum. It returns "" if a quorum is available and [Service.Login] should be used. Wrong passwords are throttled as in Login.
 func (s *Service) PassByPassword(ctx context.Context, name, password, address string, trust Trust) (string, error) {
 	if lost, err := s.quorumLost(ctx, name); !lost {
 		return "", err
@@ -55,8 +55,8 @@ func (s *Service) PassByPassword(ctx context.Context, name, password, address st
 	return s.issue(ctx, pass{User: u, Hash: s.hashMAC(a)})
 }
 
-// PassBySession returns a pass for an administrator's refresh token, or "" if the quorum is available and [Service.Refresh]
-// should be used.
+// PassBySession exchanges an administrator's refresh token for a pass, a restricted token for viewing the cluster's health while there is
+// no quorum. It returns "" if a quorum is available and [Service.Refresh] should be used.
 func (s *Service) PassBySession(ctx context.Context, refresh string, trust Trust) (string, error) {
 	t, ok := s.deps.Secret().UnsealSession(s.deps.Cluster, refresh)
 	if !ok || t.Generation == 0 {
@@ -71,7 +71,8 @@ func (s *Service) PassBySession(ctx context.Context, refresh string, trust Trust
 	return s.issue(ctx, pass{User: t.User, Session: &t})
 }
 
-// CheckPass returns an error if a pass is forged or has expired, or if its account no longer qualifies for it.
+// CheckPass validates a pass, the restricted token that administrators get while there is no quorum. It returns an error if the pass is
+// forged or has expired, or if its account no longer qualifies for a pass.
 func (s *Service) CheckPass(ctx context.Context, token string) error {
 	var p pass
 	body, ok := s.deps.Secret().Unseal(passPrefix, s.deps.Cluster, token)

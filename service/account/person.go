@@ -25,8 +25,8 @@ func (s *Service) Unknown(ctx context.Context, by, u chat.UserID) bool {
 	return err == nil && !known.Exists && s.MayTellUnknown(by, u)
 }
 
-// MayTellUnknown reports whether the caller `by` may be told that the name `u` has no account. A true result counts toward the caller's
-// throttling limit.
+// MayTellUnknown reports whether the caller `by` may be told that the name `u` has no account. To prevent user enumeration, such responses
+// are rate limited for each caller, and a true result counts toward that limit.
 func (s *Service) MayTellUnknown(by, u chat.UserID) bool {
 	if !user.ValidName(u) {
 		return false

@@ -55,7 +55,7 @@ func (s *Service) Register(ctx context.Context, r Registration, d Device) (Grant
 	if err != nil {
 		return Grant{}, err
 	}
-	// The account now exists, so the following failures must not keep the user from getting the session.
+	// The account now exists, so a failure in the remaining steps must not keep the user from getting the session.
 	if r.Profile != nil {
 		if err := s.SetProfile(ctx, u, r.Profile); err != nil {
 			s.deps.Log.Info("registered a new user, but failed to store their display name", "user", u, "err", err)
@@ -76,8 +76,8 @@ func (s *Service) isRetry(ctx context.Context, u chat.UserID, request chat.Clien
 	return err == nil && known.Exists && known.Request == request
 }
 
-// admission consumes an invitation for a user name, and returns the handle (a stored row) that records the use. The handle is nil if no
-// invitation is needed.
+// admission is a function that consumes an invitation on behalf of a user name. It returns the name of the stored row (the handle) that
+// records the use. The function is nil if no invitation is needed.
 type admission func(ctx context.Context, u chat.UserID) (handle string, err error)
 
 // allows checks that a registration is permitted, without consuming its invitation yet.
@@ -183,8 +183,8 @@ func usedBy(invitation string, request chat.ClientID) string {
 	return invitation + ":" + request.String()
 }
 
-// giveBack releases a request's invitation after a concurrent request has registered the same user name first. The invitation stays
-// consumed if the other request used it too, or if the release fails.
+// giveBack makes an invitation usable again when the registration that consumed it has lost the user name to a concurrent request. The
+// invitation stays consumed if the other request used it too, or if the update fails.
 func (s *Service) giveBack(ctx context.Context, invitation string, u chat.UserID) {
 	winner, err := s.account(ctx, u)
 	if err != nil {
@@ -230,7 +230,8 @@ func (s *Service) claim(ctx context.Context, invitation string, u chat.UserID) e
 
 // used reports whether a name without an account has sent a message or created a conversation. That happens if the user connected with an
 // external token so recently that [Service.LookAtUsers] has not reserved the name yet. Receiving messages does not count. During an
-// upgrade, the function fails with the code `busy`, because existing names are protected only once all conversations have been indexed.
+// upgrade, the function fails with the code `busy` until all conversations have been indexed, because it cannot tell before then whether
+// the name is in use.
 func (s *Service) used(ctx context.Context, u chat.UserID) (bool, error) {
 	q := reads.FeedQuery{User: u}
 	parts, err := s.askAll(ctx, "register", q.Request)

@@ -25,17 +25,17 @@ type Roster struct {
 	name string
 }
 
-// Roster returns the roster of the identity provider whose user IDs have the given prefix.
+// Roster returns the set of SCIM-provisioned users of one identity provider. The provider is identified by the prefix of its user IDs.
 func (s *Service) Roster(prefix string) *Roster { return &Roster{s, "roster " + prefix} }
 
-// Read returns a page of the roster's records.
+// Read returns a page of the users that the identity provider has provisioned through SCIM.
 func (r *Roster) Read(ctx context.Context, q user.RosterQuery) (user.RosterPage, error) {
 	q.Roster = r.name
 	return ask(ctx, r.s, q)
 }
 
-// Set adds a record, or replaces an existing record if that record has not changed since it was read. It also updates the record's Stamp.
-// If Set returns nil, the change has been applied to the account.
+// Set adds the SCIM record of a user, or replaces an existing record if that record has not changed since it was read. It also updates the
+// record's Stamp. If Set returns nil, the change has been applied to the account.
 func (r *Roster) Set(ctx context.Context, l *user.Record) error {
 	stamp, err := r.change(ctx, user.SetRecord{Roster: r.name, Record: *l})
 	if err == nil {
@@ -44,7 +44,7 @@ func (r *Roster) Set(ctx context.Context, l *user.Record) error {
 	return err
 }
 
-// Remove removes a record, and disables its account.
+// Remove removes the SCIM record of a user, and disables the user's account.
 func (r *Roster) Remove(ctx context.Context, id chat.ClientID) error {
 	_, err := r.change(ctx, user.SetRecord{Roster: r.name, Record: user.Record{ID: id}, Remove: true})
 	return err
@@ -67,7 +67,7 @@ func (r *Roster) change(ctx context.Context, c user.SetRecord) (stamp uint64, er
 	return done.Stamp, nil
 }
 
-// carryOut applies a pending change (an order) to an account. It is idempotent.
+// carryOut applies a pending SCIM change to the user's account. It is idempotent.
 func (r *Roster) carryOut(ctx context.Context, o user.Order) error {
 	_, err := r.s.do(ctx, opRoster, string(o.User), user.SetActive{User: o.User, Active: o.Active, Stamp: o.Stamp})
 	if !o.Active {

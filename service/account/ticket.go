@@ -13,7 +13,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 )
 
-// Use is a request to sign in with a ticket.
+// Use is a request to sign in with a ticket (a single-use sign-in token).
 type Use struct {
 	Ticket   string
 	Password string        // a new password, or "" to keep the current one
@@ -30,7 +30,7 @@ func (s *Service) Ticket(ctx context.Context, u chat.UserID, ttl time.Duration) 
 	return s.deps.Secret().SealTicket(s.deps.Cluster, t), err
 }
 
-// UseTicket signs a device in with a ticket. Afterwards, only a retry of the same request can use the ticket.
+// UseTicket signs a device in with a ticket (a single-use sign-in token). Afterwards, only a retry of the same request can use the ticket.
 func (s *Service) UseTicket(ctx context.Context, use Use, d Device) (Grant, error) {
 	t, ok := s.deps.Secret().UnsealTicket(s.deps.Cluster, pasted(use.Ticket))
 	if !ok {

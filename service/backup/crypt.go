@@ -82,9 +82,9 @@ func trimLines(content []byte) (out []byte) {
 	return out
 }
 
-// Key holds the salt for one set of recipients. The salt hides attachment hashes, which would otherwise let anyone who has a file confirm
-// that it was sent in this cluster. The salt also changes the object names when the recipients change, so that attachments are encrypted
-// again for the new recipients.
+// Key holds the salt from which attachment object names are derived, for one set of encryption recipients (age public keys). Without the
+// salt, the names would reveal attachment hashes, and anyone who has a file could confirm that it was sent in this cluster. The salt also
+// changes the names when the recipients change, so that attachments are encrypted again for the new recipients.
 type Key struct {
 	ID     string `json:"id"`     // a prefix of the salt's hash
 	Sealed []byte `json:"sealed"` // the salt, encrypted
@@ -124,7 +124,8 @@ func (p *Repository) newKey(cluster string) (*Key, salt, error) {
 	return &Key{ID: s.id(), Sealed: sealed}, s, err
 }
 
-// openKey decrypts and returns the salt of k, or nil if k is nil. Success shows that the identities can decrypt the backups that use k.
+// openKey decrypts and returns the salt of k, or nil if k is nil. Success shows that the configured secret keys can decrypt the backups
+// that use k.
 func (p *Repository) openKey(k *Key) (salt, error) {
 	if k == nil {
 		return nil, nil

@@ -100,9 +100,9 @@ func (d *Deletions) Repeat(ctx context.Context, restored []*store.GroupState, sc
 	return nil
 }
 
-// repeatFrom reapplies the deletions found in the latest state of Raft group g. In the restored cluster, the slots of g may belong to any
-// group. If a slot moved from g to another group, it is examined as it was when the move stopped writes to it, because the backed-up log of
-// the receiving group may end too early.
+// repeatFrom reapplies the deletions found in the latest backed-up state of Raft group g. In the restored cluster, the slots (hash ranges
+// of IDs) of g may belong to any group. For a slot that moved from g to another group, repeatFrom examines the data that g had when the
+// move began to block writes. The backed-up log of the receiving group may end too early to contain that data.
 func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch string, of func(shard.Slot) *repeating) (err error) {
 	dir, err := os.MkdirTemp(scratch, "newest-")
 	if err != nil {
@@ -136,7 +136,8 @@ func (d *Deletions) repeatFrom(ctx context.Context, g shard.GroupID, scratch str
 	return repeatSlots(ctx, newest, all, of)
 }
 
-// repeatSlots reapplies the deletions that the view `state` records for the given slots.
+// repeatSlots finds the deletions in the given slots of `state`, a later backed-up state, and applies them again to the restored Raft
+// groups.
 func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotSet, of func(shard.Slot) *repeating) error {
 	later, err := state.View()
 	if err != nil {
@@ -177,8 +178,8 @@ type laterConv struct {
 	prefix *rows.Prefix
 }
 
-// build restores the restore point into an empty state. It calls the function `passed` after loading the snapshot and after each replayed
-// log entry.
+// build loads the data of this restore point into the empty store `state`. It calls the function `passed` after loading the snapshot and
+// after each replayed log entry.
 func (pt *Point) build(ctx context.Context, state *store.GroupState, passed func(h *fsm.SlotOwnership, timeMS int64) error) error {
 	in, err := state.NewInstall()
 	if err != nil {

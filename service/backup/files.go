@@ -41,7 +41,7 @@ func (n *FileCount) add(more FileCount) {
 	n.Files, n.Bytes, n.Missing = n.Files+more.Files, n.Bytes+more.Bytes, n.Missing+more.Missing
 }
 
-// CopiesOf returns the copies that a backup stores for an attachment: the file itself and any preview. It makes no difference whether the
+// CopiesOf returns what a backup stores for an attachment: the file itself and its preview, if any. It makes no difference whether the
 // cluster keeps the attachment on nodes or in S3.
 func CopiesOf(f *rows.File) []files.Copy {
 	onNodes := *f
@@ -51,8 +51,8 @@ func CopiesOf(f *rows.File) []files.Copy {
 	return files.Wanted(&onNodes)
 }
 
-// nameOf returns the object name for a copy. Each sender generates its own preview, so two identical files can have different previews and
-// do not share a preview object.
+// nameOf returns the name under which an attachment or its preview is stored in the repository. Each sender generates its own preview, so
+// two identical files can have different previews and do not share a preview object.
 func (s salt) nameOf(c files.Copy) string {
 	if !c.Preview {
 		return s.nameOfSum(c.Sum[:])
@@ -138,8 +138,8 @@ func (c *fileCopier) copyAll(ctx context.Context, list []rows.File) error {
 	}, func(u upload, _ struct{}, err error) error { return c.done(u, err) })
 }
 
-// done records the result of copying an attachment. A lost attachment does not fail the backup, because otherwise no later backup
-// could ever succeed.
+// done records the result of copying an attachment. An attachment that the cluster has lost does not fail the backup, because otherwise no
+// later backup could ever succeed.
 func (c *fileCopier) done(u upload, err error) error {
 	switch code := chat.CodeOf(err); {
 	case err == nil:
@@ -203,7 +203,8 @@ func (c *fileCopier) write(ctx context.Context, name string, u upload) error {
 	return ofPlace(err)
 }
 
-// checkedWriter fails the final write of a corrupt copy, so that the [Source] switches to another node.
+// checkedWriter verifies an attachment while it is copied. If the data is corrupt, the final write fails, so that the [Source] tries
+// another node.
 type checkedWriter struct {
 	to      io.Writer
 	want    files.Copy
@@ -225,8 +226,8 @@ func (w *checkedWriter) Write(p []byte) (int, error) {
 
 func (c *fileCopier) names() []string { return slices.Sorted(maps.Keys(c.named)) }
 
-// writeNames stores the list of attachment objects that a backup references. With this list, pruning needs neither the backup's
-// rows nor a secret key.
+// writeNames stores the list of attachment objects that a backup references. With this list, pruning can tell which attachments are in use
+// without reading the snapshots and without a secret key.
 func (c *fileCopier) writeNames(ctx context.Context, dir string) ([]Part, error) {
 	w := &partWriter{ctx: ctx, place: c.Repository, dir: dir, series: namesSeries}
 	for _, name := range c.names() {

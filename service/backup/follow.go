@@ -188,8 +188,8 @@ func (f *follower) progress() tail.Progress {
 	return p
 }
 
-// hold reports progress periodically, so that the nodes keep retaining their logs, and discovers new nodes and Raft groups. It ignores
-// errors, because the incremental backups report the same errors.
+// hold periodically reports the backup's progress to the nodes, so that they keep the Raft log entries that are not backed up yet. It also
+// discovers new nodes and Raft groups. It ignores errors, because the incremental backups report the same errors.
 func (f *follower) hold(ctx context.Context) {
 	for mono.Sleep(ctx, holdEvery) {
 		_ = report(ctx, f.src, f.progress())
@@ -199,7 +199,7 @@ func (f *follower) hold(ctx context.Context) {
 	}
 }
 
-// catchUp takes incremental backups until one of them is not cut short by the size limit, and returns the round for that backup.
+// catchUp takes incremental backups until one of them is not cut short by the size limit, and returns the state of that last backup.
 func (f *follower) catchUp(ctx context.Context) (*round, error) {
 	for {
 		r, err := f.round(ctx)

@@ -19,7 +19,8 @@ type held struct {
 	shown shard.SlotSet
 }
 
-// holdBack holds back the snapshot of a Raft group that has taken part in slot moves. The placement map m must be newer than the snapshot.
+// holdBack keeps a new snapshot out of the incremental backups for now, if its Raft group has taken part in slot moves. The snapshot lacks
+// the slots that moved away, so their new groups must be backed up first. The placement map m must be newer than the snapshot.
 func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	all := h.Shown()
 	for _, earlier := range r.held {
@@ -35,8 +36,8 @@ func (r *round) holdBack(s section, h *fsm.SlotOwnership, m *shard.Map) {
 	r.held[s.Group] = held{s, h.Shown()}
 }
 
-// release adds the held-back snapshots to the incremental backup. It does so only if all other Raft groups are up to date and were read
-// after the snapshots were taken.
+// release adds to the incremental backup the snapshots that were postponed because of slot moves. It does so only if all other Raft groups
+// are up to date and were read after the snapshots were taken.
 func (r *round) release(ctx context.Context) error {
 	if r.retaken >= copyRoundsMax*len(r.Groups) {
 		r.retaken, r.behind, r.failed = 0, false, errSlotsTooFast

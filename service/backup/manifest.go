@@ -64,7 +64,7 @@ type Part struct {
 
 func groupName(g shard.GroupID) string { return fmt.Sprintf("g%04d", g) }
 
-// namesSeries is the name prefix of the parts in [Manifest.Names].
+// namesSeries is the name prefix of the objects that store a backup's list of attachments ([Manifest.Names]).
 const namesSeries = "names"
 
 func partName(series string, i int) string { return fmt.Sprintf("%s/%06d.part", series, i) }

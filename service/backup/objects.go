@@ -45,7 +45,8 @@ type draft interface {
 	discard()
 }
 
-// placeError marks an error from the backup destination. Retrying the request to the cluster does not help.
+// placeError marks an error that came from the backup destination and not from the cluster. Repeating the request to the cluster does not
+// fix such an error.
 type placeError struct{ error }
 
 func (e placeError) Unwrap() error { return e.error }

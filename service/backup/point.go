@@ -44,8 +44,8 @@ type groupPoint struct {
 	done     bool      // true if later incremental backups are not needed for this group
 }
 
-// Point returns the restore point at the given time, or the latest one before it. The zero time selects the latest restore point.
-// Point fails if the identities cannot decrypt the backups.
+// Point returns the restore point at the given time, or the latest one before it. The zero time selects the latest restore point. Point
+// fails if the configured secret keys cannot decrypt the backups.
 func (p *Repository) Point(ctx context.Context, at time.Time) (*Point, error) {
 	c, err := p.List(ctx)
 	if err != nil {
@@ -239,14 +239,15 @@ func (pt *Point) add(inc Increment, h *header, late bool) error {
 	return nil
 }
 
-// reach records that the group includes every write acknowledged before the incremental backup h started.
+// reach records that the restored state of this Raft group includes every write acknowledged before the incremental backup with the header
+// h started.
 func (g *groupPoint) reach(h *header, at time.Time) {
 	if !g.done && h.Started.After(g.until) {
 		g.until, g.done = h.Started, !at.IsZero() && h.Started.After(at)
 	}
 }
 
-// reached returns the time up to which all Raft groups are complete.
+// reached returns the time up to which this restore point contains all writes of all Raft groups.
 func (pt *Point) reached() time.Time {
 	return slices.MinFunc(pt.groups, func(a, b groupPoint) int { return a.until.Compare(b.until) }).until
 }
@@ -254,8 +255,8 @@ func (pt *Point) reached() time.Time {
 // Groups returns the number of Raft groups that the cluster had.
 func (pt *Point) Groups() int { return len(pt.groups) }
 
-// Has reports whether the point has a snapshot of a Raft group. A group that was new at that time may have none, in which case it
-// owned no slots.
+// Has reports whether this restore point includes a snapshot of the Raft group g. A group that had just been created at that time may have
+// no snapshot, in which case it held no data.
 func (pt *Point) Has(g shard.GroupID) bool {
 	return int(g) <= len(pt.groups) && pt.groups[g-1].snapshot.Index > 0
 }

@@ -195,8 +195,8 @@ func (r *pruning) removeSnapshots(ctx context.Context) error {
 	return nil
 }
 
-// settled returns a cutoff time on the repository's own clock. Attachments written since then may belong to an incremental backup
-// in progress.
+// settled returns a cutoff time for pruning, measured by the clock of the backup destination. Attachments written after the cutoff may
+// belong to an incremental backup that is still in progress.
 func (r *pruning) settled() (t time.Time) {
 	for _, f := range r.Fulls {
 		for _, o := range f.objects {
@@ -211,7 +211,7 @@ func (r *pruning) settled() (t time.Time) {
 	return t
 }
 
-// unchanged fails if the set of full backups has changed. A new backup may depend on an attachment that was unreferenced before.
+// unchanged fails if the set of full backups has changed. A new backup may need an attachment that pruning was about to remove as unused.
 func (r *pruning) unchanged(ctx context.Context) error {
 	now, err := r.listFulls(ctx)
 	if err == nil && !slices.EqualFunc(now, r.Fulls, func(a, b *Full) bool { return a.Name == b.Name }) {

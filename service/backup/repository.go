@@ -101,7 +101,8 @@ func (p *Repository) String() string { return p.objects.locate("") }
 
 func (p *Repository) now() time.Time { return p.o.now().UTC().Truncate(time.Millisecond) }
 
-// repoConfig is the content of placeFile. It records the repository's format and the cluster that it belongs to.
+// repoConfig is the content of the repository's configuration file (placeFile). It records the repository's format and the cluster that it
+// belongs to.
 type repoConfig struct {
 	Format  int    `json:"format"`
 	Cluster string `json:"cluster"`

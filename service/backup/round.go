@@ -41,8 +41,8 @@ type round struct {
 	failed   error // first error that deferred a group or an attachment to the next round
 }
 
-// round takes one incremental backup. An unreachable Raft group does not prevent the others from being backed up. If round
-// returns an error, the backed-up positions are unchanged.
+// round takes one incremental backup. An unreachable Raft group does not prevent the others from being backed up. If round returns an
+// error, the recorded Raft log positions up to which the groups are backed up are unchanged.
 func (f *follower) round(ctx context.Context) (*round, error) {
 	r := &round{follower: f, uploads: slices.Clone(f.owed), header: header{
 		Format: incrementFormat, Cluster: f.label.Cluster, Level: f.level, Started: f.now(), Key: f.key,
@@ -182,7 +182,7 @@ func (r *round) scan(payload []byte) {
 	}
 }
 
-// filesOf returns attachment rows for a message, with only the fields needed to fetch the files.
+// filesOf returns a record for each attachment of a message, with only the fields needed to fetch the file.
 func filesOf(message *conv.Append) (list []rows.File) {
 	for _, a := range rows.Uploads(message.Attachments) {
 		f := rows.File{Key: rows.FileOf(message.Conv, &a), Where: rows.OnNodes, Size: int64(a.Size), Preview: int64(a.Preview), Conv: message.Conv}

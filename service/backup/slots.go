@@ -13,9 +13,10 @@ import (
 // it was copied.
 const copyRoundsMax = 8
 
-// copyGroups copies all Raft groups and returns the placement map as of the end of the backup. Each group is copied at a different time, so
-// a slot that moves during the backup can end up in two snapshots or in none. If the slot is in two snapshots, a restore uses the newer
-// snapshot. If the slot is in no snapshot, its group is copied again (invariant B8).
+// copyGroups copies all Raft groups. It returns the placement map, which assigns slots (hash ranges of IDs) to groups, as of the end of the
+// backup. Each group is copied at a different time, so a slot that moves during the backup can end up in two snapshots or in none. If the
+// slot is in two snapshots, a restore uses the newer one. If it is in none, its group is copied again, because every slot must be in a
+// snapshot (invariant B8).
 func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, files *fileCopier) (*shard.Map, error) {
 	var shown []shard.SlotSet // the slots that each snapshot contains
 	due := m.ConvGroups()
@@ -51,7 +52,8 @@ func (t *taking) copyGroups(ctx context.Context, m *shard.Map, out *Manifest, fi
 var errSlotsTooFast = fault(opTake, chat.Busy,
 	"slots are moving between Raft groups faster than the groups can be copied: run chatnode groups pause, then run the backup again")
 
-// lacking returns the Raft groups that must be copied: new groups, and the owners of any slots that no snapshot contains.
+// lacking returns the Raft groups that the backup must still copy: new groups, and groups that own a slot that is in none of the snapshots
+// taken so far.
 func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
 	var all shard.SlotSet
 	for _, slots := range shown {
@@ -60,8 +62,9 @@ func lacking(m *shard.Map, shown []shard.SlotSet) []shard.GroupID {
 	return slices.DeleteFunc(m.ConvGroups(), func(g shard.GroupID) bool { return int(g) <= len(shown) && m.SlotsOf(g).Minus(all).Len() == 0 })
 }
 
-// addGroups takes the first snapshot of each Raft group added since the last incremental backup. It requests the placement map
-// only after seeing a slot move, so that incremental backups continue while group 0 has no leader.
+// addGroups takes the first snapshot of each Raft group added since the last incremental backup. It requests the placement map only after
+// seeing a slot move, so that incremental backups continue while group 0 has no leader. Group 0 is the Raft group that stores the placement
+// map.
 func (r *round) addGroups(ctx context.Context) error {
 	if r.moves {
 		var m *shard.Map

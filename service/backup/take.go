@@ -106,8 +106,8 @@ func (t *taking) run(ctx context.Context, m *shard.Map, started time.Time) (*Ful
 	if err != nil {
 		return nil, err
 	}
-	// Check again: a concurrent first backup may have failed and removed the configuration, or pruning may have removed this
-	// backup as abandoned.
+	// Check the repository's configuration again. A concurrent first backup may have failed and removed it, or pruning may have removed
+	// this backup as abandoned.
 	if _, _, err := t.claim(ctx, m.Cluster); err != nil {
 		return nil, err
 	}
@@ -127,8 +127,9 @@ func (t *taking) run(ctx context.Context, m *shard.Map, started time.Time) (*Ful
 	return full, nil
 }
 
-// begin reserves a unique name for the backup. If two backups choose the same name, both write a marker under it, and any backup
-// that then sees the other's marker tries the next second. This avoids conditional writes, which not all S3 providers support.
+// begin reserves a unique name for the backup. If two backups choose the same name, both write an in-progress marker object under that
+// name. A backup that then sees the other's marker tries the name for the next second. This avoids conditional writes, which not all S3
+// providers support.
 func (t *taking) begin(ctx context.Context, now time.Time) (string, error) {
 	others, err := t.listFulls(ctx)
 	if err != nil {
@@ -170,8 +171,8 @@ func nextStamp(now time.Time, last string) string {
 	return now.Format(stampLayout)
 }
 
-// keepMarking rewrites the marker periodically. This shows that the backup is still running while it copies attachments, which
-// are stored outside its directory.
+// keepMarking rewrites the backup's in-progress marker object periodically. This shows that the backup is still running while it copies
+// attachments, which are stored outside its directory.
 func (t *taking) keepMarking(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var marking sync.WaitGroup
@@ -206,8 +207,8 @@ func (t *taking) undo(ctx context.Context) {
 	_ = t.objects.remove(ctx, placeFile)
 }
 
-// fill copies all Raft groups and completes the manifest. It uses the placement map from the end of the backup, because the feature level
-// in the manifest must be at least as high as the level of every copied group.
+// fill copies all Raft groups and completes the manifest. It reads the cluster's feature level (the version of its data formats) from the
+// placement map at the end of the backup, because the level in the manifest must be at least as high as the level of every copied group.
 func (t *taking) fill(ctx context.Context, m *shard.Map, out *Manifest) error {
 	key, salt, err := t.newKey(m.Cluster)
 	if err != nil {

@@ -61,7 +61,8 @@ func (v *verifying) found(err error) error {
 	return nil
 }
 
-// frame checks the two things in a repository that belong to no backup: the configuration and the tar structure.
+// frame verifies the parts of a repository that belong to no single backup: the configuration file and, in a tar file, the archive
+// structure.
 func (v *verifying) frame(ctx context.Context) error {
 	if _, text, err := v.readLabel(ctx, opRead); err != nil {
 		return err
