@@ -173,7 +173,7 @@ func ordered(op filter.CompareOperator, sign int) bool {
 	}
 }
 
-// The attributes for which a roster has an index.
+// The SCIM attributes by which provisioned users are indexed.
 const (
 	indexID       = "User.id"
 	indexUserName = "User.userName"

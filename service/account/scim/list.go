@@ -85,8 +85,8 @@ func (c *call) filtered(text string, skip, count int) (found []object, total int
 	return found, total, err
 }
 
-// each calls fn for each resource that a query finds, until fn returns false. It returns the total number of records in the
-// roster.
+// each calls fn for each resource that a query finds, until fn returns false. It returns the total number of users that the identity
+// provider has provisioned.
 func (c *call) each(q user.RosterQuery, fn func(object) (more bool)) (total int, err error) {
 	for {
 		page, err := c.roster.Read(c.r.Context(), q)

@@ -66,7 +66,7 @@ func patchPath(root *attribute, resource object, op, text string, value any) err
 	}
 	path, err := filter.ParsePath([]byte(text))
 	switch {
-	// ignore custom extensions, whose names may not follow the grammar
+	// Ignore custom schema extensions, whose names may not follow SCIM's path grammar.
 	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urnUser):
 		return nil
 	case err != nil:

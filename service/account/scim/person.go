@@ -122,7 +122,8 @@ func (p *person) remove() (object, error) {
 	return nil, err
 }
 
-// fill updates a record from a resource. The active state is unchanged unless the resource specifies it.
+// fill updates the stored record of a user from a SCIM User resource. Whether the user is active stays unchanged unless the resource
+// specifies it.
 func (c *call) fill(l *user.Record, given object) error {
 	cleaned, err := c.root.clean(given)
 	if err != nil {
@@ -158,9 +159,9 @@ func (c *call) fill(l *user.Record, given object) error {
 	return err
 }
 
-// identify sets the user ID of a record (invariant S1). An existing record keeps its user ID if the attribute that determines the ID is
-// missing or equals the record's SCIM ID. An inactive record also keeps its user ID, because Microsoft Entra prefixes the userName of a
-// deleted user with a number.
+// identify sets the user ID of a SCIM record to the provider's prefix plus the value of one attribute (invariant S1). An existing record
+// keeps its user ID if that attribute is missing or equals the record's SCIM ID. An inactive record also keeps its user ID, because
+// Microsoft Entra prefixes the userName of a deleted user with a number.
 func (c *call) identify(l *user.Record, value string) error {
 	id := c.provider.Prefix + value
 	switch {

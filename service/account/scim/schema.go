@@ -163,8 +163,8 @@ func (a *attribute) cleanObject(v any) (any, error) {
 	return out, nil
 }
 
-// asObject returns v as an object. A string becomes an object with that value, because Microsoft Entra sends the manager that
-// way.
+// asObject returns v as an object. A string becomes an object whose `value` field is that string, because Microsoft Entra sends the manager
+// attribute as a plain string.
 func (a *attribute) asObject(v any) (object, error) {
 	if text, ok := v.(string); ok && a.child("value") != nil {
 		return object{"value": text}, nil

@@ -151,7 +151,8 @@ func (s *Service) tellRedirect(p *provider, redirect string) {
 	}
 }
 
-// surplus returns cookies that delete the oldest attempts beyond attemptsMax. Browsers list the oldest cookies first.
+// surplus returns cookies that delete the oldest unfinished sign-in attempts if a browser has more than attemptsMax of them. Browsers list
+// the oldest cookies first.
 func surplus(r *http.Request, origin string) (all []*http.Cookie) {
 	for _, c := range r.Cookies() {
 		if state, ok := strings.CutPrefix(c.Name, cookie(origin, "").Name); ok {
@@ -161,8 +162,8 @@ func surplus(r *http.Request, origin string) (all []*http.Cookie) {
 	return all[:max(len(all)-(attemptsMax-1), 0)]
 }
 
-// Finish processes the provider's authorization response. It returns the redirect to the destination, with either a ticket or
-// the reason for the failure.
+// Finish processes the identity provider's authorization response. It returns the redirect back to the web client or native application.
+// The redirect carries either a single-use sign-in token (a ticket) or the reason for the failure.
 func (s *Service) Finish(r *http.Request, id string, answer url.Values, address string) (Step, error) {
 	p, err := s.find(id)
 	if err != nil {

@@ -61,7 +61,8 @@ func (s *Service) Check(ctx context.Context, led []shard.GroupID) {
 	c.wg.Wait()
 }
 
-// round starts the checks that are due, until ctx is canceled. The checks themselves use the separate context `work`.
+// round starts the SSO session checks that are due, and stops starting them when ctx is canceled. The checks themselves use the separate
+// context `work`.
 func (c *checker) round(ctx, work context.Context, led []shard.GroupID) {
 	for _, g := range led {
 		for due := range c.deps.Accounts.DueChecks(ctx, g) {
@@ -197,8 +198,8 @@ func (s *Service) unanswered(p *provider, err error) {
 	}
 }
 
-// review revokes the rights and sessions that a user's current claims no longer justify. It acts only on complete claims, and
-// never grants rights.
+// review revokes the rights and sessions that the identity provider's latest token claims for a user no longer justify. It acts only if the
+// claims are complete, and never grants rights.
 func (s *Service) review(ctx context.Context, p *provider, u chat.UserID, link user.Link, tokens oidc.Tokens) {
 	if len(p.Require)+len(p.AdminGroups) == 0 {
 		return

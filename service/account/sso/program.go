@@ -9,8 +9,8 @@ import (
 	"github.com/chatnode/chatnode/chat"
 )
 
-// handover is the content of a sign-in code, which a native application exchanges for a ticket. The code contains either the ticket or the
-// provider's device code.
+// handover is the content of a sign-in code, which a native application exchanges for a ticket (a single-use sign-in token). The sign-in
+// code contains either the ticket itself or the identity provider's OAuth device code.
 type handover struct {
 	Ticket    string `json:",omitempty"`
 	Challenge string `json:",omitempty"` // PKCE, because the code is recorded in the browser's history
@@ -60,8 +60,8 @@ type Redeemed struct {
 // SlowerBy is how much the polling interval increases after slow_down (RFC 8628, section 3.5).
 const SlowerBy = 5 * time.Second
 
-// Redeem exchanges a code for a ticket. The code comes either from a browser redirect, in which case the PKCE `verifier` is required, or
-// from a [Device].
+// Redeem exchanges a sign-in code for a ticket (a single-use sign-in token). The code comes either from a browser redirect, in which case
+// the PKCE `verifier` is required, or from a [Device].
 func (s *Service) Redeem(ctx context.Context, id, code, verifier, address string) (Redeemed, error) {
 	p, err := s.find(id)
 	if err != nil {

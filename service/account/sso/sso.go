@@ -93,7 +93,7 @@ func New(deps Deps, providers []Provider) *Service {
 	return s
 }
 
-// Button is the public description of a provider.
+// Button is the public description of an identity provider, from which clients build a sign-in button.
 type Button struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`

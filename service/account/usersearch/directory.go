@@ -115,8 +115,8 @@ func (g *group) update(v reads.FeedView) (err error) {
 	return nil
 }
 
-// takeChanges returns the users that must be read again, or reports that all users must be. A change that is not yet visible in
-// the view is kept for the next search.
+// takeChanges returns the changed users whose directory entries must be reloaded, or reports that all entries must be reloaded. A change
+// that is not yet visible in the search's read view is kept for the next search.
 func (g *group) takeChanges(view uint64) (places []user.Place, all bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -58,7 +58,7 @@ func (x *index) put(key fsm.UserKey, e *entry) {
 	x.recent = append(x.recent, e)
 }
 
-// settle rebuilds the index if there have been more than recentMax changes.
+// settle rebuilds the user search index if there have been more than recentMax changes to users since the index was built.
 func (x *index) settle() {
 	if x.changes <= recentMax {
 		return
@@ -76,8 +76,8 @@ func (x *index) settle() {
 	}
 }
 
-// rarest returns a pattern's shortest posting lists, in order of length. Every match is in all of them. A pattern that matches
-// all users has no lists.
+// rarest returns the shortest of the trigram posting lists for a search pattern, shortest first. Every matching user is in all of those
+// lists. A pattern that matches all users has no lists.
 func (x *index) rarest(p *pattern) (lists [][]uint32) {
 	for _, needle := range p.needles {
 		eachGram(needle, func(g gram) { lists = append(lists, x.postings[g]) })
@@ -127,8 +127,8 @@ type finder struct {
 	found []Person
 }
 
-// add appends the best matches of a pattern, up to the query's limit. The argument `shared` selects either the users who share a
-// conversation with the caller, or all other users.
+// add appends the users who best match a pattern to the results, up to the query's limit. If `shared` is true, it considers only users who
+// share a conversation with the caller. Otherwise it considers only the other users.
 func (s *finder) add(p *pattern, shared bool) {
 	room := s.q.Limit - len(s.found)
 	if room == 0 {
@@ -165,8 +165,8 @@ func (s *finder) add(p *pattern, shared bool) {
 	s.found = append(s.found, more[:min(len(more), room)]...)
 }
 
-// shows reports whether the caller may find a user (invariant P2). It also excludes users who already matched with a better
-// rank.
+// shows reports whether a user may appear in the caller's search results, given the visibility settings and blocks (invariant P2). It also
+// excludes users who already matched with a better rank.
 func (s *finder) shows(e *entry, shared bool) bool {
 	if _, inCircle := slices.BinarySearch(s.q.Circle, e.key); inCircle != shared {
 		return false

@@ -30,7 +30,7 @@ const (
 // Reach specifies who may find a user. Larger values are more restrictive.
 type Reach uint8
 
-// The visibility levels.
+// The visibility levels, which determine who can find a user in a search.
 const (
 	Everyone Reach = iota
 	Shared         // only users who share a conversation
@@ -43,7 +43,7 @@ func Reaches() []string { return []string{"everyone", "shared", "nobody"} }
 // String returns the setting value for r.
 func (r Reach) String() string { return Reaches()[min(r, Nobody)] }
 
-// ParseReach parses a setting value.
+// ParseReach parses a value of the setting that determines who may find a user.
 func ParseReach(text string) (Reach, bool) {
 	i := slices.Index(Reaches(), text)
 	return Reach(max(i, 0)), i >= 0
