@@ -85,7 +85,7 @@ func (s *Service) followProfile(ctx context.Context, u chat.UserID, c ExternalPr
 	profile := map[string]any{}
 	if len(stored) > 0 {
 		if err := json.Unmarshal(stored, &profile); err != nil {
-			return chat.E("provision", chat.Corrupt, "the stored profile is corrupt", err)
+			return chat.E("provision", chat.Corrupt, "cannot update the user's profile from the identity provider: the stored profile is corrupt", err)
 		}
 	}
 	ownName, _ := profile["name"].(string)

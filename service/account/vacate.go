@@ -48,7 +48,7 @@ func (s *Service) vacate(ctx context.Context, u chat.UserID) error {
 	}
 	return &chat.Error{
 		Op: "register", Code: chat.Busy,
-		Msg: "this user name cannot be registered while other users are adding it to conversations; try again", RetryAfter: time.Second,
+		Msg: "cannot register this user name right now, because other users are adding the name to conversations; try again", RetryAfter: time.Second,
 	}
 }
 

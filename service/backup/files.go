@@ -219,7 +219,7 @@ func (w *checkedWriter) Write(p []byte) (int, error) {
 	}
 	w.written += int64(len(p))
 	if w.written > w.want.Size || w.written == w.want.Size && !w.want.Preview && chat.Hash(w.sum.Sum(nil)) != w.want.Sum {
-		return 0, chat.E(opTake, chat.Corrupt, "the attachment does not match the hash recorded in its message", nil)
+		return 0, chat.E(opTake, chat.Corrupt, "the attachment received from a node does not match the hash recorded in its message", nil)
 	}
 	return len(p), nil
 }

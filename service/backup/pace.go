@@ -102,7 +102,7 @@ const (
 	objectsAhead = 8
 )
 
-var errEnough = errors.New("no further data is needed")
+var errEnough = errors.New("stopped fetching from the backup because no further data is needed")
 
 // inOrder fetches items concurrently, at most `ahead` at a time, and passes the results to the function `use` in the original order. It
 // stops when `use` fails or returns [errEnough].

@@ -110,4 +110,4 @@ func openStanding(key, val []byte) (st standing, err error) {
 	return st, nil
 }
 
-var errRow = chat.E("search", chat.Corrupt, "a row of the search index is malformed", nil)
+var errRow = chat.E("search", chat.Corrupt, "cannot read the search index: a row of the search index is malformed", nil)

@@ -97,7 +97,7 @@ func compileComparison(of *attribute, e *filter.AttributeExpression) (c conditio
 	a, want := way[len(way)-1], e.CompareValue
 	if text, ok := want.(string); ok { // the parser does not decode escapes
 		if err := json.Unmarshal([]byte(`"`+text+`"`), &want); err != nil {
-			return c, invalid(invalidFilter, "%.100s is not a valid JSON string", text)
+			return c, invalid(invalidFilter, "the filter value %.100s is not a valid JSON string", text)
 		}
 	}
 	op := e.Operator

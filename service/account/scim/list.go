@@ -121,7 +121,7 @@ func number(asked object, name string, usual int) (int, error) {
 	}
 	n, err := strconv.ParseInt(fmt.Sprint(v), 10, 32)
 	if err != nil && !errors.Is(err, strconv.ErrRange) { // a value that is out of range is clamped
-		return 0, invalid(invalidValue, "%s must be an integer", name)
+		return 0, invalid(invalidValue, "the parameter %s must be an integer", name)
 	}
 	return int(n), nil
 }

@@ -70,7 +70,7 @@ func patchPath(root *attribute, resource object, op, text string, value any) err
 	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urnUser):
 		return nil
 	case err != nil:
-		return invalid(invalidPath, "cannot parse the path %.200q", text)
+		return invalid(invalidPath, "cannot parse the path %.200q of a PATCH operation", text)
 	}
 	way := root.resolve(path.AttributePath)
 	if way == nil || way[0].readOnly {

@@ -127,7 +127,7 @@ func (a *attribute) cleanOne(v any) (any, error) {
 		if b, ok := truth(v); ok {
 			return b, nil
 		}
-		return nil, invalid(invalidValue, "%s must be true or false", a.name)
+		return nil, invalid(invalidValue, "the attribute %s must be true or false", a.name)
 	}
 	switch v := v.(type) {
 	case string:
@@ -135,7 +135,7 @@ func (a *attribute) cleanOne(v any) (any, error) {
 	case json.Number:
 		return v.String(), nil
 	}
-	return nil, invalid(invalidValue, "%s must be a string", a.name)
+	return nil, invalid(invalidValue, "the attribute %s must be a string", a.name)
 }
 
 func (a *attribute) cleanObject(v any) (any, error) {
@@ -172,7 +172,7 @@ func (a *attribute) asObject(v any) (object, error) {
 	if o, ok := v.(object); ok {
 		return o, nil
 	}
-	return nil, invalid(invalidValue, "%s must be an object", a.name)
+	return nil, invalid(invalidValue, "the attribute %s must be an object", a.name)
 }
 
 // truth parses a boolean. Microsoft Entra sends the strings "True" and "False".

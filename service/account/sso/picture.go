@@ -87,11 +87,11 @@ func fetch(ctx context.Context, route pictureRoute, address string) ([]byte, err
 		return nil, nil
 	}
 	if resp.StatusCode != http.StatusOK {
-		return nil, errors.New("the image host responded with " + resp.Status)
+		return nil, errors.New("cannot download the avatar: the image host responded with " + resp.Status)
 	}
 	b, err := io.ReadAll(io.LimitReader(resp.Body, pictureBytesMax+1))
 	if err == nil && len(b) > pictureBytesMax {
-		err = fmt.Errorf("the image is larger than %d bytes", pictureBytesMax)
+		err = fmt.Errorf("cannot download the avatar: the image is larger than %d bytes", pictureBytesMax)
 	}
 	return b, err
 }

@@ -78,7 +78,7 @@ func (s *Segment) Encode() []byte {
 
 // Decode decodes and validates a segment. The returned batches share memory with b.
 func Decode(b []byte) (Segment, error) {
-	damaged := chat.E("read log", chat.Corrupt, "a Raft log segment is corrupt", nil)
+	damaged := chat.E("read log", chat.Corrupt, "cannot decode backup data: a Raft log segment is corrupt", nil)
 	end := len(b) - sumBytes
 	if end < headerBytes || string(b[:len(magic)]) != magic || binary.BigEndian.Uint32(b[end:]) != sum(b[:end]) || b[headerBytes-1] > 1 {
 		return Segment{}, damaged
