@@ -46,7 +46,7 @@ no_replica_lags() { bin/chatnode groups | awk 'NR > 1 && gsub(/, 0\)/, "") != 3 
 # term GROUP prints the Raft term of a group, which increases with every election.
 term() { bin/chatnode groups | awk -v g="$1" '$1 == g {print $4}'; }
 # locate NAME prints a field of the admin API's report on the conversation.
-locate() { curl -fsS "$CHATNODE_ADDR/v1/admin/conversations/demo" -H "Authorization: Bearer $admin_token" | field "$1"; }
+locate() { curl -q -fsS --noproxy 127.0.0.1 "$CHATNODE_ADDR/v1/admin/conversations/demo" -H "Authorization: Bearer $admin_token" | field "$1"; }
 
 # kill_leader_under_load sets the variable group to the Raft group of the conversation.
 kill_leader_under_load() {
