@@ -79,7 +79,6 @@ func inviteColleague(t *testing.T, m *machine, annLink string) {
 	code := ann.post("/v1/conversations/welcome/invitations", `{}`).Code
 	cas := openWebClient(t, m.otherHost, ann.base)
 	cas.token = cas.post("/v1/register", `{"user":"cas","password":"correct horse","join":"welcome/`+code+`"}`).Token
-	cas.post("/v1/conversations/welcome/accept", `{"code":"`+code+`"}`)
 	cas.post("/v1/conversations/welcome/messages", `{"text":"Hello from another computer"}`)
 	ann.expectMessage("Hello from another computer")
 }
