@@ -52,7 +52,7 @@ bench: ## run the Go benchmarks of the hot paths
 	$(GO) test -run '^$$' -bench . -benchmem -timeout 30m ./...
 
 deps: ## update docs/deps.txt, the list of modules that the server links
-	$(GO) list -deps -f '{{with .Module}}{{.Path}}{{end}}' ./cmd/chatnode | sort -u | grep -v '^github.com/chatnode/chatnode$$' > docs/deps.txt
+	CGO_ENABLED=1 $(GO) list -deps -f '{{with .Module}}{{.Path}}{{end}}' ./cmd/chatnode | sort -u | grep -v '^github.com/chatnode/chatnode$$' > docs/deps.txt
 
 generate: ## regenerate the frame codecs, API schemas, TypeScript types and reference pages
 	$(GO) run ./internal/wiregen

@@ -63,7 +63,7 @@ func TestFailures(t *testing.T) {
 			if !errors.As(err, &e) || e.Code != chat.RateLimited {
 				t.Fatalf("Begin = %v, want rate_limited", err)
 			}
-			if !strings.Contains(e.Msg, "the limit is 5 per user name") || !strings.HasSuffix(e.Msg, "try again in "+e.RetryAfter.String()) {
+			if !strings.Contains(e.Msg, "the limit is 5 for each user name") || !strings.HasSuffix(e.Msg, "try again in "+e.RetryAfter.String()) {
 				t.Errorf("%q does not name the limit and the wait of %v", e.Msg, e.RetryAfter)
 			}
 			return e.RetryAfter
