@@ -1,4 +1,4 @@
-// What a link brings behind its #, as docs/http.md has it: /#ticket=…, #reset=…, #invite=…, #join=CONV/CODE, #refused=….
+// What a link brings behind its #, as docs/reference/http-api.md has it: /#ticket=…, #reset=…, #invite=…, #join=CONV/CODE, #refused=….
 const kinds = ["ticket", "refused", "reset", "invite", "join"];
 
 const partsOf = (hash) => hash.match(/^#(\w+)=(.+)$/) ?? [];

@@ -3,7 +3,7 @@ import { Push } from "../sdk/push.js";
 import { BrowserStorage } from "../sdk/storage.js";
 
 /**
- * @typedef {object} Notice what the node pushes; docs/http.md describes it
+ * @typedef {object} Notice what the node pushes; docs/guides/push-notifications.md describes it
  * @property {string} user
  * @property {string} conv
  * @property {number} seq
