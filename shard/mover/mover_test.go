@@ -281,7 +281,8 @@ func TestWaitsToFreeze(t *testing.T) {
 	}
 	m.deps.CurrentMap = func(context.Context) (*shard.Map, error) { return w.current(), waits(2, "no leader") }
 	w.check(j.carry(t.Context()))
-	if want := []string{"", "files are missing", "contact the meta group (Raft group 0) before pausing writes to the moving slots: no leader"}; !slices.Equal(told, want) || !w.moved(mv) {
+	want := []string{"", "files are missing", "contact the meta group (Raft group 0) before pausing writes to the moving slots: no leader"}
+	if !slices.Equal(told, want) || !w.moved(mv) {
 		t.Errorf("moved: %v, after waiting for %q, want %q", w.moved(mv), told, want)
 	}
 }
