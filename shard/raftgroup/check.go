@@ -35,7 +35,7 @@ func CheckLog(log store.GroupLog, state *store.GroupState, promise store.Waterma
 	var e store.LogEntry
 	for i := log.FirstIndex(); i <= log.LastIndex(); i++ {
 		if err := log.Entry(i, &e); err != nil {
-			return fmt.Errorf("Raft log entry %d: %w", i, err)
+			return fmt.Errorf("check Raft log entry %d: %w", i, err)
 		}
 	}
 	return nil

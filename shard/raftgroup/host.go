@@ -162,7 +162,7 @@ func (h *Host) Bootstrap(g shard.GroupID, servers []Server) error {
 		return errStopping
 	}
 	if g > shard.GroupsMax {
-		return fmt.Errorf("Raft group ID %d exceeds the limit of %d", g, shard.GroupsMax)
+		return fmt.Errorf("the Raft group ID %d exceeds the limit of %d", g, shard.GroupsMax)
 	}
 	if gr := h.groups[g].Load(); gr != nil {
 		if gr.logs.log.LastIndex() == 0 && gr.machine.applied.Load() == 0 {
@@ -182,7 +182,7 @@ func (h *Host) Start(g shard.GroupID) error {
 		return errStopping
 	}
 	if g > shard.GroupsMax {
-		return fmt.Errorf("Raft group ID %d exceeds the limit of %d", g, shard.GroupsMax)
+		return fmt.Errorf("the Raft group ID %d exceeds the limit of %d", g, shard.GroupsMax)
 	}
 	if h.groups[g].Load() != nil {
 		return nil
