@@ -120,7 +120,7 @@ func (f *machine) apply(logs []*raft.Log, out []any) error {
 		}
 		if err != nil {
 			b.Close()
-			return fmt.Errorf("Raft log entry %d of term %d: %w", l.Index, l.Term, err)
+			return fmt.Errorf("apply Raft log entry %d of term %d: %w", l.Index, l.Term, err)
 		}
 	}
 	level, err := f.m.Level(b)

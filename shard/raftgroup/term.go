@@ -45,7 +45,7 @@ func (s *logStore) setTerm(val []byte) error {
 	case term == now:
 		return nil
 	case term < now:
-		return fmt.Errorf("Raft term %d is older than the current term %d: %w", term, now, store.ErrOrder)
+		return fmt.Errorf("the Raft term %d is older than the current term %d: %w", term, now, store.ErrOrder)
 	}
 	s.raising.Lock()
 	defer s.raising.Unlock()

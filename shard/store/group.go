@@ -46,7 +46,7 @@ type GroupState struct {
 
 func openGroup(s *State, g shard.GroupID) (*GroupState, error) {
 	if g == ^shard.GroupID(0) {
-		return nil, fmt.Errorf("Raft group ID %d is reserved for the state store's internal use", g)
+		return nil, fmt.Errorf("the Raft group ID %d is reserved for the state store's internal use", g)
 	}
 	gs := &GroupState{s: s, id: g, lower: machineLower(g)}
 	_, gs.upper = groupSpan(g)

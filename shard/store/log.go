@@ -134,5 +134,5 @@ var (
 	// ErrClosed means the log or state was closed.
 	ErrClosed = chat.E("store", chat.ShuttingDn, "the store is closed", nil)
 	// ErrOrder means an append or a deletion that invariant S1 forbids.
-	ErrOrder = errors.New("Raft log index out of order")
+	ErrOrder = errors.New("the Raft log index is out of order")
 )

@@ -20,7 +20,7 @@ const (
 	keepBytes = 1 << 20
 )
 
-var errLinkClosed = errors.New("Raft peer connection closed")
+var errLinkClosed = errors.New("the Raft peer connection is closed")
 
 // link is one connection with a writer that sends whatever has gathered in one
 // write. Frames that can wait are flushed with the next one that cannot, or at

@@ -46,7 +46,7 @@ var (
 	_ raft.AppendFuture   = (*future)(nil)
 	_ call                = (*future)(nil)
 
-	errPipelineClosed = errors.New("Raft log replication pipeline closed")
+	errPipelineClosed = errors.New("the Raft log replication pipeline is closed")
 )
 
 // AppendEntriesPipeline implements raft.Transport.

@@ -291,7 +291,7 @@ func (g *group) missing(db *raftboltdb.BoltStore, index uint64) error {
 		if errors.Join(err1, err2) != nil || index <= first || index >= last || db.GetLog(index, new(raft.Log)) == nil {
 			return store.ErrNotFound
 		}
-		return store.Corrupt(g.path, fmt.Errorf("Raft log entry %d is missing", index))
+		return store.Corrupt(g.path, fmt.Errorf("the Raft log entry %d is missing", index))
 	})
 }
 
