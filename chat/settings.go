@@ -171,6 +171,10 @@ type Info struct {
 
 	Permissions Permissions // what the members may do
 
+	// RestrictedUntilMS is the time at which the caller's restriction expires, in Unix milliseconds. It is 0 if the caller is not
+	// restricted. See [Restriction].
+	RestrictedUntilMS int64
+
 	MemberCount int      // total number of members
 	Members     []Member // at most [InfoMembersMax] members, sorted by user ID
 }

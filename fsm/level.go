@@ -38,6 +38,7 @@ func (l Level) Brings() string {
 		return "a probe for tests of upgrades"
 	case l == Level4:
 		return "image dimensions from the server; tus upload metadata; " +
+			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
 			"conversations in which only admins can post; link previews for corrected links; SSO sessions on several devices with Dex"
 	case l == Level3:
 		return "file attachments; end-to-end encrypted conversations; drafts; following threads; link previews; single sign-on and SCIM; " +

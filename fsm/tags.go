@@ -44,6 +44,9 @@ const (
 	TagCapitalsLevel4        Tag = 45
 	TagReplacePreview        Tag = 46
 
+	TagRestrict Tag = 65
+	TagRetire   Tag = 66
+
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
 	TagBootstrap    Tag = 100
@@ -150,6 +153,9 @@ var commands = [...]struct {
 	TagCreateWithPermissions: {Level4, keyed},
 	TagCapitalsLevel4:        {Level4, keyed},
 	TagReplacePreview:        {Level4, keyed},
+
+	TagRestrict: {Level4, keyed},
+	TagRetire:   {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

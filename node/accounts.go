@@ -30,6 +30,7 @@ func (n *base) startAccounts(sockets *session.Registry) {
 // startAccountDuties starts the background tasks for accounts. They run only on store nodes.
 func (n *Node) startAccountDuties() {
 	n.background("user deletion", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.DeletionJob()) })
+	n.background("disabled users", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RetirementJob()) })
 	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.startIssuerJobs()
 }

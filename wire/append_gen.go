@@ -1090,6 +1090,10 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 		dst = append(dst, `,"role":`...)
 		dst = AppendString(dst, nameOf(roleNames, v.Role))
 	}
+	if v.RestrictedUntilMS != 0 {
+		dst = append(dst, `,"restricted_until":`...)
+		dst = strconv.AppendUint(dst, uint64(v.RestrictedUntilMS), 10)
+	}
 	dst = append(dst, `,"member_count":`...)
 	dst = strconv.AppendUint(dst, uint64(v.MemberCount), 10)
 	dst = append(dst, `,"members":`...)

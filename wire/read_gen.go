@@ -1205,6 +1205,10 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 				if o.once(d, fRole) {
 					v.Info.Role = d.role(key)
 				}
+			case "restricted_until":
+				if o.once(d, fRestrictedUntil) {
+					v.Info.RestrictedUntilMS = int64(d.uint(key))
+				}
 			case "member_count":
 				if o.once(d, fMemberCount) {
 					v.Info.MemberCount = int(d.uint(key))

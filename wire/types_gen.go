@@ -1067,6 +1067,7 @@ const (
 	fReplies
 	fReply
 	fRequestID
+	fRestrictedUntil
 	fResume
 	fRetentionMS
 	fRetryAfterMS

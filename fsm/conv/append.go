@@ -93,9 +93,11 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result, err error) {
 	switch {
 	case role == chat.NoRole:
-		return h.membersOnly(), nil
+		return m.rejectNonMember(h, user)
 	case role < chat.Writer:
 		return fsm.Refuse(chat.Forbidden, "you have read-only access to this conversation"), nil
+	case h.Moderated: // never true for a direct conversation
+		return m.checkRestriction(h, user, role)
 	}
 	blocked, err := m.blocked(h, user)
 	if blocked {

@@ -43,8 +43,10 @@ type cachedRole struct {
 	user  chat.UserID
 	sum   uint32 // of the id: another user is mostly told from it without a look at the id
 	role  chat.Role
-	clean bool       // certainly without refusals
-	mark  *rows.Mark // nil until it is read
+	clean bool // certainly without refusals
+
+	unrestricted bool       // the member is known to have no restriction that applies
+	mark         *rows.Mark // nil until it is read
 }
 
 // cache holds the hot conversations of a group. When it is full, a hand goes around

@@ -92,6 +92,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions),
 	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),
+
+	fsm.TagRestrict: ruleOf((*Machine).restrict),
+	fsm.TagRetire:   ruleOf((*Machine).retire),
 }
 
 type rule struct {

@@ -42,7 +42,10 @@ func (a *action) changeMembers(changes []chat.Change, by chat.Role) (res fsm.Res
 		}
 	}
 	p := planned{members: h.Members, owners: h.Owners}
-	if res := a.plan(&p, by, changes, stored); res.Refused() {
+	if res, err = a.plan(&p, by, changes, stored); err != nil {
+		return res, err
+	}
+	if res.Refused() {
 		return a.keep(res)
 	}
 	h.Members, h.Owners = p.members, p.owners
@@ -51,6 +54,9 @@ func (a *action) changeMembers(changes []chat.Change, by chat.Role) (res fsm.Res
 		// New admins, too: they may have invitations from an earlier term that ended below level 3.
 		if m.tx.Level >= fsm.Level3 && (stored[i].Role >= chat.Admin) != (ch.Role >= chat.Admin) {
 			inviters = append(inviters, ch.User)
+		}
+		if err := m.forgetAdmission(h, ch.User, &stored[i]); err != nil {
+			return res, err
 		}
 		if !stored[i].Change(h.Seq+1, ch.Role, h.Policy) {
 			return res, invariant.Broken("a current member's stored periods of membership have all ended", "conv", h.ID, "seq", h.Seq+1)
@@ -92,9 +98,17 @@ type planned struct {
 	members, owners int // after it
 }
 
-// plan decides what a list of changes is, whether the actor may do it, and what
-// would be left.
-func (a *action) plan(p *planned, by chat.Role, changes []chat.Change, stored []rows.Member) fsm.Result {
+// plan decides whether a list of member changes is allowed, and stores its outcome in p. Every way of joining a conversation must
+// pass through plan, because it enforces bans.
+func (a *action) plan(p *planned, by chat.Role, changes []chat.Change, stored []rows.Member) (fsm.Result, error) {
+	if res := a.planRoles(p, by, changes, stored); res.Refused() {
+		return res, nil
+	}
+	return a.checkBans(changes)
+}
+
+// planRoles checks the changes against the actor's role and the conversation's limits.
+func (a *action) planRoles(p *planned, by chat.Role, changes []chat.Change, stored []rows.Member) fsm.Result {
 	for i, ch := range changes {
 		was := stored[i].Role
 		var typ chat.EntryType

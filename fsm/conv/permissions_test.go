@@ -35,7 +35,7 @@ func TestPostPermissionAppliesToEveryMember(t *testing.T) {
 		s.want(chat.Forbidden, message)
 		s.ok(s.act(user, chat.React, news, "👍"))
 
-		types, err := reads.MayType(s.log.Store, group, s.in, user)
+		types, err := reads.MayType(s.log.Store, group, s.in, user, now)
 		if types || err != nil {
 			t.Errorf("MayType(%s) = %v, %v, want false", user, types, err)
 		}

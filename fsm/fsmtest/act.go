@@ -203,10 +203,12 @@ func (m *Model) act(ms int64, salt chat.Salt, c conv.Act, title string, got fsm.
 	s, msg, was := in.Standings()[c.Sender], in.message(c.Sender, c.Target), in.reaction(c.Sender, c.Target)
 	own := msg != nil && msg.Sender == c.Sender
 	switch {
+	case in.Restriction(c.Sender).Banned:
+		return m.refuse(c, in.outsider(c.Sender))
 	case m.level >= fsm.Level3 && c.Text == "" && (c.Type == chat.Redact && own || c.Type == chat.React && was.Body.Text != ""):
 	case !s.member():
-		return m.refuse(c, in.membersOnly())
-	case s.Role < chat.Writer, in.blocked(c.Sender), c.Type == chat.Edit && in.adminsOnly(s.Role):
+		return m.refuse(c, in.outsider(c.Sender))
+	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender), c.Type == chat.Edit && in.adminsOnly(s.Role):
 		return m.refuse(c, chat.Forbidden)
 	}
 	if code := m.badAct(c); code != chat.OK {

@@ -138,6 +138,8 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 	case m.level < fsm.Level3:
 	case in.Standings()[i.Actor].Role < chat.Admin:
 		return m.refuse(c, chat.NotFound)
+	case in.Restriction(c.User).Banned:
+		return m.refuse(c, chat.Forbidden)
 	case s != nil && s.Seq > i.After && in.Entries[s.Seq-1].Sender != c.User:
 		return m.refuse(c, chat.Forbidden)
 	}

@@ -79,8 +79,8 @@ func (m *Model) setPreview(ms int64, salt chat.Salt, c conv.SetPreview, requeste
 	s, msg := in.Standings()[c.Sender], in.message(c.Sender, c.Target)
 	switch {
 	case !s.member():
-		return m.refuse(c, in.membersOnly())
-	case s.Role < chat.Writer, in.blocked(c.Sender):
+		return m.refuse(c, in.outsider(c.Sender))
+	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender):
 		return m.refuse(c, chat.Forbidden)
 	case msg == nil || msg.Erased():
 		return m.refuse(c, chat.Invalid)

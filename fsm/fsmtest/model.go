@@ -91,6 +91,9 @@ func (c *Conversation) Standings() map[chat.UserID]*Standing {
 
 // Visible are the entries that a user may see.
 func (c *Conversation) Visible(u chat.UserID) (out []chat.Entry) {
+	if c.Restriction(u).Banned {
+		return nil
+	}
 	spans := []Span{{From: 1}}
 	if !c.Shown().Open {
 		s := c.Standings()[u]
@@ -222,6 +225,10 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.alter(ms, salt, c.Alter, c.Permissions, got)
 	case conv.CreateWithPermissions:
 		return m.createWithPermissions(ms, salt, c, got)
+	case conv.Restrict:
+		return m.restrict(ms, salt, c, got)
+	case conv.Retire:
+		return m.retire(ms, salt, c)
 	case conv.Invite:
 		return m.invite(ms, c)
 	case conv.Accept:
@@ -293,8 +300,8 @@ func (m *Model) append(ms int64, salt chat.Salt, c conv.Append, got fsm.Result) 
 	s := conv.Standings()[c.Sender]
 	switch {
 	case !s.member():
-		return m.refuse(c, conv.membersOnly())
-	case s.Role < chat.Writer, conv.blocked(c.Sender), conv.adminsOnly(s.Role):
+		return m.refuse(c, conv.outsider(c.Sender))
+	case s.Role < chat.Writer, conv.blocked(c.Sender), conv.restricted(ms, c.Sender), conv.adminsOnly(s.Role):
 		return m.refuse(c, chat.Forbidden)
 	case c.SourceGone:
 		return m.refuse(c, chat.Invalid)
@@ -394,6 +401,8 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 		return m.refuse(c, chat.MemberLimit)
 	case members > 0 && owners == 0:
 		return m.refuse(c, chat.LastOwner)
+	case slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
+		return m.refuse(c, chat.Forbidden)
 	}
 	for _, ch := range c.Changes {
 		for _, i := range conv.Invitations {

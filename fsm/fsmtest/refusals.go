@@ -46,7 +46,7 @@ func (m *Model) told(cmd fsm.Command, code chat.Code) chat.Code {
 	switch tag := cmd.Tag(); {
 	case id == "", tag == fsm.TagCreate, tag == fsm.TagCreateWithPermissions, message.Direct != "", tag == fsm.TagDelete && m.Deleted[id] != nil:
 		return code
-	case tag == fsm.TagAccept && code == chat.MemberLimit: // the code has told that the conversation exists
+	case tag == fsm.TagAccept && (code == chat.MemberLimit || code == chat.Forbidden): // the code has told that the conversation exists
 		return code
 	}
 	if c := m.Convs[id]; c != nil && (c.Shown().Open || c.Standings()[user] != nil) {

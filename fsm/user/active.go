@@ -76,6 +76,9 @@ func (in *change) setActive(c SetActive) (fsm.Result, error) {
 			return fsm.Result{}, err
 		}
 	}
+	if err := in.indexDisabled(); err != nil {
+		return fsm.Result{}, err
+	}
 	last.stamp = c.Stamp
 	if err := set(in.W, key, fsm.Write(nil, last)); err != nil {
 		return fsm.Result{}, err

@@ -38,6 +38,9 @@ func Miscount() bool { return chosen == "miscount" }
 // NoBlock injects a bug that accepts messages from blocked users.
 func NoBlock() bool { return chosen == "noblock" }
 
+// NoBan injects a bug that lets banned users join again.
+func NoBan() bool { return chosen == "noban" }
+
 // TwoAccounts injects a bug that allows a user name to be registered twice.
 func TwoAccounts() bool { return chosen == "twoaccounts" }
 

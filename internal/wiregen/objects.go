@@ -145,6 +145,7 @@ var info = existing("chat.Info", "", slices.Concat([]row{conv, always("kind", co
 	always("time", unixMS),
 	always("root", hash),
 	optional("role", role, "The caller's role. Omitted if the caller reads a public channel without being a member."),
+	optional("restricted_until", unixMS, "If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds."),
 	always("member_count", integer("int")),
 	always("members", list(nested(member), limit("MembersMax")).max(chat.InfoMembersMax)),
 })...)

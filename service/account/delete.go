@@ -145,11 +145,7 @@ func (s *Provisioning) leaveOne(ctx context.Context, u chat.UserID, id chat.Conv
 		default:
 			return err
 		}
-		in, err := router.Ask(ctx, s.deps.Store, reads.InfoQuery{Conv: id, User: u, Freshness: reads.Freshness{Level: wire.Linearizable}})
-		if err != nil {
-			return err
-		}
-		if err := s.handOver(ctx, u, &in); err != nil && chat.CodeOf(err) != chat.AlreadyMember {
+		if err := s.handOver(ctx, u, id); err != nil && chat.CodeOf(err) != chat.AlreadyMember {
 			return err
 		}
 	}
@@ -158,9 +154,12 @@ func (s *Provisioning) leaveOne(ctx context.Context, u chat.UserID, id chat.Conv
 
 // handOver makes another member an owner. It chooses the member who has held the highest role for the longest time. A disabled
 // user is chosen only as a last resort, and deleted users are removed instead.
-func (s *Provisioning) handOver(ctx context.Context, u chat.UserID, in *chat.Info) error {
-	others := slices.DeleteFunc(in.Members, func(m chat.Member) bool { return m.User == u })
-	slices.SortStableFunc(others, func(a, b chat.Member) int { return cmp.Or(cmp.Compare(b.Role, a.Role), cmp.Compare(a.Seq, b.Seq)) })
+func (s *Provisioning) handOver(ctx context.Context, u chat.UserID, id chat.ConvID) error {
+	ranking, err := s.ranking(ctx, u, id)
+	if err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(ranking, func(m chat.Member) bool { return m.User == u })
 	var disabled chat.UserID
 	for _, m := range others {
 		known, err := ask(ctx, s.backend, user.AccountQuery{User: m.User})
@@ -168,19 +167,30 @@ func (s *Provisioning) handOver(ctx context.Context, u chat.UserID, in *chat.Inf
 		case err != nil:
 			return err
 		case known.Flags&user.Deleted != 0:
-			if err := s.change(ctx, u, in.Conv, chat.Change{User: m.User}); err != nil && chat.CodeOf(err) != chat.NotMember {
+			if err := s.change(ctx, u, id, chat.Change{User: m.User}); err != nil && chat.CodeOf(err) != chat.NotMember {
 				return err
 			}
 		case known.Flags&user.Disabled != 0:
 			disabled = cmp.Or(disabled, m.User)
 		default:
-			return s.change(ctx, u, in.Conv, chat.Change{User: m.User, Role: chat.Owner})
+			return s.change(ctx, u, id, chat.Change{User: m.User, Role: chat.Owner})
 		}
 	}
 	if disabled == "" {
 		return nil // no other member is left
 	}
-	return s.change(ctx, u, in.Conv, chat.Change{User: disabled, Role: chat.Owner})
+	return s.change(ctx, u, id, chat.Change{User: disabled, Role: chat.Owner})
+}
+
+// ranking returns the members of one of the user's conversations in the order of succession. Below feature level 4, it considers only the
+// first [chat.InfoMembersMax] members by user ID.
+func (s *Provisioning) ranking(ctx context.Context, u chat.UserID, id chat.ConvID) ([]chat.Member, error) {
+	if s.deps.Store.Level() >= fsm.Level4 {
+		return router.Ask(ctx, s.deps.Store, reads.RankingQuery{Conv: id})
+	}
+	in, err := router.Ask(ctx, s.deps.Store, reads.InfoQuery{Conv: id, User: u, Freshness: reads.Freshness{Level: wire.Linearizable}})
+	slices.SortFunc(in.Members, reads.BySuccession)
+	return in.Members, err
 }
 
 func (s *Provisioning) change(ctx context.Context, u chat.UserID, id chat.ConvID, to chat.Change) error {

@@ -58,7 +58,7 @@ func newTopic(h *Hub, conv chat.ConvID) *topic {
 
 type tailEntry struct {
 	json    []byte
-	removed []chat.Change // set if the entry removes members
+	removed []chat.Change // set if the entry removes members or bans a user
 	closes  bool          // the conversation becomes public, non-public or deleted, so sessions must read from storage
 	edits   chat.Seq      // for an edit, the edited message; otherwise 0
 	bare    []byte        // for an edit, the entry without its body, for users who may not see the edited message
@@ -121,6 +121,12 @@ func (t *topic) push(e *chat.Entry) {
 	entry := tailEntry{json: json}
 	if e.Type == chat.MemberRemoved {
 		entry.removed, t.removal = e.Body.Changes, e.Seq
+	}
+	// A ban also ends the subscription of a user who reads a public channel without being a member.
+	if e.Type == chat.Edit && e.Target == 1 {
+		if user := chat.ParseRestrictionChange(e.Body.Text).Ban; user != "" {
+			entry.removed, t.removal = []chat.Change{{User: user}}, e.Seq
+		}
 	}
 	if entry.edits = e.EditedMessage(); entry.edits != 0 {
 		entry.bare, t.edit = wire.AppendEntry(nil, new(e.WithoutBody())), e.Seq

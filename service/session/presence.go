@@ -44,6 +44,7 @@ func (s *Session) features() []string {
 	}
 	if s.deps.Backend.Level() >= fsm.Level4 {
 		all = append(all, "permissions")
+		all = append(all, "moderation")
 	}
 	if s.fileBytes() > 0 {
 		all = append(all, "files")

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -96,6 +97,9 @@ func Fetch(ctx context.Context, b Backend, user chat.UserID, req wire.Request) (
 	case *wire.InfoRequest:
 		fresh := reads.Freshness{Level: req.Level, MinSeq: req.MinSeq}
 		rep.Info, err = router.Ask(ctx, b, reads.InfoQuery{Conv: req.Conv, User: user, Freshness: fresh})
+		if rep.Info.RestrictedUntilMS <= time.Now().UnixMilli() {
+			rep.Info.RestrictedUntilMS = 0
+		}
 	case *wire.ProofRequest:
 		rep.Proof, err = proof(ctx, b, user, req)
 	}

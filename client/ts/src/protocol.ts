@@ -236,6 +236,8 @@ export interface Info {
   root: string;
   /** The caller's role. Omitted if the caller reads a public channel without being a member. */
   role: Role;
+  /** If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds. */
+  restricted_until?: number;
   member_count: number;
   members: { user: string; role: Role; seq: number }[];
 }

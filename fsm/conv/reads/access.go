@@ -1,6 +1,8 @@
 package reads
 
 import (
+	"errors"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -28,6 +30,27 @@ func notFound(op string) error {
 	return chat.E(op, chat.NotFound, "no such conversation, or you are not a member of it", nil)
 }
 
+const bannedText = "you are banned from this conversation"
+
+// checkBan returns an error if the user is banned. A ban also hides the entries of earlier memberships. The error code is the one that
+// every caller already treats as the end of a user's access.
+func (in *reading) checkBan(op string, user chat.UserID, role chat.Role) error {
+	if role != chat.NoRole {
+		return nil
+	}
+	banned, err := rows.Banned(in.r, &in.prefix, &in.row, user)
+	if banned {
+		return chat.E(op, chat.NotFound, bannedText, nil)
+	}
+	return err
+}
+
+// isBan reports whether err is the error that [open] returns for a banned user.
+func isBan(err error) bool {
+	e, ok := errors.AsType[*chat.Error](err)
+	return ok && e.Msg == bannedText
+}
+
 // open loads a conversation and determines which entries the user may read. A user who has never been a member gets the
 // same error as for a conversation that does not exist.
 func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, all bool) (reading, error) {
@@ -53,6 +76,9 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 		public := row.Open || chat.KeyLogUser(conv) != ""
 		if !ok && !public || user == "" {
 			return in, notFound(op)
+		}
+		if err := in.checkBan(op, user, member.Role); err != nil {
+			return in, err
 		}
 		in.see = member.Access
 		if public {

@@ -22,12 +22,17 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	if err != nil {
 		return chat.Info{}, err
 	}
+	until, err := restrictedUntil(r, &in.prefix, &in.row, q.User, in.see.Role)
+	if err != nil {
+		return chat.Info{}, err
+	}
 	list, err := in.members()
 	info := chat.Info{
 		Conv: in.row.ID, Kind: in.row.Kind, Pinned: in.row.Pins, Policy: in.row.Policy,
 		Head: t.Seq, MsgNo: t.MsgNo, TimeMS: t.TimeMS, Root: t.Tree.Root(), Role: in.see.Role,
 		MemberCount: in.row.Members, Members: list, Permissions: in.row.Permissions,
 	}
+	info.RestrictedUntilMS = until // the caller compares it with the current time
 	info.SetSettings(in.row.Settings)
 	return info, err
 }
@@ -77,7 +82,7 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. Permissions are sent
 	// only if one is set, which requires a feature level at which the cluster can no longer contain older nodes.
 	s := in.Settings()
-	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || !in.Permissions.IsZero()) {
+	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || !in.Permissions.IsZero() || in.RestrictedUntilMS != 0) {
 		return
 	}
 	for i := 1; i < len(chat.SettingFields); i++ {
@@ -97,5 +102,8 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		}
 	}
 	in.SetSettings(s)
-	rows.WalkPermissions(c, &in.Permissions)
+	if c.More(!in.Permissions.IsZero() || in.RestrictedUntilMS != 0) {
+		flat.Uint(c, &in.RestrictedUntilMS)
+		rows.WalkPermissions(c, &in.Permissions)
+	}
 }

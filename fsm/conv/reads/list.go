@@ -264,15 +264,23 @@ func (l *List) row(c *Listed, after uint64) FeedRow {
 	if c.cardIndex > after && !c.Deleted {
 		row.Card = &c.card
 	}
+	l.eachUnreadMention(c, func(chat.Seq) { row.Mentions++ })
+	return row
+}
+
+// eachUnreadMention calls fn for each message that [FeedRow.Mentions] counts.
+func (l *List) eachUnreadMention(c *Listed, fn func(chat.Seq)) {
+	count := 0
 	for _, seq := range l.mentions[c.Conv] {
 		if seq > c.Read && c.Role != chat.NoRole {
-			row.Mentions++
+			count++
+			fn(seq)
 		}
 	}
 	for _, call := range c.calls {
-		if row.Mentions < MentionsCounted && !slices.Contains(l.mentions[c.Conv], call.Seq) {
-			row.Mentions++
+		if count < MentionsCounted && !slices.Contains(l.mentions[c.Conv], call.Seq) {
+			count++
+			fn(call.Seq)
 		}
 	}
-	return row
 }

@@ -50,6 +50,8 @@ var since = [...]uint8{
 	readTimeline: 3, readUnread: 3, readFollowing: 3,
 	readFile: 3, readGallery: 3, readFileUsage: 3, readFates: 3,
 	readPicture: 3, readSource: 3, readReactors: 3, readKeys: 3,
+
+	readRestrictions: 4, readInviteLinks: 4, readDuties: 4, readRanking: 4, readMentioners: 4,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -110,6 +112,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return dst, err
 	case h.Kind == readFeed:
 		return answerFeed(dst, r, group, rest)
+	case h.Kind >= readRestrictions && h.Kind <= readMentioners:
+		return answerModeration(dst, r, group, h, rest)
 	case h.Kind == readAccesses:
 		return answerAccesses(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readFile:

@@ -132,15 +132,19 @@ const typingMembersMax = 500
 
 // MayType reports whether a user's typing indicator should be shown in a conversation. The user must be allowed to send
 // there, and the conversation must not exceed typingMembersMax.
-func MayType(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID) (bool, error) {
+func MayType(r fsm.Reader, group uint32, conv chat.ConvID, user chat.UserID, nowMS int64) (bool, error) {
 	p := rows.PrefixOf(group, conv)
 	row, ok, _, err := rows.ReadConv(r, &p, conv)
 	if err != nil || !ok || row.Deleted || row.Members > typingMembersMax {
 		return false, err
 	}
 	member, ok, err := rows.ReadMember(r, &p, user)
-	if err != nil || !ok || member.Role < chat.Writer || row.Kind != chat.Direct {
-		return ok && row.Permissions.MayPost(member.Role), err
+	if err != nil || !ok || !row.Permissions.MayPost(member.Role) {
+		return false, err
+	}
+	if row.Kind != chat.Direct {
+		until, err := restrictedUntil(r, &p, &row, user, member.Role)
+		return until <= nowMS, err
 	}
 	mark, _, err := rows.ReadMark(r, group, rows.PeerOf(conv, user), conv)
 	return mark.Flags&rows.Blocks == 0, err

@@ -21,6 +21,8 @@ type Conv struct {
 	Owners     int
 	Refusers   int // number of users who have a row of stored rejections
 
+	Moderated bool // the conversation may have [Restriction] rows; feature level 4
+
 	chat.Settings
 	Pins    Pins
 	Deleted bool
@@ -46,10 +48,10 @@ func (v *Conv) walk(c *flat.Codec) {
 	hasPermissions := !v.Permissions.IsZero()
 	hasKeys := hasPermissions || v.Keys.Seen != 0
 	trims := hasKeys || v.RetentionMS != 0 || v.Trimmed.Seq != 0
-	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || len(v.Pins) > 0 || trims) { // level 2
+	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || len(v.Pins) > 0 || trims) { // level 2
 		flat.Str(c, &v.Topic, utf8.UTFMax*chat.TopicRunesMax)
 		flat.Str(c, &v.Avatar, utf8.UTFMax*chat.AvatarRunesMax)
-		c.Flags(&v.Open, &v.Deleted)
+		c.Flags(&v.Open, &v.Deleted, &v.Moderated)
 		flat.Uint(c, &v.SlowMS)
 		flat.Uints(c, &v.Pins, PinsMax)
 	}

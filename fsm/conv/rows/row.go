@@ -45,6 +45,10 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Invitation:
 		row.walk(c)
+	case *Restriction:
+		row.walk(c)
+	case *Admission:
+		row.walk(c)
 	case *File:
 		row.walk(c)
 	case *Usage:

@@ -116,6 +116,8 @@ type verifier struct {
 	permissions chat.Permissions
 	pins        rows.Pins
 	keys        rows.Keyring
+
+	restrictions map[chat.UserID]chat.Restriction
 }
 
 func (v *verifier) conversation() error {
@@ -154,6 +156,9 @@ func (v *verifier) conversation() error {
 			v.users[chat.UserID(user)] = &row
 			return true
 		})
+	}
+	if err := v.checkRestrictions(); err != nil {
+		return err
 	}
 	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())
 }
@@ -251,6 +256,7 @@ func (v *verifier) entry(e *rows.Stored) error {
 	if !v.row.Deleted {
 		v.annotate(e)
 		v.mentions(e)
+		v.followRestrictions(e)
 		if err := cmp.Or(v.addressed(e), v.changes(e), v.altered(e), v.followKeys(e)); err != nil {
 			return err
 		}

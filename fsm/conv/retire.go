@@ -1,0 +1,61 @@
+package conv
+
+import (
+	"math"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+)
+
+// Retire revokes the invitations that a disabled user created, and can make an admin an owner in the user's place. The user keeps
+// their role. Only the server proposes this command, and it is safe to repeat.
+//
+// Accounts are stored in other Raft groups, so the proposer determines who is disabled. The promotion has no effect if the roles have
+// changed since the proposer read them.
+type Retire struct {
+	Conv      chat.ConvID
+	User      chat.UserID
+	Successor chat.UserID // "" to promote no one
+	Seq       chat.Seq    // the latest entry about the successor that the proposer saw
+}
+
+// SuccessionDevice is the device ID of an entry that promotes the successor of a disabled owner.
+const SuccessionDevice chat.DeviceID = "succession"
+
+// Tag implements [fsm.Command].
+func (Retire) Tag() fsm.Tag { return fsm.TagRetire }
+
+// AppendBody implements [fsm.Command].
+func (c Retire) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
+
+// Walk implements [fsm.Walker].
+func (c *Retire) Walk(f *fsm.Codec) {
+	fsm.Text(f, 1, &c.Conv)
+	fsm.Text(f, 2, &c.User)
+	fsm.Text(f, 3, &c.Successor)
+	fsm.Uint(f, 4, &c.Seq, math.MaxUint64)
+}
+
+// retire applies [Retire]. The promotion needs no new key in an end-to-end encrypted conversation, because it adds no reader.
+func (m *Machine) retire(c *Retire) (res fsm.Result, err error) {
+	h, _, err := m.find([]byte(c.Conv))
+	if err != nil || h == nil {
+		return res, err
+	}
+	if err := m.endInvitations(h, []chat.UserID{c.User}); err != nil {
+		return res, err
+	}
+	owner, err := h.role(m.tx.W, []byte(c.User))
+	if err != nil || owner.role != chat.Owner {
+		return res, err
+	}
+	successor, _, err := rows.ReadMember(m.tx.W, &h.Prefix, c.Successor)
+	if err != nil || successor.Role != chat.Admin || successor.Seq != c.Seq {
+		return res, err
+	}
+	a := action{m: m, h: h, user: owner.user, role: chat.Owner, device: SuccessionDevice}
+	res, err = a.changeMembers([]chat.Change{{User: c.Successor, Role: chat.Owner}}, chat.Owner)
+	res.Ack = chat.Ack{} // no client waits for the entry
+	return res, err
+}

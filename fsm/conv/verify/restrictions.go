@@ -1,0 +1,59 @@
+package verify
+
+import (
+	"cmp"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+)
+
+// followRestrictions replays an entry that imposes or lifts a ban or restriction.
+func (v *verifier) followRestrictions(e *rows.Stored) {
+	if !e.Alters() {
+		return
+	}
+	c := chat.ParseRestrictionChange(string(e.Text))
+	delete(v.restrictions, cmp.Or(c.Unban, c.Unrestrict))
+	if user := cmp.Or(c.Ban, c.Restrict); user != "" {
+		r := chat.Restriction{Banned: c.Ban != "", By: chat.UserID(e.Sender), TimeMS: e.TimeMS}
+		if !r.Banned {
+			r.UntilMS = e.TimeMS + c.DurationMS
+		}
+		if v.restrictions == nil {
+			v.restrictions = make(map[chat.UserID]chat.Restriction)
+		}
+		v.restrictions[user] = r
+	}
+}
+
+// checkRestrictions compares the stored bans and restrictions with the entries, apart from the reasons, which no entry contains. The
+// row of an expired restriction may have been deleted.
+func (v *verifier) checkRestrictions() error {
+	var broken error
+	err := rows.Each(v.r, &v.prefix, rows.KindRestriction, func(name []byte, row rows.Restriction) bool {
+		user := chat.UserID(name)
+		switch row.Reason = ""; {
+		case !v.row.Moderated || row.Restriction != v.restrictions[user]:
+			broken = v.broken("a stored ban or restriction does not match the conversation's entries", "user", user)
+		case row.Banned && v.users[user] != nil && v.users[user].Role != chat.NoRole:
+			broken = v.broken("a banned user is a member", "user", user)
+		}
+		delete(v.restrictions, user)
+		return broken == nil
+	})
+	if err := cmp.Or(err, broken); err != nil {
+		return err
+	}
+	for user, r := range v.restrictions {
+		if r.ActiveAt(v.at.TimeMS) {
+			return v.broken("the row of a ban or restriction is missing", "user", user)
+		}
+	}
+	err = rows.Each(v.r, &v.prefix, rows.KindAdmission, func(user []byte, _ rows.Admission) bool {
+		if v.users[chat.UserID(user)] == nil {
+			broken = v.broken("an invitation is recorded as having admitted a user who has never been a member", "user", string(user))
+		}
+		return broken == nil
+	})
+	return cmp.Or(err, broken)
+}

@@ -1,0 +1,160 @@
+package account
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/leaderjob"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+const (
+	retireEvery   = 10 * time.Second
+	retirePerStep = 20 // disabled users
+
+	// A disabled user is checked again from time to time, because the last enabled owner can leave a conversation later, and a disabled
+	// user can be made an owner.
+	recheckOwners = 15 * time.Minute
+	recheckOthers = 24 * time.Hour
+)
+
+// Retirement is the result of [Provisioning.Retire].
+type Retirement struct {
+	Owned     int           // the number of conversations that the user owns and that have other members
+	Ownerless []chat.ConvID // the conversations that have neither an enabled owner nor an enabled admin to promote
+}
+
+// Retire revokes the invite links of a disabled user. In each conversation that the user owns and that has no enabled owner, it makes the
+// longest-serving enabled admin an owner. It does nothing below feature level 4, or if the user is enabled.
+func (s *Provisioning) Retire(ctx context.Context, u chat.UserID) (r Retirement, err error) {
+	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagRetire) {
+		return r, nil
+	}
+	duties, err := router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]reads.Duty, error) { return s.duties(ctx, m.Holders(), u) })
+	if err != nil || len(duties) == 0 {
+		return r, err
+	}
+	if known, err := s.account(ctx, u); err != nil || known.Flags&user.Disabled == 0 {
+		return r, err
+	}
+	for _, d := range duties {
+		if failed := s.retireFrom(ctx, u, d, &r); failed != nil && chat.CodeOf(failed) != chat.NotFound {
+			err = errors.Join(err, fmt.Errorf("conversation %s: %w", d.Conv, failed))
+		}
+	}
+	slices.Sort(r.Ownerless)
+	return r, err
+}
+
+func (s *Provisioning) duties(ctx context.Context, groups []shard.GroupID, u chat.UserID) (all []reads.Duty, err error) {
+	for _, g := range groups {
+		for q := (reads.DutiesQuery{User: u}); ; {
+			page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
+			if err != nil {
+				return nil, err
+			}
+			if all, q.After = append(all, page.List...), page.Next; page.Next == "" {
+				break
+			}
+		}
+	}
+	return all, nil
+}
+
+func (s *Provisioning) retireFrom(ctx context.Context, u chat.UserID, d reads.Duty, r *Retirement) (err error) {
+	c := conv.Retire{Conv: d.Conv, User: u}
+	if d.Owns {
+		r.Owned++
+		first, err := s.firstEnabledAdmin(ctx, d.Conv)
+		switch {
+		case err != nil:
+			return err
+		case first.Role == chat.NoRole:
+			r.Ownerless = append(r.Ownerless, d.Conv)
+		case first.Role == chat.Admin:
+			c.Successor, c.Seq = first.User, first.Seq
+		}
+	}
+	if d.Invites || c.Successor != "" {
+		_, err = s.do(ctx, "retire", string(d.Conv), c)
+	}
+	return err
+}
+
+// firstEnabledAdmin returns the enabled owner or admin who comes first in the order of succession, or the zero value if there is none.
+func (s *Provisioning) firstEnabledAdmin(ctx context.Context, id chat.ConvID) (chat.Member, error) {
+	ranking, err := router.Ask(ctx, s.deps.Store, reads.RankingQuery{Conv: id, MinRole: chat.Admin})
+	if err != nil {
+		return chat.Member{}, err
+	}
+	for _, m := range ranking {
+		if disabled, err := s.directory.IsDisabled(ctx, m.User); err != nil || !disabled {
+			return m, err
+		}
+	}
+	return chat.Member{}, nil
+}
+
+// RetirementJob returns the job that calls [Provisioning.Retire] for every disabled user, however the user was disabled.
+func (s *Provisioning) RetirementJob() leaderjob.Job {
+	j := &retirementJob{accounts: s, next: make(map[shard.GroupID]map[user.DisabledUser]time.Time)}
+	return leaderjob.Job{Name: "disabled users", Interval: retireEvery, MinLevel: fsm.LevelOf(fsm.TagRetire), Step: j.step}
+}
+
+// retirementJob remembers when each disabled user is due for the next check. A new leader checks all of them once.
+type retirementJob struct {
+	accounts *Provisioning
+	next     map[shard.GroupID]map[user.DisabledUser]time.Time
+}
+
+func (j *retirementJob) step(ctx context.Context, g shard.GroupID) (more bool, err error) {
+	s := j.accounts
+	var all []user.DisabledUser
+	for q := (user.DisabledQuery{}); ; q.After = all[len(all)-1].User {
+		page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
+		if err != nil {
+			return false, err
+		}
+		if all = append(all, page...); len(page) < user.ListMax {
+			break
+		}
+	}
+	slices.SortFunc(all, func(a, b user.DisabledUser) int { return cmp.Compare(b.SinceMS, a.SinceMS) }) // the most urgent first
+	next, checked := make(map[user.DisabledUser]time.Time, len(all)), 0
+	for _, d := range all {
+		switch next[d] = j.next[g][d]; {
+		case s.deps.Now().Before(next[d]):
+		case checked == retirePerStep:
+			more = true
+		default:
+			checked++
+			wait, failed := j.check(ctx, d.User)
+			next[d], err = s.deps.Now().Add(wait), errors.Join(err, failed)
+		}
+	}
+	j.next[g] = next
+	return more, err
+}
+
+// check retires one user, and returns how long to wait before the next check.
+func (j *retirementJob) check(ctx context.Context, u chat.UserID) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, leaveAtMost)
+	defer cancel()
+	switch r, err := j.accounts.Retire(ctx, u); {
+	case err != nil:
+		return retireEvery, fmt.Errorf("user %s: %w", u, err)
+	case r.Owned > 0:
+		return recheckOwners, nil
+	}
+	return recheckOthers, nil
+}
