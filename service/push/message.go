@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -55,7 +56,7 @@ func (w *Worker) messages(ctx context.Context, u chat.UserID, n *news) (all []me
 		if err != nil {
 			return nil, err
 		}
-		if e == nil || i < addressed && e.Seq != seq { // the message has been deleted
+		if e == nil || i < addressed && e.Seq != seq { // the message has been deleted, or its sender is blocked
 			continue
 		}
 		if e.TimeMS >= n.MutedUntilMS && time.Since(time.UnixMilli(e.TimeMS)) < MaxAge {
@@ -80,7 +81,7 @@ func (w *Worker) mention(ctx context.Context, u chat.UserID, r *reads.FeedRow) (
 		return nil, chat.E("push", chat.Unavailable, "cannot read the user's mentions", err)
 	}
 	found, err := q.Decode(one[0].Answer)
-	for _, hit := range found.Hits {
+	for _, hit := range w.blocksOf(u).Hits(ctx, found.Hits) {
 		if hit.Seq <= r.Head { // later mentions get their own notification
 			return []chat.Seq{hit.Seq}, err
 		}
@@ -99,6 +100,7 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 		if err != nil {
 			return nil, err
 		}
+		blocked := w.blockedSenders(ctx, u, n, p.Entries)
 		for _, e := range slices.Backward(p.Entries) {
 			unread := e.Seq > n.Read
 			if e.ThreadOnly {
@@ -108,7 +110,7 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 				return nil, nil
 			}
 			at := slices.IndexFunc(p.Notes, func(n chat.Note) bool { return n.Seq == e.Seq })
-			if e.Type != chat.Message || e.Sender == u || e.Erased() || at >= 0 && p.Notes[at].Erased {
+			if e.Type != chat.Message || e.Sender == u || blocked[e.Sender] || e.Erased() || at >= 0 && p.Notes[at].Erased {
 				continue
 			}
 			if at < 0 || p.Notes[at].Edit == 0 {
@@ -123,6 +125,21 @@ func (w *Worker) newest(ctx context.Context, u chat.UserID, n *news, seq chat.Se
 		q.Seq = p.Entries[0].Seq
 	}
 	return nil, nil
+}
+
+// blockedSenders returns the senders of unread entries whom the user has blocked. In a direct conversation, the state machine already
+// rejects their messages.
+func (w *Worker) blockedSenders(ctx context.Context, u chat.UserID, n *news, entries []chat.Entry) map[chat.UserID]bool {
+	if rows.IsDirect(n.Conv) {
+		return nil
+	}
+	var senders []chat.UserID
+	for i := range entries {
+		if entries[i].MsgNo > n.told {
+			senders = append(senders, entries[i].Sender)
+		}
+	}
+	return w.blocksOf(u).Blocked(ctx, senders)
 }
 
 func (w *Worker) notice(ctx context.Context, u chat.UserID, r *reads.FeedRow, e *present) Notice {

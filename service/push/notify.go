@@ -62,7 +62,7 @@ func (w *Worker) notify(ctx context.Context, t *task) time.Duration {
 		return activeTime
 	}
 	t.waited = false
-	all, err := readFeed(ctx, w.deps.Router, t.user, nil)
+	all, err := w.feedOf(ctx, t.user)
 	if err != nil {
 		return w.retry(t, err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/internal/wake"
+	"github.com/chatnode/chatnode/service/blocking"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -24,6 +25,20 @@ type Reader interface {
 type feed struct {
 	rows    []reads.FeedRow
 	partial bool // some Raft groups did not respond
+}
+
+// blocksOf returns the filter that hides the users whom a user has blocked.
+func (w *Worker) blocksOf(u chat.UserID) blocking.Filter {
+	return blocking.Filter{Reader: w.deps.Router, Level: w.deps.Level(), User: u, Wait: feedWait}
+}
+
+// feedOf reads all of a user's conversations. The rows do not count mentions by blocked users.
+func (w *Worker) feedOf(ctx context.Context, u chat.UserID) (feed, error) {
+	all, err := readFeed(ctx, w.deps.Router, u, nil)
+	if err == nil {
+		w.blocksOf(u).Rows(ctx, all.rows)
+	}
+	return all, err
 }
 
 // readFeed reads a user's conversations from all Raft groups. If `known` is not nil, it holds a log index for each group. readFeed then

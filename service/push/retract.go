@@ -95,7 +95,7 @@ func (w *Worker) screensOf(ctx context.Context, g shard.GroupID, u chat.UserID) 
 func (w *Worker) retract(ctx context.Context, g shard.GroupID, u chat.UserID, s *screens) bool {
 	s.mu.Lock() // lock before reading the feed, which must be newer than the notifications
 	defer s.mu.Unlock()
-	all, err := readFeed(ctx, w.deps.Router, u, nil)
+	all, err := w.feedOf(ctx, u)
 	whole := err == nil && !all.partial
 	state, _ := w.read(g, u) // the state has no subscriptions if another node now leads the group
 	active := w.deps.Active(g, u)

@@ -55,6 +55,7 @@ func readFeed(ctx context.Context, b Backend, user chat.UserID, req *wire.FeedRe
 		if err != nil {
 			return wire.Feed{}, err
 		}
+		answers.hideBlockedMentions(ctx, b, user)
 		out := answers.merge(known, q.Limit, left.unread)
 		out.Partial = len(answers) < len(all)
 		if req.Place == "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/service/blocking"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 	"github.com/chatnode/chatnode/wire"
@@ -36,6 +37,15 @@ func gatherFeed(ctx context.Context, b Backend, groups []shard.GroupID, known fe
 		_ = answers.ask(ctx, b, short, known, q) // on failure this page is shorter, and the next page has the rest
 	}
 	return answers, nil
+}
+
+// hideBlockedMentions removes the mentions by users whom the given user has blocked from the rows.
+func (a groupFeeds) hideBlockedMentions(ctx context.Context, b Backend, user chat.UserID) {
+	lists := make([][]reads.FeedRow, 0, len(a))
+	for _, f := range a {
+		lists = append(lists, f.Rows)
+	}
+	blocking.Filter{Reader: b, Level: b.Level(), User: user, Wait: feedWait}.Rows(ctx, lists...)
 }
 
 // shareOf returns how many rows of a page to request from one Raft group. A group rarely contributes more rows than that. Conversations are

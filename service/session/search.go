@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/service/blocking"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -66,6 +67,9 @@ func Search(ctx context.Context, b Backend, q search.Query, place string) (wire.
 		})
 		if err != nil {
 			return out, err
+		}
+		if q.Mentions {
+			r.hits = blocking.Filter{Reader: b, Level: b.Level(), User: q.User, Wait: searchWait}.Hits(ctx, r.hits)
 		}
 		out.Hits, out.Partial, next = append(out.Hits, r.hits...), out.Partial || r.partial, r.next
 		if next == (search.Place{}) || len(out.Hits) >= limit || round > 0 && mono.Since(begun) > searchLong {

@@ -54,6 +54,7 @@ var rows = []row{
 	{path: "service/presence", rank: 30},
 	{path: "shard/router", rank: 30},
 	{path: "shard/leaderjob", rank: 31},
+	{path: "service/blocking", rank: 31},
 	{path: "service/files/offload", rank: 32},
 	{path: "service/files/attachments", rank: 33},
 	{path: "service/push", rank: 33},
