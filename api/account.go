@@ -37,6 +37,7 @@ func (s *Server) accountRoutes() {
 	v1.DELETE("/devices/:device/push", manage(s.removePushTarget))
 	s.get("/v1/profile", read(s.profile))
 	v1.PUT("/profile", manage(withBody(s.setProfile)))
+	v1.PUT("/profile/data", manage(withBody(s.setProfileData)))
 	s.get("/v1/users/:user", read(s.profile))
 	s.get("/v1/settings", read(withSecret(s.settings))) // settings may contain secrets
 	v1.PUT("/settings/:name", manage(s.setSetting))

@@ -36,6 +36,7 @@ func (s *Server) peopleRoutes() {
 type person struct {
 	User chat.UserID `json:"user"`
 	profile
+	profileData
 	Address  string `json:"address,omitempty"`
 	Unknown  bool   `json:"unknown,omitempty"`
 	Disabled bool   `json:"disabled,omitempty"`
@@ -68,13 +69,19 @@ func (s *Server) profiles(c *call) error {
 	if err != nil {
 		return err
 	}
+	data, err := timed(c, func(ctx context.Context) (map[chat.UserID]chat.Data, error) {
+		return s.deps.Accounts.ProfileData(ctx, users...)
+	})
+	if err != nil {
+		return err
+	}
 	list, addresses := make([]person, len(users)), s.deps.Accounts.Addresses(c.ctx(), users)
 	for i, u := range users {
 		b, known := stored[u]
 		if list[i], err = personOf(u, b); err != nil {
 			return err
 		}
-		list[i].Address, list[i].Disabled = addresses[u], disabled[u]
+		list[i].Address, list[i].Disabled, list[i].Data = addresses[u], disabled[u], data[u]
 		list[i].Unknown = !known && u != c.who.User && s.deps.Accounts.MayTellUnknown(c.who.User, u)
 	}
 	return c.ok(map[string]any{"users": list}, nil)

@@ -34,6 +34,9 @@ func (s *Server) profile(c *call) error {
 		return err
 	}
 	answer, err := personOf(u, b)
+	if err == nil {
+		answer.Data, err = s.profileDataOf(c, u)
+	}
 	if err == nil && u != c.who.User {
 		answer.Disabled, err = s.deps.Accounts.IsDisabled(c.ctx(), u)
 	}
@@ -42,7 +45,14 @@ func (s *Server) profile(c *call) error {
 	return c.ok(answer, err)
 }
 
-func (s *Server) setProfile(c *call, p profile) error {
+// profileRequest replaces a profile. The custom data changes only if it is given, because released clients do not know it.
+type profileRequest struct {
+	profile
+	profileData
+}
+
+func (s *Server) setProfile(c *call, body profileRequest) error {
+	p := body.profile
 	name, err := account.DisplayName(p.Name)
 	p.Name = name
 	switch {
@@ -61,10 +71,17 @@ func (s *Server) setProfile(c *call, p profile) error {
 	if p == (profile{}) {
 		b = nil
 	}
+	if body.Data != "" { // first, so that invalid data changes nothing
+		if err := s.deps.Accounts.SetProfileData(c.ctx(), c.who.User, body.Data); err != nil {
+			return err
+		}
+	}
 	if err := s.deps.Accounts.SetProfile(c.ctx(), c.who.User, b); err != nil {
 		return err
 	}
-	return c.json(http.StatusOK, person{User: c.who.User, profile: p})
+	answer := person{User: c.who.User, profile: p}
+	answer.Data, err = s.profileDataOf(c, c.who.User)
+	return c.ok(answer, err)
 }
 
 func isWebAddress(s string) bool {

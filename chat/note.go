@@ -21,6 +21,12 @@ type Note struct {
 	Own       string     // the caller's own reaction; empty if none
 
 	Preview *LinkPreview // if not nil, replaces the message's link preview; see [Entry.Preview]
+
+	// The remaining fields describe the latest edit. [Entry.Content] combines them with the message.
+	ContentType string // if not empty, replaces the message's content type
+	Data        Data   // if not empty, replaces the message's custom data
+	More        bool   // the message is still being streamed
+	Streamed    bool   // the edit continued or finished a streamed message
 }
 
 // ReactionBytesMax is the maximum length of a reaction in bytes. The longest emoji takes 35 bytes.
@@ -56,10 +62,12 @@ func (n *Note) Apply(e *Entry, self UserID) {
 		n.Preview = cmp.Or(s.Preview, n.Preview)
 		if !e.Erased() && !s.AsSent { // an erased edit is always followed by a later edit or the deletion
 			n.Text, n.Edit, n.EditedMS = e.Body.Text, e.Seq, e.TimeMS
+			n.ContentType, n.Data, n.More, n.Streamed = e.Body.ContentType, s.Data, s.More, s.Streamed
 		}
 	case Redact:
 		n.Text, n.Edit, n.EditedMS, n.Erased = "", 0, 0, true
 		n.Reactions, n.Own, n.Preview = nil, "", nil
+		n.ContentType, n.Data, n.More, n.Streamed = "", "", false, false
 	case React:
 		n.Reactions = ReplaceReaction(n.Reactions, e.Body.Title, e.Body.Text)
 		if e.Sender == self {

@@ -13,10 +13,15 @@ type Structure struct {
 	Forward *Origin      `json:"forward"` // the source of a forwarded message; nil otherwise
 	Preview *LinkPreview `json:"preview"` // the link preview; later entries may replace it, see [Entry.Preview]
 	AsSent  bool         `json:"as_sent"` // this edit changes only the link preview of a message that was never edited
+
+	Data      Data `json:"data"`      // the application's custom data
+	More      bool `json:"more"`      // the message is being streamed, so further edits will follow
+	Streamed  bool `json:"streamed"`  // this edit continues or finishes a streamed message, so clients do not label the message as edited
+	Rewritten bool `json:"rewritten"` // the before-send webhook replaced the author's text
 }
 
 // Structure returns the metadata of a message or an edit, and the zero value for other entries. In an edit,
-// Mentions and Preview replace the message's values unless they are nil.
+// Mentions, Preview and Data replace the message's values unless they are nil or empty.
 func (e *Entry) Structure() (s Structure) {
 	if e.Opened != nil {
 		return e.Opened.Structure

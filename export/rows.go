@@ -41,7 +41,7 @@ func (c *Cluster) rows(ctx context.Context, u chat.UserID) (all rowList, err err
 	for _, s := range known.Sessions {
 		all.add("session", object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS})
 	}
-	for _, read := range []func(context.Context, chat.UserID, *rowList) error{c.profile, c.addresses, c.settings, c.contacts, c.drafts} {
+	for _, read := range []func(context.Context, chat.UserID, *rowList) error{c.profile, c.profileData, c.addresses, c.settings, c.contacts, c.drafts} {
 		if err := read(ctx, u, &all); err != nil {
 			return nil, err
 		}
@@ -61,6 +61,14 @@ func (c *Cluster) profile(ctx context.Context, u chat.UserID, to *rowList) error
 	picture, err := c.Accounts.Picture(ctx, u)
 	if len(picture) > 0 {
 		to.add("picture", picture)
+	}
+	return err
+}
+
+func (c *Cluster) profileData(ctx context.Context, u chat.UserID, to *rowList) error {
+	all, err := c.Accounts.ProfileData(ctx, u)
+	if data := all[u]; data != "" {
+		to.add("profile_data", data)
 	}
 	return err
 }

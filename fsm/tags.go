@@ -44,8 +44,11 @@ const (
 	TagCapitalsLevel4        Tag = 45
 	TagReplacePreview        Tag = 46
 
-	TagRestrict Tag = 65
-	TagRetire   Tag = 66
+	TagRestrict       Tag = 65
+	TagRetire         Tag = 66
+	TagAppendLevel4   Tag = 54
+	TagEditLevel4     Tag = 55
+	TagSetProfileData Tag = 366
 
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
@@ -154,8 +157,11 @@ var commands = [...]struct {
 	TagCapitalsLevel4:        {Level4, keyed},
 	TagReplacePreview:        {Level4, keyed},
 
-	TagRestrict: {Level4, keyed},
-	TagRetire:   {Level4, keyed},
+	TagRestrict:       {Level4, keyed},
+	TagRetire:         {Level4, keyed},
+	TagAppendLevel4:   {Level4, keyed},
+	TagEditLevel4:     {Level4, keyed},
+	TagSetProfileData: {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

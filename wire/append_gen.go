@@ -141,6 +141,14 @@ func (v *SendRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"preview":`...)
 		dst = AppendString(dst, string(v.Preview))
 	}
+	if v.Data != "" {
+		dst = append(dst, `,"data":`...)
+		dst = append(dst, v.Data...)
+	}
+	if v.More {
+		dst = append(dst, `,"more":`...)
+		dst = strconv.AppendBool(dst, v.More)
+	}
 	return dst
 }
 
@@ -460,6 +468,18 @@ func (v *EditRequest) appendFields(dst []byte) []byte {
 	if v.Preview != "" {
 		dst = append(dst, `,"preview":`...)
 		dst = AppendString(dst, string(v.Preview))
+	}
+	if v.ContentType != "" {
+		dst = append(dst, `,"content_type":`...)
+		dst = AppendString(dst, string(v.ContentType))
+	}
+	if v.Data != "" {
+		dst = append(dst, `,"data":`...)
+		dst = append(dst, v.Data...)
+	}
+	if v.More {
+		dst = append(dst, `,"more":`...)
+		dst = strconv.AppendBool(dst, v.More)
 	}
 	return dst
 }
@@ -981,6 +1001,22 @@ func appendNote(dst []byte, v *chat.Note) []byte {
 	if v.Preview != nil {
 		dst = append(dst, `,"preview":`...)
 		dst = braces(appendLinkPreview(dst, &*v.Preview), len(dst))
+	}
+	if v.ContentType != "" {
+		dst = append(dst, `,"content_type":`...)
+		dst = AppendString(dst, string(v.ContentType))
+	}
+	if v.Data != "" {
+		dst = append(dst, `,"data_json":`...)
+		dst = AppendString(dst, string(v.Data))
+	}
+	if v.More {
+		dst = append(dst, `,"more":`...)
+		dst = strconv.AppendBool(dst, v.More)
+	}
+	if v.Streamed {
+		dst = append(dst, `,"streamed":`...)
+		dst = strconv.AppendBool(dst, v.Streamed)
 	}
 	return dst
 }

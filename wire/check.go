@@ -142,7 +142,7 @@ func (v *SendRequest) Check() error {
 	case len(v.ContentType) > chat.ContentTypeMax:
 		return tooLarge("content_type must be at most %d bytes long", chat.ContentTypeMax)
 	}
-	return cmp.Or(v.checkText(v.Text), v.CheckCopy())
+	return cmp.Or(v.checkText(v.Text), checkData(v.Data), v.CheckCopy())
 }
 
 // Check implements [Request].
@@ -267,7 +267,10 @@ func (v *SetRequest) Check() error {
 
 // Check implements [Request].
 func (v *EditRequest) Check() error {
-	return cmp.Or(v.checkAct(v.Target), require(v.Text != "", "the text field is required"), v.checkText(v.Text))
+	if len(v.ContentType) > chat.ContentTypeMax {
+		return tooLarge("content_type must be at most %d bytes long", chat.ContentTypeMax)
+	}
+	return cmp.Or(v.checkAct(v.Target), require(v.Text != "", "the text field is required"), v.checkText(v.Text), checkData(v.Data))
 }
 
 // Check implements [Request].

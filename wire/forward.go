@@ -18,6 +18,7 @@ func (v *SendRequest) CheckCopy() error {
 	return cmp.Or(
 		require(chat.ValidConvID(v.Forward.Conv) && v.Forward.Seq != 0, "the forward field requires the conv and seq of the message to forward"),
 		require(!own, "forward cannot be combined with text, content_type, mentions, everyone, attachments or preview; send those in a separate message"),
+		require(v.Data == "" && !v.More, "forward cannot be combined with data or more; the copy has the data of the original message"),
 	)
 }
 

@@ -333,6 +333,22 @@ func (d *Decoder) readNote(name string, v *chat.Note) {
 				v.Preview = new(chat.LinkPreview)
 				d.readLinkPreview(key, &*v.Preview)
 			}
+		case "content_type":
+			if o.once(d, fContentType) {
+				v.ContentType = string(d.string(key))
+			}
+		case "data_json":
+			if o.once(d, fDataJson) {
+				v.Data = chat.Data(d.string(key))
+			}
+		case "more":
+			if o.once(d, fMore) {
+				v.More = d.bool(key)
+			}
+		case "streamed":
+			if o.once(d, fStreamed) {
+				v.Streamed = d.bool(key)
+			}
 		default:
 			d.p.skip()
 		}
@@ -1623,6 +1639,16 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Preview = string(d.string(key))
 				}
 				continue
+			case "data":
+				if o.given(d, fData) {
+					v.Data = d.data(key)
+				}
+				continue
+			case "more":
+				if o.given(d, fMore) {
+					v.More = d.bool(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -2047,6 +2073,21 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "preview":
 				if o.given(d, fPreview) {
 					v.Preview = string(d.string(key))
+				}
+				continue
+			case "content_type":
+				if o.given(d, fContentType) {
+					v.ContentType = string(d.string(key))
+				}
+				continue
+			case "data":
+				if o.given(d, fData) {
+					v.Data = d.data(key)
+				}
+				continue
+			case "more":
+				if o.given(d, fMore) {
+					v.More = d.bool(key)
 				}
 				continue
 			}

@@ -415,8 +415,10 @@ type SendRequest struct {
 	Mentions    []chat.UserID
 	Everyone    chat.Everyone // Mentions all members (all) or the members who are connected (here).
 	Attachments []chat.Attachment
-	Forward     Source // The message to forward. Use it instead of text.
-	Preview     string // A URL in the text for which the server adds a link preview.
+	Forward     Source    // The message to forward. Use it instead of text.
+	Preview     string    // A URL in the text for which the server adds a link preview.
+	Data        chat.Data // Custom data: a JSON object of at most 4096 bytes. Requires the feature data.
+	More        bool      // Set to true to stream the message. An edit without more finishes it. Requires the feature streaming.
 }
 
 // Type implements [Request].
@@ -608,10 +610,13 @@ func (*MarkThreadRequest) Type() Type { return MarkThread }
 // EditRequest replaces the text of one of the user's own messages. The server responds with ack.
 type EditRequest struct {
 	Header
-	Target   chat.Seq // The sequence number of the message.
-	Text     string
-	Mentions []chat.UserID // The new mentions. If omitted, or below feature level 3, the mentions do not change.
-	Preview  string        // A URL in the new text for which the server adds a link preview, replacing the current one.
+	Target      chat.Seq // The sequence number of the message.
+	Text        string
+	Mentions    []chat.UserID // The new mentions. If omitted, or below feature level 3, the mentions do not change.
+	Preview     string        // A URL in the new text for which the server adds a link preview, replacing the current one.
+	ContentType string        // The new media type. If omitted, it does not change. Requires the feature edit_content_type.
+	Data        chat.Data     // The new custom data. If omitted, it does not change. Requires the feature data.
+	More        bool          // Set to true to keep a streamed message unfinished. Requires the feature streaming.
 }
 
 // Type implements [Request].
@@ -984,6 +989,8 @@ const (
 	fContentType
 	fConv
 	fCount
+	fData
+	fDataJson
 	fDeleted
 	fDelivered
 	fDetail
@@ -1089,6 +1096,7 @@ const (
 	fStale
 	fState
 	fStatus
+	fStreamed
 	fSubscriptions
 	fTTLMS
 	fTarget

@@ -38,10 +38,12 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 	}
 	if seq != 0 && !sabotage.NoDedup() {
 		return m.retry(h, seq, v.Sender, func(e *rows.View) bool {
-			was, resealed := rows.StructureOf(e), chat.IsPrivate(h.ID) // no two sealings of a text are alike
-			v.thread, v.Preview = was.Thread, was.Preview              // the preview may be ready for one attempt and not for another
+			was, resealed := rows.StructureOf(e), chat.IsPrivate(h.ID)                   // no two sealings of a text are alike
+			v.thread, v.Preview = was.Thread, was.Preview                                // the preview may be ready for one attempt and not for another
+			sameText := string(e.Text) == string(v.Text) || was.Rewritten || v.Rewritten // the before-send webhook may respond differently each time
+			v.Rewritten = was.Rewritten
 			return e.Type == chat.Message && e.Target == v.Target && (e.Erased() || resealed || v.repeatsForward(was.Forward) ||
-				string(e.Text) == string(v.Text) && string(e.ContentType) == string(v.ContentType) && string(e.Title) == string(v.structure()))
+				sameText && string(e.ContentType) == string(v.ContentType) && string(e.Title) == string(v.structure()))
 		})
 	}
 	if res, err := m.checkNewID(h, v.Sender, &v.ClientID); err != nil || res.Refused() {
@@ -145,6 +147,7 @@ func (v *AppendView) structure() []byte {
 	if v.Everyone != "" {
 		b = wire.AppendString(append(b, `,"everyone":`...), string(v.Everyone))
 	}
+	b = appendData(appendFlag(appendFlag(b, "more", v.More), "rewritten", v.Rewritten), v.Data)
 	if len(b) == 0 {
 		return nil
 	}
@@ -212,7 +215,7 @@ func checkMessage(v *AppendView) fsm.Result {
 	case !chat.ValidID(v.Device):
 		return badDevice
 	case !validContentType(v.ContentType):
-		return fsm.Refuse(chat.Invalid, "the content type must be at most 64 printable ASCII characters")
+		return badContentType
 	case len(v.Text) == 0 && len(v.Attachments) == 0:
 		return fsm.Refuse(chat.Invalid, "the message is empty")
 	case len(v.Text) > chat.TextBytesMax:
@@ -227,6 +230,9 @@ func checkMessage(v *AppendView) fsm.Result {
 	if res := checkCall(v); res.Refused() {
 		return res
 	}
+	if res := checkData(v.Data); res.Refused() {
+		return res
+	}
 	return checkAttachments(v)
 }
 
@@ -239,14 +245,16 @@ func checkAttachments(v *AppendView) fsm.Result {
 			return fsm.Refuse(code, msg)
 		}
 	}
-	if len(v.Attachments) > 0 && len(v.structure()) > chat.StructureBytesMax-threadBytes {
-		return fsm.Refuse(chat.TooLarge, "the message's attachment details and mentions exceed 16 KB: shorten the file names and descriptions, or send fewer")
+	if (len(v.Attachments) > 0 || v.Data != "") && len(v.structure()) > chat.StructureBytesMax-threadBytes {
+		return fsm.Refuse(chat.TooLarge, "the message's attachment details, mentions and data exceed 16 KB: shorten the file names and descriptions, or send fewer")
 	}
 	return fsm.Result{}
 }
 
 // threadBytes is room for the thread in the structure of a message.
 const threadBytes = 32
+
+var badContentType = fsm.Refuse(chat.Invalid, "the content type must be at most 64 printable ASCII characters")
 
 // validContentType takes printable ASCII, "" included.
 func validContentType(b []byte) bool {

@@ -22,6 +22,10 @@ type AppendView struct {
 	ThreadOnly bool
 	Everyone   chat.Everyone
 
+	Data      chat.Data
+	More      bool
+	Rewritten bool
+
 	thread chat.Seq // for a reply to a reply, the thread's first message; set while the command is applied
 }
 
@@ -29,11 +33,13 @@ func (v *AppendView) ofLevel3() bool {
 	return v.ThreadOnly || v.Everyone != "" || v.Forward != nil || v.Preview != nil || v.SourceGone || describesMedia(v.Attachments)
 }
 
+func (v *AppendView) ofLevel4() bool { return v.Data != "" || v.More || v.Rewritten }
+
 // ReadAppend decodes the body of an [Append] command, as returned by [fsm.Split].
 func ReadAppend(body []byte) (AppendView, error) { return readMessage(fsm.TagAppend, body) }
 
 func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
-	if tag != fsm.TagAppend && tag != fsm.TagPost && tag != fsm.TagCompose {
+	if tag != fsm.TagAppend && tag != fsm.TagPost && tag != fsm.TagCompose && tag != fsm.TagAppendLevel4 {
 		return v, fsm.UnknownTag(tag)
 	}
 	f := fsm.ReadFields(body)
@@ -80,14 +86,24 @@ func readMessage(tag fsm.Tag, body []byte) (v AppendView, err error) {
 			}
 		case 16:
 			v.SourceGone = f.Uint(1) == 1
+		case 17:
+			v.Data = chat.Data(f.Bytes())
+		case 18:
+			v.More = f.Uint(1) == 1
+		case 19:
+			v.Rewritten = f.Uint(1) == 1
 		default:
 			f.Refuse()
 		}
 	}
 	want := fsm.TagAppend
-	if v.ofLevel3() {
+	switch {
+	case f.Num < 9: // fields are in ascending order, and those from 9 on require feature level 2
+	case v.ofLevel4():
+		want = fsm.TagAppendLevel4
+	case v.ofLevel3():
 		want = fsm.TagCompose
-	} else if f.Num >= 9 { // fields are in ascending order, and those from 9 on require feature level 2
+	default:
 		want = fsm.TagPost
 	}
 	if tag != want {
@@ -134,6 +150,7 @@ func (v *AppendView) Command() Append {
 	return Append{
 		Target: v.Target, Mentions: mentions, Attachments: v.Attachments,
 		Forward: v.Forward, Preview: v.Preview, SourceGone: v.SourceGone, ThreadOnly: v.ThreadOnly, Everyone: v.Everyone,
+		Data: v.Data, More: v.More, Rewritten: v.Rewritten,
 		Conv: chat.ConvID(v.Conv), Sender: chat.UserID(v.Sender), Device: chat.DeviceID(v.Device),
 		ClientID: v.ClientID, After: v.After,
 		ContentType: string(v.ContentType), Text: string(v.Text), Direct: chat.UserID(v.Direct),

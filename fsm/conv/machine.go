@@ -93,8 +93,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),
 
-	fsm.TagRestrict: ruleOf((*Machine).restrict),
-	fsm.TagRetire:   ruleOf((*Machine).retire),
+	fsm.TagRestrict:   ruleOf((*Machine).restrict),
+	fsm.TagRetire:     ruleOf((*Machine).retire),
+	fsm.TagEditLevel4: ruleOf((*Machine).applyEdit),
 }
 
 type rule struct {

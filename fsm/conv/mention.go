@@ -32,7 +32,7 @@ func (c *Revise) Walk(f *fsm.Codec) {
 
 // revise applies [Revise].
 func (m *Machine) revise(c *Revise) (fsm.Result, error) {
-	return m.actWith(&c.Act, append([]chat.UserID{}, c.Mentions...))
+	return m.actWith(&c.Act, revision{mentions: append([]chat.UserID{}, c.Mentions...)})
 }
 
 // revisedMentions returns the mentions that an edit has set for a message, or nil if the original mentions still apply. Once an

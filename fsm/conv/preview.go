@@ -7,7 +7,6 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
-	"github.com/chatnode/chatnode/wire"
 )
 
 // A link preview is stored in its message's JSON metadata. Adding a preview later, or removing it, is recorded as an edit that
@@ -135,11 +134,10 @@ func (a *action) writePreview(msg *target, p *chat.LinkPreview, requestedBy chat
 	if obsolete || p.URL != "" && !chat.HasLink(now.text, p.URL) {
 		return a.m.repeat(a.h, msg.seq, nil)
 	}
-	fields := wire.AppendPreview(nil, p)
-	if !now.edited {
-		fields = append(fields, `,"as_sent":true`...)
-	}
-	return a.rewrite(msg, now.text, nil, fields)
+	return a.rewrite(msg, now.text, &revision{
+		preview: p, asSent: !now.edited,
+		contentType: now.contentType, data: now.data, more: now.more, streamed: now.streamed, rewritten: now.rewritten,
+	})
 }
 
 // version is the current state of a message, after its latest edit.
@@ -149,6 +147,12 @@ type version struct {
 	forwarded bool
 	preview   *chat.LinkPreview // nil if the message never had a link preview
 	replaced  bool              // the preview was set by an edit
+
+	contentType string    // "" unless an edit has set it
+	data        chat.Data // "" unless an edit has set it
+	more        bool
+	streamed    bool
+	rewritten   bool
 }
 
 func (a *action) version(msg *target) (version, error) {
@@ -157,27 +161,28 @@ func (a *action) version(msg *target) (version, error) {
 	}
 	e, err := rows.ReadEntry(a.m.tx.W, &a.h.Prefix, msg.seq)
 	s := rows.StructureOf(&e.View)
-	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview}
+	v := version{text: string(e.Text), forwarded: s.Forward != nil, preview: s.Preview, more: s.More, rewritten: s.Rewritten}
 	if err != nil || len(msg.Edits) == 0 {
 		return v, err
 	}
 	e, err = rows.ReadEntry(a.m.tx.W, &a.h.Prefix, slices.Max(msg.Edits))
 	s = rows.StructureOf(&e.View)
 	v.text, v.edited = string(e.Text), !s.AsSent
+	v.contentType, v.data, v.more, v.streamed, v.rewritten = string(e.ContentType), s.Data, s.More, s.Streamed, s.Rewritten
 	if s.Preview != nil {
 		v.preview, v.replaced = s.Preview, true
 	}
 	return v, err
 }
 
-// previewAfter returns the preview field for the JSON metadata of an edit with the given text. The preview is removed
+// previewAfter returns the link preview for the JSON metadata of an edit with the given text. The preview is removed
 // if the text no longer contains its link.
-func (v *version) previewAfter(text string) []byte {
+func (v *version) previewAfter(text string) *chat.LinkPreview {
 	switch {
 	case v.preview != nil && !chat.HasLink(text, v.preview.URL):
-		return wire.AppendPreview(nil, &chat.LinkPreview{})
+		return &chat.LinkPreview{}
 	case v.replaced:
-		return wire.AppendPreview(nil, v.preview)
+		return v.preview
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package fsmtest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -22,10 +23,16 @@ func (c *Conversation) structure(cmd conv.Append) string {
 		Thread      chat.Seq          `json:"thread,omitempty"`
 		Only        string            `json:"only,omitempty"`
 		Everyone    chat.Everyone     `json:"everyone,omitempty"`
+		More        bool              `json:"more,omitempty"`
+		Rewritten   bool              `json:"rewritten,omitempty"`
+		Data        chat.Data         `json:"data,omitempty"`
 	}
 	s.Mentions, s.Attachments = cmd.Mentions, cmd.Attachments
 	s.Forward, s.Preview = cmd.Forward, cmd.Preview
 	s.Everyone = cmd.Everyone
+	if s.More, s.Rewritten = cmd.More, cmd.Rewritten; badData(cmd.Data) == chat.OK {
+		s.Data = cmd.Data
+	}
 	if cmd.ThreadOnly {
 		s.Only = "thread"
 	}
@@ -106,6 +113,8 @@ func (c *Conversation) Note(seq chat.Seq, u chat.UserID) chat.Note {
 	if !onlyPreviews(edits) && !n.Erased {
 		last := edits[len(edits)-1]
 		n.Text, n.Edit, n.EditedMS = last.Body.Text, last.Seq, last.TimeMS
+		s := last.Structure()
+		n.ContentType, n.Data, n.More, n.Streamed = last.Body.ContentType, s.Data, s.More, s.Streamed
 	}
 	of := map[chat.UserID]string{}
 	for _, e := range reacts {
@@ -191,12 +200,10 @@ func (m *Model) badAct(c conv.Act) chat.Code {
 	return chat.OK
 }
 
-func (m *Model) act(ms int64, salt chat.Salt, c conv.Act, title string, got fsm.Result) fsm.Result {
-	in := m.Convs[c.Conv]
-	mentions := new(entry(c, chat.Edit, 0, chat.Body{Title: title})).Structure().Mentions
+func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fsm.Result {
+	c, in := edit.Act, m.Convs[edit.Conv]
 	if res, done := in.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool {
-		return e.Type != c.Type || e.Target != c.Target || !e.Erased() && !m.sameText(c, e.Body.Text) ||
-			title != "" && e.Body.Title != "" && !slices.Equal(mentions, e.Structure().Mentions)
+		return e.Type != c.Type || e.Target != c.Target || !e.Erased() && !m.repeatsAct(edit, e)
 	}); done {
 		return res
 	}
@@ -211,7 +218,7 @@ func (m *Model) act(ms int64, salt chat.Salt, c conv.Act, title string, got fsm.
 	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender), c.Type == chat.Edit && in.adminsOnly(s.Role):
 		return m.refuse(c, chat.Forbidden)
 	}
-	if code := m.badAct(c); code != chat.OK {
+	if code := cmp.Or(m.badAct(c), badData(edit.Data)); code != chat.OK {
 		return refuse(code)
 	}
 	if msg == nil {
@@ -219,6 +226,7 @@ func (m *Model) act(ms int64, salt chat.Salt, c conv.Act, title string, got fsm.
 	}
 	note := in.Note(c.Target, c.Sender)
 	edits := in.about(c.Target, chat.Edit)
+	var title, contentType string
 	admin := s.Role >= chat.Admin && in.Entries[0].Body.Kind != chat.Direct
 	switch {
 	case note.Erased && c.Type == chat.Redact:
@@ -229,8 +237,11 @@ func (m *Model) act(ms int64, salt chat.Salt, c conv.Act, title string, got fsm.
 		return m.refuse(c, chat.Forbidden)
 	case c.Type == chat.Edit && len(edits) == 64 && m.level < fsm.Level3:
 		return m.refuse(c, chat.Invalid)
+	case edit.More && !in.latest(msg).Structure().More:
+		return m.refuse(c, chat.Invalid)
 	case c.Type == chat.Edit:
-		title = in.edited(msg, c.Text, mentions).title()
+		s := in.edited(msg, edit)
+		title, contentType = s.title(), s.contentType
 	case c.Type == chat.Redact && msg.ThreadOnly:
 		title = fmt.Sprintf(`{"thread":%d}`, in.Thread(msg.Seq))
 	case c.Type == chat.React && c.Text == "" && was.Body.Text == "":
@@ -243,7 +254,7 @@ func (m *Model) act(ms int64, salt chat.Salt, c conv.Act, title string, got fsm.
 			c.Text = note.Reactions[i].Text
 		}
 	}
-	res := in.add(ms, salt, entry(c, c.Type, c.Target, chat.Body{Text: c.Text, Title: title}))
+	res := in.add(ms, salt, entry(c, c.Type, c.Target, chat.Body{ContentType: contentType, Text: c.Text, Title: title}))
 	if c.Type == chat.Redact {
 		in.erase(c.Target)
 		for _, e := range edits {

@@ -27,7 +27,10 @@ func (c *Conversation) repeats(e *chat.Entry, cmd conv.Append) bool {
 	if f := was.Forward; f != nil && (cmd.SourceGone || cmd.Forward != nil && cmd.Forward.Sender == f.Sender && cmd.Forward.TimeMS == f.TimeMS) {
 		return true
 	}
-	cmd.Preview = was.Preview
+	if was.Rewritten || cmd.Rewritten {
+		cmd.Text = e.Body.Text
+	}
+	cmd.Preview, cmd.Rewritten = was.Preview, was.Rewritten
 	return sameBody(e.Body, chat.Body{ContentType: cmd.ContentType, Text: cmd.Text, Title: c.structure(cmd)})
 }
 
@@ -49,6 +52,13 @@ type editStructure struct {
 	Mentions []chat.UserID     `json:"mentions,omitzero"`
 	Preview  *chat.LinkPreview `json:"preview,omitempty"`
 	AsSent   bool              `json:"as_sent,omitempty"`
+
+	More      bool      `json:"more,omitempty"`
+	Streamed  bool      `json:"streamed,omitempty"`
+	Rewritten bool      `json:"rewritten,omitempty"`
+	Data      chat.Data `json:"data,omitempty"`
+
+	contentType string // stored in the entry's body
 }
 
 func (s editStructure) title() string {
@@ -56,14 +66,19 @@ func (s editStructure) title() string {
 	return strings.TrimPrefix(string(b), "{}")
 }
 
-// edited returns the metadata of an edit that sets a message's text and, unless mentions is nil, its mentions.
-func (c *Conversation) edited(msg *chat.Entry, text string, mentions []chat.UserID) editStructure {
+// edited returns the metadata of an edit of the message msg.
+func (c *Conversation) edited(msg *chat.Entry, cmd conv.Edit) editStructure {
 	edits := c.about(msg.Seq, chat.Edit)
-	s := editStructure{Mentions: mentions, Preview: lastPreview(edits)}
-	if mentions == nil && len(edits) > 0 {
-		s.Mentions = edits[len(edits)-1].Structure().Mentions
+	s := editStructure{Preview: lastPreview(edits), More: cmd.More, Streamed: c.latest(msg).Structure().More, Rewritten: cmd.Rewritten}
+	if len(edits) > 0 {
+		last := c.latest(msg)
+		s.Mentions, s.Data, s.contentType = last.Structure().Mentions, last.Structure().Data, last.Body.ContentType
 	}
-	if cmp.Or(s.Preview, msg.Structure().Preview) != nil && !hasLink(text) {
+	if cmd.SetsMentions {
+		s.Mentions = append([]chat.UserID{}, cmd.Mentions...)
+	}
+	s.Data, s.contentType = cmp.Or(cmd.Data, s.Data), cmp.Or(cmd.ContentType, s.contentType)
+	if cmp.Or(s.Preview, msg.Structure().Preview) != nil && !hasLink(cmd.Text) {
 		s.Preview = &chat.LinkPreview{}
 	}
 	return s
@@ -96,9 +111,10 @@ func (m *Model) setPreview(ms int64, salt chat.Salt, c conv.SetPreview, requeste
 		requestedBy != 0 && (len(edits) == 0 || edits[len(edits)-1].Seq != requestedBy || now != nil && now.URL == c.Preview.URL):
 		return in.ack(c.Target, true)
 	}
-	edit := in.edited(msg, text, nil)
+	edit, last := in.edited(msg, conv.Edit{Act: conv.Act{Text: text}}), in.latest(msg).Structure()
+	edit.More, edit.Streamed, edit.Rewritten = last.More, last.Streamed, last.Rewritten
 	edit.Preview, edit.AsSent = &c.Preview, onlyPreviews(edits)
-	return in.add(ms, salt, entry(c, chat.Edit, c.Target, chat.Body{Text: text, Title: edit.title()}))
+	return in.add(ms, salt, entry(c, chat.Edit, c.Target, chat.Body{ContentType: edit.contentType, Text: text, Title: edit.title()}))
 }
 
 // copying sometimes turns a message into a forward, adds a link to it, or replaces it with a link preview command.

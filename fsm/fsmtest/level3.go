@@ -27,11 +27,6 @@ func (m *Model) checkCapitalized(ms int64, salt chat.Salt, c conv.Capitalized, g
 	return nil
 }
 
-// revision returns the JSON metadata of an edit that replaces a message's mentions.
-func revision(c conv.Revise) string {
-	return cmp.Or(new(Conversation).structure(conv.Append{Mentions: c.Mentions}), `{"mentions":[]}`)
-}
-
 // mentioning returns the entry that holds a message's current mentions: the message itself or one of its edits.
 func (c *Conversation) mentioning(message chat.Entry) chat.Entry {
 	for _, e := range c.about(message.Seq, chat.Edit) {
@@ -62,7 +57,7 @@ func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 		cmd = g.copying(m, g.uploading(c))
 	}
 	if m.level >= fsm.Level4 {
-		cmd = g.withPermissions(cmd)
+		cmd = g.withPermissions(g.withMetadata(m, cmd))
 	}
 	if g.r.IntN(4) == 0 {
 		return conv.Capitalized{Conv: origin(cmd).Conv, Capitals: chat.Capitals(g.r.Uint32()), Command: fsm.Encode(nil, cmd)}

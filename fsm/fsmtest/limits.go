@@ -34,6 +34,9 @@ func badMessage(c conv.Append) chat.Code {
 	if badCall(c) {
 		return chat.Invalid
 	}
+	if code := badData(c.Data); code != chat.OK {
+		return code
+	}
 	for _, a := range c.Attachments {
 		if a.Name == "c/d" {
 			return chat.Invalid

@@ -206,9 +206,11 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	case conv.Follow, conv.MarkThread:
 		return m.changeThread(c)
 	case conv.Act:
-		return m.hideAck(c, m.act(ms, salt, c, "", got))
+		return m.hideAck(c, m.act(ms, salt, conv.Edit{Act: c}, got))
 	case conv.Revise:
-		return m.hideAck(c.Act, m.act(ms, salt, c.Act, revision(c), got))
+		return m.hideAck(c.Act, m.act(ms, salt, conv.Edit{Act: c.Act, SetsMentions: true, Mentions: c.Mentions}, got))
+	case conv.Edit:
+		return m.hideAck(c.Act, m.act(ms, salt, c, got))
 	case conv.SetPreview:
 		return m.setPreview(ms, salt, c, 0, got)
 	case conv.ReplacePreview:

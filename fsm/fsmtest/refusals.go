@@ -60,6 +60,8 @@ func origin(cmd fsm.Command) (e chat.Entry) {
 	switch c := cmd.(type) {
 	case conv.Revise:
 		cmd = c.Act
+	case conv.Edit:
+		cmd = c.Act
 	case conv.ReplacePreview:
 		cmd = c.SetPreview
 	case conv.AlterWithPermissions:

@@ -16,6 +16,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagOpenSession:    ofUser((*change).open),
 	fsm.TagSetProfile:     ofUser((*change).profile),
 	fsm.TagSetUserPicture: ofUser((*change).picture),
+	fsm.TagSetProfileData: ofUser((*change).profileData),
 	fsm.TagSetSetting:     ofUser((*change).setting),
 	fsm.TagSetContact:     ofUser((*change).contact),
 	fsm.TagMakeTicket:     ofUser((*change).makeTicket),

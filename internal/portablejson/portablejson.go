@@ -1,5 +1,7 @@
 // Package portablejson checks JSON from a user before it is embedded in a larger document, such as an export. Go's parser accepts values
 // that other parsers reject, and one such value would make the whole document unreadable for them.
+//
+// State machines apply [Check] to custom data, so its decisions can change only with a new feature level.
 package portablejson
 
 import (
@@ -27,7 +29,7 @@ func Check(b []byte) error {
 		return errors.New("the value must be JSON; put a string in double quotes")
 	case json.Unmarshal(b, &value) != nil:
 		return errors.New("the JSON value contains a number that is too large for a 64-bit float; send it as a string")
-	case depth(b) > DepthMax:
+	case Depth(b) > DepthMax:
 		return fmt.Errorf("JSON arrays and objects must be nested at most %d levels deep", DepthMax)
 	}
 	for _, match := range escapes.FindAllSubmatch(b, -1) {
@@ -38,8 +40,8 @@ func Check(b []byte) error {
 	return nil
 }
 
-// depth returns the nesting depth of valid JSON. It reads the text, because a decoded value lacks the members with duplicate names.
-func depth(b []byte) (deepest int) {
+// Depth returns the nesting depth of valid JSON. It reads the text, because a decoded value lacks the members with duplicate names.
+func Depth(b []byte) (deepest int) {
 	level, inString := 0, false
 	for i := 0; i < len(b); i++ {
 		switch c := b[i]; {

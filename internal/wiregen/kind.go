@@ -60,6 +60,14 @@ var (
 	entryType = kind{read: "d.entryType(key, &$)", write: text.write, schema: text.schema, ts: "EntryType"}
 	message   = text.max(chat.TextRunesMax)
 
+	contentType = text.max(chat.ContentTypeMax).with("pattern", "^[ -~]*$")
+
+	// customData is a JSON object that is kept as text.
+	customData = kind{
+		goType: "chat.Data", read: "$ = d.data(key)", write: "append(dst, $...)", nonZero: `$ != ""`,
+		schema: schema{"type": "object", "additionalProperties": true}, ts: "Data",
+	}
+
 	permission = str("chat.Permission").oneOf("admins members").inTypeScript(`"admins" | "members"`)
 
 	everyone = str("chat.Everyone").oneOf("all here")

@@ -111,6 +111,11 @@ var note = existing("chat.Note", "summarizes the edits, replies and reactions of
 	optional("reactions", list(nested(existing("chat.Reaction", "", always("text", text), always("count", number))), 100)),
 	optional("own", text, "The caller's reaction."),
 	optional("preview", pointer(nested(linkPreview)), "The current link preview, which replaces the one in the message."),
+	optional("content_type", text, "The current media type, if an edit has changed it."),
+	// A string, because an object at this depth could exceed the nesting that released clients accept.
+	optional("data_json", str("chat.Data"), "The current custom data as a JSON string, if an edit has changed it.").as("Data"),
+	optional("more", boolean, "True if the latest edit left a streamed message unfinished."),
+	optional("streamed", boolean, "True if the latest edit continued or finished a streamed message. Do not label the message as edited."),
 )
 
 // settings has a row for each of [chat.SettingFields], which are in the order of the fields of [chat.Settings].

@@ -40,6 +40,9 @@ export interface Frame {
   retry_after_ms?: number;
   [field: string]: unknown;
 }
+
+/** Custom data: a JSON object of up to 4,096 bytes that the server stores for the application without interpreting it. */
+export type Data = Record<string, unknown>;
 `
 
 func typeScript() ([]byte, error) {

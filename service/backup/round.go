@@ -172,7 +172,7 @@ func (r *round) scan(payload []byte) {
 			r.Level = max(r.Level, uint32(raise.To))
 		case fsm.TagBeginSlots, fsm.TagAdvanceSlots:
 			r.moves = true
-		case fsm.TagCompose:
+		case fsm.TagCompose, fsm.TagAppendLevel4:
 			decoded, _ := conv.Decode(cmd)
 			if message, ok := decoded.(conv.Append); ok && !r.o.WithoutFiles {
 				r.uploads = append(r.uploads, uploadsOf(filesOf(&message))...)

@@ -50,6 +50,7 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	}
 	content := src.Content()
 	a.Text, a.ContentType, a.Attachments, a.Preview = src.Text, src.ContentType, content.Attachments, content.Preview
+	a.Data = content.Data
 	a.Forward = &chat.Origin{Sender: src.Sender, TimeMS: src.TimeMS}
 	if first := content.Forward; first != nil { // keep the original author, but not the source conversation, which the new readers may not see
 		a.Forward.Sender, a.Forward.TimeMS = first.Sender, first.TimeMS

@@ -28,6 +28,9 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 	if setsPermissions(req) {
 		return chat.E(op, chat.Invalid, "the post setting requires "+level4, nil)
 	}
+	if field := level4MessageField(req); field != "" {
+		return chat.E(op, chat.Invalid, field+" requires "+level4, nil)
+	}
 	if level >= fsm.Level3 {
 		return nil
 	}
@@ -67,6 +70,27 @@ func setsPermissions(req wire.Request) bool {
 		return !req.Permissions.IsZero()
 	}
 	return false
+}
+
+// level4MessageField describes a field of a send or edit request that requires feature level 4. It returns "" if there is none.
+func level4MessageField(req wire.Request) string {
+	var data chat.Data
+	var more bool
+	switch req := req.(type) {
+	case *wire.SendRequest:
+		data, more = req.Data, req.More
+	case *wire.EditRequest:
+		if data, more = req.Data, req.More; req.ContentType != "" {
+			return "changing the content type of a message"
+		}
+	}
+	switch {
+	case data != "":
+		return "custom data"
+	case more:
+		return "streaming a message"
+	}
+	return ""
 }
 
 func isOfLevel3(req wire.Request) bool {

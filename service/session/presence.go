@@ -43,6 +43,7 @@ func (s *Session) features() []string {
 		}
 	}
 	if s.deps.Backend.Level() >= fsm.Level4 {
+		all = append(all, "data", "streaming", "edit_content_type")
 		all = append(all, "permissions")
 		all = append(all, "moderation")
 	}

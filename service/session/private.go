@@ -67,14 +67,22 @@ func (p *Privacy) Check(b Backend, who *auth.Principal, req wire.Request, now ti
 
 const notAllowed = "private (end-to-end encrypted) conversations are disabled on this server; an operator can enable them with private.allow"
 
+const dataNotEncrypted = "messages in an end-to-end encrypted conversation cannot have custom data, because it would not be encrypted; put it in the text"
+
 func checkSealed(req wire.Request) error {
 	sealed := true
 	switch req := req.(type) {
 	case *wire.SendRequest:
+		if req.Data != "" {
+			return forbidden(req, dataNotEncrypted)
+		}
 		telling := slices.ContainsFunc(req.Attachments, func(a chat.Attachment) bool { return !a.IsSealed() })
 		sealed = chat.SealedUnder(req.Text) != 0 && !telling && req.ContentType == "" && req.Preview == ""
 	case *wire.EditRequest:
-		sealed = chat.SealedUnder(req.Text) != 0 && req.Preview == ""
+		if req.Data != "" {
+			return forbidden(req, dataNotEncrypted)
+		}
+		sealed = chat.SealedUnder(req.Text) != 0 && req.ContentType == "" && req.Preview == ""
 	case *wire.EraseRequest:
 		sealed = req.Text == "" || chat.SealedUnder(req.Text) != 0
 	case *wire.ReactRequest:

@@ -67,7 +67,7 @@ var steps = [...]step{
 
 // Outgoing is a message or an edit on its way to the Raft log. It must not be copied.
 type Outgoing struct {
-	cmd      conv.Append // for an edit, only the IDs, Text, Mentions and Target (the edited message) are set
+	cmd      conv.Append // for an edit, only the fields that editCommand reads are set; Target is the edited message
 	edit     bool
 	who      auth.Principal
 	capitals chat.Capitals // the uppercase letters of the client ID
@@ -96,10 +96,11 @@ func (m *Outgoing) fill(req wire.Request, who *auth.Principal, device chat.Devic
 		m.cmd = conv.Append{
 			Conv: destination(req, who.User), After: req.After, Direct: req.To, ContentType: req.ContentType, Text: req.Text,
 			Target: req.Target, Mentions: req.Mentions, Attachments: req.Attachments, ThreadOnly: req.ThreadOnly, Everyone: req.Everyone,
+			Data: req.Data, More: req.More,
 		}
 		m.forwards, m.source, m.link = req.Forwards(), req.Forward, req.Preview
 	case *wire.EditRequest:
-		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target, Mentions: req.Mentions}
+		m.cmd = conv.Append{Conv: req.Conv, Text: req.Text, Target: req.Target, Mentions: req.Mentions, ContentType: req.ContentType, Data: req.Data, More: req.More}
 		m.edit, m.link = true, req.Preview
 	}
 	head := req.Head()
@@ -168,6 +169,11 @@ func (m *Outgoing) resolve(r fsm.Result, err error) {
 // editCommand returns the command for the edit that a describes.
 func editCommand(a *conv.Append, level fsm.Level) fsm.Command {
 	edit := conv.Act{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: a.ClientID, Type: chat.Edit, Target: a.Target, Text: a.Text}
+	if a.ContentType != "" || a.Data != "" || a.More || a.Rewritten {
+		return conv.Edit{
+			Act: edit, SetsMentions: a.Mentions != nil, Mentions: a.Mentions, ContentType: a.ContentType, Data: a.Data, More: a.More, Rewritten: a.Rewritten,
+		}
+	}
 	if a.Mentions == nil || level < fsm.LevelOf(fsm.TagRevise) {
 		return edit
 	}

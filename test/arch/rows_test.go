@@ -22,6 +22,7 @@ type row struct {
 // rows is searched for the longest path that fits. The rank's first digit is
 // the layer in docs/internals/architecture.md; the second orders packages within it.
 var rows = []row{
+	{path: "internal/portablejson", rank: -1}, // package chat validates custom data with it
 	{path: "chat", rank: 0},
 	{path: "merkle", rank: 1},
 	{path: "sealed", rank: 2},
@@ -66,6 +67,7 @@ var rows = []row{
 		"wire", "chat", "merkle", "sealed", "internal/emoji", "internal/mono", "internal/humanize", "internal/sabotage",
 		"internal/atomicfile", "internal/searchtext", "internal/sniff", "internal/stall", "internal/wake",
 	}},
+	{path: "client/backend", rank: 41, only: []string{"client", "auth", "wire", "chat", "merkle", "internal"}},
 	{path: "api", rank: 40},
 	{path: "ws", rank: 40},
 	{path: "service/account/scim", rank: 40},
@@ -91,6 +93,7 @@ var rows = []row{
 	{path: "bench", rank: 50, only: []string{"client", "wire", "chat", "merkle", "internal", "bench"}},
 	{path: "test", rank: 60},
 	{path: "cmd", rank: 60},
+	{path: "examples", rank: 60, only: []string{"client", "chat", "wire"}}, // they must compile outside this module
 }
 
 func within(path, parent string) bool {

@@ -13,6 +13,9 @@ export interface Frame {
   [field: string]: unknown;
 }
 
+/** Custom data: a JSON object of up to 4,096 bytes that the server stores for the application without interpreting it. */
+export type Data = Record<string, unknown>;
+
 export type Role = "none" | "reader" | "writer" | "admin" | "owner";
 export type Kind = "direct" | "group" | "channel";
 export type Policy = "from_join" | "all";
@@ -312,6 +315,14 @@ export interface Note {
   own?: string;
   /** The current link preview, which replaces the one in the message. */
   preview?: LinkPreview;
+  /** The current media type, if an edit has changed it. */
+  content_type?: string;
+  /** The current custom data as a JSON string, if an edit has changed it. */
+  data_json?: string;
+  /** True if the latest edit left a streamed message unfinished. */
+  more?: boolean;
+  /** True if the latest edit continued or finished a streamed message. Do not label the message as edited. */
+  streamed?: boolean;
 }
 
 /** Page contains a page of entries. It is the response to history. */

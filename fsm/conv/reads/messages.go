@@ -140,10 +140,7 @@ func (in *reading) notes(user chat.UserID, below, above *run) (list []chat.Note,
 		if err != nil {
 			return nil, err
 		}
-		if len(n.Text) > room {
-			n.Text = ""
-		}
-		room = fitPreview(&n, room-len(n.Text))
+		room = fitPreview(&n, fitEdit(&n, room))
 		if !n.Empty() {
 			list = append(list, n)
 		}
@@ -160,7 +157,7 @@ func (in *reading) current() bool { return in.see.Sees(in.head.Seq) }
 func (in *reading) note(user chat.UserID, seq chat.Seq, n *rows.Note) (chat.Note, error) {
 	edit, err := in.newestEdit(n)
 	out := chat.Note{Seq: seq, Erased: n.Erased != 0, Text: string(edit.Text), Edit: edit.Seq, EditedMS: edit.TimeMS}
-	takePreview(&out, &edit)
+	takeMetadata(&out, &edit)
 	if err != nil || !in.current() { // the counts are current, so a former member must not see them
 		return out, err
 	}
@@ -203,6 +200,7 @@ func (m *Messages) walkNotes(c *flat.Codec) {
 		flat.Str8(c, &n.Own)
 	}
 	walkPreviews(c, m.Notes)
+	walkEditDetails(c, m.Notes)
 }
 
 // DecodeMessages decodes the output of [AppendMessages].

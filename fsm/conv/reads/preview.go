@@ -8,14 +8,16 @@ import (
 	"github.com/chatnode/chatnode/internal/flat"
 )
 
-// takePreview copies the link preview from the latest edit of a message into the message's note (the summary of its edits,
-// replies and reactions). An edit that changed only the preview is not shown to readers as an edit.
-func takePreview(n *chat.Note, edit *rows.Stored) {
+// takeMetadata copies the link preview and the other metadata from the latest edit of a message into the message's note (the summary
+// of its edits, replies and reactions). An edit that changed only the preview is not shown to readers as an edit.
+func takeMetadata(n *chat.Note, edit *rows.Stored) {
 	s := rows.StructureOf(&edit.View)
 	n.Preview = s.Preview
 	if s.AsSent {
 		n.Text, n.Edit, n.EditedMS = "", 0, 0
+		return
 	}
+	n.ContentType, n.Data, n.More, n.Streamed = string(edit.ContentType), s.Data, s.More, s.Streamed
 }
 
 // fitPreview subtracts the size of a message's link preview from `room`, the number of bytes left in the response, and returns
@@ -35,7 +37,7 @@ func fitPreview(n *chat.Note, room int) int {
 // walkPreviews encodes or decodes the link previews of notes, which are an optional trailer of the response. Previews
 // require feature level 3, so nodes that cannot decode the trailer never receive it.
 func walkPreviews(c *flat.Codec, notes []chat.Note) {
-	if !c.More(slices.ContainsFunc(notes, func(n chat.Note) bool { return n.Preview != nil })) {
+	if !c.More(slices.ContainsFunc(notes, func(n chat.Note) bool { return n.Preview != nil || usesLevel4(n) })) {
 		return
 	}
 	for i := range notes {

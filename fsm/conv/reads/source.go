@@ -58,12 +58,12 @@ func (q SourceQuery) Request() ([]byte, error) {
 // Decode decodes the response.
 func (SourceQuery) Decode(b []byte) (Source, error) { return decode(opSource, b, (*Source).walk) }
 
-// Content returns the message's parsed metadata, with its current link preview.
+// Content returns the message's parsed metadata, with its current link preview and custom data.
 func (s *Source) Content() chat.Structure {
 	message := chat.Entry{Type: chat.Message, Body: chat.Body{Title: s.Structure}}
 	edit := chat.Entry{Type: chat.Edit, Body: chat.Body{Title: s.Revision}}
-	content := message.Structure()
-	content.Preview = message.Preview(&chat.Note{Preview: edit.Structure().Preview})
+	content, revised := message.Structure(), edit.Structure()
+	content.Preview, content.Data = message.Preview(&chat.Note{Preview: revised.Preview}), cmp.Or(revised.Data, content.Data)
 	return content
 }
 
@@ -96,7 +96,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 		return dst, err
 	}
 	if edit.Seq != 0 {
-		s.Text, s.Revision = string(edit.Text), string(edit.Title)
+		s.Text, s.Revision, s.ContentType = string(edit.Text), string(edit.Title), cmp.Or(string(edit.ContentType), s.ContentType)
 	}
 	if !s.Shared && q.Peer != "" {
 		peer, _, err := rows.ReadMember(r, &in.prefix, q.Peer)

@@ -16,7 +16,8 @@ func (v *verifier) addressed(e *rows.Stored) error {
 	if e.Type != chat.Message || e.Erased() {
 		return nil
 	}
-	if e.ThreadOnly != bytes.Contains(e.Title, []byte(`"only":"thread"`)) || e.ThreadOnly && e.Target == 0 {
+	own, _, _ := bytes.Cut(e.Title, []byte(`"data":`)) // custom data comes last, and can contain any field
+	if e.ThreadOnly != bytes.Contains(own, []byte(`"only":"thread"`)) || e.ThreadOnly && e.Target == 0 {
 		return v.broken("the thread-only flag of a reply does not match the reply's metadata", "seq", e.Seq)
 	}
 	switch rows.StructureOf(&e.View).Everyone {

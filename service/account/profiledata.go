@@ -1,0 +1,51 @@
+package account
+
+import (
+	"context"
+	"maps"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+// ProfileData reads the custom data of the given users' profiles, with one request to each node. Users without data are left out.
+func (s *Directory) ProfileData(ctx context.Context, users ...chat.UserID) (map[chat.UserID]chat.Data, error) {
+	all := make(map[chat.UserID]chat.Data)
+	if s.deps.Store.Level() < fsm.Level4 {
+		return all, nil
+	}
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]chat.Data, error) {
+		parts, _, err := batchByGroup(m, users, user.ProfilesMax, func(some []chat.UserID) ([]byte, error) { return user.ProfileDataQuery{Users: some}.Request() })
+		if err != nil {
+			return nil, err
+		}
+		if err := router.ReadAll(ctx, s.deps.Store, parts, proposeWait); err != nil {
+			return nil, err
+		}
+		clear(all) // this may be a second attempt after a slot move
+		for _, part := range parts {
+			some, err := user.ProfileDataQuery{}.Decode(part.Answer)
+			if err != nil {
+				return nil, err
+			}
+			maps.Copy(all, some)
+		}
+		return all, nil
+	})
+}
+
+// SetProfileData replaces the custom data of a user's profile. [chat.EmptyData] removes it.
+func (s *Directory) SetProfileData(ctx context.Context, u chat.UserID, data chat.Data) error {
+	const op = "profile"
+	if s.deps.Store.Level() < fsm.Level4 {
+		return chat.E(op, chat.Invalid, "custom data requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+	}
+	if code, msg := data.Check(); code != chat.OK {
+		return chat.E(op, code, msg, nil)
+	}
+	_, err := s.do(ctx, op, string(u), user.SetProfileData{User: u, Data: data})
+	return err
+}
