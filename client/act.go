@@ -27,19 +27,36 @@ type Revision struct {
 	// Preview is a link in Text for which the server should create a link preview; see [FirstLink]. If it is empty, the
 	// message keeps its preview as long as Text contains that link. It is ignored in private conversations.
 	Preview string
+
+	// ContentType is the new media type of Text. If it is empty, the message keeps its current type; in a private conversation, it
+	// returns to the type that it was sent with. It requires the server feature "edit_content_type".
+	ContentType string
+
+	Data chat.Data // the new custom data; empty keeps the current data. See [Message.Data].
+	More bool      // keep a streamed message unfinished; see [Message.More]
 }
 
-// EditMessage is like [Client.Edit], but can also replace the message's mentions and link preview.
+// EditMessage is like [Client.Edit], but can also replace the message's mentions, link preview, content type and custom data.
 func (c *Client) EditMessage(ctx context.Context, conv chat.ConvID, message chat.Seq, r Revision) (chat.Ack, error) {
-	t := sealed.Text{Type: chat.Edit, Target: message, Content: sealed.Content{Text: r.Text, Mentions: r.Mentions}}
+	t := sealed.Text{Type: chat.Edit, Target: message, Content: sealed.Content{Text: r.Text, Mentions: r.Mentions, ContentType: r.ContentType}}
 	if chat.IsPrivate(conv) {
-		r.Preview = "" // the server must not learn the link
+		r.Preview, r.ContentType = "", "" // the server must not learn these
+	}
+	if err := c.checkMetadata("edit", conv, r.Data, r.More); err != nil {
+		return chat.Ack{}, err
+	}
+	if r.ContentType != "" {
+		if err := c.requireLevel4("edit", "edit_content_type", "changing the content type of a message"); err != nil {
+			return chat.Ack{}, err
+		}
 	}
 	if r.Text == "" && chat.IsPrivate(conv) { // the server cannot check encrypted text
 		return chat.Ack{}, fault("edit", chat.Invalid, "the message text is empty", nil)
 	}
 	return c.actOn(ctx, conv, t, func(text string) wire.Request {
-		return &wire.EditRequest{Header: in(conv), Target: message, Text: text, Mentions: r.Mentions, Preview: r.Preview}
+		return &wire.EditRequest{
+			Header: in(conv), Target: message, Text: text, Mentions: r.Mentions, Preview: r.Preview, ContentType: r.ContentType, Data: r.Data, More: r.More,
+		}
 	})
 }
 

@@ -4,7 +4,8 @@
 //
 // Connect with [Dial], send with [Client.Send], receive with [Client.Subscribe], and read earlier messages with
 // [Client.History]. To authenticate, pass [StaticToken] for a JWT or API key, or use [Account] for a password.
-// To receive webhooks, use [ReadHook].
+// To receive webhooks, use [ReadHook]. [Client.Timeline] keeps a list of messages up to date, and [Client.Stream] sends a message
+// while it is being written. An application's server issues tokens and manages users with the package client/backend.
 //
 // # Reconnecting
 //

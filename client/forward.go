@@ -86,6 +86,7 @@ func (m *Message) checkCopy() error {
 	}
 	req := wire.SendRequest{
 		Text: m.Text, ContentType: m.ContentType, Mentions: m.Mentions, Attachments: m.Attachments, Forward: m.Forward, Preview: m.Preview,
+		Data: m.Data, More: m.More,
 	}
 	return req.CheckCopy()
 }

@@ -39,6 +39,14 @@ type Message struct {
 	// require the server feature "previews".
 	Preview string
 
+	// Data is the application's custom data; see [chat.NewData]. It requires the server feature "data", and is not available in
+	// private conversations.
+	Data chat.Data
+
+	// More marks the message as unfinished until an edit without [Revision.More]. [Client.Stream] manages both flags. More
+	// requires the server feature "streaming".
+	More bool
+
 	// ID is the idempotency key. Messages with the same ID are stored only once, even if different processes
 	// send them. If ID is zero, the client generates one. See [NewID].
 	ID    chat.ClientID
@@ -97,7 +105,7 @@ func (m *Message) check() error {
 
 // bytes returns the approximate total size of the variable-length fields of m.
 func (m *Message) bytes() int {
-	n := len(m.Text) + len(m.Preview)
+	n := len(m.Text) + len(m.Preview) + len(m.Data)
 	for _, u := range m.Mentions {
 		n += len(u) + 3
 	}
@@ -157,6 +165,9 @@ func (c *Client) SendAsync(ctx context.Context, m Message, done func(chat.Ack, e
 
 func (c *Client) enqueue(ctx context.Context, m *Message, done func(chat.Ack, error)) (uint64, error) {
 	if err := m.check(); err != nil {
+		return 0, err
+	}
+	if err := c.checkMetadata("send", m.Conv, m.Data, m.More); err != nil {
 		return 0, err
 	}
 	if err := c.checkPrivate(m); err != nil {

@@ -276,7 +276,7 @@ func (l *convOutbox) request(r *wire.SendRequest) {
 		Header: wire.Header{Ref: o.ref, ID: o.msg.ID}, Text: o.msg.Text, ContentType: o.msg.ContentType,
 		Target: o.msg.Target, Mentions: o.msg.Mentions, Attachments: o.msg.Attachments,
 		ThreadOnly: o.msg.ThreadOnly, Everyone: o.msg.Everyone,
-		Forward: o.msg.Forward, Preview: o.msg.Preview,
+		Forward: o.msg.Forward, Preview: o.msg.Preview, Data: o.msg.Data, More: o.msg.More,
 	}
 	if o.sealed != nil {
 		o.sealed.wrap(r)

@@ -20,10 +20,11 @@ const (
 
 // Profile is a user's public profile.
 type Profile struct {
-	User   chat.UserID `json:"user"`   // the user's ID
-	Name   string      `json:"name"`   // display name
-	About  string      `json:"about"`  // the user's self-description
-	Avatar string      `json:"avatar"` // avatar image or emoji
+	User   chat.UserID `json:"user"`           // the user's ID
+	Name   string      `json:"name"`           // display name
+	About  string      `json:"about"`          // the user's self-description
+	Avatar string      `json:"avatar"`         // avatar image or emoji
+	Data   chat.Data   `json:"data,omitempty"` // the application's custom data, which every user can read
 	// Address is the user's email address from the identity provider. It is set only if the user ID looks
 	// machine-generated (see [chat.OpaqueID]) and every user is allowed to find this user in a search.
 	Address string `json:"address"`

@@ -192,10 +192,10 @@ func (in *reading) reveal(e *chat.Entry, t *sealed.Text, why error) {
 		return
 	}
 	outer := e.Structure()
-	o := &chat.Opened{Stored: e.Body, Structure: chat.Structure{Thread: outer.Thread}, Err: in.unreadable(why)}
+	o := &chat.Opened{Stored: e.Body, Structure: chat.Structure{Thread: outer.Thread, More: outer.More, Streamed: outer.Streamed}, Err: in.unreadable(why)}
 	e.Body, e.Opened = chat.Body{}, o
 	if t != nil {
-		o.Seen, e.Body.Text = t.Seen, t.Text
+		o.Seen, e.Body.Text, e.Body.ContentType = t.Seen, t.Text, t.ContentType
 	}
 	switch {
 	case e.Type == chat.React && why == nil:
@@ -203,7 +203,7 @@ func (in *reading) reveal(e *chat.Entry, t *sealed.Text, why error) {
 		return
 	case t == nil:
 	case e.Type == chat.Message:
-		e.Body.ContentType, o.Structure.Mentions, o.Structure.Everyone, o.Structure.Attachments = t.ContentType, t.Mentions, t.Everyone, t.Files
+		o.Structure.Mentions, o.Structure.Everyone, o.Structure.Attachments = t.Mentions, t.Everyone, t.Files
 	case e.Type == chat.Edit && (t.Mentions != nil || outer.Mentions != nil):
 		o.Structure.Mentions = append([]chat.UserID{}, t.Mentions...)
 	}
@@ -233,7 +233,9 @@ func structureTitle(s *chat.Structure, threadOnly bool) string {
 		Thread      chat.Seq          `json:"thread,omitempty"`
 		Only        string            `json:"only,omitempty"`
 		Everyone    chat.Everyone     `json:"everyone,omitempty"`
-	}{Mentions: s.Mentions, Attachments: s.Attachments, Thread: s.Thread, Everyone: s.Everyone}
+		More        bool              `json:"more,omitempty"`
+		Streamed    bool              `json:"streamed,omitempty"`
+	}{Mentions: s.Mentions, Attachments: s.Attachments, Thread: s.Thread, Everyone: s.Everyone, More: s.More, Streamed: s.Streamed}
 	if threadOnly {
 		fields.Only = "thread"
 	}
@@ -247,10 +249,10 @@ func structureTitle(s *chat.Structure, threadOnly bool) string {
 // an invalid edit. The caller must hold in.mu.
 func (in *reading) revealNote(n *chat.Note) {
 	edit := n.Edit
-	n.Text, n.Preview = "", nil
+	n.Text, n.ContentType, n.Data, n.Preview = "", "", "", nil
 	i := slices.IndexFunc(in.entries, func(e chat.Entry) bool { return e.Seq == edit && e.Type == chat.Edit && e.Target == n.Seq })
 	if i >= 0 && in.texts[i] != nil {
-		n.Text = in.texts[i].Text
+		n.Text, n.ContentType = in.texts[i].Text, in.texts[i].ContentType
 	} else {
 		n.Edit, n.EditedMS = 0, 0
 	}

@@ -113,7 +113,7 @@ func longBytes(req wire.Request) int {
 	const boxBytes, logBytes = 300, 300 // assuming the longest IDs
 	switch req := req.(type) {
 	case *wire.EditRequest:
-		return len(req.Text)
+		return len(req.Text) + len(req.Data)
 	case *wire.ReactRequest:
 		return len(req.Text)
 	case *wire.SearchRequest:

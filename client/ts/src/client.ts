@@ -6,7 +6,7 @@ import { History } from "./history.js";
 import { isOtherCluster, newID, randomHex, serviceTime } from "./ids.js";
 import { Link, type State } from "./link.js";
 import { Marks } from "./marks.js";
-import { conversationOf, isPrivate, type Message, type Outgoing } from "./message.js";
+import { conversationOf, isPrivate, type Message, type Outgoing, type Revision } from "./message.js";
 import type { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
 import { Outbox } from "./outbox.js";
@@ -74,7 +74,13 @@ export class Client<S extends Sealer = Sealer> {
         throw error;
       });
     };
-    const write: Write = (object, answer) => this.link.write(object, answer);
+    const write: Write = (object, answer) => {
+      // An older server would ignore these fields and report success.
+      const { type, data, more, content_type } = object;
+      const feature = data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "";
+      if (!feature || this.welcome?.features?.includes(feature)) return this.link.write(object, answer);
+      queueMicrotask(() => answer({ type: "error", code: "invalid", message: `${feature} requires feature level 4: see chatnode upgrade` }));
+    };
     this.calls = new Calls(write, requestWithin);
     this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
     this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
@@ -326,10 +332,10 @@ export class Client<S extends Sealer = Sealer> {
     return this.editMessage(conv, target, { text, ...(mentions && { mentions }) });
   }
 
-  /** Like `edit`, but can also request the link preview of `preview`, a URL in the new text. Private conversations ignore `preview`. */
-  editMessage(conv: string, target: number, content: { text: string; mentions?: string[]; preview?: string }): Promise<Ack> {
-    const { text, mentions, preview } = content;
-    return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: isPrivate(conv) ? undefined : preview });
+  /** Like `edit`, but can also change the message's link preview, content type and custom data. */
+  editMessage(conv: string, target: number, content: Revision): Promise<Ack> {
+    const { text, mentions, preview, content_type, data, more } = content;
+    return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: isPrivate(conv) ? undefined : preview, content_type, data, more });
   }
 
   /** Deletes a message for all members. Requires the server feature `messages`. */

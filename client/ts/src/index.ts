@@ -10,6 +10,7 @@ import type { Options } from "./options.js";
 import type { Sealer } from "./sealer.js";
 
 export { Client } from "./client.js";
+export { contentOf, type Content } from "./content.js";
 export { ChatError, Rewound, type Code } from "./errors.js";
 export { readDrafts, saveDraft, type DraftChange } from "./drafts.js";
 export { Feed, type FeedOptions } from "./feed.js";
@@ -20,10 +21,10 @@ export type { State } from "./link.js";
 export { findMentions, mayAddressEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
 export { notifyOf, wantedOf } from "./notify.js";
 export { followThread, markThread, threadState } from "./threads.js";
-export { directID, isPrivate, privateID, structureOf, threadOf, type Message, type Outgoing, type Structure } from "./message.js";
+export { directID, isPrivate, privateID, structureOf, threadOf, type Message, type Outgoing, type Revision, type Structure } from "./message.js";
 export { Nodes } from "./nodes.js";
 export type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
-export { findMembers, findPeople, inCommon, previewInvitation, profiles } from "./people.js";
+export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
 export type { Common, FoundMembers, FoundPeople, Offer, Profile } from "./people.js";
 export type { PresenceState, Typing } from "./presence.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";
@@ -34,7 +35,9 @@ export type { Sealer } from "./sealer.js";
 export { Session, type Credentials } from "./session.js";
 export type { Socket, SocketClass } from "./socket.js";
 export { BrowserStorage, MemoryStorage, type Storage } from "./storage.js";
+export { resumeStream, stream, streamTimeout, type Chunks, type StreamOptions } from "./stream.js";
 export { Subscription, type SubscribeOptions } from "./subscription.js";
+export { timelineOf, type Timeline, type TimelineMessage, type TimelineState } from "./timeline.js";
 export type { Progress, TransferOptions, Uploaded, UploadOptions } from "./upload.js";
 
 /**

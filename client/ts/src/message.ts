@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-import type { Ack, Attachment, Entry, LinkPreview, Source } from "./protocol.js";
+import type { Ack, Attachment, Data, Entry, LinkPreview, Source } from "./protocol.js";
 import { bytesOf, frameBytes } from "./socket.js";
 
 /** A message to send with `Client.send`. Set exactly one of `conv` and `to`. */
@@ -32,6 +32,10 @@ export interface Message {
    * `previews`.
    */
   preview?: string;
+  /** Custom data: a JSON object of up to 4,096 bytes. Requires the server feature `data`, and is not available in private conversations. */
+  data?: Data;
+  /** Marks the message as unfinished until an edit without `more`. `stream` manages this flag. Requires the server feature `streaming`. */
+  more?: boolean;
   /**
    * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated
    * by default.
@@ -44,6 +48,25 @@ export interface Message {
    * If the server has been restored from a backup since then, the message fails with `conflict`.
    */
   cluster?: string;
+}
+
+/** The new content of a message, for `Client.editMessage`. */
+export interface Revision {
+  /** The new text. */
+  text: string;
+  /** The new mentions. By default, the message keeps its mentions. */
+  mentions?: string[];
+  /** A link in `text` for which the server should create a link preview. Private conversations ignore it. */
+  preview?: string;
+  /**
+   * The new media type of `text`. By default, the message keeps its current type; in a private conversation, it returns to the type that it was sent with.
+   * Requires the server feature `edit_content_type`.
+   */
+  content_type?: string;
+  /** The new custom data. By default, the message keeps its data. */
+  data?: Data;
+  /** Keeps a streamed message unfinished. */
+  more?: boolean;
 }
 
 /** A message in the outbox, with its delivery state. */
@@ -64,11 +87,11 @@ export interface Outgoing extends Message {
 }
 
 const textBytes = 400 * 1024;
-const textRunes = 99_999;
+export const textRunes = 99_999;
 const frameSlack = 1024; // maximum size of a send frame, excluding the text
 
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export function checkMessage({ conv, to, text, attachments, forward }: Message): void {
+export function checkMessage({ conv, to, text, attachments, forward, data }: Message): void {
   const refuse = (code: string, why: string): never => {
     throw new ChatError(code, why);
   };
@@ -79,7 +102,7 @@ export function checkMessage({ conv, to, text, attachments, forward }: Message):
   if (runes > textRunes || bytesOf(text, textBytes) > textBytes) {
     refuse("too_large", `the message is too long (limit: ${textRunes} characters or ${textBytes} bytes)`);
   }
-  if (bytesOf(JSON.stringify(text), frameBytes) + frameSlack > frameBytes) {
+  if (bytesOf(JSON.stringify([text, data]), frameBytes) + frameSlack > frameBytes) {
     refuse("too_large", "the message is too long: as JSON it exceeds the size limit of 512 KiB");
   }
 }
@@ -100,6 +123,14 @@ export interface Structure {
   preview?: LinkPreview;
   /** Set on an edit that changes only the link preview of a message that was never edited. */
   as_sent?: boolean;
+  /** The application's custom data. In an edit, it replaces the message's data. */
+  data?: Data;
+  /** Set while the message is being streamed, so that further edits will follow. */
+  more?: boolean;
+  /** Set on an edit that continues or finishes a streamed message. Do not label the message as edited. */
+  streamed?: boolean;
+  /** Set if the before-send webhook replaced the author's text. */
+  rewritten?: boolean;
 }
 
 /** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */

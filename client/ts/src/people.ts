@@ -1,6 +1,7 @@
 /** User profiles, user search and invitation previews. All of these require the server feature `people`. */
 import { Nodes } from "./nodes.js";
-import type { Kind, Policy, Role } from "./protocol.js";
+import type { Data, Kind, Policy, Role } from "./protocol.js";
+import type { Session } from "./session.js";
 
 /** An object that makes authenticated HTTP requests, such as a `Session`. */
 export interface Caller {
@@ -18,6 +19,8 @@ export interface Profile {
   about?: string;
   /** The avatar image or emoji. */
   avatar?: string;
+  /** The application's custom data, which every user can read. */
+  data?: Data;
   /** The email address from the identity provider. Set only if the user ID is opaque and all users may find this user. */
   address?: string;
   /** No one has signed in with this ID yet. The server reveals this only a few times per hour. */
@@ -99,6 +102,11 @@ export function previewInvitation(node: string | Nodes, join: string): Promise<O
 /** Returns the profiles of up to 100 users in one request. */
 export async function profiles(caller: Caller, users: string[]): Promise<Profile[]> {
   return (await caller.http<{ users: Profile[] }>("GET", `/v1/users?ids=${users.map(encodeURIComponent).join()}`)).users;
+}
+
+/** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
+export async function setProfileData(session: Pick<Session, "http">, data: Data): Promise<void> {
+  await session.http("PUT", "/v1/profile/data", { data });
 }
 
 /**

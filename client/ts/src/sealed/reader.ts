@@ -224,27 +224,31 @@ export class Reader {
     const text = typeof read === "object" ? read : undefined;
     const opened: OpenedEntry = { ...entry, stored, ...(typeof read === "string" && { unreadable: read }) };
     const { text: clear = "", content_type, mentions, everyone, attachments } = text?.content ?? {};
-    const { thread, mentions: named } = structureOf({ ...stored, type: "message" });
+    const { thread, mentions: named, more, streamed } = structureOf({ ...stored, type: "message" });
     const withTitle = (fields: object) => (Object.keys(fields).length ? { title: JSON.stringify(fields) } : {});
     if (type === "react") {
       if (text) this.reactions.learn(target, sealed.split(".")[0]!, clear);
       return { ...opened, text: clear, ...present({ title: (await this.reactions.emojiOf(target, [title]))[0] }) };
     }
     if (type === "edit" && !text) return { ...opened, type: "ignored" };
-    if (type === "edit") return { ...opened, text: clear, ...withTitle(mentions || named ? { mentions: mentions ?? [] } : {}) };
+    if (type === "edit") {
+      const replaced = mentions || named ? { mentions: mentions ?? [] } : {};
+      return { ...opened, text: clear, ...present({ content_type }), ...withTitle({ ...replaced, ...present({ more, streamed }) }) };
+    }
     if (type !== "message") return { ...opened, ...withTitle(present({ thread })) };
     const missed = text?.seen ? seq - 1 - text.seen : 0;
     const late = missed >= lateEntries || (missed && time - (this.met.get(text!.seen + 1)?.time ?? time) >= lateTime) ? missed : 0;
-    return { ...opened, text: clear, ...present({ content_type, late }), ...withTitle(present({ mentions, attachments, thread, everyone })) };
+    return { ...opened, text: clear, ...present({ content_type, late }), ...withTitle(present({ mentions, attachments, thread, everyone, more })) };
   }
 
   private async note(note: Note, message: OpenedEntry | undefined, withReactions: boolean): Promise<Note> {
-    const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, ...rest } = note;
+    const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, content_type: _type, data_json: _data, ...rest } = note;
     const reactions = withReactions ? await this.reactions.ofNote(note) : {};
     if (!edit || !message || message.unreadable === "invalid") return present({ ...rest, ...reactions });
     // The server omitted the text because it did not fit in the page.
     if (text === undefined) return present({ ...rest, ...reactions, edit, edited });
     const read = await this.read({ seq: edit, type: "edit", target: note.seq, sender: message.sender, text });
-    return { ...present({ ...rest, ...reactions }), ...(typeof read === "object" && { text: read.content.text, edit, edited }) };
+    if (typeof read !== "object") return present({ ...rest, ...reactions });
+    return { ...present({ ...rest, ...reactions, content_type: read.content.content_type }), text: read.content.text, edit, edited };
   }
 }

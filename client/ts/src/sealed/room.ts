@@ -1,6 +1,7 @@
 // One private conversation of a Client. It handles the conversation's requests and repairs its keys in the
 // background.
 import type { Client, CreateOptions, HistoryOptions } from "../client.js";
+import type { Revision } from "../message.js";
 import type { Change, Info, Page, Reactors } from "../protocol.js";
 import type { Timer } from "../retry.js";
 import type { Storage } from "../storage.js";
@@ -101,6 +102,7 @@ export class Room {
       case "reactions":
         return this.reactors(request as { text?: string }, target);
       case "edit":
+        return this.writer.change(type, target, id, text, mentions, request as Partial<Revision>);
       case "erase":
       case "react":
         return this.writer.change(type, target, id, text, mentions);

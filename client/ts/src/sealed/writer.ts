@@ -2,7 +2,7 @@
 import type { Client, CreateOptions } from "../client.js";
 import type { ChatError } from "../errors.js";
 import { newID } from "../ids.js";
-import type { Outgoing } from "../message.js";
+import type { Outgoing, Revision } from "../message.js";
 import type { Ack, Change } from "../protocol.js";
 import { triesMax, type Account } from "./account.js";
 import type { Audit } from "./audit.js";
@@ -43,7 +43,8 @@ export class Writer {
 
   /** Encrypts a message and returns the fields of its `send` request. */
   async message(message: Outgoing, stale: boolean): Promise<{ id: string }> {
-    const { conv, id, target, only, forward, content_type, text, mentions, everyone } = message;
+    const { conv, id, target, only, forward, content_type, text, mentions, everyone, data, more } = message;
+    if (data) throw dataRefusal();
     if (forward) throw new Refusal("invalid", "messages cannot be forwarded to a private conversation: send the text as a new message");
     let attachments: SealedAttachment[] = message.attachments ?? [];
     const uploadsOf = () => attachments.flatMap(({ file, sealed_preview }) => (sealed_preview ? [file, sealed_preview.file] : [file]));
@@ -55,7 +56,7 @@ export class Writer {
     const content = { content_type, text, mentions, everyone, attachments };
     const sealed = await this.seal("message", target ?? 0, id, content, stale);
     const uploads = uploadsOf().map((file) => ({ file, name: "sealed" }));
-    const frame = { conv, id, text: sealed, ...present({ target, only, mentions: this.membersAmong(mentions), everyone, attachments: uploads }) };
+    const frame = { conv, id, text: sealed, ...present({ target, only, mentions: this.membersAmong(mentions), everyone, attachments: uploads, more }) };
     return frame;
   }
 
@@ -68,15 +69,17 @@ export class Writer {
   }
 
   /** Encrypts and sends an `edit`, `erase` or `react` request. */
-  async change(type: "edit" | "erase" | "react", target: number, id: string, text = "", mentions?: string[]): Promise<Ack> {
+  async change(type: "edit" | "erase" | "react", target: number, id: string, text = "", mentions?: string[], edit: Partial<Revision> = {}): Promise<Ack> {
+    const { content_type, data, more } = edit;
+    if (data) throw dataRefusal();
     const takesBack = type !== "edit" && !text;
     for (let tries = 1; ; tries++) {
-      const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions }, tries > 1).catch((error) => {
+      const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions, content_type }, tries > 1).catch((error) => {
         if (!takesBack || !cannotWrite(error)) throw error;
         return type === "react" ? "" : undefined;
       });
       try {
-        return await this.client.ask({ type, conv: this.of.conv, id, target, text: sealed, mentions: this.membersAmong(mentions) });
+        return await this.client.ask({ type, conv: this.of.conv, id, target, text: sealed, mentions: this.membersAmong(mentions), more });
       } catch (error) {
         if ((error as ChatError).code !== "stale_key" || tries >= triesMax) throw error;
       }
@@ -177,4 +180,8 @@ export class Writer {
     if (type !== "message" || !this.of.log.direct) throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
     await this.found({}).catch((error: ChatError) => (error.code === "exists" ? this.of.sync() : Promise.reject(error)));
   }
+}
+
+function dataRefusal(): Refusal {
+  return new Refusal("forbidden", "messages in a private conversation cannot have custom data, because it would not be encrypted");
 }

@@ -3,7 +3,6 @@
 package adminclient
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
 	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/jsonapi"
 	"github.com/chatnode/chatnode/internal/stall"
 )
 
@@ -23,8 +23,6 @@ const Timeout = 20 * time.Second
 
 // UsersPath is the admin route for user accounts.
 const UsersPath = "/v1/admin/users"
-
-const responseBytesMax = 64 << 20
 
 // Client sends requests to the client port of one node.
 type Client struct {
@@ -63,7 +61,7 @@ func (c *Client) Fetch(ctx context.Context, method, path string, body any) ([]by
 		return nil, err
 	}
 	defer response.Close()
-	b, err := io.ReadAll(io.LimitReader(response, responseBytesMax))
+	b, err := io.ReadAll(io.LimitReader(response, jsonapi.ResponseBytesMax))
 	if err != nil {
 		return nil, c.interrupted(err)
 	}
@@ -121,23 +119,15 @@ func (c *Client) interrupted(err error) error {
 
 // send returns the body of a successful response, and converts any other response into an error.
 func (c *Client) send(ctx context.Context, method, path string, body any) (_ io.ReadCloser, err error) {
-	var encoded []byte
-	if body != nil {
-		if encoded, err = json.Marshal(body); err != nil {
+	var token string
+	if c.Token != nil {
+		if token, err = c.Token(ctx); err != nil {
 			return nil, err
 		}
 	}
-	req, err := http.NewRequestWithContext(ctx, method, c.Base+path, bytes.NewReader(encoded))
+	req, err := jsonapi.NewRequest(ctx, method, c.Base+path, token, body)
 	if err != nil {
 		return nil, err
-	}
-	req.Header.Set("Content-Type", "application/json")
-	if c.Token != nil {
-		token, err := c.Token(ctx)
-		if err != nil {
-			return nil, err
-		}
-		req.Header.Set("Authorization", "Bearer "+token)
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
@@ -152,16 +142,12 @@ func (c *Client) send(ctx context.Context, method, path string, body any) (_ io.
 
 // problem converts an application/problem+json response into an error with the same code.
 func (c *Client) problem(resp *http.Response) error {
-	body, err := io.ReadAll(io.LimitReader(resp.Body, responseBytesMax))
+	body, err := io.ReadAll(io.LimitReader(resp.Body, jsonapi.ResponseBytesMax))
 	if err != nil {
 		return c.interrupted(err)
 	}
-	var p struct {
-		Code   chat.Code `json:"code"`
-		Detail string    `json:"detail"`
+	if problem, ok := jsonapi.Problem(body); ok {
+		return problem
 	}
-	if json.Unmarshal(body, &p) != nil || p.Code == "" {
-		return fmt.Errorf("unexpected response from %s (HTTP %d): %.200q", c.Base, resp.StatusCode, body)
-	}
-	return humanize.New("request", p.Code, p.Detail, nil)
+	return fmt.Errorf("unexpected response from %s (HTTP %d): %.200q", c.Base, resp.StatusCode, body)
 }

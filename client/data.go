@@ -1,0 +1,59 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+)
+
+// SetProfileData replaces the custom data of the caller's profile. [chat.EmptyData] removes it. It requires the server feature "data".
+func (c *Client) SetProfileData(ctx context.Context, data chat.Data) error {
+	const op = "profile"
+	data = cmp.Or(data, chat.EmptyData)
+	if err := c.checkMetadata(op, "", data, false); err != nil {
+		return err
+	}
+	body := `{"data":` + string(data) + `}`
+	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
+		return t.persist(ctx, func() error {
+			r := request{
+				method: http.MethodPut, path: "/v1/profile/data", header: http.Header{"Content-Type": {"application/json"}},
+				body: io.NewSectionReader(strings.NewReader(body), 0, int64(len(body))),
+			}
+			return t.exchange(ctx, r, func(*http.Response, io.Reader) error { return nil })
+		})
+	})
+}
+
+// checkMetadata rejects custom data or streaming if the server or the conversation does not support it.
+func (c *Client) checkMetadata(op string, conv chat.ConvID, data chat.Data, more bool) error {
+	if data != "" {
+		if code, msg := data.Check(); code != chat.OK {
+			return fault(op, code, msg, nil)
+		}
+		if chat.IsPrivate(conv) {
+			return fault(op, chat.Forbidden, "messages in a private conversation cannot have custom data, because it would not be encrypted", nil)
+		}
+		if err := c.requireLevel4(op, "data", "custom data"); err != nil {
+			return err
+		}
+	}
+	if more {
+		return c.requireLevel4(op, "streaming", "streamed messages")
+	}
+	return nil
+}
+
+// requireLevel4 returns an error unless the server has announced a feature of level 4. A server of an earlier release would ignore the
+// feature's fields and report success.
+func (c *Client) requireLevel4(op, feature, description string) error {
+	if slices.Contains(c.Welcome().Features, feature) {
+		return nil
+	}
+	return fault(op, chat.Invalid, "this server does not support "+description+": it requires feature level 4 (see chatnode upgrade)", nil)
+}

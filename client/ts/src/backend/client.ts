@@ -1,0 +1,113 @@
+import { baseURL } from "../address.js";
+import { ChatError } from "../errors.js";
+import { http } from "../http.js";
+import { pauseAfter } from "../retry.js";
+import type { Requester, RequestOptions } from "./request.js";
+import { Signer, type TokenOptions } from "./token.js";
+import { Users } from "./users.js";
+
+const attemptTimeout = 20_000;
+const retryFor = 30_000; // longer than an election
+const ownTokenLife = 300; // seconds
+
+/** The options of {@link Backend}. Set exactly one of `secret` and `token`. */
+export interface BackendOptions {
+  /** The cluster's auth secret. With it, the client can issue tokens and call every route. */
+  secret?: string;
+  /** The value of the setting `auth.audience`, if the cluster has one. */
+  audience?: string;
+  /** The user ID that appears as the sender of the application's messages and in the audit log. The default is "app". */
+  user?: string;
+  /** A token, or a function that returns one, for a program that does not have the secret. The token's scope determines which methods work. */
+  token?: string | (() => string | Promise<string>);
+}
+
+/**
+ * The client for an application's server. It issues tokens for the application's users, and manages users and conversations over HTTP. It holds no connection,
+ * so it needs no closing. Never use it in a browser: its credentials give access to every conversation.
+ *
+ * @example
+ * ```ts
+ * import { Backend } from "@chatnode/client/backend";
+ *
+ * const backend = new Backend("http://127.0.0.1:7400", { secret: process.env.CHATNODE_AUTH_SECRET });
+ * const token = await backend.token("ann", { can: ["read", "send"] });
+ * ```
+ */
+export class Backend implements Requester {
+  /** Accounts, profiles and sessions. */
+  readonly users = new Users(this);
+
+  private readonly nodes: string[];
+  private readonly user: string;
+  private readonly signer: Signer | undefined;
+  readonly #token: BackendOptions["token"];
+  private preferred = 0; // the index of the node to try first
+
+  /** @param nodes The addresses of the nodes or of a reverse proxy. Additional addresses are used for failover. */
+  constructor(nodes: string | string[], { secret, audience, user = "app", token }: BackendOptions) {
+    this.nodes = [nodes].flat().map(baseURL);
+    if (this.nodes.length === 0) throw new ChatError("invalid", "specify the address of at least one node");
+    if (!secret === !token) throw new ChatError("invalid", "set exactly one of the options secret (the cluster's auth secret) and token");
+    this.signer = secret ? new Signer(secret, audience) : undefined;
+    this.user = user;
+    this.#token = token;
+  }
+
+  /** Returns a token with which one of the application's users can connect. It is signed locally, and the user needs no account. */
+  async token(user: string, options: TokenOptions = {}): Promise<string> {
+    if (!this.signer) throw new ChatError("invalid", "issuing a token or acting as a user requires the secret option");
+    return this.signer.sign(user, options);
+  }
+
+  /**
+   * Calls any route of the HTTP API (docs/reference/http-api.md). If the request is safe to repeat, it is retried on the other nodes for up to 30 seconds
+   * after a temporary error.
+   */
+  async request<T>(method: string, path: string, options: RequestOptions = {}): Promise<T> {
+    const { query = {}, body, key, timeout = attemptTimeout, signal } = options;
+    const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
+    const target = given.length ? `${path}?${new URLSearchParams(given)}` : path;
+    const repeatable = method === "GET" || !!key || !!options.idempotent;
+    const until = performance.now() + retryFor;
+    for (let attempt = 0; ; attempt++) {
+      const token = await this.credentials(path, options);
+      const node = this.preferred;
+      try {
+        return await withTimeout(timeout, signal, (signal) => http<T>(this.nodes[node]!, method, target, { token, body, key, signal }));
+      } catch (error) {
+        if (!(error instanceof ChatError) || !error.retry || signal?.aborted) throw error;
+        this.preferred = (node + 1) % this.nodes.length;
+        const untried = attempt + 1 < this.nodes.length;
+        const pause = untried ? error.retryAfter : pauseAfter(error, Math.min(attempt, 3));
+        if (!repeatable || (!untried && performance.now() + pause > until)) throw error;
+        await new Promise((resolve) => setTimeout(resolve, pause));
+      }
+    }
+  }
+
+  /** Returns the token for a request. A token has either the scope for the admin API or the application role, so the route decides. */
+  private async credentials(path: string, { user, asApp }: RequestOptions): Promise<string> {
+    if (user !== undefined) return this.token(user, { ttl: ownTokenLife });
+    if (!this.signer) return typeof this.#token === "function" ? this.#token() : this.#token!;
+    return this.signer.sign(this.user, { ttl: ownTokenLife }, path.startsWith("/v1/admin/") && !asApp ? "admin" : "admin:app");
+  }
+}
+
+/** Runs `work` with a signal that aborts after `ms`, or when the caller's signal does. */
+async function withTimeout<T>(ms: number, caller: AbortSignal | undefined, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const controller = new AbortController();
+  const abort = () => controller.abort();
+  const timer = setTimeout(abort, ms);
+  if (caller?.aborted) abort();
+  caller?.addEventListener("abort", abort);
+  try {
+    return await work(controller.signal);
+  } catch (cause) {
+    if (!controller.signal.aborted || caller?.aborted) throw cause;
+    throw new ChatError("timeout", "the request timed out; it may still have taken effect", 0, { cause });
+  } finally {
+    clearTimeout(timer);
+    caller?.removeEventListener("abort", abort);
+  }
+}

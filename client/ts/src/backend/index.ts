@@ -1,0 +1,15 @@
+/**
+ * The server-side client for chatnode, for Node.js. An application's server uses it to issue tokens, manage users and conversations, and verify webhooks.
+ * Start with {@link Backend}. docs/guides/server-side-client.md is a tutorial.
+ *
+ * @packageDocumentation
+ */
+export { ChatError, type Code } from "../errors.js";
+export { newID } from "../ids.js";
+export { structureOf } from "../message.js";
+export type * from "../protocol.js";
+export { Backend, type BackendOptions } from "./client.js";
+export { path, type Requester, type RequestOptions } from "./request.js";
+export type { Permission, TokenOptions } from "./token.js";
+export type { User, Users, UserSession } from "./users.js";
+export { verifyWebhook, type WebhookHeaders } from "./verify.js";

@@ -1,0 +1,106 @@
+import type { Profile } from "../people.js";
+import type { Data } from "../protocol.js";
+import { path, type Requester } from "./request.js";
+
+/** A user as administrators see them. */
+export interface User {
+  /** The user's ID. */
+  user: string;
+  /** `account` has a password, `bot` has API keys, and `token` authenticates with tokens from an application or an identity provider. */
+  kind: "account" | "bot" | "token";
+  /** The user is a full administrator. */
+  admin?: boolean;
+  /** The user's operator roles. */
+  roles?: string[];
+  /** The user cannot connect. */
+  disabled?: boolean;
+  /** The user has been deleted, and only the ID remains reserved. */
+  deleted?: boolean;
+  /** The progress of deleting the user's messages, after {@link Users.delete} with `erase`. */
+  erasure?: "running" | "done";
+  /** When the user was created, in Unix milliseconds. */
+  created_ms?: number;
+}
+
+/** A user's session on one device, or an API key of a bot. */
+export interface UserSession {
+  /** The device ID, which identifies the session. */
+  device: string;
+  /** The name of the device or of the API key. */
+  device_name?: string;
+  /** When the session began, in Unix milliseconds. */
+  opened_ms: number;
+  /** When the session was last renewed, in Unix milliseconds. */
+  renewed_ms: number;
+  /** The scopes of an API key. */
+  scopes?: string[];
+}
+
+const users = "/v1/admin/users";
+
+/** Manages accounts, profiles and sessions. Use it as `backend.users`. */
+export class Users {
+  constructor(private readonly api: Requester) {}
+
+  /** Returns one user, or undefined if the user has never connected and has no account. */
+  async get(user: string): Promise<User | undefined> {
+    const { users: found } = await this.api.request<{ users: User[] }>("GET", users, { query: { user } });
+    return found.find((one) => one.user === user);
+  }
+
+  /** Creates an account with a password. It is never an administrator. Users who get their tokens from the application need no account. */
+  create(user: string, password: string): Promise<User> {
+    return this.api.request("POST", users, { body: { user, password, admin: false } });
+  }
+
+  /** Creates a bot, or another API key for an existing bot, and returns the key. `scopes` may list `read`, `send` and `manage`; the default is all. */
+  async createBot(user: string, scopes?: string[]): Promise<string> {
+    return (await this.api.request<{ key: string }>("POST", users, { body: { user, bot: true, scopes } })).key;
+  }
+
+  /** Sets a new password and signs the user out everywhere. */
+  async resetPassword(user: string, password: string): Promise<void> {
+    await this.api.request("POST", `${users}/reset`, { body: { user, password }, idempotent: true });
+  }
+
+  /** Suspends a user who is not an administrator: the user's connections close and their tokens stop working. */
+  async disable(user: string): Promise<void> {
+    await this.api.request("POST", `${users}/disable`, { body: { user, disabled: true }, idempotent: true, asApp: true });
+  }
+
+  /** Reverses {@link disable}. */
+  async enable(user: string): Promise<void> {
+    await this.api.request("POST", `${users}/disable`, { body: { user, disabled: false }, idempotent: true, asApp: true });
+  }
+
+  /** Permanently deletes a user who is not an administrator. With `erase`, the user's messages and reactions are deleted too, in the background. */
+  async delete(user: string, { erase = false } = {}): Promise<void> {
+    await this.api.request("POST", `${users}/delete`, { body: { user, erase }, idempotent: true, asApp: true });
+  }
+
+  /** Lists a user's sessions, or the API keys of a bot. */
+  async sessions(user: string): Promise<UserSession[]> {
+    return (await this.api.request<{ sessions: UserSession[] }>("GET", `${users}/sessions`, { query: { user } })).sessions;
+  }
+
+  /** Revokes one session or API key. */
+  async revokeSession(user: string, device: string): Promise<void> {
+    await this.api.request("POST", `${users}/sessions/end`, { body: { user, device }, idempotent: true });
+  }
+
+  /** Returns a user's public profile. */
+  async profile(user: string): Promise<Profile> {
+    return this.api.request("GET", path`/v1/users/${user}`);
+  }
+
+  /** Replaces a user's display name, description and avatar URL. The custom data changes only if `data` is given. Requires the `secret` option. */
+  async setProfile(user: string, profile: Pick<Profile, "name" | "about" | "avatar" | "data">): Promise<void> {
+    const { name, about, avatar, data } = profile;
+    await this.api.request("PUT", "/v1/profile", { body: { name, about, avatar, data }, user, idempotent: true });
+  }
+
+  /** Replaces only the custom data of a user's profile. An empty object removes it. Requires the `secret` option. */
+  async setProfileData(user: string, data: Data): Promise<void> {
+    await this.api.request("PUT", "/v1/profile/data", { body: { data }, user, idempotent: true });
+  }
+}

@@ -1,0 +1,68 @@
+// The current state of a message. chat/note.go and chat/content.go have the same rules for Go.
+import { structureOf } from "./message.js";
+import type { Data, Entry, LinkPreview, Note } from "./protocol.js";
+
+/** The current content of a message, after its latest edit. */
+export interface Content {
+  /** The latest text. It is empty if the message was deleted. */
+  text: string;
+  /** The media type of `text`. The default is text/plain. */
+  content_type?: string;
+  /** The application's custom data. */
+  data?: Data;
+  /** The link preview. */
+  preview?: LinkPreview;
+  /** The time of the message or of its latest edit, in Unix milliseconds. */
+  updated: number;
+  /** The author changed the message after finishing it. The updates of a streamed message do not count. */
+  edited: boolean;
+  /** The message is being streamed, and its author has not finished it. */
+  more: boolean;
+  /** The message was deleted. */
+  deleted: boolean;
+}
+
+/** Returns the current content of a message. `note` is the message's note from a page of history, if it has one. */
+export function contentOf(message: Entry, note?: Note): Content {
+  if (message.type === "erased" || note?.erased) return { text: "", updated: message.time, edited: false, more: false, deleted: true };
+  const sent = structureOf(message);
+  const preview = note?.preview ?? sent.preview;
+  return {
+    text: note?.text ?? message.text ?? "",
+    content_type: note?.content_type ?? message.content_type,
+    data: note?.data_json ? (JSON.parse(note.data_json) as Data) : sent.data,
+    preview: preview?.url ? preview : undefined,
+    updated: note?.edited ?? message.time,
+    edited: !!note?.edit && !note.streamed,
+    more: !!(note?.edit ? note.more : sent.more),
+    deleted: false,
+  };
+}
+
+/** Returns a message's note after a later entry: an edit of the message, its deletion, a reaction to it, or a reply in its thread. */
+export function applyToNote(note: Note, entry: Entry, self: string): Note {
+  switch (entry.type) {
+    case "message":
+      return { ...note, replies: (note.replies ?? 0) + 1 };
+    case "edit": {
+      const { preview = note.preview, as_sent, data, more, streamed } = structureOf(entry);
+      if (as_sent) return { ...note, preview };
+      const { seq: edit, time: edited, text, content_type } = entry;
+      return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed };
+    }
+    case "redact":
+      return { seq: note.seq, erased: true, replies: note.replies };
+    case "react":
+      return { ...note, reactions: count(count(note.reactions ?? [], entry.title, -1), entry.text, 1), own: entry.sender === self ? entry.text : note.own };
+    default:
+      return note;
+  }
+}
+
+type Reactions = NonNullable<Note["reactions"]>;
+
+function count(reactions: Reactions, emoji: string | undefined, change: number): Reactions {
+  if (!emoji) return reactions;
+  const all = reactions.some(({ text }) => text === emoji) ? reactions : [...reactions, { text: emoji, count: 0 }];
+  return all.map((one) => (one.text === emoji ? { ...one, count: one.count + change } : one)).filter((one) => one.count > 0);
+}

@@ -1,0 +1,53 @@
+// Package jsonapi builds requests for chatnode's HTTP API and interprets its error responses. The CLI and the server-side client share it.
+package jsonapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/humanize"
+)
+
+// ResponseBytesMax limits the size of a response that is read into memory.
+const ResponseBytesMax = 64 << 20
+
+// NewRequest returns a request with body as JSON, unless body is nil. An empty token sends no credentials.
+func NewRequest(ctx context.Context, method, url, token string, body any) (*http.Request, error) {
+	var encoded bytes.Buffer
+	if body != nil {
+		enc := json.NewEncoder(&encoded)
+		enc.SetEscapeHTML(false) // escapes would count towards the size limit of custom data
+		if err := enc.Encode(body); err != nil {
+			return nil, err
+		}
+	}
+	req, err := http.NewRequestWithContext(ctx, method, url, &encoded)
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	return req, nil
+}
+
+// Problem converts the body of an application/problem+json response into an error with the same code. It reports false if the body is not
+// from a chatnode node, for example because a proxy wrote it.
+func Problem(body []byte) (*chat.Error, bool) {
+	var p struct {
+		Code         chat.Code `json:"code"`
+		Detail       string    `json:"detail"`
+		RetryAfterMS int64     `json:"retry_after_ms"`
+	}
+	if json.Unmarshal(body, &p) != nil || p.Code == "" {
+		return nil, false
+	}
+	err := humanize.New("request", p.Code, p.Detail, nil)
+	err.RetryAfter = time.Duration(p.RetryAfterMS) * time.Millisecond
+	return err, true
+}
