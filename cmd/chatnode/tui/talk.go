@@ -258,7 +258,13 @@ func (d *drawing) entry(e *chat.Entry) {
 	}
 	text := e.Body.Text
 	if n.Edit != 0 && n.Text != "" {
-		text = n.Text + " (edited)"
+		text = n.Text
+	}
+	switch content := e.Content(n); {
+	case content.More:
+		text += " (unfinished)"
+	case content.Edited && n.Text != "":
+		text += " (edited)"
 	}
 	if text != "" {
 		d.body(text, plain)

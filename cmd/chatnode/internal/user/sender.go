@@ -26,6 +26,7 @@ type sender struct {
 	create  bool
 	members []string
 	files   fileSender
+	stream  bool // send standard input as one streamed message
 
 	// State for sending the lines of standard input.
 	first int       // number of the line whose ID is m.ID; later IDs are derived from it
@@ -76,6 +77,9 @@ func (s *sender) run(cmd *cobra.Command, args []string) (err error) {
 	}
 	if len(args) == 1 {
 		return s.text(cmd, args[0])
+	}
+	if s.stream {
+		return s.streamInput(cmd.Context())
 	}
 	return s.lines(cmd.Context())
 }

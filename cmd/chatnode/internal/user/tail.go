@@ -83,7 +83,7 @@ func lookBack(cmd *cobra.Command, c *client.Client, conv chat.ConvID, count int)
 			n = newest{start: page.Head + 1, head: page.Head}
 		}
 		for i := range page.Entries {
-			if tui.IsSilent(&page.Entries[i]) {
+			if isHidden(&page.Entries[i]) {
 				count++
 			}
 		}
@@ -153,7 +153,7 @@ func (p *printer) entry(e *chat.Entry) error {
 		_, err := p.w.Write(append(line, '\n'))
 		return err
 	}
-	if tui.IsSilent(e) {
+	if isHidden(e) {
 		return nil
 	}
 	if day := tui.Day(e); p.days && day != p.day {
@@ -163,6 +163,11 @@ func (p *printer) entry(e *chat.Entry) error {
 	at := time.UnixMilli(e.TimeMS).Format("15:04:05")
 	_, err := fmt.Fprintf(p.w, "%6d %s %s\n", e.Seq, p.dim(at), p.names.Describe(e))
 	return err
+}
+
+// isHidden reports whether the text output omits an entry. Of a streamed message, it shows only the beginning and the final text.
+func isHidden(e *chat.Entry) bool {
+	return tui.IsSilent(e) || e.Type == chat.Edit && e.Structure().More
 }
 
 func (p *printer) dim(s string) string {
