@@ -1,5 +1,6 @@
 // Background work for the open conversation. None of it is visible, so it is not part of the first page load.
 import { html, useEffect, useState } from "../ui/view.js";
+import { structureOf } from "../../sdk/index.js";
 import { count } from "../lib/format.js";
 import { isMessage } from "../messages/entries.js";
 import { inOneLine } from "../messages/markdown.js";
@@ -10,12 +11,22 @@ const doubtedMax = 20; // senders
 const doubtEvery = 30_000; // ms
 const smallMax = 100; // members; in a larger conversation each message would bring too many requests
 
+// Returns the message that is complete with this entry, if any. A streamed message is announced once, with its final text.
+// `growing` holds the sequence numbers of the unfinished messages.
+function completedBy(entry, room, growing) {
+  if (structureOf(entry).more) return void growing.add(isMessage(entry) ? entry.seq : entry.target);
+  if (isMessage(entry)) return entry;
+  const message = entry.type === "edit" && growing.delete(entry.target) && room.log.find(entry.target);
+  return message && { ...message, note: { ...message.note, text: entry.text } };
+}
+
 // Announces new messages to screen readers, with a pause between announcements.
 function LiveAnnouncer({ model, room }) {
   const [said, say] = useState(null);
   useEffect(() => {
     let timer = 0;
     let waiting = [];
+    const growing = new Set();
     let turn = 0;
     let announced = 0; // the message whose text is in the page
     const tell = () => {
@@ -29,7 +40,8 @@ function LiveAnnouncer({ model, room }) {
       timer = setTimeout(tell, sayEvery);
     };
     const take = (entries) => {
-      waiting.push(...entries.filter((entry) => isMessage(entry) && entry.sender !== model.me && !entry.only));
+      const complete = entries.map((entry) => completedBy(entry, room, growing)).filter(Boolean);
+      waiting.push(...complete.filter((message) => message.sender !== model.me && !message.only));
       const deleted = entries.filter(({ type }) => type === "redact").map(({ target }) => target);
       waiting = waiting.filter(({ seq }) => !deleted.includes(seq));
       if (deleted.includes(announced)) say(null);

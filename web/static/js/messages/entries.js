@@ -11,6 +11,9 @@ export const isLiving = (entry) => isMessage(entry) && !isErased(entry);
 /** Whether an unsent message shows outside its thread. One that has failed does, since nobody may open the thread again. */
 export const showsOutside = ({ only, state }) => !only || state === "failed";
 export const textOf = ({ text = "", note }) => note?.text ?? text;
+export const typeOf = ({ content_type, note }) => note?.content_type ?? content_type;
+/** Whether a message is being streamed, or was interrupted before its end. */
+export const isUnfinished = (message) => (message.note?.edited ? message.note : structureOf(message)).more;
 /** The preview of a link that a message has now. It has no url once it was taken away. */
 export const previewOf = (message) => message.note?.preview ?? structureOf(message).preview;
 
@@ -37,8 +40,8 @@ export function noted(message, by, me) {
   const { note = {} } = message;
   const next = {
     edit() {
-      const { preview = note.preview, as_sent } = structureOf(by);
-      return { ...note, preview, ...(!as_sent && { text: by.text, edited: by.time }) };
+      const { preview = note.preview, as_sent, more, streamed } = structureOf(by);
+      return { ...note, preview, ...(!as_sent && { text: by.text, edited: by.time, content_type: by.content_type, more, streamed }) };
     },
     redact: () => ({ erased: true, replies: note.replies, repliers: note.repliers }),
     message: () => ({

@@ -12,7 +12,7 @@ import { addressOf, openHere } from "../shell/links.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
-import { textOf } from "./entries.js";
+import { textOf, typeOf } from "./entries.js";
 import { hasMarkdown, inOneLine } from "./markdown.js";
 
 /** @typedef {import("../state/model.js").Model} Model */
@@ -73,7 +73,7 @@ function destinations(model, query) {
 function sendCopy(model, room, item, to) {
   const files = model.files ? filesOf(item).filter(({ file }) => file) : [];
   const text = [textOf(item), ...filesOf(item).map(({ url }) => url)].filter(Boolean).join("\n");
-  const message = { text, content_type: item.content_type };
+  const message = { text, content_type: typeOf(item) };
   return files.length ? model.files.sendCopies(room.id, files, to.id, message) : to.send(message);
 }
 

@@ -4,7 +4,7 @@
 import { html } from "../ui/view.js";
 import { filesOf, describeFiles } from "../attachments/describe.js";
 import { openHere } from "../shell/links.js";
-import { isErased, textOf } from "./entries.js";
+import { isErased, textOf, typeOf } from "./entries.js";
 
 /** @typedef {(text: string) => {from: number, to: number, user: string, name: string, me: boolean}[]} Mentions finds those to highlight */
 
@@ -109,7 +109,7 @@ export function inOneLine(message) {
   if (isErased(message)) return "Message deleted";
   if (message.unreadable) return "Private message";
   const text = (textOf(message).trim() || describeFiles(filesOf(message))).slice(0, 4000);
-  const line = (message.content_type === "text/markdown" ? blankSigns(text) : text).replaceAll("\0", "").replace(/\s+/g, " ");
+  const line = (typeOf(message) === "text/markdown" ? blankSigns(text) : text).replaceAll("\0", "").replace(/\s+/g, " ");
   // The cut must not fall inside an emoji or a flag, or before an accent.
   return line.replace(/\p{Bidi_C}/gu, "").match(/^.{0,200}[^\p{L} ]{0,40}/u)[0];
 }

@@ -9,7 +9,7 @@ import { Avatar, DeliveryStatus } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
 import { hash } from "../ui/identicon.js";
 import { lazy } from "../ui/lazy.js";
-import { foldReactions, isErased, previewOf, sameReaction, textOf } from "./entries.js";
+import { foldReactions, isErased, isUnfinished, previewOf, sameReaction, textOf, typeOf } from "./entries.js";
 import { endsWithBlock, inOneLine, markdown, onlyEmoji, plain } from "./markdown.js";
 
 const LinkCard = lazy(() => import("./link-preview.js"), "LinkCard", "idle");
@@ -18,6 +18,7 @@ const MessageToolbar = lazy(() => import("./message-menu.js"), "MessageToolbar",
 const Origin = lazy(() => import("./forward.js"), "Origin", "idle");
 const ReactionTooltip = lazy(() => import("./reactions.js"), "ReactionTooltip", "idle");
 const SendFailure = lazy(() => import("./send-failure.js"), "SendFailure", "idle");
+const StreamStatus = lazy(() => import("./stream-status.js"), "StreamStatus", "idle");
 
 const joinWithin = 300_000; // ms
 const longPress = 450; // ms
@@ -66,7 +67,9 @@ export function Message({ item, first, last, again, state, room }) {
   const text = textOf(item);
   const erased = isErased(item);
   const files = erased || !room.model.files ? [] : filesOf(item);
-  const { edited, reactions, own, replies } = item.note ?? {};
+  const { edited: updated = 0, streamed, reactions, own, replies } = item.note ?? {};
+  const edited = updated > 0 && !streamed;
+  const unfinished = !erased && isUnfinished(item);
   const mine = item.sender === room.me;
   const faced = room.faces && !mine;
   const active = near || menu;
@@ -86,7 +89,7 @@ export function Message({ item, first, last, again, state, room }) {
     textless: !text && files.length > 0,
     frameless: !text && files.length > 0 && files.every(isVisual), // the time lies on the picture
     edited,
-    block: preview?.url || (item.content_type === "text/markdown" && endsWithBlock(text)), // the time then stands below it
+    block: unfinished || preview?.url || (typeOf(item) === "text/markdown" && endsWithBlock(text)), // the time then stands below it
     tall: !erased && isLong(text),
     wide: !erased && isWide(text),
     failed: state === "failed",
@@ -123,6 +126,7 @@ export function Message({ item, first, last, again, state, room }) {
         ${erased ? html`<p>Message deleted</p>` : html`<${Content} item=${item} room=${room} long=${classes.tall} />`}
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
         <span class="meta">${classes.pinned && html`<${Icon} name="pin" label="Pinned" />`}${edited && "edited "}
+          ${unfinished && html`<${StreamStatus} updated=${updated || item.time} client=${room.model.client} />`}
           <time dir="ltr" datetime=${new Date(item.time).toISOString()} title=${active && exactTime(item.time)}>${clock(item.time)}</time>
           ${mine && html`<${DeliveryStatus} state=${state} />`}</span>
         ${active && item.seq &&
@@ -161,12 +165,12 @@ function useNear() {
 }
 
 function Content({ item, room, long }) {
-  const [open, setOpen] = useState(false);
+  const [open, setOpen] = useState(isUnfinished(item)); // a message that grows must not collapse while it is being read
   const files = filesOf(item);
-  const draw = item.content_type === "text/markdown" ? markdown : plain;
+  const draw = typeOf(item) === "text/markdown" ? markdown : plain;
   return html`${files.length > 0 && html`<${AttachmentList} item=${item} files=${files} room=${room} />`}
     <div class=${long && !open ? "text long" : "text"}>${draw(textOf(item), (text) => room.mentions(item, text))}</div>
-    ${long && html`<button class="more" onClick=${() => setOpen(!open)} aria-expanded=${open}>${open ? "Show less" : "Show all"}</button>`}`;
+    ${long && html`<button class="more" onClick=${() => setOpen(!open)} aria-expanded=${!!open}>${open ? "Show less" : "Show all"}</button>`}`;
 }
 
 // near is the message while the pointer or the focus is on it.

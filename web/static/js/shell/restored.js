@@ -6,7 +6,7 @@ import { filesOf } from "../attachments/describe.js";
 import { detachDrafts } from "../drafts/detach.js";
 import { Encryption } from "../encryption/loader.js";
 import { plural, since } from "../lib/format.js";
-import { isLiving, textOf } from "../messages/entries.js";
+import { isLiving, textOf, typeOf } from "../messages/entries.js";
 import { Icon } from "../ui/icons.js";
 
 const shownMax = 200; // messages of one conversation; the saved file has all
@@ -32,7 +32,8 @@ const canSendAgain = (model, entry) => entry.sender === model.me && !!textOf(ent
 
 // The id makes it one message, also when another tab does the same.
 function sendAgain(client, { room, common }, entry) {
-  const { id, content_type, target = 0 } = entry;
+  const { id, target = 0 } = entry;
+  const content_type = typeOf(entry);
   return client.send({ ...room.address, id, text: textOf(entry), content_type, mentions: structureOf(entry).mentions, target: target <= common ? target : 0 });
 }
 

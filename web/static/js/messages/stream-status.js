@@ -1,0 +1,18 @@
+// The label of a streamed message that its author has not finished.
+import { html, useEffect, useState } from "../ui/view.js";
+
+const interruptedAfter = 60_000; // ms without an update; the same as streamTimeout in the SDK
+
+/** @param {{updated: number, client: {now(): number}}} props `updated` is the time of the message's latest update */
+export function StreamStatus({ updated, client }) {
+  const [checks, setChecks] = useState(0);
+  const left = updated + interruptedAfter - client.now();
+  useEffect(() => {
+    if (left <= 0) return;
+    const timer = setTimeout(() => setChecks(checks + 1), left);
+    return () => clearTimeout(timer);
+  }, [updated, checks]);
+  return left > 0
+    ? html`<span class="stream-status writing">Writing…</span>`
+    : html`<span class="stream-status" title="The sender stopped before finishing this message.">Interrupted</span>`;
+}
