@@ -26,6 +26,12 @@ var byName = sync.OnceValue(func() map[string]string {
 	return signs
 })
 
+// Lookup returns the emoji for a shortcode without its colons, such as "tada".
+func Lookup(name string) (string, bool) {
+	sign, ok := byName()[name]
+	return sign, ok
+}
+
 // All returns all emoji in table order. The caller must not modify the slice.
 func All() []string { return all() }
 

@@ -13,7 +13,7 @@ const { raw } = String; // \x60 below is the backtick
 // An address ends before quotes, emoji, a bracket that it did not open, and the punctuation of the sentence.
 const inLink = raw`[^\s<>"\x60()[\]{}«»‹›‘“”„…—\u3000-\u3004\u3008-\u303f\uff00-\uffef\p{Bidi_C}\p{ExtPict}]`;
 const link = raw`(?:https?://|(?<![\w.@/-])www\.(?=[^\s.]+\.\p{L}))(?:${inLink}|[([{]${inLink}*[)\]}])+(?<![.,;:!?'’*،؟।])`;
-const labeled = raw`\[([^[\]\n]{1,500})\]\(((?:https?://|mailto:)(?:${inLink}|[([{]${inLink}*[)\]}])+)\)`;
+const labeled = raw`\[((?:[^[\]\n]|\[[^[\]\n]{0,500}\]){1,500})\]\(((?:https?://|mailto:)(?:${inLink}|[([{]${inLink}*[)\]}])+)\)`;
 const email = /(?<![\p{sc=Latn}\d_.+@/-])\w[\w.+'-]{0,63}@(?:[a-z\d-]+\.)+[a-z]{2,}(?![\w-]|[:.]\w)/giu;
 
 // Asterisks count only around whole words, so that 2*x*y, src/*/gen/*.js and count(*) stay as they are.
