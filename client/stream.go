@@ -186,7 +186,8 @@ func (s *Stream) await(ctx context.Context, written wake.Signal, timer <-chan ti
 
 func (s *Stream) update(ctx context.Context, text string, more bool) (err error) {
 	m := s.message
-	if m.Text, m.More = text, more; more {
+	m.Text, m.More = text, more
+	if more {
 		m.Preview = "" // the link may be incomplete until the end
 	}
 	if s.ack.Seq == 0 {

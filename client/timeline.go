@@ -130,7 +130,8 @@ func (t *Timeline) LoadOlder(ctx context.Context) error {
 	page, err := t.read(ctx, Query{Page: wire.Before, At: low})
 	t.update(func() {
 		arrived := t.arrived
-		if t.loading, t.arrived = false, nil; err != nil || reloads != t.reloads {
+		t.loading, t.arrived = false, nil
+		if err != nil || reloads != t.reloads {
 			return
 		}
 		t.messages, t.low, t.hasOlder = append(page.messages, t.messages...), page.low, page.hasOlder
@@ -219,7 +220,8 @@ func (t *Timeline) annotate(e *chat.Entry) {
 		return
 	}
 	m.Note.Apply(e, t.self)
-	if m.Content = m.Entry.Content(&m.Note); m.Deleted {
+	m.Content = m.Entry.Content(&m.Note)
+	if m.Deleted {
 		m.Entry = m.Entry.WithoutBody()
 	}
 }

@@ -1,5 +1,5 @@
-// Streambot is an example bot that answers every message in one conversation with a streamed reply. It can be killed at any moment: after
-// a restart, it finishes the interrupted reply, answers the messages that it missed, and answers no message twice.
+// Command streambot is an example bot that answers every message in one conversation with a streamed reply. It can be killed at any moment:
+// after a restart, it finishes the interrupted reply, answers the messages that it missed, and answers no message twice.
 //
 // See README.md for how to run it.
 package main

@@ -30,7 +30,8 @@ func (c *Conversation) structure(cmd conv.Append) string {
 	s.Mentions, s.Attachments = cmd.Mentions, cmd.Attachments
 	s.Forward, s.Preview = cmd.Forward, cmd.Preview
 	s.Everyone = cmd.Everyone
-	if s.More, s.Rewritten = cmd.More, cmd.Rewritten; badData(cmd.Data) == chat.OK {
+	s.More, s.Rewritten = cmd.More, cmd.Rewritten
+	if badData(cmd.Data) == chat.OK {
 		s.Data = cmd.Data
 	}
 	if cmd.ThreadOnly {

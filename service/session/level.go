@@ -80,7 +80,8 @@ func level4MessageField(req wire.Request) string {
 	case *wire.SendRequest:
 		data, more = req.Data, req.More
 	case *wire.EditRequest:
-		if data, more = req.Data, req.More; req.ContentType != "" {
+		data, more = req.Data, req.More
+		if req.ContentType != "" {
 			return "changing the content type of a message"
 		}
 	}

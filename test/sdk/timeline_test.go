@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -56,6 +57,7 @@ func act(t *testing.T, r *rand.Rand, u *user, sent *[]chat.Seq) {
 		t.Error(err)
 	}
 	time.Sleep(50 * time.Millisecond) // lets the entry arrive before its message can be deleted
+	synctest.Wait()
 }
 
 // A timeline that applies live entries, and loads older pages while those messages change, must equal one that is loaded at the end.

@@ -1,0 +1,89 @@
+// Custom data, streamed messages and the timeline, against real nodes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { resumeStream, stream, timelineOf } from "../dist/index.js";
+import { client, fresh } from "./nodes.js";
+
+async function room(t) {
+  const [ann, bob, conv] = [client(t, "ann"), client(t, "bob"), fresh("timeline")];
+  await ann.create({ conv, kind: "group", members: [{ user: "bob", role: "writer" }] });
+  const timeline = timelineOf(bob, conv);
+  /** Subscribes to the timeline until the end of the test, and resolves with the first snapshot that satisfies `ready`. */
+  const until = (ready) =>
+    new Promise((resolve) => {
+      const check = () => ready(timeline.getSnapshot()) && resolve(timeline.getSnapshot());
+      t.after(timeline.subscribe(check));
+      check();
+    });
+  return { ann, bob, conv, timeline, until };
+}
+
+test("a timeline applies changes, loads older messages and is shared", async (t) => {
+  const { ann, bob, conv, timeline, until } = await room(t);
+  const acks = await Promise.all(Array.from({ length: 60 }, (_, i) => ann.send({ conv, text: `m${i}`, data: { i } })));
+  const [first, last] = [acks[0].seq, acks.at(-1).seq];
+  await ann.react(conv, first, "👍");
+  const loaded = await until(({ status }) => status === "live");
+  assert.equal(timelineOf(bob, conv), timeline);
+  assert.equal(timeline.getSnapshot(), loaded);
+  assert.deepEqual([loaded.messages.length, loaded.hasOlder], [50, true]);
+
+  await Promise.all([bob.react(conv, first, "👍"), timeline.loadOlder(), timeline.loadOlder()]);
+  await ann.editMessage(conv, last, { text: "*new*", content_type: "text/markdown", data: { paid: true } });
+  await ann.edit(conv, last, "*newer*");
+  const reply = await ann.send({ conv, text: "in the thread", target: first, only: "thread" });
+  await until(({ messages }) => messages[0]?.replies === 1);
+  await ann.erase(conv, reply.seq);
+  await ann.erase(conv, first + 1);
+  const { messages, hasOlder } = await until(({ messages }) => messages[1]?.deleted);
+  assert.deepEqual([messages.length, hasOlder], [60, false]);
+  assert.deepEqual([messages[0].reactions, messages[0].own, messages[0].replies], [[{ text: "👍", count: 2 }], "👍", 0]);
+  assert.deepEqual([messages[1].text, messages[1].data, messages[1].entry], ["", undefined, undefined]);
+  const { text, content_type, data, edited } = messages.at(-1);
+  assert.deepEqual({ text, content_type, data, edited }, { text: "*newer*", content_type: "text/markdown", data: { paid: true }, edited: true });
+  assert.equal(messages[20], loaded.messages[10], "an unchanged message keeps its identity");
+
+  timeline.reload();
+  assert.deepEqual((await until(({ status }) => status === "live")).messages.at(-1), messages.at(-1));
+  await ann.members(conv, [{ user: "bob", role: "none" }]);
+  assert.equal((await until(({ status }) => status === "failed")).error.code, "not_found");
+});
+
+test("a timeline survives an immediate resubscription, and releases its subscription at the end", async (t) => {
+  const { bob, conv, timeline } = await room(t);
+  let unsubscribe;
+  await new Promise((resolve) => (unsubscribe = timeline.subscribe(resolve)));
+  unsubscribe();
+  unsubscribe = timeline.subscribe(() => {});
+  await Promise.resolve();
+  assert.equal(timeline.getSnapshot().status, "live");
+  unsubscribe();
+  await Promise.resolve();
+  bob.subscribe(conv).close();
+});
+
+test("a stream grows, is left unfinished by a failing source, and can be resumed", async (t) => {
+  const { ann, conv, until } = await room(t);
+  async function* tokens() {
+    yield "Tea \ud83c";
+    await until(({ messages }) => messages[0]?.text === "Tea " && messages[0].more);
+    yield "\udf75 is";
+    throw new Error("the model has failed");
+  }
+  await assert.rejects(stream(ann, { conv }, tokens()), /the model has failed/);
+  const [{ seq, text, more }] = (await until(({ messages }) => messages[0].text === "Tea 🍵 is")).messages;
+  assert.equal(more, true);
+  await resumeStream(ann, { conv, seq, text }, [" ready", "."]);
+  const [finished] = (await until(({ messages }) => !messages[0].more)).messages;
+  assert.deepEqual([finished.text, finished.edited, finished.interrupted], ["Tea 🍵 is ready.", false, false]);
+  await assert.rejects(stream(ann, { conv }, []), { code: "invalid" });
+  await assert.rejects(stream(ann, { conv }, ["late"], { signal: AbortSignal.abort() }), { code: "canceled" });
+});
+
+test("oversized data and a missing feature are errors", async (t) => {
+  const { ann, conv } = await room(t);
+  await assert.rejects(ann.send({ conv, text: "hi", data: { a: "x".repeat(4096) } }), { code: "too_large", message: /limit is 4096 bytes/ });
+  ann.welcome.features = ["messages"]; // as an older server announces them
+  await assert.rejects(ann.send({ conv, text: "hi", data: {} }), /feature level 4/);
+  await assert.rejects(stream(ann, { conv }, ["hi"]).then(({ seq }) => ann.editMessage(conv, seq, { text: "ho", more: true })), /feature level 4/);
+});

@@ -1,0 +1,78 @@
+//go:build e2e
+
+package web
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+)
+
+// recordAnnouncements collects everything that a screen reader would announce.
+const recordAnnouncements = `window.announced = [];
+new MutationObserver((changes) => {
+  for (const { target, addedNodes } of changes) if (target.matches?.("p.sr[aria-live]")) announced.push(...[...addedNodes].map((n) => n.textContent));
+}).observe(document.body, { childList: true, subtree: true }); 0`
+
+// skipAMinute makes the next timer of almost a minute fire immediately, and advances the page's clocks by that time.
+const skipAMinute = `{
+  const { setTimeout: later } = window, [wall, monotonic] = [Date.now, performance.now.bind(performance)];
+  window.setTimeout = (run, ms, ...rest) => {
+    if (!(ms > 30000 && ms < 65000) || ms === 60000) return later(run, ms, ...rest);
+    Object.assign(window, { setTimeout: later });
+    Date.now = () => wall() + ms;
+    performance.now = () => monotonic() + ms;
+    return later(run, 0, ...rest);
+  };
+}; 0`
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestStreamedMessage(t *testing.T) {
+	t.Parallel()
+	c, n, ann := withAnn(t)
+	bot, conv := program(t, c, "bot"), chat.DirectID("ann", "bot")
+	defer func() { _ = bot.Close() }()
+	_, err := bot.Send(t.Context(), client.Message{To: "ann", Text: "Ask me anything."})
+	noError(t, err)
+	ann.visit(n.URL() + "/c/" + string(conv))
+	call[string](ann, "says", ".msg", "Ask me anything.")
+	call[string](ann, "says", "p.sr[aria-live]", "")
+	run[any](ann, recordAnnouncements)
+	update := func(seq chat.Seq, text string, more bool) {
+		_, err := bot.EditMessage(t.Context(), conv, seq, client.Revision{Text: text, More: more, ContentType: "text/markdown"})
+		noError(t, err)
+	}
+
+	ack, err := bot.Send(t.Context(), client.Message{Conv: conv, Text: "Green tea", More: true})
+	noError(t, err)
+	call[string](ann, "says", ".stream-status", "Writing…")
+	text := "Green tea needs **cooler** water.\n" + strings.Repeat("Let it steep for two minutes.\n", 40)
+	update(ack.Seq, text+"Then", true)
+	call[string](ann, "says", ".msg .text:not(.long) :is(b, strong)", "cooler")
+	accessible(ann)
+	ann.shot("streaming")
+	update(ack.Seq, text+"Then enjoy it.", false)
+	call[bool](ann, "gone", ".stream-status")
+	call[string](ann, "says", "p.sr[aria-live]", "Green tea needs")
+	if got := run[[]string](ann, "announced"); len(got) != 1 {
+		t.Errorf("a screen reader announces %q, want only the finished message", got)
+	}
+	ann.visit(n.URL() + "/c/" + string(conv))
+	if meta := call[string](ann, "says", ".msg:has(b, strong) .meta", ""); strings.Contains(meta, "edited") || strings.Contains(meta, "Writing") {
+		t.Errorf("after a reload, the finished message is labeled %q", meta)
+	}
+
+	run[any](ann, skipAMinute)
+	_, err = bot.Send(t.Context(), client.Message{Conv: conv, Text: "Black tea", More: true})
+	noError(t, err)
+	call[string](ann, "says", ".stream-status", "Interrupted")
+	ann.shot("interrupted")
+}
