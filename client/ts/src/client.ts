@@ -1,5 +1,4 @@
 import { Calls } from "./calls.js";
-import { resolveDates } from "./dates.js";
 import { ChatError } from "./errors.js";
 import { Feed, type FeedOptions } from "./feed.js";
 import { History } from "./history.js";
@@ -262,8 +261,9 @@ export class Client<S extends Sealer = Sealer> {
    * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
    * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
    */
-  search(text: string, { zone, ...options }: { conv?: string; limit?: number; before?: string; zone?: string; prefix?: boolean } = {}): Promise<Found> {
-    return this.find({ ...resolveDates(text, zone), ...options });
+  async search(text: string, { zone, ...options }: { conv?: string; limit?: number; before?: string; zone?: string; prefix?: boolean } = {}): Promise<Found> {
+    const dated = zone || /(before|after):/i.test(text);
+    return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone)), ...options });
   }
 
   /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */

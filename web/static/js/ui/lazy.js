@@ -10,7 +10,7 @@ import { FormDialog } from "./dialog.js";
 const idleDelay = 2000; // ms
 
 /** @type {Record<Preload, (() => Promise<unknown>)[]>} */
-const loaders = { idle: [], cluster: [() => import("../../sdk/hashing.js")], never: [] }; // the SDK imports hashing.js on demand
+const loaders = { idle: [], cluster: [() => import("../../sdk/hashing.js"), () => import("../../sdk/dates.js")], never: [] }; // the SDK imports both on demand
 
 /** @type {Promise<unknown> | null} */
 let styles = null;
