@@ -157,6 +157,7 @@ func (s *Server) routes() {
 	s.fileRoutes()
 	s.pictureRoutes()
 	s.draftRoutes()
+	s.channelRoutes()
 	for _, r := range s.deps.Routes {
 		s.echo.Match(r.Methods, r.Path, direct(r.Handler))
 	}

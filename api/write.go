@@ -26,6 +26,9 @@ func (s *Server) write(t wire.Type) handler {
 		if err != nil {
 			return err
 		}
+		if accept, ok := req.(*wire.AcceptRequest); ok && c.Path() == joinPath {
+			accept.Listed = true
+		}
 		h := req.Head()
 		if !h.ID.IsZero() && h.ID != id {
 			return invalid("the id field in the request body differs from the header " + headerIdempotency + "; remove id from the body")
@@ -52,7 +55,7 @@ func (s *Server) frame(c *call, t wire.Type) (wire.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(b) == 0 && (t == wire.Pin || c.Request().Method == http.MethodDelete) { // which have nothing to say
+	if len(b) == 0 && (t == wire.Pin || c.Path() == joinPath || c.Request().Method == http.MethodDelete) { // which have nothing to say
 		b = []byte("{}")
 	}
 	return wire.ReadBody(t, unsafe.String(unsafe.SliceData(b), len(b))) // nobody writes to b again

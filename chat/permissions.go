@@ -1,5 +1,7 @@
 package chat
 
+import "cmp"
+
 // Permission selects the members of a conversation who may perform an action. The zero value means that the permission
 // is not set, so the action's default rule applies.
 type Permission string
@@ -19,7 +21,9 @@ func (p Permission) Valid() bool { return p == "" || p == PermitAdmins || p == P
 //
 // They are separate from [Settings], whose fields are fixed by released formats.
 type Permissions struct {
-	Post Permission `json:"post,omitempty"` // who may send and edit messages; members by default
+	Post     Permission `json:"post,omitempty"`     // who may send and edit messages; members by default
+	Invite   Permission `json:"invite,omitempty"`   // who may add members and create invite links; admins by default
+	Everyone Permission `json:"everyone,omitempty"` // who may use @all and @here; see [MayAddressEveryone] for the default
 }
 
 // IsZero reports whether no permission is set.
@@ -31,21 +35,36 @@ func (p Permissions) Check(kind Kind) (code Code, rule string) {
 	switch {
 	case !p.Post.Valid():
 		return Invalid, "post must be admins or members"
+	case !p.Invite.Valid():
+		return Invalid, "invite must be admins or members"
+	case !p.Everyone.Valid():
+		return Invalid, "everyone must be admins or members"
 	case kind == Direct && !p.IsZero():
-		return Invalid, "a direct conversation has no admins, so it does not accept the post setting"
+		return Invalid, "a direct conversation has no admins, so it does not accept the settings post, invite and everyone"
 	}
 	return OK, ""
 }
 
 // Updated returns p with the permissions that are set in changes.
 func (p Permissions) Updated(changes Permissions) Permissions {
-	if changes.Post != "" {
-		p.Post = changes.Post
-	}
-	return p
+	return Permissions{Post: cmp.Or(changes.Post, p.Post), Invite: cmp.Or(changes.Invite, p.Invite), Everyone: cmp.Or(changes.Everyone, p.Everyone)}
 }
 
 // MayPost reports whether a member with the given role may send and edit messages.
 func (p Permissions) MayPost(role Role) bool {
 	return role >= Admin || role == Writer && p.Post != PermitAdmins
+}
+
+// MayInvite reports whether a member with the given role may add readers and writers, and create invite links.
+func (p Permissions) MayInvite(role Role) bool {
+	return role >= Admin || role == Writer && p.Invite == PermitMembers
+}
+
+// MayAddressEveryone reports whether a member with the given role may use @all or @here in a conversation of the given kind
+// and number of members.
+func (p Permissions) MayAddressEveryone(kind Kind, role Role, members int) bool {
+	if p.Everyone == "" {
+		return MayAddressEveryone(kind, role, members)
+	}
+	return role >= Admin || role == Writer && p.Everyone == PermitMembers
 }

@@ -169,7 +169,12 @@ type Info struct {
 	Root        Hash          // Merkle root of the first Head entries
 	Role        Role          // the caller's role
 
+	// These fields require feature level 4.
 	Permissions Permissions // what the members may do
+	Listed      bool        // the channel is in the channel directory, so any user can join it
+	NonMember   bool        // the caller reads a public channel without being a member
+	HistoryFrom Seq         // the first entry that new members can read; 0 if Policy alone determines it
+	Data        Data        // the application's custom data
 
 	// RestrictedUntilMS is the time at which the caller's restriction expires, in Unix milliseconds. It is 0 if the caller is not
 	// restricted. See [Restriction].

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"slices"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
@@ -28,6 +27,25 @@ type Changes struct {
 
 	// Post selects who can send and edit messages. It requires the server feature "permissions".
 	Post *chat.Permission `json:"post,omitempty"`
+
+	// The remaining fields require the server feature "channels".
+
+	Invite   *chat.Permission `json:"invite,omitempty"`   // who can add members and create invitations
+	Everyone *chat.Permission `json:"everyone,omitempty"` // who can use @all and @here
+
+	// Listed puts a public channel into the channel directory, so that any user can join it. Making the channel private also
+	// removes it from the directory.
+	Listed *bool `json:"listed,omitempty"`
+
+	// Policy changes the history visibility. With [chat.AllHistory], new members can read the entries from this change on. With
+	// [chat.FromJoin], later members can read only the entries after they join.
+	Policy *chat.HistoryPolicy `json:"-"`
+
+	// ShareHistory, together with the policy [chat.AllHistory], also shares the entries before this change with current and new
+	// members. Only an owner can set it, and it cannot be undone for them.
+	ShareHistory bool `json:"share_history,omitempty"`
+
+	Data chat.Data `json:"data,omitempty"` // replaces the custom data; [chat.EmptyData] removes it
 }
 
 // Alter updates the settings of a conversation. The caller must be an admin of the conversation.
@@ -40,10 +58,9 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 		set(&to.Open, ch.Open, chat.AlterOpen) |
 		set(&to.RetentionMS, ch.RetentionMS, chat.AlterRetention) |
 		set(&to.SlowMS, ch.SlowMS, chat.AlterSlow)
-	if ch.Post != nil {
-		req.Permissions.Post = *ch.Post
-	}
-	if err := c.checkPermissions("alter", req.Permissions); err != nil {
+	req.Permissions = chat.Permissions{Post: valueOf(ch.Post), Invite: valueOf(ch.Invite), Everyone: valueOf(ch.Everyone)}
+	req.Listed, req.Policy, req.ShareHistory, req.Data = ch.Listed, valueOf(ch.Policy), ch.ShareHistory, ch.Data
+	if err := c.checkSettings("alter", req.Permissions, req.Data, req.Listed != nil || req.Policy != 0 || req.ShareHistory); err != nil {
 		return chat.Ack{}, err
 	}
 	if ch.Title == nil || !c.opens(conv) {
@@ -60,13 +77,27 @@ func (c *Client) Alter(ctx context.Context, conv chat.ConvID, ch Changes) (chat.
 	return ack, err
 }
 
-// checkPermissions returns an error if a permission is set and the server does not support permissions. A server of an earlier
-// release would ignore the unknown field and report success.
-func (c *Client) checkPermissions(op string, p chat.Permissions) error {
-	if p.IsZero() || slices.Contains(c.Welcome().Features, "permissions") {
-		return nil
+// checkSettings returns an error if the server does not support a setting of feature level 4, or if the data is invalid. The argument
+// `others` is whether the request has such a setting other than permissions and data.
+func (c *Client) checkSettings(op string, p chat.Permissions, data chat.Data, others bool) error {
+	if code, msg := data.Check(); code != chat.OK {
+		return fault(op, code, msg, nil)
 	}
-	return fault(op, chat.Invalid, "this server does not support the post setting: it requires feature level 4 (see chatnode upgrade)", nil)
+	switch {
+	case others || data != "" || p.Invite != "" || p.Everyone != "":
+		return c.requireLevel4(op, "channels", "the settings invite, everyone, listed and data, or changing the history policy")
+	case p.Post != "":
+		return c.requireLevel4(op, "permissions", "the post setting")
+	}
+	return nil
+}
+
+// valueOf returns *p, or the zero value if p is nil.
+func valueOf[T any](p *T) (value T) {
+	if p != nil {
+		value = *p
+	}
+	return value
 }
 
 // set copies *from to *to and returns flag. If from is nil, it does nothing and returns 0.
@@ -80,7 +111,16 @@ func set[T any](to, from *T, flag chat.AlterFields) chat.AlterFields {
 
 // ChangesOf returns the settings that an entry changed. ok is false if the entry is not a conversation update.
 func ChangesOf(e *chat.Entry) (ch Changes, ok bool) {
-	ok = e.Type == chat.Edit && e.Target == 1 && json.Unmarshal([]byte(e.Body.Text), &ch) == nil
+	change := struct {
+		*Changes
+		Policy string `json:"policy"`
+	}{Changes: &ch}
+	ok = e.Type == chat.Edit && e.Target == 1 && json.Unmarshal([]byte(e.Body.Text), &change) == nil
+	for _, policy := range [...]chat.HistoryPolicy{chat.FromJoin, chat.AllHistory} {
+		if change.Policy == policy.String() {
+			ch.Policy = &policy
+		}
+	}
 	return ch, ok
 }
 
@@ -119,7 +159,7 @@ type Invitation struct {
 }
 
 // Invite creates an invitation and returns it with its defaults filled in. The caller must be an admin of the
-// conversation.
+// conversation, unless its permissions let members invite.
 func (c *Client) Invite(ctx context.Context, i Invitation) (Invitation, error) {
 	if i.Code == "" {
 		i.Code = rand.Text()

@@ -70,7 +70,7 @@ func MentionedUsers(text string, people ...Person) []chat.UserID {
 // MentionedEveryone returns the value of [Message.Everyone] for text. It recognizes @all and @here, prefers
 // @all, and ignores quoted lines. These words keep their meaning even if a user has the ID "all" or "here".
 //
-// Set Message.Everyone only if [chat.MayAddressEveryone] allows it; otherwise the server rejects the message.
+// Set Message.Everyone only if [chat.Permissions.MayAddressEveryone] allows it; otherwise the server rejects the message.
 func MentionedEveryone(text string, people ...Person) (everyone chat.Everyone) {
 	for _, m := range FindMentions(text, people...) {
 		if strings.HasPrefix(text[strings.LastIndexByte(text[:m.From], '\n')+1:], ">") {

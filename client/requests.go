@@ -22,12 +22,17 @@ type Conversation struct {
 	MembersMax int // member limit; 0 uses the default for the kind
 
 	Permissions chat.Permissions // what the members may do; requires the server feature "permissions"
+
+	// These fields require the server feature "channels".
+	Listed bool      // create a public channel that is in the channel directory
+	Data   chat.Data // the application's custom data
 }
 
 func (n *Conversation) request() *wire.CreateRequest {
 	return &wire.CreateRequest{
 		Header: wire.Header{Conv: n.Conv, ID: n.ID}, Kind: n.Kind, To: n.To,
 		Title: n.Title, Policy: n.Policy, Members: n.Members, MembersMax: uint64(n.MembersMax), Permissions: n.Permissions,
+		Listed: n.Listed, Data: n.Data,
 	}
 }
 
@@ -61,7 +66,7 @@ func (c *Client) Create(ctx context.Context, n Conversation) (Created, error) {
 	if n.MembersMax < 0 {
 		return Created{}, fault("create", chat.Invalid, "MembersMax must not be negative", nil)
 	}
-	if err := c.checkPermissions("create", n.Permissions); err != nil {
+	if err := c.checkSettings("create", n.Permissions, n.Data, n.Listed); err != nil {
 		return Created{}, err
 	}
 	if chat.IsPrivate(n.Conv) {

@@ -40,7 +40,8 @@ func (l Level) Brings() string {
 		return "image dimensions from the server; tus upload metadata; " +
 			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
 			"custom data on messages and profiles; streamed messages; edits that change the content type; " +
-			"conversations in which only admins can post; link previews for corrected links; SSO sessions on several devices with Dex"
+			"the channel directory and default channels; changing history visibility; permissions to post, invite and mention everyone; " +
+			"link previews for corrected links; SSO sessions on several devices with Dex"
 	case l == Level3:
 		return "file attachments; end-to-end encrypted conversations; drafts; following threads; link previews; single sign-on and SCIM; " +
 			"adding Raft groups and moving slots; automatic TLS between nodes; single-use join tokens; the audit log; " +

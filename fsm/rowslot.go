@@ -27,6 +27,7 @@ var areas = [256]slotRule{
 	AreaRoster:  {slot: byPlace, placed: true},
 	AreaHandle:  {slot: byPlace, placed: true},
 	AreaDue:     {slot: byPlace, placed: true},
+	AreaListing: {slot: byPlace, placed: true},
 	AreaMove:    {stays: true},
 	AreaMention: {slot: byMention},
 	AreaFile:    {slot: byPlace, placed: true},
@@ -42,6 +43,8 @@ var letters = [256]slotRule{
 	'F': {slot: byPlace},  // a file to be deleted from the bucket
 	'I': {slot: bySignIn}, // the indexes of SSO sign-ins
 	'V': {slot: byID},     // the storage usage of a conversation
+	'J': {slot: byID},     // an account that is queued for the default channels
+	'C': {stays: true},    // the version of the channel directory
 	'U': {stays: true},    // the storage usage of a user in this group
 	'L': {stays: true},    // the feature level
 	'M': {stays: true},    // the slot ownership

@@ -49,6 +49,9 @@ const (
 	TagAppendLevel4   Tag = 54
 	TagEditLevel4     Tag = 55
 	TagSetProfileData Tag = 366
+	TagJoin           Tag = 58
+	TagSetDefault     Tag = 59
+	TagOnboarded      Tag = 367
 
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
@@ -162,6 +165,9 @@ var commands = [...]struct {
 	TagAppendLevel4:   {Level4, keyed},
 	TagEditLevel4:     {Level4, keyed},
 	TagSetProfileData: {Level4, keyed},
+	TagJoin:           {Level4, keyed},
+	TagSetDefault:     {Level4, keyed},
+	TagOnboarded:      {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

@@ -11,6 +11,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/session"
 )
 
@@ -19,8 +20,8 @@ func (n *base) startAccounts(sockets *session.Registry) {
 	findable, _ := usersearch.ParseReach(cmp.Or(n.cfg.Auth.Findable, usersearch.Shared.String())) // already validated
 	n.accounts = account.New(account.Deps{
 		Store: n.router, Secret: n.secrets.Signer, Cluster: n.cluster, Registration: n.cfg.Auth.registration(), Inviters: n.cfg.Auth.Inviters,
-		NoPasswords: !n.cfg.Auth.Passwords,
-		Findable:    findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log,
+		NoPasswords: !n.cfg.Auth.Passwords, FirstSignIn: n.onboarding().SignedIn,
+		Findable: findable, First: n.claimAdmin, SignedOut: n.present.SignedOut, Now: time.Now, Log: n.log,
 	})
 	n.verifier.Live, n.verifier.Kept = n.accounts.Live, n.accounts.KeyKept
 	n.background("session watcher", func(ctx context.Context) { n.accounts.Watch(ctx, sockets) })
@@ -32,7 +33,12 @@ func (n *Node) startAccountDuties() {
 	n.background("user deletion", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.DeletionJob()) })
 	n.background("disabled users", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RetirementJob()) })
 	n.background("API key maintenance", n.accounts.KeepKeys)
+	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
 	n.startIssuerJobs()
+}
+
+func (n *base) onboarding() channels.Onboarding {
+	return channels.Onboarding{Store: n.router, Logger: n.log}
 }
 
 // claimAdmin makes a user the first administrator, unless there is one already.

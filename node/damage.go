@@ -14,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -40,6 +41,8 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 	answer := answerRead(n.search, &n.guesses)
 	if usersearch.IsRead(req) {
 		answer = n.people.Answer
+	} else if channels.IsRead(req) {
+		answer = n.channels.Answer
 	} else if user.IsRevocationsRead(req) {
 		return n.revocations.Answer(dst, r, g)
 	}

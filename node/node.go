@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/node/membership"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/channels"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/feedcache"
 	"github.com/chatnode/chatnode/service/presence"
@@ -65,6 +66,7 @@ type Node struct {
 	search         *search.Index // nil when the operator wants none
 	lists          *feedcache.Cache
 	people         usersearch.Directory
+	channels       channels.Index
 	revocations    account.Revocations
 	frontends      *frontends.Directory
 	drains         wake.Signal // it has begun to drain

@@ -77,9 +77,25 @@ func (v *CreateRequest) appendFields(dst []byte) []byte {
 		}
 		dst = closeList(dst)
 	}
+	if v.Listed {
+		dst = append(dst, `,"listed":`...)
+		dst = strconv.AppendBool(dst, v.Listed)
+	}
+	if v.Data != "" {
+		dst = append(dst, `,"data":`...)
+		dst = append(dst, v.Data...)
+	}
 	if v.Permissions.Post != "" {
 		dst = append(dst, `,"post":`...)
 		dst = AppendString(dst, string(v.Permissions.Post))
+	}
+	if v.Permissions.Invite != "" {
+		dst = append(dst, `,"invite":`...)
+		dst = AppendString(dst, string(v.Permissions.Invite))
+	}
+	if v.Permissions.Everyone != "" {
+		dst = append(dst, `,"everyone":`...)
+		dst = AppendString(dst, string(v.Permissions.Everyone))
 	}
 	return dst
 }
@@ -343,6 +359,30 @@ func (v *AlterRequest) appendFields(dst []byte) []byte {
 		dst = append(dst, `,"post":`...)
 		dst = AppendString(dst, string(v.Permissions.Post))
 	}
+	if v.Permissions.Invite != "" {
+		dst = append(dst, `,"invite":`...)
+		dst = AppendString(dst, string(v.Permissions.Invite))
+	}
+	if v.Permissions.Everyone != "" {
+		dst = append(dst, `,"everyone":`...)
+		dst = AppendString(dst, string(v.Permissions.Everyone))
+	}
+	if v.Listed != nil {
+		dst = append(dst, `,"listed":`...)
+		dst = strconv.AppendBool(dst, *v.Listed)
+	}
+	if v.Policy != 0 {
+		dst = append(dst, `,"policy":`...)
+		dst = AppendString(dst, nameOf(policyNames, v.Policy))
+	}
+	if v.ShareHistory {
+		dst = append(dst, `,"share_history":`...)
+		dst = strconv.AppendBool(dst, v.ShareHistory)
+	}
+	if v.Data != "" {
+		dst = append(dst, `,"data":`...)
+		dst = append(dst, v.Data...)
+	}
 	return dst
 }
 
@@ -373,8 +413,14 @@ func (v *AcceptRequest) appendFields(dst []byte) []byte {
 	dst = AppendString(dst, string(v.Conv))
 	dst = append(dst, `,"id":`...)
 	dst = appendID(dst, v.ID, v.Capitals)
-	dst = append(dst, `,"code":`...)
-	dst = AppendString(dst, string(v.Code))
+	if !v.Listed {
+		dst = append(dst, `,"code":`...)
+		dst = AppendString(dst, string(v.Code))
+	}
+	if v.Listed {
+		dst = append(dst, `,"listed":`...)
+		dst = strconv.AppendBool(dst, v.Listed)
+	}
 	return dst
 }
 
@@ -1102,6 +1148,14 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 		dst = append(dst, `,"post":`...)
 		dst = AppendString(dst, string(v.Permissions.Post))
 	}
+	if v.Permissions.Invite != "" {
+		dst = append(dst, `,"invite":`...)
+		dst = AppendString(dst, string(v.Permissions.Invite))
+	}
+	if v.Permissions.Everyone != "" {
+		dst = append(dst, `,"everyone":`...)
+		dst = AppendString(dst, string(v.Permissions.Everyone))
+	}
 	if len(v.Pinned) > 0 {
 		dst = append(dst, `,"pinned":`...)
 		dst = append(dst, '[')
@@ -1114,6 +1168,18 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 		dst = append(dst, `,"policy":`...)
 		dst = AppendString(dst, nameOf(policyNames, v.Policy))
 	}
+	if v.HistoryFrom != 0 {
+		dst = append(dst, `,"history_from":`...)
+		dst = strconv.AppendUint(dst, uint64(v.HistoryFrom), 10)
+	}
+	if v.Listed {
+		dst = append(dst, `,"listed":`...)
+		dst = strconv.AppendBool(dst, v.Listed)
+	}
+	if v.Data != "" {
+		dst = append(dst, `,"data":`...)
+		dst = append(dst, v.Data...)
+	}
 	dst = append(dst, `,"head":`...)
 	dst = strconv.AppendUint(dst, uint64(v.Head), 10)
 	dst = append(dst, `,"msg_no":`...)
@@ -1125,6 +1191,10 @@ func appendInfo(dst []byte, v *chat.Info) []byte {
 	if v.Role != 0 {
 		dst = append(dst, `,"role":`...)
 		dst = AppendString(dst, nameOf(roleNames, v.Role))
+	}
+	if v.NonMember {
+		dst = append(dst, `,"non_member":`...)
+		dst = strconv.AppendBool(dst, v.NonMember)
 	}
 	if v.RestrictedUntilMS != 0 {
 		dst = append(dst, `,"restricted_until":`...)

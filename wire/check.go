@@ -225,7 +225,8 @@ func (v *AlterRequest) Check() error {
 	code, rule := v.Permissions.Check(0)
 	err := cmp.Or(
 		v.checkChange(),
-		require(v.Fields != 0 || !v.Permissions.IsZero(), "specify at least one setting to change: post, "+chat.SettingNames()),
+		require(v.Fields != 0 || !v.Permissions.IsZero() || v.Listed != nil || v.Policy != 0 || v.ShareHistory || v.Data != "",
+			"specify at least one setting to change: post, invite, everyone, listed, policy, data, "+chat.SettingNames()),
 		require(code == chat.OK, rule),
 		require(kept == 0 || kept >= chat.RetentionMinMS && kept <= chat.RetentionMaxMS,
 			"retention_ms must be 0 (keep messages forever), or from 1000 (one second) to 3153600000000 (100 years)"),
@@ -255,6 +256,9 @@ func validCode(s string) bool { return len(s) >= 16 && chat.ValidID(s) }
 
 // Check implements [Request].
 func (v *AcceptRequest) Check() error {
+	if v.Listed {
+		return cmp.Or(v.checkChange(), require(v.Code == "", "joining a listed channel does not require an invitation: omit the code"))
+	}
 	return cmp.Or(v.checkChange(), require(validCode(v.Code), "code must be a valid invitation code"))
 }
 

@@ -1190,6 +1190,14 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 				if o.once(d, fPost) {
 					v.Info.Permissions.Post = chat.Permission(d.string(key))
 				}
+			case "invite":
+				if o.once(d, fInvite) {
+					v.Info.Permissions.Invite = chat.Permission(d.string(key))
+				}
+			case "everyone":
+				if o.once(d, fEveryone) {
+					v.Info.Permissions.Everyone = chat.Permission(d.string(key))
+				}
 			case "pinned":
 				if o.once(d, fPinned) {
 					for l := d.list(key); d.item(&l, 1000); {
@@ -1200,6 +1208,18 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 			case "policy":
 				if o.once(d, fPolicy) {
 					v.Info.Policy = d.policy(key)
+				}
+			case "history_from":
+				if o.once(d, fHistoryFrom) {
+					v.Info.HistoryFrom = chat.Seq(d.uint(key))
+				}
+			case "listed":
+				if o.once(d, fListed) {
+					v.Info.Listed = d.bool(key)
+				}
+			case "data":
+				if o.once(d, fData) {
+					v.Info.Data = d.data(key)
 				}
 			case "head":
 				if o.once(d, fHead) {
@@ -1220,6 +1240,10 @@ func (d *Decoder) readReply(o *members, v *Reply) {
 			case "role":
 				if o.once(d, fRole) {
 					v.Info.Role = d.role(key)
+				}
+			case "non_member":
+				if o.once(d, fNonMember) {
+					v.Info.NonMember = d.bool(key)
 				}
 			case "restricted_until":
 				if o.once(d, fRestrictedUntil) {
@@ -1563,9 +1587,29 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					}
 				}
 				continue
+			case "listed":
+				if o.given(d, fListed) {
+					v.Listed = d.bool(key)
+				}
+				continue
+			case "data":
+				if o.given(d, fData) {
+					v.Data = d.data(key)
+				}
+				continue
 			case "post":
 				if o.given(d, fPost) {
 					v.Permissions.Post = chat.Permission(d.string(key))
+				}
+				continue
+			case "invite":
+				if o.given(d, fInvite) {
+					v.Permissions.Invite = chat.Permission(d.string(key))
+				}
+				continue
+			case "everyone":
+				if o.given(d, fEveryone) {
+					v.Permissions.Everyone = chat.Permission(d.string(key))
 				}
 				continue
 			}
@@ -1908,6 +1952,37 @@ func (d *Decoder) readRequest(o *members, req Request) {
 					v.Permissions.Post = chat.Permission(d.string(key))
 				}
 				continue
+			case "invite":
+				if o.given(d, fInvite) {
+					v.Permissions.Invite = chat.Permission(d.string(key))
+				}
+				continue
+			case "everyone":
+				if o.given(d, fEveryone) {
+					v.Permissions.Everyone = chat.Permission(d.string(key))
+				}
+				continue
+			case "listed":
+				if o.once(d, fListed) {
+					v.Listed = new(bool)
+					*v.Listed = d.bool(key)
+				}
+				continue
+			case "policy":
+				if o.given(d, fPolicy) {
+					v.Policy = d.policy(key)
+				}
+				continue
+			case "share_history":
+				if o.given(d, fShareHistory) {
+					v.ShareHistory = d.bool(key)
+				}
+				continue
+			case "data":
+				if o.given(d, fData) {
+					v.Data = d.data(key)
+				}
+				continue
 			}
 			d.requestHeader(o, &v.Header)
 		}
@@ -1944,6 +2019,11 @@ func (d *Decoder) readRequest(o *members, req Request) {
 			case "code":
 				if o.given(d, fCode) {
 					v.Code = string(d.string(key))
+				}
+				continue
+			case "listed":
+				if o.given(d, fListed) {
+					v.Listed = d.bool(key)
 				}
 				continue
 			}
@@ -2521,8 +2601,8 @@ func (d *Decoder) readStray(o *members, h *Header) {
 		return
 	case "everyone":
 		if o.given(d, fEveryone) {
-			var v chat.Everyone
-			v = chat.Everyone(d.string(key))
+			var v chat.Permission
+			v = chat.Permission(d.string(key))
 			if v != "" {
 				h.stray.add(fEveryone)
 			}
@@ -2590,6 +2670,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			}
 		}
 		return
+	case "invite":
+		if o.given(d, fInvite) {
+			var v chat.Permission
+			v = chat.Permission(d.string(key))
+			if v != "" {
+				h.stray.add(fInvite)
+			}
+		}
+		return
 	case "kind":
 		if o.given(d, fKind) {
 			var v chat.Kind
@@ -2614,6 +2703,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = uint64(d.uint(key))
 			if v != 0 {
 				h.stray.add(fLimit)
+			}
+		}
+		return
+	case "listed":
+		if o.given(d, fListed) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fListed)
 			}
 		}
 		return
@@ -2840,6 +2938,15 @@ func (d *Decoder) readStray(o *members, h *Header) {
 			v = chat.Seq(d.uint(key))
 			if v != 0 {
 				h.stray.add(fSeq)
+			}
+		}
+		return
+	case "share_history":
+		if o.given(d, fShareHistory) {
+			var v bool
+			v = d.bool(key)
+			if v {
+				h.stray.add(fShareHistory)
 			}
 		}
 		return

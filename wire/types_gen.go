@@ -397,6 +397,8 @@ type CreateRequest struct {
 	Members     []chat.Change
 	Text        string           // For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key.
 	Boxes       []chat.Box       // For an end-to-end encrypted conversation: one wrapped key for each member.
+	Listed      bool             // Set to true to create a public channel that is in the channel directory. Requires the feature channels.
+	Data        chat.Data        // The application's custom data. Requires the feature channels.
 	Permissions chat.Permissions // Requires feature level 4.
 }
 
@@ -526,9 +528,13 @@ func (*PingRequest) Type() Type { return Ping }
 // AlterRequest changes the settings of a conversation. The server responds with ack.
 type AlterRequest struct {
 	Header
-	Fields      chat.AlterFields // Selects the fields of Settings to change.
-	Settings    chat.Settings
-	Permissions chat.Permissions // Requires feature level 4.
+	Listed       *bool              // Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels.
+	Policy       chat.HistoryPolicy // Whether new members can read the entries between this change and their joining. Requires the feature channels.
+	ShareHistory bool               // With the policy all: also share the entries before this change. Only owners can set it.
+	Data         chat.Data          // Replaces the application's custom data. An empty object removes it. Requires the feature channels.
+	Fields       chat.AlterFields   // Selects the fields of Settings to change.
+	Settings     chat.Settings
+	Permissions  chat.Permissions // Requires feature level 4.
 }
 
 // Type implements [Request].
@@ -546,10 +552,11 @@ type InviteRequest struct {
 // Type implements [Request].
 func (*InviteRequest) Type() Type { return Invite }
 
-// AcceptRequest joins a conversation with an invitation code. The server responds with ack.
+// AcceptRequest joins a conversation with an invitation code, or a channel of the channel directory. The server responds with ack.
 type AcceptRequest struct {
 	Header
-	Code string
+	Code   string // The invitation code. Required unless listed is set.
+	Listed bool   // Set to true, instead of code, to join a channel of the channel directory. Requires the feature channels.
 }
 
 // Type implements [Request].
@@ -1021,13 +1028,16 @@ const (
 	fHeight
 	fHere
 	fHidden
+	fHistoryFrom
 	fHits
 	fID
+	fInvite
 	fKind
 	fLeaf
 	fLevel
 	fLimit
 	fLimits
+	fListed
 	fLive
 	fLogs
 	fMarkedUnread
@@ -1045,6 +1055,7 @@ const (
 	fMutedUntil
 	fName
 	fNode
+	fNonMember
 	fNotes
 	fNotify
 	fOf
@@ -1089,6 +1100,7 @@ const (
 	fSender
 	fSeq
 	fSession
+	fShareHistory
 	fSince
 	fSite
 	fSize

@@ -16,7 +16,8 @@
 //	V4  A pair (sender, client ID) occurs at most once in a conversation within the deduplication
 //	    window. A client ID that may already have left the window is rejected.
 //	V5  An entry is visible to a user if and only if its sequence number is in one of the user's
-//	    membership intervals [joined, left].
+//	    membership intervals [joined, left], extended back to the first shared entry of every sharing
+//	    period that overlaps the interval ([rows.Conv.Widen]). Every entry of a public channel is visible.
 //	V6  The Merkle root of size n is the RFC 6962 root over the leaves 1..n.
 //	V7  A rejected command appends nothing. If the rejection depends on the conversation's state and not
 //	    only on the command, it is stored, and every retry with the same client ID gets the same

@@ -96,6 +96,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagRestrict:   ruleOf((*Machine).restrict),
 	fsm.TagRetire:     ruleOf((*Machine).retire),
 	fsm.TagEditLevel4: ruleOf((*Machine).applyEdit),
+	fsm.TagJoin:       ruleOf((*Machine).joinChannel),
+	fsm.TagSetDefault: ruleOf((*Machine).setDefault),
 }
 
 type rule struct {

@@ -51,14 +51,13 @@ func (a *action) changeMembers(changes []chat.Change, by chat.Role) (res fsm.Res
 	h.Members, h.Owners = p.members, p.owners
 	var inviters []chat.UserID
 	for i, ch := range changes {
-		// New admins, too: they may have invitations from an earlier term that ended below level 3.
-		if m.tx.Level >= fsm.Level3 && (stored[i].Role >= chat.Admin) != (ch.Role >= chat.Admin) {
+		if m.tx.Level >= fsm.Level3 && h.endsInvitations(stored[i].Role, ch.Role) {
 			inviters = append(inviters, ch.User)
 		}
-		if err := m.forgetAdmission(h, ch.User, &stored[i]); err != nil {
+		if err := cmp.Or(m.forgetAdmission(h, ch.User, &stored[i]), m.trackReader(h, stored[i].Role, ch)); err != nil {
 			return res, err
 		}
-		if !stored[i].Change(h.Seq+1, ch.Role, h.Policy) {
+		if !stored[i].Change(h.Seq+1, ch.Role, h.JoinPolicy()) {
 			return res, invariant.Broken("a current member's stored periods of membership have all ended", "conv", h.ID, "seq", h.Seq+1)
 		}
 		if err := m.setMember(h, ch.User, &stored[i]); err != nil {
@@ -136,7 +135,7 @@ func (a *action) planRoles(p *planned, by chat.Role, changes []chat.Change, stor
 		if ch.Role == chat.Owner {
 			p.owners++
 		}
-		if leaving := typ == chat.MemberRemoved && ch.User == a.user; !leaving && !mayChange(by, typ, was, ch.Role) {
+		if leaving := typ == chat.MemberRemoved && ch.User == a.user; !leaving && !a.h.mayChange(by, typ, was, ch.Role) {
 			return fsm.Refuse(chat.Forbidden, "your role does not allow this change to the members")
 		}
 		if a.m.tx.Level < fsm.Level3 && typ == chat.MemberAdded && len(stored[i].Intervals) >= chat.RejoinsMax {
@@ -156,15 +155,15 @@ func tooManyMembers(most uint32) fsm.Result {
 	return fsm.Refuse(chat.MemberLimit, fmt.Sprintf("this conversation is limited to %d members (members_max, set when it was created)", most))
 }
 
-// mayChange says what a role may do to others: an owner everything, an admin
-// adds and removes those below admin.
-func mayChange(actor chat.Role, typ chat.EntryType, was, becomes chat.Role) bool {
+// mayChange reports whether a member with the role `actor` may change another user's role. An owner may make any change, and
+// an admin may add and remove readers and writers. A writer may add them if the permissions allow it.
+func (h *hot) mayChange(actor chat.Role, typ chat.EntryType, was, becomes chat.Role) bool {
 	switch actor {
 	case chat.Owner:
 		return true
 	case chat.Admin:
 		return typ != chat.RoleChanged && was < chat.Admin && becomes < chat.Admin
 	default:
-		return false
+		return typ == chat.MemberAdded && becomes < chat.Admin && h.Permissions.MayInvite(actor)
 	}
 }

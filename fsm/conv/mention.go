@@ -113,8 +113,11 @@ func (m *Machine) mention(h *hot, at rows.Mention, sender []byte, users [][]byte
 
 // mayCall rejects a message with @all or @here if the sender is not allowed to use them.
 func (h *hot) mayCall(v *AppendView, role chat.Role) fsm.Result {
-	if v.Everyone == "" || chat.MayAddressEveryone(h.Kind, role, h.Members) {
+	if v.Everyone == "" || h.Permissions.MayAddressEveryone(h.Kind, role, h.Members) {
 		return fsm.Result{}
+	}
+	if h.Permissions.Everyone != "" {
+		return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in this conversation")
 	}
 	return fsm.Refuse(chat.Forbidden, "only admins can use @all and @here in channels and in groups with more than 50 members")
 }

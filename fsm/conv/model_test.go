@@ -359,6 +359,10 @@ func checkInfo(t *testing.T, c *fsmtest.Conversation, name chat.ConvID, user cha
 		in.Role != role || !slices.Equal(in.Pinned, c.Pins()) || in.Settings() != c.Shown() || in.Permissions != c.Permissions() {
 		t.Fatalf("ReadInfo(%s) = %+v, want the head %+v", name, in, last)
 	}
+	if want := c.Options(); in.Listed != want.Listed || in.Data != want.Data || (in.Policy == chat.AllHistory) != (want.SharedFrom != 0) ||
+		want.SharedFrom > 1 && in.HistoryFrom != want.SharedFrom {
+		t.Fatalf("ReadInfo(%s) = %+v, want the options %+v", name, in, want)
+	}
 	n := 0
 	for _, s := range all {
 		if s.Role != chat.NoRole {

@@ -79,7 +79,10 @@ func TestCreateWithPermissions(t *testing.T) {
 
 func TestGoldenRowWithPermissions(t *testing.T) {
 	row := rows.Conv{ID: "c1", Kind: chat.Channel, Policy: chat.FromJoin, MembersMax: 9, Members: 2, Owners: 1, Permissions: adminsOnly}
-	const want = "02633103010902010000" + "0000000000" + "000000" + "00" + "000000" + "0661646d696e73"
+	row.Permissions.Invite, row.Listed, row.Data = chat.PermitMembers, true, `{"a":1}`
+	row.Sharing = []rows.SharingPeriod{{Interval: rows.Interval{From: 5, To: 300}, First: 1}}
+	const want = "02633103010902010000" + "0000000000" + "000000" + "00" + "000000" +
+		"0661646d696e73" + "076d656d62657273" + "00" + "01" + "0105ac0201" + "077b2261223a317d"
 	if got := hex.EncodeToString(rows.Append(nil, &row)); got != want {
 		t.Errorf("row = %s, want %s", got, want)
 	}

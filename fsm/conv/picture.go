@@ -37,7 +37,7 @@ func (m *Machine) setPicture(c *SetPicture) (fsm.Result, error) {
 	}
 	change := Alter{Conv: c.Conv, Actor: c.Actor, Device: c.Device, ClientID: c.ClientID, Fields: chat.AlterAvatar}
 	change.Avatar = chat.PicturePath(c.Conv, chat.PictureVersion(c.Picture))
-	return m.alterWith(&change, chat.Permissions{}, c.Picture)
+	return m.alterWith(&AlterWithPermissions{Alter: change}, c.Picture)
 }
 
 // followAvatar erases the stored image if the avatar setting no longer refers to that image. If picture is not nil,

@@ -17,7 +17,7 @@ func (m *Machine) removeRest(h *hot) error {
 	}
 	room := restMax
 	for _, kind := range [...]byte{
-		rows.KindMember, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindInvitation, rows.KindDeleted,
+		rows.KindMember, rows.KindFormerReader, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindInvitation, rows.KindDeleted,
 		rows.KindQuiet, rows.KindFollower, rows.KindCall, rows.KindErasedFile, rows.KindBox, rows.KindKeyEvent, rows.KindKeyDebt,
 		rows.KindRestriction, rows.KindAdmission,
 	} {

@@ -120,7 +120,7 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 	switch {
 	case err != nil:
 		return res, err
-	case !mayChange(a.role, chat.MemberRemoved, member.Role, chat.NoRole):
+	case !a.h.mayChange(a.role, chat.MemberRemoved, member.Role, chat.NoRole):
 		return a.refuse(chat.Forbidden, "only an owner can ban an admin or another owner, and admins cannot be restricted")
 	case !c.Ban && member.Role >= chat.Admin:
 		return a.refuse(chat.Forbidden, "an admin or owner cannot be restricted: change the user's role first")

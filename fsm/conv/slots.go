@@ -1,6 +1,8 @@
 package conv
 
 import (
+	"cmp"
+
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/shard"
@@ -13,10 +15,10 @@ func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	m.tx = tx
 	switch c.Step {
 	case fsm.Activated:
-		return m.countFilesOf(c.Slots, +1)
+		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots))
 	case fsm.Released:
 		m.hot.forget(c.Slots) // the cached state would be stale if the slots moved back
-		return m.countFilesOf(c.Slots, -1)
+		return cmp.Or(m.countFilesOf(c.Slots, -1), m.listingsMoved(c.Slots))
 	}
 	return nil
 }

@@ -75,7 +75,7 @@ func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error)
 		h.Members--
 	}
 	h.setRole(a.user, chat.NoRole)
-	if err := m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindMember, a.user)); err != nil {
+	if err := cmp.Or(m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindMember, a.user)), m.trackReader(h, chat.NoRole, changes[0])); err != nil {
 		return fsm.Result{}, err
 	}
 	res, err := a.write(rows.View{Type: chat.MemberRemoved, Changes: 1, ChangesRaw: rows.ChangeBytes(changes)})

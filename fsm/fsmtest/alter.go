@@ -30,7 +30,7 @@ func (c *Conversation) membersOnly() chat.Code {
 }
 
 // change returns the JSON text of the entry that an Alter writes.
-func change(c conv.Alter, p chat.Permissions) string {
+func change(c conv.AlterWithPermissions) string {
 	var fields []string
 	for _, s := range chat.SettingFields {
 		if c.Fields&s.Flag != 0 {
@@ -38,19 +38,22 @@ func change(c conv.Alter, p chat.Permissions) string {
 			fields = append(fields, fmt.Sprintf("%q:%s", s.Name, b))
 		}
 	}
-	if p.Post != "" {
-		fields = append(fields, fmt.Sprintf(`"post":%q`, p.Post))
+	for i, value := range []chat.Permission{c.Permissions.Post, c.Permissions.Invite, c.Permissions.Everyone} {
+		if value != "" {
+			fields = append(fields, fmt.Sprintf("%q:%q", []string{"post", "invite", "everyone"}[i], value))
+		}
 	}
-	return "{" + strings.Join(fields, ",") + "}"
+	return "{" + strings.Join(append(fields, optionFields(c.Options)...), ",") + "}"
 }
 
 func altered(cmd fsm.Command, text string) chat.Entry {
 	return entry(cmd, chat.Edit, 1, chat.Body{ContentType: "application/json", Text: text})
 }
 
-func (m *Model) alter(ms int64, salt chat.Salt, c conv.Alter, p chat.Permissions, got fsm.Result) fsm.Result {
+func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, got fsm.Result) fsm.Result {
+	c, p, o := cmd.Alter, cmd.Permissions, cmd.Options
 	in := m.Convs[c.Conv]
-	text := change(c, p)
+	text := change(cmd)
 	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool {
 		return e.Type != chat.Edit || e.Body.Text != text
 	}); done {
@@ -60,16 +63,30 @@ func (m *Model) alter(ms int64, salt chat.Salt, c conv.Alter, p chat.Permissions
 	switch {
 	case !s.member():
 		return m.refuse(c, in.membersOnly())
-	case kind == chat.Direct:
+	case kind == chat.Direct && (c.Fields != 0 || !p.IsZero() || o.Data == ""):
 		return refuse(chat.Invalid)
-	case s.Role < chat.Admin:
+	case kind != chat.Direct && s.Role < chat.Admin:
 		return m.refuse(c, chat.Forbidden)
-	case c.Fields == 0 && p.IsZero(), !validPermissions(p):
+	case c.Fields == 0 && p.IsZero() && o == conv.Options{}, !validPermissions(p), !validOptions(o, kind):
 		return refuse(chat.Invalid)
 	case c.Fields > chat.AlterAll || c.RetentionMS != 0 && c.RetentionMS < 1000 || c.Fields&chat.AlterOpen != 0 && kind != chat.Channel:
 		return refuse(chat.Invalid)
+	case in.blocked(c.Actor):
+		return m.refuse(c, chat.Forbidden)
+	case o.Listing == conv.Listed && (c.Fields&chat.AlterOpen != 0 && !c.Open || c.Fields&chat.AlterOpen == 0 && !in.Shown().Open):
+		return m.refuse(c, chat.Invalid)
+	case o.ShareHistory && s.Role != chat.Owner:
+		return m.refuse(c, chat.Forbidden)
 	}
-	return in.add(ms, salt, altered(c, text))
+	membersInvited := in.mayInvite(chat.Writer)
+	res := in.add(ms, salt, altered(c, text))
+	in.Default = in.Default && in.Options().Listed
+	for _, i := range in.Invitations {
+		if membersInvited && !in.mayInvite(in.Standings()[i.Actor].Role) {
+			i.Left = 0
+		}
+	}
+	return res
 }
 
 // Invitation is the model's state of an invitation.
@@ -91,10 +108,12 @@ func (m *Model) invite(ms int64, c conv.Invite) fsm.Result {
 	switch {
 	case in.Entries[0].Body.Kind == chat.Direct:
 		return refuse(chat.FixedMembers)
-	case in.Standings()[c.Actor].Role < chat.Admin:
+	case !in.mayInvite(in.Standings()[c.Actor].Role):
 		return refuse(chat.Forbidden)
 	case c.Uses == 0 && there == nil:
 		return refuse(chat.Invalid)
+	case c.Uses == 0 && there.Actor != c.Actor && in.Standings()[c.Actor].Role < chat.Admin:
+		return refuse(chat.Forbidden)
 	case c.Uses == 0:
 		there.Left = 0
 		return fsm.Result{}
@@ -136,7 +155,7 @@ func (m *Model) accept(ms int64, salt chat.Salt, c conv.Accept, got fsm.Result) 
 	}
 	switch s := in.Standings()[c.User]; {
 	case m.level < fsm.Level3:
-	case in.Standings()[i.Actor].Role < chat.Admin:
+	case !in.mayInvite(in.Standings()[i.Actor].Role):
 		return m.refuse(c, chat.NotFound)
 	case in.Restriction(c.User).Banned:
 		return m.refuse(c, chat.Forbidden)

@@ -17,7 +17,7 @@ func (m *Model) checkCapitalized(ms int64, salt chat.Salt, c conv.Capitalized, g
 	if err := m.Check(ms, salt, cmd, got); err != nil {
 		return err
 	}
-	if in := m.Convs[c.Conv]; in != nil && !got.Refused() && !got.Ack.Dup {
+	if in := m.Convs[c.Conv]; in != nil && got.Ack.Seq != 0 && !got.Ack.Dup {
 		last := len(in.Entries) - 1
 		if cmd.Tag() == fsm.TagCreateWithPermissions {
 			last = 0 // the entry that records the permissions has no client ID
@@ -59,7 +59,7 @@ func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 	if m.level >= fsm.Level4 {
 		cmd = g.withPermissions(g.withMetadata(m, cmd))
 	}
-	if g.r.IntN(4) == 0 {
+	if g.r.IntN(4) == 0 && origin(cmd).Conv != "" {
 		return conv.Capitalized{Conv: origin(cmd).Conv, Capitals: chat.Capitals(g.r.Uint32()), Command: fsm.Encode(nil, cmd)}
 	}
 	return cmd

@@ -36,6 +36,8 @@ type Conversation struct {
 	Trimmed chat.Seq // entries up to here have lost their texts
 	leaves  []chat.Hash
 	level2  chat.Seq // entries up to here are from below level 3
+	level3  chat.Seq // entries up to here are from below level 4
+	Default bool     // new accounts are added to the channel
 
 	Seeds []chat.Salt // all that runs of entries have had
 	seed  chat.Salt   // of the newest run
@@ -56,6 +58,8 @@ type Standing struct {
 	Role  chat.Role
 	Seq   chat.Seq // of the newest entry about the user
 	Spans []Span
+
+	was chat.Role // the role before the entry Seq
 }
 
 func (s *Standing) member() bool { return s != nil && s.Role != chat.NoRole }
@@ -63,8 +67,9 @@ func (s *Standing) member() bool { return s != nil && s.Role != chat.NoRole }
 // Standings walks the log for who is and was a member.
 func (c *Conversation) Standings() map[chat.UserID]*Standing {
 	all := map[chat.UserID]*Standing{}
-	policy := c.Entries[0].Body.Policy
+	var options Options
 	for _, e := range c.Entries {
+		options.follow(e)
 		for _, ch := range e.Body.Changes {
 			s := all[ch.User]
 			if s == nil {
@@ -75,15 +80,18 @@ func (c *Conversation) Standings() map[chat.UserID]*Standing {
 			case chat.Created:
 				s.Spans = []Span{{From: 1}}
 			case chat.MemberAdded:
-				if policy == chat.AllHistory {
-					s.Spans = []Span{{From: 1}}
-				} else {
-					s.Spans = append(s.Spans, Span{From: e.Seq})
-				}
+				s.Spans = append(s.Spans, Span{From: e.Seq})
 			case chat.MemberRemoved:
 				s.Spans[len(s.Spans)-1].To = e.Seq
 			}
-			s.Role, s.Seq = ch.Role, e.Seq
+			s.was, s.Role, s.Seq = s.Role, ch.Role, e.Seq
+		}
+		if options.SharedFrom != 0 && (e.Type == chat.MemberAdded || e.Target == 1) {
+			for _, s := range all {
+				if s.member() {
+					s.extendBack(options.SharedFrom)
+				}
+			}
 		}
 	}
 	return all
@@ -163,6 +171,9 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	if c := m.Convs[origin(cmd).Conv]; c != nil && m.level < fsm.Level3 {
 		c.level2 = chat.Seq(len(c.Entries))
 	}
+	if c := m.Convs[origin(cmd).Conv]; c != nil && m.level < fsm.Level4 {
+		c.level3 = chat.Seq(len(c.Entries))
+	}
 	if told := chat.CodeOf(got.Err("apply")); told != m.told(cmd, want.Code) {
 		return fmt.Errorf("%T %.300v at time %d ms: rejected with code %q, but the client gets the unexpected code %q", cmd, cmd, ms, got.Code, told)
 	}
@@ -222,15 +233,19 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	case conv.Pin:
 		return m.pin(ms, salt, c, got)
 	case conv.Alter:
-		return m.alter(ms, salt, c, chat.Permissions{}, got)
+		return m.alter(ms, salt, conv.AlterWithPermissions{Alter: c}, got)
 	case conv.AlterWithPermissions:
-		return m.alter(ms, salt, c.Alter, c.Permissions, got)
+		return m.alter(ms, salt, c, got)
 	case conv.CreateWithPermissions:
 		return m.createWithPermissions(ms, salt, c, got)
 	case conv.Restrict:
 		return m.restrict(ms, salt, c, got)
 	case conv.Retire:
 		return m.retire(ms, salt, c)
+	case conv.Join:
+		return m.join(ms, salt, c, got)
+	case conv.SetDefault:
+		return m.setDefault(c)
 	case conv.Invite:
 		return m.invite(ms, c)
 	case conv.Accept:
@@ -408,7 +423,7 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 	}
 	for _, ch := range c.Changes {
 		for _, i := range conv.Invitations {
-			if m.level >= fsm.Level3 && i.Actor == ch.User && min(ch.Role, all[ch.User].Role) < chat.Admin {
+			if m.level >= fsm.Level3 && i.Actor == ch.User && !(conv.mayInvite(ch.Role) && conv.mayInvite(all[ch.User].Role)) {
 				i.Left = 0
 			}
 		}
@@ -454,7 +469,7 @@ func (m *Model) judge(all map[chat.UserID]*Standing, c conv.ChangeMembers) (typ 
 		allowed := actor == chat.Owner ||
 			(t == chat.MemberRemoved && ch.User == c.Actor) ||
 			(actor == chat.Admin && t == chat.MemberRemoved && was.Role < chat.Admin) ||
-			(actor == chat.Admin && t == chat.MemberAdded && ch.Role < chat.Admin)
+			(m.Convs[c.Conv].mayInvite(actor) && t == chat.MemberAdded && ch.Role < chat.Admin)
 		if !allowed {
 			return 0, chat.Forbidden
 		}

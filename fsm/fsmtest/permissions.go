@@ -2,6 +2,7 @@ package fsmtest
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -23,19 +24,29 @@ func (c *Conversation) adminsOnly(role chat.Role) bool {
 	return role < chat.Admin && c.Permissions().Post == "admins"
 }
 
+// mayInvite reports whether a member with the given role may add members and create invitations.
+func (c *Conversation) mayInvite(role chat.Role) bool {
+	return role >= chat.Admin || role == chat.Writer && c.Permissions().Invite == "members"
+}
+
 func validPermissions(p chat.Permissions) bool {
-	return p.Post == "" || p.Post == "admins" || p.Post == "members"
+	known := []chat.Permission{"", "admins", "members"}
+	return slices.Contains(known, p.Post) && slices.Contains(known, p.Invite) && slices.Contains(known, p.Everyone)
 }
 
 func (m *Model) createWithPermissions(ms int64, salt chat.Salt, c conv.CreateWithPermissions, got fsm.Result) fsm.Result {
-	if !validPermissions(c.Permissions) || c.Kind == chat.Direct {
+	if !validPermissions(c.Permissions) || !validOptions(c.Options, c.Kind) || c.Kind == chat.Direct && !c.Permissions.IsZero() {
 		return refuse(chat.Invalid)
 	}
 	res := m.create(ms, salt, c.Create, got)
 	if res.Refused() {
 		return res
 	}
-	in, e := m.Convs[c.Conv], altered(c, change(conv.Alter{}, c.Permissions))
+	settings := conv.AlterWithPermissions{Permissions: c.Permissions, Options: c.Options}
+	if c.Options.Listing == conv.Listed {
+		settings.Fields, settings.Open = chat.AlterOpen, true
+	}
+	in, e := m.Convs[c.Conv], altered(c, change(settings))
 	e.ClientID = chat.ClientID{}
 	if !res.Ack.Dup {
 		in.add(ms, salt, e)
@@ -45,17 +56,32 @@ func (m *Model) createWithPermissions(ms int64, salt chat.Salt, c conv.CreateWit
 	return res
 }
 
-// withPermissions sometimes adds permissions to a command that creates or changes a conversation.
+// withPermissions sometimes adds permissions and options to a command that creates or changes a conversation, or replaces a
+// command with one of the channel directory.
 func (g *Generator) withPermissions(cmd fsm.Command) fsm.Command {
-	p := chat.Permissions{Post: oneOf[chat.Permission](g, "", "admins", "admins", "members", "members", "owners")}
-	if p.IsZero() {
-		return cmd
+	p := chat.Permissions{
+		Post:     oneOf[chat.Permission](g, "", "", "", "admins", "admins", "members", "members", "members", "owners"),
+		Invite:   oneOf[chat.Permission](g, "", "admins", "members", "members"),
+		Everyone: oneOf[chat.Permission](g, "", "admins", "members"),
 	}
+	p, o := oneOf(g, p, p, chat.Permissions{}), oneOf(g, g.options(), g.options(), conv.Options{})
 	switch c := cmd.(type) {
+	case conv.Accept:
+		return g.joining(c)
 	case conv.Create:
-		return conv.CreateWithPermissions{Create: c, Permissions: p}
+		if o.Policy, o.ShareHistory = 0, false; !p.IsZero() || o != (conv.Options{}) {
+			return conv.CreateWithPermissions{Create: c, Permissions: p, Options: o}
+		}
 	case conv.Alter:
-		return conv.AlterWithPermissions{Alter: oneOf(g, c, conv.Alter{Conv: c.Conv, Actor: c.Actor, Device: c.Device, ClientID: c.ClientID}), Permissions: p}
+		bare := conv.Alter{Conv: c.Conv, Actor: c.Actor, Device: c.Device, ClientID: c.ClientID}
+		public := bare
+		public.Fields, public.Open = chat.AlterOpen, true
+		if o.Listing == conv.Listed {
+			c = oneOf(g, c, public, public)
+		}
+		if !p.IsZero() || o != (conv.Options{}) {
+			return conv.AlterWithPermissions{Alter: oneOf(g, c, c, bare), Permissions: p, Options: o}
+		}
 	}
 	return cmd
 }

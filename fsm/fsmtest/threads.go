@@ -18,6 +18,9 @@ func (c *Conversation) mayCall(role chat.Role) bool {
 	for _, s := range c.Standings() {
 		members, _ = count(members, 0, s.Role)
 	}
+	if allowed := c.Permissions().Everyone; allowed != "" {
+		return role >= chat.Admin || allowed == "members"
+	}
 	return role >= chat.Admin || c.Entries[0].Body.Kind == chat.Group && members <= 50
 }
 

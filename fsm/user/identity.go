@@ -53,6 +53,13 @@ func (in *change) setIdentity(c SetIdentity) (fsm.Result, error) {
 	case in.Flags&Bot != 0:
 		return fsm.Refuse(chat.Forbidden, "this name belongs to a bot"), nil
 	}
+	_, described, err := get(in.W, in.key(kindIdentity, ""))
+	if err == nil && !described {
+		err = in.queueOnboarding()
+	}
+	if err != nil {
+		return fsm.Result{}, err
+	}
 	return in.put(kindIdentity, "", row, nil, 1)
 }
 

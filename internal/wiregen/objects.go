@@ -137,6 +137,10 @@ func settings() (rows []row) {
 func permissions() []row {
 	return []row{
 		optional("post", permission, "Who can send and edit messages. The default is members. Requires the feature permissions.").as("Permissions.Post"),
+		optional("invite", permission, "Who can add members and create invitations. The default is admins. Requires the feature channels.").
+			as("Permissions.Invite"),
+		optional("everyone", permission, "Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels.").
+			as("Permissions.Everyone"),
 	}
 }
 
@@ -145,11 +149,15 @@ var member = existing("chat.Member", "", user, always("role", role), always("seq
 var info = existing("chat.Info", "", slices.Concat([]row{conv, always("kind", convKind)}, settings(), permissions(), []row{
 	optional("pinned", list(seqOf, 1000).max(50), "The sequence numbers of the pinned messages, in the order in which they were pinned."),
 	optional("policy", policy),
+	optional("history_from", seqOf, "The first entry that new members can read. Present if the policy was changed to all without share_history."),
+	optional("listed", boolean, "True if the channel is in the channel directory, so that any user can join it."),
+	optional("data", customData, "The application's custom data."),
 	head,
 	always("msg_no", msgNo, "The message number, which counts only the entries that are messages."),
 	always("time", unixMS),
 	always("root", hash),
-	optional("role", role, "The caller's role. Omitted if the caller reads a public channel without being a member."),
+	optional("role", role, "The caller's role. It is reader if the caller reads a public channel without being a member."),
+	optional("non_member", boolean, "True if the caller reads a public channel without being a member. Requires the feature channels."),
 	optional("restricted_until", unixMS, "If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds."),
 	always("member_count", integer("int")),
 	always("members", list(nested(member), limit("MembersMax")).max(chat.InfoMembersMax)),

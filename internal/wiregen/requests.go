@@ -47,6 +47,8 @@ var requests = []*object{
 		alias("changes", optional("members", changes)),
 		optional("text", statement, "For an end-to-end encrypted conversation (conv begins with d~~): the signed statement of its first key."),
 		optional("boxes", boxes, "For an end-to-end encrypted conversation: one wrapped key for each member."),
+		optional("listed", boolean, "Set to true to create a public channel that is in the channel directory. Requires the feature channels."),
+		optional("data", customData, "The application's custom data. Requires the feature channels."),
 	}, permissions()...)...).withFields(permissionsField),
 	request("send", "appends a message to a conversation. The server responds with ack.",
 		anyConv, id,
@@ -115,7 +117,11 @@ var requests = []*object{
 		optional("expires", unixMS),
 		optional("code", inviteCode),
 	),
-	request("accept", "joins a conversation with an invitation code. The server responds with ack.", conv, id, always("code", inviteCode)),
+	request("accept", "joins a conversation with an invitation code, or a channel of the channel directory. The server responds with ack.",
+		conv, id,
+		always("code", inviteCode, "The invitation code. Required unless listed is set.").when("!v.Listed"),
+		optional("listed", boolean, "Set to true, instead of code, to join a channel of the channel directory. Requires the feature channels."),
+	),
 	request("set", "changes the user's personal settings for a conversation. The server responds with marked.",
 		conv,
 		optional("pinned", toggle),
@@ -200,5 +206,10 @@ func alterRows() []row {
 		r.omitZero, r.afterRead = false, fmt.Sprintf("v.Fields |= %d", flag)
 		rows = append(rows, r.as("Settings."+r.field).when(fmt.Sprintf("v.Fields&%d != 0", flag)))
 	}
-	return append(rows, permissions()...)
+	return append(append(rows, permissions()...),
+		optional("listed", toggle, "Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels."),
+		optional("policy", policy, "Whether new members can read the entries between this change and their joining. Requires the feature channels."),
+		optional("share_history", boolean, "With the policy all: also share the entries before this change. Only owners can set it."),
+		optional("data", customData, "Replaces the application's custom data. An empty object removes it. Requires the feature channels."),
+	)
 }

@@ -93,6 +93,8 @@ type target struct {
 	Node     any `json:"node,omitempty"`
 	User     any `json:"user,omitempty"`
 	Conv     any `json:"conv,omitempty"`
+	Default  any `json:"default,omitempty"`
+	Listed   any `json:"listed,omitempty"`
 	Device   any `json:"device,omitempty"`
 	Group    any `json:"group,omitempty"`
 	To       any `json:"to,omitempty"`

@@ -24,6 +24,9 @@ func Registrations() []string { return []string{Open, Invite, Closed} }
 
 // Deps contains the dependencies and settings of a [Service].
 type Deps struct {
+	// FirstSignIn is called when a user has signed in for the first time, before the user gets the tokens. It may be nil.
+	FirstSignIn func(ctx context.Context, u chat.UserID)
+
 	Store        Store
 	Secret       func() *auth.HS256 // returns the current auth secret, which can be rotated
 	Cluster      string

@@ -65,6 +65,7 @@ func (s *Provisioning) Register(ctx context.Context, r Registration, d Device) (
 	if r.Join != (Link{}) {
 		g.Joined = s.join(ctx, r.Join, u, g.Device)
 	}
+	s.signIn.firstSignIn(ctx, u) // after the invitation, which must count the use even if it is for a default channel
 	return g, nil
 }
 

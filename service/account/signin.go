@@ -95,7 +95,17 @@ func (s *SignIn) Login(ctx context.Context, name, password string, d Device) (Gr
 	if err != nil {
 		return Grant{}, err
 	}
-	return s.open(ctx, a, d)
+	g, err := s.open(ctx, a, d)
+	if err == nil && a.Epoch == 0 {
+		s.firstSignIn(ctx, u)
+	}
+	return g, err
+}
+
+func (s *SignIn) firstSignIn(ctx context.Context, u chat.UserID) {
+	if s.deps.FirstSignIn != nil {
+		s.deps.FirstSignIn(ctx, u)
+	}
 }
 
 // attempt checks a password. A wrong password counts toward the throttling of both the user and the IP address.

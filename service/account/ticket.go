@@ -55,6 +55,9 @@ func (s *SignIn) UseTicket(ctx context.Context, use Use, d Device) (Grant, error
 		return Grant{}, err
 	}
 	s.access.forget(t.User)
+	if opened.Epoch == 1 {
+		s.firstSignIn(ctx, t.User)
+	}
 	a, err := s.account(ctx, t.User)
 	if err != nil {
 		return Grant{}, err

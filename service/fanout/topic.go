@@ -59,7 +59,7 @@ func newTopic(h *Hub, conv chat.ConvID) *topic {
 type tailEntry struct {
 	json    []byte
 	removed []chat.Change // set if the entry removes members or bans a user
-	closes  bool          // the conversation becomes public, non-public or deleted, so sessions must read from storage
+	closes  bool          // the entry may change what users can read (see changesAccess), so sessions must read from storage
 	edits   chat.Seq      // for an edit, the edited message; otherwise 0
 	bare    []byte        // for an edit, the entry without its body, for users who may not see the edited message
 }
@@ -131,9 +131,7 @@ func (t *topic) push(e *chat.Entry) {
 	if entry.edits = e.EditedMessage(); entry.edits != 0 {
 		entry.bare, t.edit = wire.AppendEntry(nil, new(e.WithoutBody())), e.Seq
 	}
-	// Search for a substring of the JSON, because the edit may change other settings of the conversation too. A conversation title cannot
-	// cause a false match, because quotes inside a title are escaped.
-	entry.closes = e.Type == chat.Edit && e.Target == 1 && (strings.Contains(e.Body.Text, `"open":`) || e.Body.Text == `{"deleted":true}`)
+	entry.closes = changesAccess(e)
 	if entry.closes || entry.removed != nil {
 		t.access = e.Seq
 	}
@@ -152,6 +150,15 @@ func (t *topic) push(e *chat.Entry) {
 		// garbage collected when the last reader is done.
 		t.tail, t.dropped = append(make([]tailEntry, 0, 2*len(t.tail)), t.tail...), 0
 	}
+}
+
+// changesAccess reports whether an entry makes the conversation public or private, shares its earlier history, or deletes it.
+// It searches the JSON for substrings, because the entry may change other settings too. A false match, which custom data can
+// cause, only costs a read.
+func changesAccess(e *chat.Entry) bool {
+	text := e.Body.Text
+	return e.Type == chat.Edit && e.Target == 1 &&
+		(strings.Contains(text, `"open":`) || strings.Contains(text, `"share_history":`) || text == `{"deleted":true}`)
 }
 
 // addRead adds the result of reading missed entries: the entries after the last known one, and the conversation's latest sequence number at

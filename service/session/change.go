@@ -155,16 +155,38 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Comma
 		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes}
 	case *wire.AlterRequest:
 		alter := conv.Alter{Conv: c, Actor: user, Device: device, ClientID: id, Fields: req.Fields, Settings: req.Settings}
-		if req.Permissions.IsZero() {
+		if !hasLevel4Settings(req) {
 			return alter
 		}
-		return conv.AlterWithPermissions{Alter: alter, Permissions: req.Permissions}
+		return conv.AlterWithPermissions{Alter: alter, Permissions: req.Permissions, Options: optionsOf(req)}
 	case *wire.AcceptRequest:
+		if req.Listed {
+			return conv.Join{Conv: c, User: user, Device: device, ClientID: id}
+		}
 		return conv.Accept{Conv: c, User: user, Device: device, ClientID: id, Hash: sha256.Sum256([]byte(req.Code))}
 	case *wire.DeleteRequest:
 		return conv.Delete{Conv: c, Actor: user, Device: device, ClientID: id}
 	}
 	return nil
+}
+
+// optionsOf returns the options that a create or alter request sets.
+func optionsOf(req wire.Request) (o conv.Options) {
+	switch req := req.(type) {
+	case *wire.CreateRequest:
+		if o.Data = req.Data; req.Listed {
+			o.Listing = conv.Listed
+		}
+	case *wire.AlterRequest:
+		o = conv.Options{Policy: req.Policy, ShareHistory: req.ShareHistory, Data: req.Data}
+		if req.Listed != nil {
+			o.Listing = conv.Unlisted
+			if *req.Listed {
+				o.Listing = conv.Listed
+			}
+		}
+	}
+	return o
 }
 
 func createCommand(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) conv.Create {

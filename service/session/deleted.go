@@ -114,6 +114,9 @@ func retryOnly(cmd fsm.Command) fsm.Command {
 	case conv.Key:
 		c.Device = ""
 		return c
+	case conv.Join:
+		c.Device = ""
+		return c
 	case conv.Accept:
 		c.Device = ""
 		return c

@@ -25,8 +25,11 @@ func CheckLevel(level fsm.Level, req wire.Request) error {
 		return nil
 	}
 	op := req.Type().String()
-	if setsPermissions(req) {
-		return chat.E(op, chat.Invalid, "the post setting requires "+level4, nil)
+	if hasLevel4Settings(req) {
+		return chat.E(op, chat.Invalid, "setting post, invite, everyone, listed or data, and changing policy, require "+level4, nil)
+	}
+	if accept, ok := req.(*wire.AcceptRequest); ok && accept.Listed {
+		return chat.E(op, chat.Invalid, "joining a channel without an invitation requires "+level4, nil)
 	}
 	if field := level4MessageField(req); field != "" {
 		return chat.E(op, chat.Invalid, field+" requires "+level4, nil)
@@ -62,12 +65,13 @@ func CheckPeer(b Backend, user, to chat.UserID) error {
 	return chat.E("send", chat.Invalid, "messages to yourself (saved messages) require "+level3, nil)
 }
 
-func setsPermissions(req wire.Request) bool {
+// hasLevel4Settings reports whether a request sets permissions or options.
+func hasLevel4Settings(req wire.Request) bool {
 	switch req := req.(type) {
 	case *wire.CreateRequest:
-		return !req.Permissions.IsZero()
+		return !req.Permissions.IsZero() || optionsOf(req) != conv.Options{}
 	case *wire.AlterRequest:
-		return !req.Permissions.IsZero()
+		return !req.Permissions.IsZero() || optionsOf(req) != conv.Options{}
 	}
 	return false
 }

@@ -44,7 +44,7 @@ func (s *Session) features() []string {
 	}
 	if s.deps.Backend.Level() >= fsm.Level4 {
 		all = append(all, "data", "streaming", "edit_content_type")
-		all = append(all, "permissions")
+		all = append(all, "permissions", "channels")
 		all = append(all, "moderation")
 	}
 	if s.fileBytes() > 0 {

@@ -184,8 +184,8 @@ func creation(req *wire.CreateRequest, user chat.UserID, device chat.DeviceID) (
 		c.Conv, firstKey = req.Conv, conv.Statement{Text: req.Text, Boxes: req.Boxes}
 	}
 	switch {
-	case !req.Permissions.IsZero():
-		return conv.CreateWithPermissions{Create: c, Statement: firstKey, Permissions: req.Permissions}, c.Conv
+	case hasLevel4Settings(req):
+		return conv.CreateWithPermissions{Create: c, Statement: firstKey, Permissions: req.Permissions, Options: optionsOf(req)}, c.Conv
 	case private:
 		return conv.CreatePrivate{Create: c, Statement: firstKey}, c.Conv
 	}

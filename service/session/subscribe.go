@@ -288,12 +288,14 @@ func (b *subscription) removal(page *reads.Page) chat.Seq {
 			}
 		}
 	}
+	// Find the membership that was current at memberAt by its end. Its start changes when history is shared or trimmed.
+	var end chat.Seq
 	for _, i := range page.Visible {
-		if i.From == b.visibleFrom {
-			return i.To
+		if end = i.To; end == 0 || end > b.memberAt {
+			break
 		}
 	}
-	return 0
+	return end
 }
 
 // endRemoved ends the subscription of a user who was removed from the conversation. The caller holds s.mu.
@@ -371,6 +373,7 @@ func (s *Session) goOnLive(b *subscription, page *reads.Page) {
 		return
 	}
 	b.tail.SetVisible(page.Visible, page.CurrentOnly)
+	b.visibleFrom, _ = openInterval(page.Visible)
 	b.memberAt, b.tailStopped = page.Head, false
 	s.markReady(b)
 }

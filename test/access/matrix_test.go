@@ -39,10 +39,13 @@ func kinds() []kind {
 		}
 	}
 	direct := []verb{{"POST", "/v1/conversations", "", `{"kind":"direct"}`, ""}, say, say, say, say, say}
+	permissive := alter(`"open":true,"listed":true,"invite":"members","everyone":"members"`)
 	return []kind{
 		{"group", groups, "owner admin writer reader back former stranger", steps("group", say)},
 		{"channel", channels, "owner admin writer reader back former stranger", steps("channel", say)},
 		{"open", channels, "owner admin writer reader visitor", steps("channel", verbs["open"])},
+		{"listed", listedChannels, "admin writer reader former visitor", steps("channel", permissive)},
+		{"shared", sharedGroups, "admin writer back former stranger", steps("group", alter(`"policy":"all","everyone":"admins"`))},
 		{"direct", directs, "peer stranger", direct},
 		{"blocked", directs, "blocker blocked stranger", append(direct, verbs["block"])},
 	}

@@ -59,6 +59,8 @@ func TestRolesOfRoutes(t *testing.T) {
 		"GET status": auth.RoleRead, "GET series": auth.RoleRead, "GET events": auth.RoleRead, "GET conversations/:conv": auth.RoleRead,
 		"GET users": auth.RoleRead, "GET users/sessions": auth.RoleRead, "GET files": auth.RoleRead,
 		"POST transfer": auth.RoleOperate, "POST remove": auth.RoleOperate, "POST upgrade": auth.RoleOperate, "POST drain": auth.RoleOperate,
+		"GET channels": auth.RoleRead,
+
 		"GET debug":  auth.RoleOperate,
 		"GET backup": auth.RoleBackup, "GET backup/file": auth.RoleBackup, "GET backup/:group": auth.RoleBackup,
 		"GET backup/log/:group": auth.RoleBackup, "POST backup/progress": auth.RoleBackup,

@@ -68,19 +68,52 @@ set a picture    ok             ok             forbidden      forbidden      for
 no picture       ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 invite           ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 delete           ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
+show history     ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+share history    ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
+members invite   ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+members use all  ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+set data         ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+join             already_member already_member already_member already_member already_member not_found not_found forbidden
 accept           already_member already_member already_member already_member already_member ok        ok        ok
 accept a guess   already_member already_member already_member already_member already_member not_found not_found not_found
 `
 
 const groups = everywhere + `
 call everyone    ok             ok             ok             forbidden      ok             not_found not_found forbidden
+list             invalid        invalid        forbidden      forbidden      forbidden      not_found not_found forbidden
 open             invalid        invalid        forbidden      forbidden      forbidden      not_found not_found forbidden
 `
 
 const channels = everywhere + `
 call everyone    ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 open             ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+list             ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 close            ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+`
+
+// A channel in the directory in which members may invite and use @all.
+const listedChannels = `
+                 admin          writer         reader         former         visitor
+
+history          1-6            1-6            1-6            1-6            1-6
+join             already_member already_member already_member ok             ok
+send             ok             ok             forbidden      forbidden      forbidden
+call everyone    ok             ok             forbidden      forbidden      forbidden
+invite           ok             ok             forbidden      forbidden      forbidden
+add a reader     ok             ok             forbidden      forbidden      forbidden
+add an admin     forbidden      forbidden      forbidden      forbidden      forbidden
+remove a writer  ok             forbidden      forbidden      forbidden      forbidden
+close            ok             forbidden      forbidden      forbidden      forbidden
+`
+
+// A group in which only admins may use @all, and whose history is visible to new members from entry 2 on.
+const sharedGroups = `
+                 admin          writer         back           former         stranger
+
+history          1-6            1-6            1-6            1-3            not_found
+subscribe        1-6            1-6            1-6            not_found      not_found
+call everyone    ok             forbidden      forbidden      not_found      not_found
+hide history     ok             forbidden      forbidden      not_found      not_found
 `
 
 // The same with a direct conversation. The blocker takes no messages of the blocked one.
@@ -107,6 +140,8 @@ remove a writer  fixed_members fixed_members fixed_members not_found
 change a role    fixed_members fixed_members fixed_members not_found
 leave            fixed_members fixed_members fixed_members not_found
 rename           invalid       invalid       invalid       not_found
+show history     invalid       invalid       invalid       not_found
+set data         ok            ok            forbidden     not_found
 set a picture    invalid       invalid       invalid       not_found
 invite           fixed_members fixed_members fixed_members not_found
 delete           invalid       invalid       invalid       not_found

@@ -73,6 +73,15 @@ var verbs = map[string]verb{
 	"set a picture": {"PUT", "/v1/conversations/{conv}/picture", "", "GIF89a\x01\x00\x01\x00\x00\x00\x00;", `/picture?v=`},
 	"no picture":    {"DELETE", "/v1/conversations/{conv}/picture", "", `{}`, `"head":7`},
 
+	"join":            {"POST", "/v1/conversations/{conv}/join", "accept", `{"listed":true}`, `{"user":"ME","role":"writer"`},
+	"list":            {"PATCH", "/v1/conversations/{conv}", "alter", `{"open":true,"listed":true}`, `"listed":true`},
+	"show history":    alter(`"policy":"all"`),
+	"hide history":    alter(`"policy":"from_join"`),
+	"share history":   {"PATCH", "/v1/conversations/{conv}", "alter", `{"policy":"all","share_history":true}`, `"policy":"all"`},
+	"members invite":  alter(`"invite":"members"`),
+	"members use all": alter(`"everyone":"members"`),
+	"set data":        alter(`"data":{"order":17}`),
+
 	"rename":         alter(`"title":"New"`),
 	"set the topic":  alter(`"topic":"New"`),
 	"slow down":      alter(`"slow_ms":1000`),

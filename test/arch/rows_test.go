@@ -59,6 +59,7 @@ var rows = []row{
 	{path: "service/files/offload", rank: 32},
 	{path: "service/files/attachments", rank: 33},
 	{path: "service/push", rank: 33},
+	{path: "service/channels", rank: 32},
 	{path: "service/account", rank: 34},
 	{path: "service/account/issuer", rank: 30},
 	{path: "service/account/sso", rank: 35},

@@ -9,6 +9,7 @@ import { Nodes } from "./nodes.js";
 import type { Options } from "./options.js";
 import type { Sealer } from "./sealer.js";
 
+export { findChannels, joinChannel, type ChannelPage, type ListedChannel } from "./channels.js";
 export { Client } from "./client.js";
 export { contentOf, type Content } from "./content.js";
 export { ChatError, Rewound, type Code } from "./errors.js";

@@ -70,9 +70,11 @@ export function mentionedEveryone(text: string, people: Person[] = []): "all" | 
   return (["all", "here"] as const).find((word) => words.includes(word));
 }
 
-/** Returns whether a member may set `Message.everyone`. The server rejects the message otherwise. */
-export function mayAddressEveryone({ kind, role, member_count = 0 }: { kind?: string; role?: string; member_count?: number }): boolean {
-  return role === "owner" || role === "admin" || (role === "writer" && kind === "group" && member_count <= 50);
+/** Returns whether a member may set `Message.everyone`, given a conversation's `Info`. The server rejects the message otherwise. */
+export function mayAddressEveryone(
+  { kind, role, member_count = 0, everyone }: { kind?: string; role?: string; member_count?: number; everyone?: string },
+): boolean {
+  return role === "owner" || role === "admin" || (role === "writer" && (everyone ? everyone === "members" : kind === "group" && member_count <= 50));
 }
 
 /** Returns the user that the text after an at sign refers to, and the length of the match. */

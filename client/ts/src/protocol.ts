@@ -228,17 +228,29 @@ export interface Info {
   slow_ms?: number;
   /** Who can send and edit messages. The default is members. Requires the feature permissions. */
   post?: "admins" | "members";
+  /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+  invite?: "admins" | "members";
+  /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+  everyone?: "admins" | "members";
   /** The sequence numbers of the pinned messages, in the order in which they were pinned. */
   pinned?: number[];
   policy?: Policy;
+  /** The first entry that new members can read. Present if the policy was changed to all without share_history. */
+  history_from?: number;
+  /** True if the channel is in the channel directory, so that any user can join it. */
+  listed?: boolean;
+  /** The application's custom data. */
+  data?: Data;
   /** The latest sequence number of the conversation. */
   head: number;
   /** The message number, which counts only the entries that are messages. */
   msg_no: number;
   time: number;
   root: string;
-  /** The caller's role. Omitted if the caller reads a public channel without being a member. */
+  /** The caller's role. It is reader if the caller reads a public channel without being a member. */
   role: Role;
+  /** True if the caller reads a public channel without being a member. Requires the feature channels. */
+  non_member?: boolean;
   /** If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds. */
   restricted_until?: number;
   member_count: number;
@@ -404,6 +416,10 @@ export interface Settings {
   slow_ms?: number;
   /** Who can send and edit messages. The default is members. Requires the feature permissions. */
   post?: "admins" | "members";
+  /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+  invite?: "admins" | "members";
+  /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+  everyone?: "admins" | "members";
 }
 
 /** Source identifies a message to forward. */

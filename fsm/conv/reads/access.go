@@ -17,6 +17,7 @@ type reading struct {
 	row    rows.Conv
 	head   rows.HeadInfo // the conversation's latest entry
 	see    rows.Access
+	joined bool // the reader is a current member
 
 	pick     picker        // selects the entries of a filtered page; nil for all entries
 	messages bool          // omit entries that only modify messages
@@ -80,7 +81,7 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 		if err := in.checkBan(op, user, member.Role); err != nil {
 			return in, err
 		}
-		in.see = member.Access
+		in.see, in.joined = row.Widen(member.Access), member.Role != chat.NoRole
 		if public {
 			in.see = rows.Access{Role: max(member.Role, chat.Reader), Intervals: []rows.Interval{{From: 1}}}
 		}

@@ -26,15 +26,33 @@ func ReadInfo(r fsm.Reader, group uint32, q InfoQuery) (chat.Info, error) {
 	if err != nil {
 		return chat.Info{}, err
 	}
+	nonMember, err := in.nonMember(group, q.All)
+	if err != nil {
+		return chat.Info{}, err
+	}
 	list, err := in.members()
 	info := chat.Info{
-		Conv: in.row.ID, Kind: in.row.Kind, Pinned: in.row.Pins, Policy: in.row.Policy,
+		Conv: in.row.ID, Kind: in.row.Kind, Pinned: in.row.Pins, Policy: in.row.CurrentPolicy(),
 		Head: t.Seq, MsgNo: t.MsgNo, TimeMS: t.TimeMS, Root: t.Tree.Root(), Role: in.see.Role,
 		MemberCount: in.row.Members, Members: list, Permissions: in.row.Permissions,
+		Listed: in.row.Listed, NonMember: nonMember, Data: in.row.Data,
+	}
+	if from := in.row.SharedFrom(); from > 1 {
+		info.HistoryFrom = from
 	}
 	info.RestrictedUntilMS = until // the caller compares it with the current time
 	info.SetSettings(in.row.Settings)
 	return info, err
+}
+
+// nonMember reports whether a user reads a public channel without being a member. It returns false below feature level 4,
+// where the response may go to a node that cannot decode the flag.
+func (in *reading) nonMember(group uint32, all bool) (bool, error) {
+	if all || in.joined || !in.row.Open {
+		return false, nil
+	}
+	level, err := fsm.ReadLevel(in.r, group)
+	return level >= fsm.Level4, err
 }
 
 // MemberRowsMax limits the rows scanned for a member list, which keeps the scan to a few tenths of a second. The limit
@@ -79,10 +97,11 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		flat.Byte(c, &m.Role)
 		flat.Uint(c, &m.Seq)
 	}
-	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. Permissions are sent
-	// only if one is set, which requires a feature level at which the cluster can no longer contain older nodes.
+	// In peer protocol version 1, the encoding ends here. In versions 2 and 3, it ends after the settings. The fields of
+	// feature level 4 are sent only if one is set, and at that level the cluster can no longer contain older nodes.
 	s := in.Settings()
-	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || !in.Permissions.IsZero() || in.RestrictedUntilMS != 0) {
+	ofLevel4 := !in.Permissions.IsZero() || in.Listed || in.NonMember || in.HistoryFrom != 0 || in.Data != "" || in.RestrictedUntilMS != 0
+	if !c.More(s != chat.Settings{Title: s.Title} || len(in.Pinned) > 0 || ofLevel4) {
 		return
 	}
 	for i := 1; i < len(chat.SettingFields); i++ {
@@ -102,8 +121,11 @@ func walkInfo(in *chat.Info, c *flat.Codec) {
 		}
 	}
 	in.SetSettings(s)
-	if c.More(!in.Permissions.IsZero() || in.RestrictedUntilMS != 0) {
-		flat.Uint(c, &in.RestrictedUntilMS)
+	if c.More(ofLevel4) {
 		rows.WalkPermissions(c, &in.Permissions)
+		c.Flags(&in.Listed, &in.NonMember)
+		flat.Uint(c, &in.HistoryFrom)
+		flat.Str(c, (*string)(&in.Data), chat.DataBytesMax)
+		flat.Uint(c, &in.RestrictedUntilMS)
 	}
 }

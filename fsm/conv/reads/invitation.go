@@ -24,7 +24,7 @@ type InvitationQuery struct {
 // own clock.
 type Invitation struct {
 	rows.Invitation
-	ByManages bool // the invitation's creator is still an admin or owner
+	ByManages bool // the invitation's creator still has the right to invite
 
 	Kind    chat.Kind
 	Policy  chat.HistoryPolicy
@@ -69,7 +69,7 @@ func answerInvitation(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, 
 		return dst, err
 	}
 	i := Invitation{
-		Kind: row.Kind, Policy: row.Policy, Title: row.Title, Topic: row.Topic, Members: row.Members, Full: row.Members >= int(row.MembersMax),
+		Kind: row.Kind, Policy: row.CurrentPolicy(), Title: row.Title, Topic: row.Topic, Members: row.Members, Full: row.Members >= int(row.MembersMax),
 	}
 	found, err := rows.Get(r, rows.Named(&p, rows.KindInvitation, hash), &i.Invitation)
 	if err != nil {
@@ -79,6 +79,6 @@ func answerInvitation(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, 
 		return dst, chat.E(opInvitation, chat.NotFound, "the invitation does not exist: check that you copied the whole link, or ask for a new one", nil)
 	}
 	maker, _, err := rows.ReadMember(r, &p, i.By)
-	i.ByManages = maker.Role >= chat.Admin
+	i.ByManages = row.Permissions.MayInvite(maker.Role)
 	return flat.Encode(dst, i.walk), err
 }

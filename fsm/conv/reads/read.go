@@ -38,6 +38,8 @@ const (
 	readPicture    = 33
 	readFates      = 34
 	readKeys       = 35
+
+	readChannel = 59
 )
 
 // since maps each kind of read to the minimum peer protocol version that the read requires, so that the read is not sent to
@@ -52,6 +54,7 @@ var since = [...]uint8{
 	readPicture: 3, readSource: 3, readReactors: 3, readKeys: 3,
 
 	readRestrictions: 4, readInviteLinks: 4, readDuties: 4, readRanking: 4, readMentioners: 4,
+	readChannel: 4,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -128,6 +131,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerInvitation(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readMembers:
 		return answerMembers(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == readChannel:
+		return answerChannel(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readCommon:
 		return answerCommon(dst, r, group, rest)
 	case h.Kind == readCircle:

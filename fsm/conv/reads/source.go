@@ -104,7 +104,7 @@ func answerSource(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req 
 			return dst, err
 		}
 		// Only members may learn who the other members are and what the conversation's title is.
-		s.Shared = q.Peer == q.User || in.current() && peer.Role != chat.NoRole && peer.Sees(q.Seq)
+		s.Shared = q.Peer == q.User || in.current() && peer.Role != chat.NoRole && in.row.Widen(peer.Access).Sees(q.Seq)
 	}
 	return flat.Encode(dst, s.walk), nil
 }

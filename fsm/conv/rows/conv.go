@@ -15,7 +15,7 @@ import (
 type Conv struct {
 	ID         chat.ConvID
 	Kind       chat.Kind
-	Policy     chat.HistoryPolicy
+	Policy     chat.HistoryPolicy // the policy at creation; see [Conv.CurrentPolicy]
 	MembersMax uint32
 	Members    int
 	Owners     int
@@ -30,7 +30,11 @@ type Conv struct {
 	Picture string  // the version of the avatar image ([Picture]), if there is one
 	Keys    Keyring // used by end-to-end encrypted conversations and users' key logs
 
+	// These fields require feature level 4.
 	Permissions chat.Permissions
+	Listed      bool            // any user may join the channel; implies Open
+	Sharing     []SharingPeriod // empty until the history visibility is changed
+	Data        chat.Data
 }
 
 func (v *Conv) walk(c *flat.Codec) {
@@ -45,8 +49,8 @@ func (v *Conv) walk(c *flat.Codec) {
 		flat.Count(c, &v.Refusers, RefusersMax)
 	}
 	// Each optional section is written if it or any later section has a value.
-	hasPermissions := !v.Permissions.IsZero()
-	hasKeys := hasPermissions || v.Keys.Seen != 0
+	hasOptions := !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
+	hasKeys := hasOptions || v.Keys.Seen != 0
 	trims := hasKeys || v.RetentionMS != 0 || v.Trimmed.Seq != 0
 	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || len(v.Pins) > 0 || trims) { // level 2
 		flat.Str(c, &v.Topic, utf8.UTFMax*chat.TopicRunesMax)
@@ -68,14 +72,27 @@ func (v *Conv) walk(c *flat.Codec) {
 		flat.Uint(c, &v.Keys.Seen)
 		c.Flags(&v.Keys.Closed)
 	}
-	WalkPermissions(c, &v.Permissions)
+	if c.More(hasOptions) { // level 4
+		WalkPermissions(c, &v.Permissions)
+		c.Flags(&v.Listed)
+		walkSharing(c, &v.Sharing)
+		flat.Str(c, (*string)(&v.Data), chat.DataBytesMax)
+	}
 }
 
-// WalkPermissions encodes or decodes permissions as the optional end of a row or response. It writes nothing if no
-// permission is set, which is always the case below feature level 4. Append further permissions after a call of c.More.
+// WalkPermissions encodes or decodes permissions as part of a row or response.
 func WalkPermissions(c *flat.Codec, p *chat.Permissions) {
-	if c.More(!p.IsZero()) {
-		flat.Str8(c, &p.Post)
+	flat.Str8(c, &p.Post)
+	flat.Str8(c, &p.Invite)
+	flat.Str8(c, &p.Everyone)
+}
+
+// SetData applies a change of the custom data. The empty string changes nothing, and [chat.EmptyData] removes the data.
+func (v *Conv) SetData(data chat.Data) {
+	if data == chat.EmptyData {
+		v.Data = ""
+	} else if data != "" {
+		v.Data = data
 	}
 }
 

@@ -61,6 +61,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *KeyDebt:
 		row.walk(c)
+	case *Listing:
+		row.walk(c)
 	case *Box:
 		row.walk(c)
 	default:

@@ -39,7 +39,7 @@ func (s *Summary) walk(c *flat.Codec) {
 // the arguments.
 func Summarize(conv *Conv, t *Tail) Summary {
 	s := Summary{Seq: t.Seq, Peaks: t.Tree.Peaks(), Seed: t.Seed, IDState: t.IDState}
-	if conv.Topic == "" && conv.Avatar == "" && !conv.Deleted {
+	if conv.Topic == "" && conv.Avatar == "" && conv.Data == "" && !conv.Deleted {
 		s.Conv = *conv
 		s.Conv.Title = ""
 	}

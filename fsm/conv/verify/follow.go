@@ -22,7 +22,7 @@ func (v *verifier) changes(e *rows.Stored) error {
 			}
 		}
 		joins := e.Type == chat.Created || e.Type == chat.MemberAdded
-		if joins != (row.Role == chat.NoRole) || !row.Change(e.Seq, ch.Role, v.row.Policy) {
+		if joins != (row.Role == chat.NoRole) || !row.Change(e.Seq, ch.Role, v.options.JoinPolicy()) {
 			return v.broken("an entry adds an existing member, or removes or changes a user who is not a member", "seq", e.Seq, "user", ch.User)
 		}
 	}
@@ -85,11 +85,13 @@ func (v *verifier) altered(e *rows.Stored) error {
 		change := struct {
 			*chat.Settings
 			*chat.Permissions
+			optionsChange
 			Pin, Unpin chat.Seq
 		}{Settings: &v.settings, Permissions: &v.permissions}
 		if err := json.Unmarshal(e.Text, &change); err != nil {
 			return v.broken("an entry that changes the conversation's settings cannot be decoded", "seq", e.Seq, "err", err)
 		}
+		v.changeOptions(e.Seq, &change.optionsChange)
 		v.pins.Remove(change.Unpin)
 		if change.Pin > v.row.Trimmed.Seq {
 			v.pins = append(v.pins, change.Pin)
@@ -98,8 +100,27 @@ func (v *verifier) altered(e *rows.Stored) error {
 	return nil
 }
 
+// optionsChange holds the fields with which an entry records a change of the settings of feature level 4, other than permissions.
+type optionsChange struct {
+	Listed       *bool
+	Policy       string
+	ShareHistory bool `json:"share_history"`
+	Data         json.RawMessage
+}
+
+func (v *verifier) changeOptions(seq chat.Seq, change *optionsChange) {
+	v.options.Listed = *cmp.Or(change.Listed, &v.options.Listed) && v.settings.Open
+	v.options.SetData(chat.Data(change.Data))
+	for _, policy := range [...]chat.HistoryPolicy{chat.FromJoin, chat.AllHistory} {
+		if change.Policy == policy.String() {
+			v.options.ChangePolicy(seq, policy, change.ShareHistory)
+		}
+	}
+}
+
 func (v *verifier) checkAltered() error {
-	if v.settings != v.row.Settings || v.permissions != v.row.Permissions || !slices.Equal(v.pins, v.row.Pins) {
+	sameOptions := v.options.Listed == v.row.Listed && v.options.Data == v.row.Data && slices.Equal(v.options.Sharing, v.row.Sharing)
+	if !sameOptions || v.settings != v.row.Settings || v.permissions != v.row.Permissions || !slices.Equal(v.pins, v.row.Pins) {
 		return v.broken("the conversation's main row does not match its entries")
 	}
 	return nil

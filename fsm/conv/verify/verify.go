@@ -37,7 +37,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 		return out, err
 	}
 	feeds, summaries := feedRowCount{complete: complete}, 0
-	files := 0
+	files, listed := 0, 0
 	next := fsm.AppendPrefix(nil, group, fsm.AreaConv)
 	for {
 		place, err := rows.NextConv(r, next)
@@ -45,7 +45,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 			return out, err
 		}
 		if place == nil {
-			return out, cmp.Or(feeds.check(r, group), countSummaries(r, group, summaries), countFiles(r, group, files))
+			return out, cmp.Or(feeds.check(r, group), countSummaries(r, group, summaries), countFiles(r, group, files), countListings(r, group, listed))
 		}
 		v := verifier{
 			r: r, group: group, prefix: *rows.PrefixAt(group, place), users: map[chat.UserID]*rows.Member{},
@@ -61,6 +61,9 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 		}
 		if v.summarized {
 			summaries++
+		}
+		if v.row.Listed {
+			listed++
 		}
 		files += len(v.files)
 		out.Conversations++
@@ -114,6 +117,7 @@ type verifier struct {
 	called      rows.Called // considers only messages that are not erased
 	settings    chat.Settings
 	permissions chat.Permissions
+	options     rows.Conv // only the fields Policy, Sharing, Listed and Data
 	pins        rows.Pins
 	keys        rows.Keyring
 
@@ -125,6 +129,7 @@ func (v *verifier) conversation() error {
 	if v.row, err = rows.ConvAt(v.r, &v.prefix); err != nil {
 		return err
 	}
+	v.options.Policy = v.row.Policy
 	if v.prefix != rows.PrefixOf(v.group, string(v.row.ID)) {
 		return rows.Corrupt(opVerify, "a conversation is stored under the wrong key prefix")
 	}
@@ -157,7 +162,7 @@ func (v *verifier) conversation() error {
 			return true
 		})
 	}
-	if err := v.checkRestrictions(); err != nil {
+	if err := cmp.Or(v.checkRestrictions(), v.checkListing()); err != nil {
 		return err
 	}
 	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())

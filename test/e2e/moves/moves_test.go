@@ -27,6 +27,7 @@ func TestFeaturesOverMoves(t *testing.T) {
 		test func(*testing.T, *cluster)
 	}{
 		{"messages and feeds", messagesAndFeeds}, {"presence", presence}, {"files and deletions", filesAndDeletions},
+		{"channel directory", channelDirectory},
 		{"unfinished work", unfinishedWork}, {"accounts", accounts}, {"push", notices}, {"backup", backup},
 	} {
 		t.Run(part.name, func(t *testing.T) {

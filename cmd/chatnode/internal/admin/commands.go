@@ -32,5 +32,6 @@ func UserCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
 		a.userCommand(), a.tokenCommand(),
+		a.channelCommand(),
 	}
 }

@@ -100,25 +100,69 @@ func changesOf(fs *pflag.FlagSet) (ch client.Changes, err error) {
 			return ch, err
 		}
 	}
-	permissions, err := permissionsOf(fs)
-	if permissions.Post != "" {
-		ch.Post = &permissions.Post
-	}
+	err = addLevel4Changes(fs, &ch)
 	return ch, err
 }
 
-// permissionFlags adds the flags that [permissionsOf] reads.
-func permissionFlags(fs *pflag.FlagSet) {
+// addLevel4Changes adds the permissions and the other settings of feature level 4 whose flags were given.
+func addLevel4Changes(fs *pflag.FlagSet, ch *client.Changes) (err error) {
+	p, err := permissionsOf(fs)
+	if err != nil {
+		return err
+	}
+	if p.Post != "" {
+		ch.Post = &p.Post
+	}
+	if p.Invite != "" {
+		ch.Invite = &p.Invite
+	}
+	if p.Everyone != "" {
+		ch.Everyone = &p.Everyone
+	}
+	if fs.Changed("listed") {
+		listed, _ := fs.GetBool("listed")
+		ch.Listed = &listed
+	}
+	switch history, _ := fs.GetString("history"); {
+	case !fs.Changed("history"):
+	case history == "hidden":
+		ch.Policy = new(chat.FromJoin)
+	case history == "visible" || history == "all":
+		ch.Policy, ch.ShareHistory = new(chat.AllHistory), history == "all"
+	default:
+		return cli.UsageError("--history must be hidden, visible or all")
+	}
+	ch.Data, err = conversationData(fs)
+	return err
+}
+
+// sharedSettingFlags adds the flags that [permissionsOf] and [conversationData] read.
+func sharedSettingFlags(fs *pflag.FlagSet) {
 	fs.String("post", "", "who can send messages: admins or members")
+	fs.String("invite", "", "who can add members and create invitation links: admins or members")
+	fs.String("everyone", "", "who can use @all and @here: admins or members")
+	fs.String("data", "", "custom data for applications, as a JSON object ({} = none)")
 }
 
 // permissionsOf returns the permissions whose flags were given.
-func permissionsOf(fs *pflag.FlagSet) (chat.Permissions, error) {
-	post := chat.Permission(fs.Lookup("post").Value.String())
-	if fs.Changed("post") && (post == "" || !post.Valid()) {
-		return chat.Permissions{}, cli.UsageError("--post must be admins or members")
+func permissionsOf(fs *pflag.FlagSet) (p chat.Permissions, err error) {
+	read := func(name string) chat.Permission {
+		value := chat.Permission(fs.Lookup(name).Value.String())
+		if fs.Changed(name) && (value == "" || !value.Valid()) {
+			err = cli.UsageError("--" + name + " must be admins or members")
+		}
+		return value
 	}
-	return chat.Permissions{Post: post}, nil
+	p = chat.Permissions{Post: read("post"), Invite: read("invite"), Everyone: read("everyone")}
+	return p, err
+}
+
+// conversationData returns the value of the flag --data, or "" if it was not given.
+func conversationData(fs *pflag.FlagSet) (chat.Data, error) {
+	if !fs.Changed("data") {
+		return "", nil
+	}
+	return chat.ParseData([]byte(fs.Lookup("data").Value.String()))
 }
 
 func (a *app) updateCommand() *cobra.Command {
@@ -127,16 +171,24 @@ func (a *app) updateCommand() *cobra.Command {
 		Aliases: []string{"alter"},
 		Short:   "Change the settings of a conversation",
 		Long: `Change the title, topic, avatar, message retention or slow mode of a
-conversation, restrict who can post, or make a channel public. Settings that you
-do not specify keep their values.`,
+conversation, its permissions, or the history that new members see, or make a
+channel public. Settings that you do not specify keep their values.
+
+With --history visible, new members can read the messages from now on. With
+--history all, current and new members can also read all earlier messages; only
+an owner can choose this. Every user can read the whole history of a public
+channel.`,
 		Example: `  chatnode update tea --topic "green or black" --avatar 🍵
-  chatnode update news --open --post admins
+  chatnode update news --open --listed --post admins
+  chatnode update tea --history visible --invite members
   chatnode update tea --retention 30d --slow-mode 30s`,
 		Args: cobra.ExactArgs(1),
 	}
 	fs := cmd.Flags()
 	cli.AliasFlags(fs, map[string]string{"keep": "retention", "slow": "slow-mode"})
-	permissionFlags(fs)
+	sharedSettingFlags(fs)
+	fs.Bool("listed", false, "list the public channel in the channel directory, so that any user can join (undo with --listed=false)")
+	fs.String("history", "", "chat history for new members: hidden, visible or all")
 	for _, s := range chat.SettingFields {
 		switch f := flagOf(s); s.In(new(chat.Settings)).(type) {
 		case *string:
@@ -153,7 +205,7 @@ do not specify keep their values.`,
 			return err
 		}
 		if ch == (client.Changes{}) {
-			return cli.UsageError("nothing to update: specify --title, --topic, --avatar, --retention, --slow-mode, --post or --open")
+			return cli.UsageError("nothing to update: specify --title, --topic, --avatar, --retention, --slow-mode, --open or another setting")
 		}
 		_, err = c.Alter(ctx, conv, ch)
 		return err
@@ -284,11 +336,16 @@ func (a *app) createCommand() *cobra.Command {
 		members  []string
 		title    string
 		fromJoin bool
+		channel  bool
+		public   bool
 	)
 	cmd := &cobra.Command{
 		Use:   "create NAME",
-		Short: "Create a group conversation and print its ID",
-		Long: `Create a group conversation with you as its owner.
+		Short: "Create a group conversation or channel and print its ID",
+		Long: `Create a group conversation or channel with you as its owner.
+
+With --public, the conversation is a channel that every user can find in the
+channel directory, read and join.
 
 With --private, the conversation is end-to-end encrypted, so only its members
 can read the messages. The server's operator can still see its name, its members
@@ -296,6 +353,7 @@ and when messages are sent. Encryption cannot be turned off later, and has not
 been independently reviewed. In other commands, refer to a private conversation
 as "--private NAME" or by its ID, d~~NAME.`,
 		Example: `  chatnode create tea --member bob
+  chatnode create general --public --title General
   chatnode create plans --private --member bob --title "Our plans"`,
 		Args: cobra.ExactArgs(1),
 	}
@@ -308,6 +366,10 @@ as "--private NAME" or by its ID, d~~NAME.`,
 		if err != nil {
 			return err
 		}
+		data, err := conversationData(cmd.Flags())
+		if err != nil {
+			return err
+		}
 		c, err := a.dial(cmd)
 		if err != nil {
 			return err
@@ -315,7 +377,10 @@ as "--private NAME" or by its ID, d~~NAME.`,
 		defer func() { _ = c.Close() }()
 		ctx, cancel := requestContext(cmd)
 		defer cancel()
-		n := client.Conversation{Conv: conv, Title: title, Policy: chat.AllHistory, Members: writers(members), Permissions: permissions}
+		n := client.Conversation{Conv: conv, Title: title, Policy: chat.AllHistory, Members: writers(members), Permissions: permissions, Listed: public, Data: data}
+		if channel || public {
+			n.Kind = chat.Channel
+		}
 		if fromJoin {
 			n.Policy = chat.FromJoin
 		}
@@ -328,8 +393,13 @@ as "--private NAME" or by its ID, d~~NAME.`,
 	cmd.Flags().StringSliceVar(&members, "member", nil, "users to add as members (repeatable or comma-separated)")
 	cmd.Flags().StringVar(&title, "title", "", "display name of the conversation")
 	cmd.Flags().BoolVar(&fromJoin, "from-join", false, "let new members read only the messages that are sent after they join")
-	permissionFlags(cmd.Flags())
+	cmd.Flags().BoolVar(&channel, "channel", false, "create a channel, which can have up to 10,000 members")
+	cmd.Flags().BoolVar(&public, "public", false, "create a channel that every user can find, read and join")
+	sharedSettingFlags(cmd.Flags())
 	privateFlag(cmd)
+	cmd.MarkFlagsMutuallyExclusive("public", "private")
+	cmd.MarkFlagsMutuallyExclusive("public", "from-join")
+	cmd.MarkFlagsMutuallyExclusive("channel", "private")
 	clientFlags(cmd)
 	return cmd
 }

@@ -70,7 +70,7 @@ func (m *mentioner) mayAddressEveryone(ctx context.Context, conv chat.ConvID) bo
 	ctx, cancel := context.WithTimeout(ctx, rosterTimeout)
 	defer cancel()
 	info, err := m.client.Info(ctx, conv)
-	return err == nil && hasFeature(m.client, "notify") && chat.MayAddressEveryone(info.Kind, info.Role, info.MemberCount)
+	return err == nil && hasFeature(m.client, "notify") && info.Permissions.MayAddressEveryone(info.Kind, info.Role, info.MemberCount)
 }
 
 // roster returns the members that it can fetch within rosterTimeout, with display names if `named` is set. It ignores

@@ -1,0 +1,40 @@
+package client
+
+import (
+	"context"
+	"net/url"
+	"strconv"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// ChannelQuery holds the parameters of [Client.Channels].
+type ChannelQuery struct {
+	Text  string // words that the title or topic must contain, ignoring case and accents; empty matches all channels
+	Page  string // the field Next of the previous page; empty for the first page
+	Limit int    // maximum results, up to 100; 0 means 30
+}
+
+// Channels returns a page of the channel directory, which lists the public channels that any user can join. To preview a
+// channel, read it like any other conversation. It requires the server feature "channels".
+func (c *Client) Channels(ctx context.Context, q ChannelQuery) (page chat.ChannelPage, err error) {
+	if err := c.requireLevel4("channels", "channels", "the channel directory"); err != nil {
+		return page, err
+	}
+	query := url.Values{"q": {q.Text}, "page": {q.Page}}
+	if q.Limit != 0 {
+		query.Set("limit", strconv.Itoa(q.Limit))
+	}
+	err = c.getPeople(ctx, "channels", "/v1/channels?"+query.Encode(), &page)
+	return page, err
+}
+
+// Join joins a channel of the channel directory. It fails with [chat.AlreadyMember] if the caller is a member. It requires the
+// server feature "channels".
+func (c *Client) Join(ctx context.Context, conv chat.ConvID) (chat.Ack, error) {
+	if err := c.requireLevel4("join", "channels", "joining a channel without an invitation"); err != nil {
+		return chat.Ack{}, err
+	}
+	return c.act(ctx, &wire.AcceptRequest{Header: in(conv), Listed: true})
+}

@@ -1,0 +1,105 @@
+package admin
+
+import (
+	"context"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/node/admin"
+)
+
+func (a *app) channelCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "channel",
+		Short: "Manage public and default channels (administrators only)",
+		Example: `  chatnode channel list
+  chatnode channel default general`,
+		Args: cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			return cli.UsageError("missing subcommand: use list, default or publish")
+		},
+	}
+	cmd.AddCommand(a.channelListCommand(), a.channelDefaultCommand(), a.channelPublishCommand())
+	return cmd
+}
+
+func (a *app) channelListCommand() *cobra.Command {
+	var defaults, asJSON bool
+	cmd := &cobra.Command{
+		Use:   "list [WORDS…]",
+		Short: "List or search the channel directory",
+		Example: `  chatnode channel list
+  chatnode channel list --default`,
+		Args: cobra.ArbitraryArgs,
+	}
+	cmd.Flags().BoolVar(&defaults, "default", false, "list only the default channels")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		query := url.Values{"q": {strings.Join(args, " ")}, "limit": {strconv.Itoa(chat.ChannelsPageMax)}}
+		if defaults {
+			query.Set("default", "true")
+		}
+		found, err := cli.AllChannels(func(cursor string) (page chat.ChannelPage, err error) {
+			query.Set("page", cursor)
+			err = c.Get(ctx, admin.ChannelsPath+"?"+query.Encode(), &page)
+			return page, err
+		})
+		if err != nil {
+			return err
+		}
+		if asJSON {
+			return cli.WriteJSON(a.Stdout, found)
+		}
+		rows := [][]string{{"ID", "TITLE", "MEMBERS", "DEFAULT"}}
+		for _, ch := range found {
+			rows = append(rows, []string{string(ch.Conv), cli.OrDash(cli.OneLine(ch.Title)), strconv.Itoa(ch.MemberCount), cli.YesNo(ch.Default)})
+		}
+		return cli.Table(a.Stdout, rows...)
+	})
+}
+
+func (a *app) channelDefaultCommand() *cobra.Command {
+	var off bool
+	cmd := &cobra.Command{
+		Use:   "default CHANNEL",
+		Short: "Add new accounts to a public channel automatically",
+		Long: `Make a channel of the channel directory a default channel. Every new account is
+added to it, except bots and imported placeholders. Users who have already
+signed in are not added, and members can still leave.`,
+		Example: `  chatnode channel default general
+  chatnode channel default general --off`,
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.Flags().BoolVar(&off, "off", false, "stop adding new accounts to the channel")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		return c.Post(ctx, admin.ChannelsPath+"/default", admin.ChannelRequest{Conv: chat.ConvID(args[0]), Default: new(!off)}, &admin.ChannelRequest{})
+	})
+}
+
+func (a *app) channelPublishCommand() *cobra.Command {
+	var off, yes bool
+	cmd := &cobra.Command{
+		Use:   "publish CHANNEL",
+		Short: "Make a channel public and list it in the channel directory",
+		Long: `Make a channel public and list it in the channel directory, without being a
+member. Every user can then read its whole history and join it.`,
+		Example: `  chatnode channel publish general --yes
+  chatnode channel publish general --off`,
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.Flags().BoolVar(&off, "off", false, "make the channel private and remove it from the directory")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm that every user may read the channel's history")
+	cmd.MarkFlagsMutuallyExclusive("off", "yes")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		if !off && !yes {
+			return cli.UsageError("every user would be able to read all messages of this channel, including earlier ones: add --yes to confirm")
+		}
+		return c.Post(ctx, admin.ChannelsPath+"/listed", admin.ChannelRequest{Conv: chat.ConvID(args[0]), Listed: new(!off)}, &admin.ChannelRequest{})
+	})
+}

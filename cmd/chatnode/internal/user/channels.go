@@ -1,0 +1,86 @@
+package user
+
+import (
+	"context"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+)
+
+func (a *app) channelsCommand() *cobra.Command {
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use:   "channels [WORDS…]",
+		Short: "List or search the public channels",
+		Long: `List the channels of the channel directory whose title or topic contains all the
+words. Preview a channel with "chatnode tail", and join it with "chatnode
+join-channel".`,
+		Example: `  chatnode channels
+  chatnode channels release planning`,
+		Args: cobra.ArbitraryArgs,
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		c, err := a.dial(cmd)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = c.Close() }()
+		found, err := cli.AllChannels(func(page string) (chat.ChannelPage, error) {
+			ctx, cancel := requestContext(cmd)
+			defer cancel()
+			return c.Channels(ctx, client.ChannelQuery{Text: strings.Join(args, " "), Page: page, Limit: chat.ChannelsPageMax})
+		})
+		if err != nil {
+			return err
+		}
+		if asJSON {
+			return cli.WriteJSON(a.Stdout, found)
+		}
+		rows := [][]string{{"ID", "TITLE", "MEMBERS", "JOINED", "TOPIC"}}
+		for _, ch := range found {
+			rows = append(rows, []string{string(ch.Conv), cli.OrDash(cli.OneLine(ch.Title)), strconv.Itoa(ch.MemberCount), cli.YesNo(ch.Joined), cli.OneLine(ch.Topic)})
+		}
+		return cli.Table(a.Stdout, rows...)
+	}
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
+	clientFlags(cmd)
+	return cmd
+}
+
+func (a *app) joinChannelCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "join-channel CHANNEL",
+		Short:   "Join a public channel",
+		Example: "  chatnode join-channel general",
+		Args:    cobra.ExactArgs(1),
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return a.inConversation(cmd, args[0], "run chatnode channels to list the channels that you can join", func(c *client.Client, conv chat.ConvID) error {
+			ctx, cancel := requestContext(cmd)
+			defer cancel()
+			if _, err := c.Join(ctx, conv); chat.CodeOf(err) != chat.AlreadyMember {
+				return err
+			}
+			return nil
+		})
+	}
+	clientFlags(cmd)
+	return cmd
+}
+
+func (a *app) leaveCommand() *cobra.Command {
+	return a.conversationCommand(&cobra.Command{
+		Use:     "leave CONVERSATION",
+		Short:   "Leave a group conversation or channel",
+		Example: "  chatnode leave general",
+		Args:    cobra.ExactArgs(1),
+	}, func(ctx context.Context, c *client.Client, conv chat.ConvID, _ []string) error {
+		_, err := c.Leave(ctx, conv)
+		return err
+	})
+}

@@ -1,0 +1,158 @@
+package fsmtest
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+)
+
+// Options is the state of the settings of feature level 4, other than permissions.
+type Options struct {
+	Listed     bool
+	SharedFrom chat.Seq // the first entry that a new member can read; 0 if the history is hidden
+	Data       chat.Data
+}
+
+// Options returns the conversation's current options by replaying its entries.
+func (c *Conversation) Options() (o Options) {
+	for _, e := range c.Entries {
+		o.follow(e)
+	}
+	return o
+}
+
+// follow applies the changes that an entry records.
+func (o *Options) follow(e chat.Entry) {
+	if e.Type == chat.Created && e.Body.Policy == chat.AllHistory {
+		o.SharedFrom = 1
+	}
+	if e.Type != chat.Edit || e.Target != 1 {
+		return
+	}
+	var change struct {
+		Open, Listed *bool
+		Policy       string
+		ShareHistory bool `json:"share_history"`
+		Data         json.RawMessage
+	}
+	if json.Unmarshal([]byte(e.Body.Text), &change) != nil {
+		panic("the model cannot decode a settings change that it wrote itself")
+	}
+	switch {
+	case change.Open != nil && !*change.Open:
+		o.Listed = false
+	case change.Listed != nil:
+		o.Listed = *change.Listed
+	}
+	switch {
+	case change.Policy == "from_join":
+		o.SharedFrom = 0
+	case change.ShareHistory:
+		o.SharedFrom = 1
+	case change.Policy == "all" && o.SharedFrom == 0:
+		o.SharedFrom = e.Seq
+	}
+	switch data := chat.Data(change.Data); data {
+	case "":
+	case "{}":
+		o.Data = ""
+	default:
+		o.Data = data
+	}
+}
+
+// extendBack makes the entries from `first` on visible to a current member.
+func (s *Standing) extendBack(first chat.Seq) {
+	from := min(first, s.Spans[len(s.Spans)-1].From)
+	for _, span := range s.Spans {
+		if span.To >= from {
+			from = min(from, span.From)
+		}
+	}
+	s.Spans = append(slices.DeleteFunc(s.Spans, func(span Span) bool { return span.From >= from }), Span{From: from})
+}
+
+// optionFields returns the JSON fields that record a change of options.
+func optionFields(o conv.Options) (fields []string) {
+	if o.Listing != 0 {
+		fields = append(fields, fmt.Sprintf(`"listed":%t`, o.Listing == conv.Listed))
+	}
+	if o.Policy != 0 {
+		fields = append(fields, fmt.Sprintf(`"policy":%q`, o.Policy))
+	}
+	if o.ShareHistory {
+		fields = append(fields, `"share_history":true`)
+	}
+	if o.Data != "" {
+		fields = append(fields, `"data":`+string(o.Data))
+	}
+	return fields
+}
+
+func validOptions(o conv.Options, kind chat.Kind) bool {
+	return (o.Listing == 0 || kind == chat.Channel) && (o.Policy == 0 || kind != chat.Direct) && (!o.ShareHistory || o.Policy == chat.AllHistory) &&
+		(o.Data == "" || o.Data[0] == '{' && json.Valid([]byte(o.Data)))
+}
+
+func (m *Model) setDefault(c conv.SetDefault) fsm.Result {
+	in := m.Convs[c.Conv]
+	if in == nil || !in.Options().Listed {
+		return refuse(chat.NotFound)
+	}
+	in.Default = c.Default
+	return fsm.Result{}
+}
+
+func (m *Model) join(ms int64, salt chat.Salt, c conv.Join, got fsm.Result) fsm.Result {
+	in := m.Convs[c.Conv]
+	if res, done := in.retried(ms, c.User, c.ClientID, got, func(e *chat.Entry) bool {
+		return e.Type != chat.MemberAdded || len(e.Body.Changes) != 1 || e.Body.Changes[0].User != c.User
+	}); done {
+		return res
+	}
+	all := in.Standings()
+	s, members := all[c.User], 0
+	for _, other := range all {
+		members, _ = count(members, 0, other.Role)
+	}
+	switch {
+	case c.Automatic && (!in.Default || s != nil):
+		return fsm.Result{}
+	case s.member():
+		return m.refuse(c, chat.AlreadyMember)
+	case !in.Options().Listed:
+		return m.refuse(c, in.membersOnly())
+	case !m.user(c.User) || !chat.ValidID(c.Device):
+		return refuse(chat.Invalid)
+	case members >= int(in.Entries[0].Body.MembersMax):
+		return m.refuse(c, chat.MemberLimit)
+	}
+	role := chat.Writer
+	if s != nil && s.was == chat.Reader && s.Seq > in.level3 {
+		role = chat.Reader
+	}
+	return in.add(ms, salt, entry(c, chat.MemberAdded, 0, chat.Body{Changes: []chat.Change{{User: c.User, Role: role}}}))
+}
+
+// options returns a random change of options, which may be empty or invalid.
+func (g *Generator) options() conv.Options {
+	o := conv.Options{
+		Listing: oneOf(g, 0, 0, 0, conv.Listed, conv.Listed, conv.Unlisted),
+		Data:    oneOf[chat.Data](g, "", "", "", "", `{"open":true,"title":"x"}`, `{"n":1}`, "{}", "[1]"),
+	}
+	if o.Listing == 0 {
+		o.Policy = oneOf(g, 0, chat.FromJoin, chat.AllHistory, chat.AllHistory)
+		o.ShareHistory = g.r.IntN(4) == 0
+	}
+	return o
+}
+
+// joining sometimes replaces the acceptance of an invitation with a command of the channel directory.
+func (g *Generator) joining(c conv.Accept) fsm.Command {
+	join := conv.Join{Conv: c.Conv, User: c.User, Device: c.Device, ClientID: c.ClientID, Automatic: g.r.IntN(3) == 0}
+	return oneOf[fsm.Command](g, c, c, join, join, conv.SetDefault{Conv: c.Conv, Default: g.r.IntN(4) > 0})
+}

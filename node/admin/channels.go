@@ -1,0 +1,54 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+
+	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/channels"
+)
+
+// ChannelsPath is the endpoint that searches the channel directory. The endpoints that change a channel are below it.
+const ChannelsPath = "/v1/admin/channels"
+
+// ChannelRequest is the request and response body of the endpoints that change a channel. Each endpoint uses one of the flags.
+type ChannelRequest struct {
+	Conv    chat.ConvID `json:"conv"`
+	Default *bool       `json:"default,omitempty"` // new accounts are added to the channel
+	Listed  *bool       `json:"listed,omitempty"`  // the channel is public and in the channel directory
+}
+
+// channelRoutes returns the endpoints for the channel directory. The directory shows only what every user can see, so reading it
+// needs no access to content.
+func (a *admin) channelRoutes(read func(string, handler) api.Route, post func(string, int, handler) api.Route) []api.Route {
+	return []api.Route{
+		allow(auth.RoleRead, read("channels", a.findChannels)),
+		post("channels/default", http.StatusOK, a.setDefaultChannel),
+	}
+}
+
+func (a *admin) findChannels(r *http.Request) (any, error) {
+	limit, err := number(r, "limit", 0)
+	if err != nil {
+		return nil, err
+	}
+	params := r.URL.Query()
+	only := params.Get("default")
+	if only != "" && only != "true" {
+		return nil, chat.E("channels", chat.Invalid, "default must be true, or be omitted to list all channels", nil)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), moveTimeout)
+	defer cancel()
+	return channels.Search(ctx, a.Router, channels.Query{Text: params.Get("q"), Page: params.Get("page"), Limit: int(limit), DefaultOnly: only != ""})
+}
+
+func (a *admin) setDefaultChannel(r *http.Request) (any, error) {
+	var req ChannelRequest
+	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) || req.Default == nil || req.Listed != nil {
+		return nil, chat.E("channels", chat.Invalid, `the body must be {"conv": "ID", "default": true or false}`, err)
+	}
+	return req, channels.SetDefault(r.Context(), a.Router, req.Conv, *req.Default)
+}
