@@ -15,8 +15,8 @@ var chunks = map[string][]string{
 	// Frequently used components, which are downloaded as soon as the page is idle.
 	"js/lazy/everyday.js": {
 		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/hints.js", "composer/paste.js",
-		"conversation/activity.js", "conversation/empty-state.js", "conversation/status-line.js", "drafts/sync.js", "drafts/unsent.js",
-		"list/mention-list.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js",
+		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/status-line.js", "drafts/sync.js",
+		"list/first-steps.js", "list/mention-list.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "state/device-sync.js", "ui/menu.js",
 	},
 	"js/lazy/sharing.js": {"messages/delete-dialog.js", "messages/forward.js", "messages/link-preview.js", "messages/reactions.js"},
@@ -24,6 +24,7 @@ var chunks = map[string][]string{
 	"js/lazy/index.js": {
 		"attachments/optional.js", "conversation/thread-panel.js", "details/details-panel.js", "details/history-panel.js",
 		"details/pins-panel.js", "invitations/invite-dialog.js", "list/create-dialog.js", "search/go-to-date.js", "search/search-panel.js",
+		"channels/browse-dialog.js",
 		"settings/settings.js", "shell/restored.js", "shell/shortcuts-dialog.js",
 	},
 	"js/lazy/attach.js":        {"composer/attach-url-dialog.js"},

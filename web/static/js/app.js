@@ -39,6 +39,7 @@ const panels = {
   thread: lazy(() => import("./conversation/thread-panel.js"), "ThreadPanel"),
 };
 const dialogs = {
+  browse: lazy(() => import("./channels/browse-dialog.js"), "BrowseDialog"),
   create: lazy(() => import("./list/create-dialog.js"), "CreateDialog"),
   keys: lazy(() => import("./shell/shortcuts-dialog.js"), "ShortcutsDialog"),
 };
@@ -131,7 +132,7 @@ function NoConversation({ model, tell }) {
   const advice =
     model.list().length > 0 || !model.loaded
       ? html`<h2>Pick a conversation</h2><p><kbd>${keyName("Ctrl")}</kbd> <kbd>K</kbd> goes to one by its name.</p>`
-      : html`<h2>Write your first message</h2><${FirstSteps} tell=${tell} />`;
+      : html`<h2>Write your first message</h2><${FirstSteps} model=${model} tell=${tell} />`;
   return html`<section class="talk none" aria-label="No conversation">
     <div class="void"><${Avatar} room id=${location.host} size="xl" />${advice}</div></section>`;
 }

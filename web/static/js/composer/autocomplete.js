@@ -1,6 +1,7 @@
-// What the box offers: members after an @, emoji after a colon. It also says what @all and @here would do.
+// What the box offers: members after an @, channels after a #, emoji after a colon. It also says what @all and @here would do.
 import { html, useLayoutEffect, useState } from "../ui/view.js";
 import { findMentions } from "../../sdk/mention.js";
+import { begunChannel, useChannelSuggestions } from "../channels/channel-autocomplete.js";
 import { begunName } from "../emoji/shortcodes.js";
 import { count } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
@@ -45,7 +46,7 @@ function fits(text, query) {
 /** @param {HTMLTextAreaElement} area */
 function begunOffer(area) {
   const name = begunName(area.value, area.selectionEnd);
-  return name ? { ...name, emoji: true } : begunMention(area);
+  return name ? { ...name, emoji: true } : (begunChannel(area) ?? begunMention(area));
 }
 
 /**
@@ -97,9 +98,10 @@ export function Autocomplete({ model, room, box, text, edit, threadOnly }) {
     if (/\B@(?![a-z])\p{L}/u.test(text)) for (const user of rosterOf(room).members) people.name(user);
   }, [text]);
   const emoji = useEmojiSuggestions(box, text, begun?.emoji && begun.query);
-  const member = begun && !begun.emoji;
+  const channels = useChannelSuggestions(model, room, begun?.channel ? begun.query : null, offersMax);
+  const member = begun && !begun.emoji && !begun.channel;
   const remote = usePeople(model, member && !room.direct && !room.private && !rosterOf(room).complete ? begun.query : "", room.id).users;
-  const offers = member ? memberOffers(model, room, begun.query, remote, !edit && !threadOnly) : emoji.slice(0, offersMax);
+  const offers = member ? memberOffers(model, room, begun.query, remote, !edit && !threadOnly) : [...channels, ...emoji].slice(0, offersMax);
   const at = Math.max(0, offers.findIndex(({ key }) => key === picked));
   const close = () => setBegun(null);
   const complete = (offer = offers[at]) => {
@@ -132,6 +134,6 @@ export function Autocomplete({ model, room, box, text, edit, threadOnly }) {
     html`<li key=${offer.key} id="offer-${i}" role="option" aria-selected=${i === at} onClick=${() => complete(offer)}>${offer.view()}</li>`;
   const reach = reachOf(everyoneOf(text, room, people), room, { edit, threadOnly });
   if (!offers.length) return reach && html`<p class="left" role="status">${reach}</p>`;
-  return html`<ul class="complete" id="offers" role="listbox" aria-label=${begun.emoji ? "Emoji" : "Members"}
+  return html`<ul class="complete" id="offers" role="listbox" aria-label=${begun.emoji ? "Emoji" : begun.channel ? "Channels" : "Members"}
     onMouseDown=${(event) => event.preventDefault()}>${offers.map(option)}</ul>`;
 }

@@ -30,7 +30,7 @@ export function mentionsOf(text, room, people) {
 }
 
 /** @param {import("../state/room.js").Room} room */
-export const mayCall = (room) => room.threaded && !room.direct && mayAddressEveryone(/** @type {object} */ (room.row));
+export const mayCall = (room) => room.threaded && !room.direct && mayAddressEveryone({ ...room.info, ...room.row });
 
 /** The `everyone` of a message, as far as the text goes. @param {string} text @param {import("../state/room.js").Room} room */
 export const everyoneOf = (text, room, people) => mentionedEveryone(text, [...rosterOf(room).members].map((user) => people.person(user)));

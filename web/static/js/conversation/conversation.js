@@ -9,7 +9,7 @@ import { count } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { Skeleton } from "../list/conversation-list.js";
 import { isErased, isMessage } from "../messages/entries.js";
-import { failures, useMessages } from "../messages/use-messages.js";
+import { useMessages } from "../messages/use-messages.js";
 import { addressOf } from "../shell/links.js";
 import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
@@ -17,9 +17,9 @@ import { Header } from "./header.js";
 import { Timeline } from "./timeline.js";
 
 const Activity = lazy(() => import("./activity.js"), "Activity", "idle");
+const ClosedNotice = lazy(() => import("./closed-notice.js"), "ClosedNotice", "idle");
 const EmptyState = lazy(() => import("./empty-state.js"), "EmptyState", "idle");
 const StatusLine = lazy(() => import("./status-line.js"), "StatusLine", "idle");
-const UnsentDraft = lazy(() => import("../drafts/unsent.js"), "UnsentDraft", "idle");
 
 const noticesMax = 3; // that leave room for the text of an empty conversation
 
@@ -118,7 +118,7 @@ function Foot({ model, room, opened, at, onFailure }) {
   const unblock = () => room.set({ blocked: false }).catch((error) => onFailure(error.message));
   if (room.direct && room.row.blocked)
     return html`<p class="closed">You have blocked <bdi>${title}</bdi>. <button class="btn s" onClick=${unblock}>Unblock</button></p>`;
-  if (opened && !room.mayPost) return html`<p class="closed">${whyClosed(room)}</p><${UnsentDraft} draft=${draft} />`;
+  if (opened && !room.mayPost) return html`<${ClosedNotice} model=${model} room=${room} />`;
   const send = (message) => {
     if (draft.edit) return room.saveEdit(draft, message);
     room.send({ ...message, target: draft.reply?.seq });
@@ -130,12 +130,4 @@ function Foot({ model, room, opened, at, onFailure }) {
   };
   return html`<${Composer} key=${draft.edit?.message.seq ?? "new"} model=${model} room=${room} draft=${draft}
     label="Message to ${title}" placeholder=${room.private ? "Private message" : "Message"} onSend=${send} box=${box} onEditLast=${editLast} />`;
-}
-
-function whyClosed({ history, row, ended, writable }) {
-  if (history?.state === "broken") return "Writing is paused here until you have looked at the history.";
-  if (writable) return "Only admins can post here.";
-  if (row.deleted) return "This conversation was deleted.";
-  if (ended === "not_found" && !row.head) return "There is no such conversation, or you are not in it.";
-  return failures[ended]?.[0] ?? "You can only read here.";
 }

@@ -1,4 +1,5 @@
 import { html } from "../ui/view.js";
+import { mayInvite } from "../details/roles.js";
 import { RoomAvatar } from "../list/conversation-row.js";
 
 /**
@@ -8,11 +9,10 @@ import { RoomAvatar } from "../list/conversation-row.js";
 export function EmptyState({ model, room, tell }) {
   const button = (text, onClick) => html`<button class="btn" onClick=${onClick}>${text}</button>`;
   const greets = room.direct && !room.saved && room.writable && !room.row.blocked;
-  const manages = !room.direct && ["owner", "admin"].includes(room.info?.role ?? "");
   return html`<div class="void begin"><${RoomAvatar} model=${model} room=${room} size="xl" />
     <p>${room.row.msg_no > 0 ? "Earlier messages are not shown here." : "Nobody has written here yet."}</p>
     <p>
       ${greets && button("👋 Say hello", () => room.send({ text: "👋" }))}
-      ${manages && [button("Add people", () => tell("add")), " ", !room.private && button("Invitation link", () => tell("invite"))]}
+      ${mayInvite(room) && [button("Add people", () => tell("add")), " ", !room.private && button("Invitation link", () => tell("invite"))]}
     </p></div>`;
 }

@@ -17,8 +17,9 @@ import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
 import { Panel } from "../ui/panel.js";
 import { Switch } from "../ui/switch.js";
+import { AccessFields } from "./access-fields.js";
 import { Members } from "./members.js";
-import { manages, roleForNewMembers, setRole } from "./roles.js";
+import { manages, mayInvite, roleForNewMembers, setRole } from "./roles.js";
 
 const days = 864e5;
 const keptFor = [365 * days, 90 * days, 30 * days, 7 * days, days];
@@ -38,12 +39,14 @@ export function DetailsPanel({ model, room, go, onClose }) {
   const about = room.saved ? "Your notes, and messages that you have saved." : info?.topic;
   const person = room.direct && !room.saved;
   const role = info?.role ?? row.role;
+  const joined = !info?.non_member;
   const kind = info?.kind ?? row.kind ?? "group";
   const set = (settings) => room.set(settings).catch((error) => setFailure(error.message));
   const hero = html`<div class="hero"><${RoomAvatar} model=${model} room=${room} size="xl" />
     <h3 dir="auto">${title}</h3>
     ${about && html`<p class="soft" dir="auto">${about}</p>`}
     ${info?.retention_ms > 0 && html`<p class="soft">Messages are kept for ${spanName(info.retention_ms)}.</p>`}
+    ${info?.listed && html`<p class="soft">Public channel</p>`}
     ${info?.post === "admins" && html`<p class="soft">Only admins can post.</p>`}
     ${info?.slow_ms > 0 && html`<p class="soft">One message ${every(info.slow_ms)}.</p>`}
     ${!room.direct && manages(role) && html`<${PictureEditor} model=${model} room=${room} />`}
@@ -53,22 +56,22 @@ export function DetailsPanel({ model, room, go, onClose }) {
     ${room.private && html`<${Encryption} part="About" model=${model} room=${room} />`}
     ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
     <ul class="rows">
-      ${!room.saved && html`<${NotifyRow} model=${model} room=${room} onFailure=${setFailure} />`}
-      <${Switch} icon="pin" text="On top of the list" on=${!!row.pinned} onChange=${(on) => set({ pinned: on })} />
-      <${Switch} icon="list" text="Archived" on=${!!row.archived} onChange=${(on) => set({ archived: on })} />
+      ${!room.saved && joined && html`<${NotifyRow} model=${model} room=${room} onFailure=${setFailure} />`}
+      ${joined && html`<${Switch} icon="pin" text="On top of the list" on=${!!row.pinned} onChange=${(on) => set({ pinned: on })} />
+        <${Switch} icon="list" text="Archived" on=${!!row.archived} onChange=${(on) => set({ archived: on })} />`}
       ${person && html`<${Switch} icon="lock" text="Blocked" more="${isolated(title)} cannot write to you, or add you to groups"
         on=${!!row.blocked} onChange=${(on) => set({ blocked: on })} />`}
       ${model.files && row.head > 0 && html`<${Row} icon="file" text="Photos and files" onClick=${() => go(addressOf(room.id, "files"))} />`}
       ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text="Pinned messages" n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
-      ${!room.direct && !room.private && manages(role) && html`<${Row} icon="link" text="Invitation link" onClick=${opens(InviteDialog)} />`}
+      ${!room.private && mayInvite(room) && html`<${Row} icon="link" text="Invitation link" onClick=${opens(InviteDialog)} />`}
     </ul>
     ${person && html`<${InCommon} model=${model} user=${room.other} go=${go} />`}
     ${
       !room.direct &&
       info &&
       html`<${Members} model=${model} room=${room} role=${role} onAdd=${opens(AddMembersDialog)} />
-      <ul class="rows last"><${Row} icon="exit" text="Leave ${kind}" bad onClick=${opens(Leave)} />
+      <ul class="rows last">${joined && html`<${Row} icon="exit" text="Leave ${kind}" bad onClick=${opens(Leave)} />`}
         ${role === "owner" && html`<${Row} icon="trash" text="Delete ${kind}" bad onClick=${opens(Remove)} />`}</ul>`
     }
   </div>${Over && html`<${Over} model=${model} room=${room} go=${go} onClose=${() => setOver(null)} />`}<//>`;
@@ -92,21 +95,19 @@ function Rename({ model, room, onClose }) {
   const [typed, setTyped] = useState({});
   const type = (field) => (value) => setTyped((now) => ({ ...now, [field]: value }));
   const typeText = (field) => (event) => type(field)(event.target.value);
-  const { title, topic, retention_ms, slow_ms, post = "members" } = { ...room.info, ...typed };
+  const { title, topic, retention_ms, slow_ms } = { ...room.info, ...typed };
   const run = async () => {
-    const now = Object.entries(typed).map(([name, value]) => [name, value.trim?.() ?? value]);
+    const now = Object.entries(typed).filter(([, value]) => value !== undefined).map(([name, value]) => [name, value.trim?.() ?? value]);
     const changes = now.filter(([name, value]) => (value || null) !== (room.info?.[name] || null));
     if (!changes.length) return;
-    await model.client.alter(room.id, Object.fromEntries(changes));
+    await model.client.alter(room.id, { ...Object.fromEntries(changes), ...(typed.share_history && { policy: "all" }) });
     await room.loadInfo();
   };
   return html`<${FormDialog} title="Settings" button="Save" disabled=${!title?.trim()} run=${run} onClose=${onClose}>
     <${Field} id="title" label="Name" value=${title ?? ""} onInput=${typeText("title")} dir="auto" maxlength="80" autofocus />
     <${Field} id="topic" label="Description" value=${topic ?? ""} onInput=${typeText("topic")} dir="auto" maxlength="200"
       hint=${room.private && "Name and description are not private: the server sees them."} />
-    ${model.has("permissions") && html`<div class="field"><label for="post">Who can post</label>
-      <select class="input" id="post" value=${post} onChange=${typeText("post")}>
-        <option value="members">All members</option><option value="admins">Only admins</option></select></div>`}
+    <${AccessFields} model=${model} room=${room} changes=${typed} onChange=${(more) => setTyped((now) => ({ ...now, ...more }))} />
     <${Span} id="kept" label="Keep messages" none="For good" value=${retention_ms ?? 0} options=${keptFor} onPick=${type("retention_ms")} />
     <${Span} id="slow" label="Slow mode" none="Off" value=${slow_ms ?? 0} options=${slowFor} onPick=${type("slow_ms")} /><//>`;
 }
@@ -119,7 +120,7 @@ const Span = ({ id, label, none, value, options, onPick }) =>
 
 const Leave = ({ model, room, go, onClose }) => html`<${FormDialog} title="Leave “${isolated(model.title(room))}”?" button="Leave" danger
   onClose=${onClose} run=${() => setRole(model, room, model.me, "none").then(() => go("/"))}>
-  <p>Nothing new comes from there any more. To come back you have to be added again.</p><//>`;
+  <p>${room.info?.listed ? "You can join this channel again at any time." : "You will get no new messages. To return, you must be added again."}</p><//>`;
 
 const Remove = ({ model, room, go, onClose }) => html`<${FormDialog} title="Delete “${isolated(model.title(room))}”?" button="Delete for everyone" danger
   onClose=${onClose} run=${() => model.client.deleteConversation(room.id).then(() => go("/"))}>

@@ -5,7 +5,7 @@ import { count } from "../lib/format.js";
 import { folded, printable } from "../people/names.js";
 import { Avatar } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
-import { manages, ranks } from "./roles.js";
+import { manages, mayInvite, ranks } from "./roles.js";
 
 /** @typedef {{members: {user: string, role: string, name?: string, invited?: boolean, disabled?: boolean}[], matches: number}} Found */
 
@@ -77,7 +77,7 @@ export function Members({ model, room, role, onAdd }) {
   };
   const said = partial ? `Only the first ${count(room.info?.members.length ?? 0)} are known here now.` : query && !waiting && tally(matches, total);
   return html`<div class="head"><h3>Members <span class="soft num">${count(total)}</span></h3>
-      ${manages(role) && html`<button class="btn bare s" onClick=${onAdd}><${Icon} name="plus" s />Add</button>`}</div>
+      ${mayInvite(room) && html`<button class="btn bare s" onClick=${onAdd}><${Icon} name="plus" s />Add</button>`}</div>
     <div class="among"><label class="seek"><${Icon} name="search" s />
         <input type="search" placeholder="Name or user name" aria-label="Find a member" maxlength="200" dir="auto" value=${text} onInput=${type} /></label>
       <p class="soft num" role="status">${said}</p>

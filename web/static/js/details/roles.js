@@ -6,6 +6,9 @@ export const ranks = ["owner", "admin", "writer", "reader"];
 /** @param {string | undefined} role */
 export const manages = (role) => role === "owner" || role === "admin";
 
+/** Whether the user may add members and create invite links. @param {import("../state/room.js").Room} room */
+export const mayInvite = ({ direct, info }) => !direct && (manages(info?.role) || (info?.role === "writer" && info.invite === "members"));
+
 /**
  * Gives a member another role, or with "none" removes them.
  * @param {import("../state/model.js").Model} model @param {import("../state/room.js").Room} room @param {string} user @param {string} role

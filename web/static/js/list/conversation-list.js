@@ -10,6 +10,7 @@ import { Icon } from "../ui/icons.js";
 import { lazy } from "../ui/lazy.js";
 import { ConversationRow } from "./conversation-row.js";
 
+export const FirstSteps = lazy(() => import("./first-steps.js"), "FirstSteps", "idle");
 const MentionList = lazy(() => import("./mention-list.js"), "MentionList", "idle");
 const QuickSwitcher = lazy(() => import("../search/quick-switcher.js"), "QuickSwitcher", "idle");
 
@@ -70,7 +71,7 @@ export function ConversationList({ model, open, go, tell }) {
     if (rooms.length) return html`<ul class="scroll" role="list" onScroll=${more}>${rooms.slice(0, shown).map(row)}</ul>`;
     if (all.length) return html`<div class="void"><p>${nothing[only]}</p></div>`;
     if (!model.loaded) return html`<${Skeleton} />`;
-    return html`<div class="void"><h2>No conversations yet</h2><div class="slim"><${FirstSteps} tell=${tell} /></div></div>`;
+    return html`<div class="void"><h2>No conversations yet</h2><div class="slim"><${FirstSteps} model=${model} tell=${tell} /></div></div>`;
   };
 
   return html`<nav class="list" aria-label="Conversations" ref=${area} onKeyDown=${onKeyDown}
@@ -94,13 +95,9 @@ function Bar({ model, tell }) {
     <button class="meb" title="You and settings" onClick=${() => tell("settings")}>
       <${Avatar} id=${model.me} name=${name} size="s" /><span class="sr">You and settings</span></button>
     <div class="grow"><h2 class="cut" dir="auto" translate="no">${name}</h2>${status && html`<p class="soft">${status}</p>`}</div>
+    ${model.has("channels") && html`<${IconButton} icon="hash" label="Browse channels" onClick=${() => tell("browse")} />`}
     <${IconButton} icon="compose" label="New conversation" onClick=${() => tell("create")} /></header>`;
 }
-
-// For somebody who has no conversation. In a wide window it stands where they open.
-export const FirstSteps = ({ tell }) =>
-  html`<p>Write to someone by their user name, start a group, or open an invitation link that you were sent.</p>
-    <button class="btn main" onClick=${() => tell("create")}>New conversation</button>`;
 
 export const Skeleton = () =>
   html`<ul class="ghosts" aria-busy="true" aria-label="Loading">${Array(7).fill(html`<li><i></i><span><b></b><b></b></span></li>`)}</ul>`;

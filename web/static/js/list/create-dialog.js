@@ -10,8 +10,8 @@ import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
 
 const kinds = { person: "Person", group: "Group", channel: "Channel" };
-const writers = { admins: "You, and whom you make an admin", members: "Everybody in it" };
-const policies = { from_join: "What is written from then on", all: "Everything from the beginning" };
+const writers = { admins: "Admins only", members: "All members" };
+const policies = { from_join: "Hidden", all: "Visible" };
 const membersMax = { group: 500, channel: 10_000 };
 const membersPerCommand = 100;
 
@@ -38,17 +38,26 @@ async function createPrivate(model, { users, ...options }) {
   }
 }
 
-export function CreateDialog({ model, go, onClose }) {
+const PublicSwitch = ({ on, onChange }) => html`<label class="setting-switch"><span class="grow"><b>Public channel</b>
+  <small>Everyone on this server can find it, read all its messages and join it.</small></span>
+  <input id="public" type="checkbox" role="switch" class="switch" checked=${on} onChange=${({ target }) => onChange(target.checked)} /></label>`;
+
+/** With `publicChannel`, the dialog starts with the settings for a public channel. */
+export function CreateDialog({ model, go, onClose, publicChannel = false }) {
   const only = model.has("private_only");
   const member = model.client.welcome?.private_member;
   const mayBePrivate = (key) => model.has("private") && (key === "group" || (key === "person" && !member));
   const offered = Object.entries(kinds).filter(([key]) => !only || key === "channel" || mayBePrivate(key));
-  const [kind, setKind] = useState(offered[0][0]);
+  const [kind, setKind] = useState(publicChannel ? "channel" : offered[0][0]);
   const [wanted, setWanted] = useState(false);
   const [users, setUsers] = useState([]);
   const [title, setTitle] = useState("");
-  const [policy, setPolicy] = useState("from_join");
-  const [post, setPost] = useState("admins");
+  const [wantsPublic, setPublic] = useState(publicChannel);
+  const [chosenPolicy, setPolicy] = useState(null);
+  const [chosenPost, setPost] = useState(null);
+  const listed = kind === "channel" && wantsPublic;
+  const policy = listed ? "all" : (chosenPolicy ?? (kind === "channel" ? "all" : "from_join"));
+  const post = chosenPost ?? (listed ? "members" : "admins");
   const person = kind === "person";
   const privately = mayBePrivate(kind) && (wanted || only);
 
@@ -57,7 +66,8 @@ export function CreateDialog({ model, go, onClose }) {
     if (privately) return go(addressOf(await createPrivate(model, { title: title.trim(), policy, users })));
     const adminsOnly = kind === "channel" && post === "admins";
     const asReaders = adminsOnly && !model.has("permissions"); // without the setting, only the role prevents posting
-    const settings = { kind, title: title.trim(), policy, members_max: membersMax[kind], ...(adminsOnly && !asReaders && { post }) };
+    const access = listed ? { listed, post } : adminsOnly && !asReaders && { post };
+    const settings = { kind, title: title.trim(), policy, members_max: membersMax[kind], ...access };
     const members = users.map((user) => ({ user, role: asReaders ? "reader" : "writer" }));
     const first = members.slice(0, membersPerCommand);
     const { conv } = await model.client.create({ ...settings, members: first });
@@ -82,8 +92,9 @@ export function CreateDialog({ model, go, onClose }) {
       dir="auto" maxlength="80" autocomplete="off" />`}
     <${UserPicker} model=${model} direct=${person} privately=${privately} label=${person ? "Who" : "People"} users=${users} onChange=${pick}
       without=${[model.me]} max=${(membersMax[kind] ?? membersMax.group) - 1} hint=${hint} />
-    ${kind === "channel" && html`<${Choice} legend="Who writes" name="post" value=${post} onPick=${setPost} options=${writers} />`}
-    ${!person && html`<${Choice} legend="People who join later see" name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
+    ${kind === "channel" && model.has("channels") && html`<${PublicSwitch} on=${listed} onChange=${setPublic} />`}
+    ${kind === "channel" && html`<${Choice} legend="Who can post" name="post" value=${post} onPick=${setPost} options=${writers} />`}
+    ${!person && !listed && html`<${Choice} legend="Chat history for new members" name="policy" value=${policy} onPick=${setPolicy} options=${policies} />`}
     ${mayBePrivate(kind) && html`<${Privately} person=${person} member=${member} on=${privately} fixed=${only} onChange=${setWanted} />`}
   <//>`;
 }

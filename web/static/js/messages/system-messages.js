@@ -49,13 +49,17 @@ function changeText(by, text) {
   if (change.title !== undefined) return `${by} named it ${quoted(change.title)}`;
   if (change.topic !== undefined)
     return change.topic ? `${by} changed the description` : `${by} removed the description`;
+  if (change.listed) return `${by} made the channel public`;
   if (change.open !== undefined)
     return `${by} ${change.open ? "opened the channel to everybody" : "closed the channel to others"}`;
   if (change.retention_ms !== undefined)
     return `${by} set messages to be kept ${change.retention_ms ? `for ${spanName(change.retention_ms)}` : "for good"}`;
   if (change.slow_ms !== undefined)
     return `${by} ${change.slow_ms ? `started slow mode: one message ${every(change.slow_ms)}` : "ended slow mode"}`;
+  if (change.share_history) return `${by} shared the earlier chat history`;
+  if (change.policy) return change.policy === "all" ? `${by} made the chat history visible to new members` : `${by} hid the chat history from new members`;
   if (change.post) return `${by} allowed ${change.post === "admins" ? "only admins" : "all members"} to post`;
+  if (change.invite || change.everyone) return `${by} changed the permissions`;
   if (change.pin) return `${by} pinned a message`;
   if (change.unpin) return `${by} unpinned a message`;
   return change.avatar !== undefined ? `${by} changed the picture` : null;

@@ -79,6 +79,7 @@ export class MessageLog extends Observable {
     run.entries.push(...this.#kept(fresh));
     run.high = fresh.at(-1).seq;
     for (const entry of fresh) if (changesMessage(entry)) this.#note(entry);
+    if (fresh.some(({ target }) => target === 1)) for (const loaded of this.#runs) loaded.first = loaded.low < 2; // more history may be shared
     if (run !== this.shown && run.entries.length > 2 * newestMin) this.#cutStart(run, newestMin);
     if (!this.reading) this.#dropUnrendered(run);
     if (run.entries.length > entriesMax) this.#cutAroundReader(run);

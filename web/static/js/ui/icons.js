@@ -3,6 +3,7 @@ import { html } from "./view.js";
 // 20 × 20, drawn with a stroke of 1.6. extra-icons.js adds those that the first load does without.
 export const paths = {
   search: "M9 15A6 6 0 1 0 9 3a6 6 0 0 0 0 12zM13.5 13.5 17 17",
+  hash: "M4 7.5h13M3 12.5h13M8.5 3l-2 14M13.5 3l-2 14",
   compose: "M10 4H5.5A1.5 1.5 0 0 0 4 5.5v9A1.5 1.5 0 0 0 5.5 16h9a1.5 1.5 0 0 0 1.5-1.5V10M8.5 11.5 16 4",
   back: "M12 4 6 10l6 6",
   panel:

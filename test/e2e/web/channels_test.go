@@ -1,0 +1,116 @@
+//go:build e2e
+
+package web
+
+import (
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+)
+
+// TestChannels checks the channel directory, links to channels, and the settings for visibility, history and permissions.
+func TestChannels(t *testing.T) {
+	t.Parallel()
+	c, n, ann := withAnn(t)
+	bob, err := client.Dial(t.Context(), []string{n.URL()}, client.StaticToken(c.Token(t, "bob")), client.DefaultConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = bob.Close() }()
+	w := writer{ann, c, bob, "design"}
+	for conv, title := range map[chat.ConvID]string{"design": "Design", "general": "General", "sales": "Sales [EMEA]"} {
+		w.must(bob.Create(t.Context(), client.Conversation{Conv: conv, Kind: chat.Channel, Title: title, Listed: true}))
+	}
+	w.must(bob.Alter(t.Context(), "design", client.Changes{Topic: new("Mockups, <b>icons</b> and reviews of everything that users get to see")}))
+	w.receives("The new icons are ready")
+	for _, step := range []struct {
+		name string
+		run  func(writer)
+	}{{"directory", browseAndJoin}, {"links", channelLinks}, {"settings", channelSettings}, {"shared history", sharedHistory}} {
+		t.Run(step.name, func(t *testing.T) { step.run(writer{within(t, ann), c, bob, "design"}) })
+	}
+}
+
+func browseAndJoin(w writer) {
+	call[bool](w.person, "press", `[aria-label="Browse channels"]`, "")
+	w.expects(".browse li b", "e.textContent", "Design|General|Sales [EMEA]")
+	w.shots("channels directory")
+	accessible(w.person)
+	call[bool](w.person, "fill", ".browse input", "icons")
+	w.expects(".browse li b", "e.textContent", "Design")
+	call[bool](w.person, "press", ".browse li a", "Design")
+	call[string](w.person, "says", ".msg", "The new icons are ready")
+	call[string](w.person, "says", ".join-bar", "previewing")
+	w.shots("channels preview")
+	accessible(w.person)
+	call[bool](w.person, "press", ".join-bar button", "Join channel")
+	call[string](w.person, "says", ".conv", "Design")
+
+	call[bool](w.person, "press", ".who", "")
+	call[bool](w.person, "press", ".rows.last button", "Leave channel")
+	call[bool](w.person, "press", "dialog .btn.stop", "Leave")
+	w.expects(".conv", "e.textContent", "")
+	call[bool](w.person, "press", `[aria-label="Browse channels"]`, "")
+	call[bool](w.person, "press", `[aria-label="Join Design"]`, "")
+	w.expects(talkBox, "e.ariaLabel", "Message to Design")
+}
+
+func channelLinks(w writer) {
+	w.clicks(talkBox)
+	w.types("See #sa")
+	w.expects("#offers li", "e.textContent.trim()", "#Sales [EMEA]")
+	w.shots("channels suggestion")
+	w.presses("Enter")
+	w.expects(talkBox, "e.value.replace(location.origin, '')", "See [#Sales (EMEA)](/c/sales) ")
+	w.presses("Enter")
+	w.must(w.bob.Rename(w.t.Context(), "sales", "Revenue"))
+	run[bool](w.person, "window.samePage = true")
+	call[bool](w.person, "press", ".msg a", "#Sales (EMEA)")
+	call[string](w.person, "says", ".who", "Revenue")
+	w.expects(".join-bar", "window.samePage", "true")
+}
+
+func channelSettings(w writer) {
+	call[bool](w.person, "press", `[aria-label="New conversation"]`, "")
+	call[bool](w.person, "press", "dialog .seg button", "Channel")
+	call[bool](w.person, "fill", "#title", "Launch")
+	w.shots("channels create")
+	call[bool](w.person, "press", "dialog .btn.main", "Create channel")
+	call[string](w.person, "says", ".who", "Launch")
+	call[bool](w.person, "press", ".who", "")
+	call[bool](w.person, "press", ".hero button", "Settings")
+	w.expects("dialog select", "e.value", "private|all|admins|admins|admins|0|0")
+	call[bool](w.person, "pick", "#invite", "members")
+	call[bool](w.person, "pick", "#everyone", "members")
+	call[bool](w.person, "pick", "#visibility", "public")
+	call[string](w.person, "says", "#visibility-more", "including earlier ones")
+	w.shots("channels settings")
+	accessible(w.person)
+	call[bool](w.person, "press", "dialog .btn.main", "Save")
+	call[string](w.person, "says", ".system", "made the channel public")
+	page, err := w.bob.Channels(w.t.Context(), client.ChannelQuery{Text: "launch"})
+	if err != nil || len(page.Channels) != 1 {
+		w.t.Fatalf("the directory has %+v, %v", page, err)
+	}
+	info, err := w.bob.Info(w.t.Context(), page.Channels[0].Conv)
+	if want := (chat.Permissions{Post: "admins", Invite: "members", Everyone: "members"}); err != nil || info.Permissions != want {
+		w.t.Errorf("permissions = %+v, %v, want %+v", info.Permissions, err, want)
+	}
+}
+
+func sharedHistory(w writer) {
+	w.conv = "team"
+	w.must(w.bob.Create(w.t.Context(), client.Conversation{Conv: w.conv, Title: "Team"}))
+	w.receives("Before ann")
+	w.becomes(chat.Owner)
+	w.receives("After ann")
+	w.load("/info")
+	w.expects(".talk .msg", "e.textContent.includes('Before')", "false")
+	call[bool](w.person, "press", ".hero button", "Settings")
+	call[bool](w.person, "pick", "#history", "all")
+	call[bool](w.person, "press", "#share-history", "")
+	w.shots("channels history")
+	call[bool](w.person, "press", "dialog .btn.main", "Save")
+	call[string](w.person, "says", ".msg", "Before ann") // without a reload
+}

@@ -1,0 +1,47 @@
+// Suggests channels after a # in the composer. A suggestion inserts a link with the channel's ID, so it survives renaming.
+import { html } from "../ui/view.js";
+import { endsInCode } from "../messages/markdown.js";
+import { folded, printable } from "../people/names.js";
+import { addressOf } from "../shell/links.js";
+import { Avatar } from "../ui/avatar.js";
+import { useChannels } from "./directory.js";
+
+const typedMax = 80; // characters
+
+/** Returns the channel name that is being typed before the cursor, if any. @param {HTMLTextAreaElement} area */
+export function begunChannel({ value, selectionEnd: to }) {
+  const before = value.slice(0, to);
+  const typed = before.slice(-typedMax).match(/(?<=^|[\s(])#[^\s#`[\]()]*$/)?.[0];
+  const inCode = endsInCode(before) || before.slice(before.lastIndexOf("\n") + 1).split("`").length % 2 === 0;
+  if (!typed || inCode || /^#\d+$/.test(typed)) return null; // #123 is the number of an issue
+  return { from: to - typed.length, to, query: folded(typed.slice(1)), channel: true };
+}
+
+/** Returns the Markdown of a link to a channel. @param {string} conv @param {string} name */
+function channelLink(conv, name) {
+  const label = name.replaceAll("[", "(").replaceAll("]", ")");
+  return `[#${label}](${location.origin}${addressOf(conv)})`;
+}
+
+/**
+ * Offers the user's own channels first, and then those of the directory.
+ * @param {import("../state/model.js").Model} model
+ * @param {import("../state/room.js").Room} room
+ * @param {string | null} query null while no channel name is being typed
+ * @param {number} limit
+ * @returns {import("../composer/autocomplete.js").Offer[]}
+ */
+export function useChannelSuggestions(model, room, query, limit) {
+  // The server must not see any part of a draft in an end-to-end encrypted conversation.
+  const { channels } = useChannels(model, model.has("channels") && !room.private ? query : null, limit);
+  if (query === null) return [];
+  const own = model.list().filter(({ row }) => row.kind === "channel").map((channel) => [channel.id, model.title(channel)]);
+  const names = new Map([...own, ...channels.map(({ conv, title }) => [conv, printable(title || conv)])]);
+  const words = query.split(/[\p{P}]+/u);
+  const matches = ([, name]) => words.every((word) => folded(name).includes(word));
+  return [...names].filter(matches).slice(0, limit).map(([conv, name]) => ({
+    key: conv,
+    text: `${channelLink(conv, name)} `,
+    view: () => html`<${Avatar} id=${conv} room size="s" /><span class="cut" dir="auto" translate="no">#${name}</span>`,
+  }));
+}
