@@ -75,8 +75,11 @@ export class Client<S extends Sealer = Sealer> {
     };
     const write: Write = (object, answer) => {
       // An older server would ignore these fields and report success.
-      const { type, data, more, content_type } = object;
-      const feature = data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "";
+      const { type, data, more, content_type, post, invite, everyone, listed, policy } = object;
+      const settings = type === "alter" || type === "create";
+      const feature =
+        (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
+        (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
       if (!feature || this.welcome?.features?.includes(feature)) return this.link.write(object, answer);
       queueMicrotask(() => answer({ type: "error", code: "invalid", message: `${feature} requires feature level 4: see chatnode upgrade` }));
     };

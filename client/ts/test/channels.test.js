@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { findChannels, joinChannel, Session } from "../dist/index.js";
+import { client, fresh, urls } from "./nodes.js";
+
+test("a user finds, previews and joins a public channel", async (t) => {
+  const [conv, user] = [fresh("public"), fresh("finder")];
+  const session = await Session.register(urls[0], { user, password: "correct horse" });
+  const [ann, finder] = [client(t, "ann"), client(t, user)];
+  await ann.create({ conv, kind: "channel", title: conv, listed: true, invite: "members", data: { team: 7 } });
+  assert.deepEqual(await findChannels(session, conv), { channels: [{ conv, title: conv, member_count: 1 }] });
+  const { non_member, invite, data } = await finder.info(conv);
+  assert.deepEqual({ non_member, invite, data }, { non_member: true, invite: "members", data: { team: 7 } });
+  await joinChannel(finder, conv);
+  await assert.rejects(joinChannel(finder, conv), { code: "already_member" });
+  await ann.alter(conv, { listed: false });
+  assert.deepEqual((await findChannels(session, conv)).channels, []);
+});
+
+test("a setting that the server has not announced is rejected instead of being ignored", async (t) => {
+  const [conv, ann] = [fresh("older"), client(t, "ann")];
+  await ann.create({ conv, kind: "channel" });
+  const welcome = await ann.ready();
+  welcome.features = welcome.features.filter((feature) => feature !== "permissions" && feature !== "channels");
+  for (const changes of [{ post: "admins" }, { invite: "members" }, { everyone: "members" }, { listed: false }, { policy: "all" }]) {
+    await assert.rejects(ann.alter(conv, { title: "Changed", ...changes }), { code: "invalid", message: /feature level 4/ });
+  }
+  await assert.rejects(ann.create({ kind: "group", post: "admins" }), { code: "invalid" });
+  await ann.create({ kind: "group", policy: "all" });
+  assert.equal((await ann.info(conv)).head, 1);
+});
