@@ -18,22 +18,22 @@ func (s *Server) accountRoutes() {
 	}
 	v1 := s.echo.Group("/v1")
 	read := func(serve handler) echo.HandlerFunc { return s.authenticated(auth.Read, serve) }
-	manage := func(serve handler) echo.HandlerFunc { return s.authenticated(auth.Manage, serve) }
+	manage := func(serve handler) echo.HandlerFunc { return s.authenticated(auth.Profile, serve) }
 	v1.POST("/register", s.public(withBody(s.register)))
 	v1.POST("/login", s.public(withBody(s.login)))
 	v1.POST("/ticket", s.public(withBody(s.ticket)))
 	v1.POST("/refresh", s.public(withBody(s.refresh)))
 	v1.POST("/logout", s.public(s.logout))
 	s.get("/v1/me", s.authenticated(0, s.me))
-	v1.POST("/unregister", manage(withBody(s.unregister)))
-	v1.POST("/password", manage(withBody(s.password)))
-	s.get("/v1/addresses", manage(s.handles))
-	v1.PUT("/addresses/:address", manage(s.addHandle))
-	v1.DELETE("/addresses/:address", manage(s.removeHandle))
-	s.get("/v1/sessions", manage(s.sessions))
-	v1.DELETE("/sessions/:device", manage(s.endSession))
+	v1.POST("/unregister", s.unrestricted(withBody(s.unregister)))
+	v1.POST("/password", s.unrestricted(withBody(s.password)))
+	s.get("/v1/addresses", s.unrestricted(s.handles))
+	v1.PUT("/addresses/:address", s.unrestricted(s.addHandle))
+	v1.DELETE("/addresses/:address", s.unrestricted(s.removeHandle))
+	s.get("/v1/sessions", s.unrestricted(s.sessions))
+	v1.DELETE("/sessions/:device", s.unrestricted(s.endSession))
 	s.get("/v1/devices/:device/push", read(withSecret(s.pushTarget)))
-	v1.PUT("/devices/:device/push", manage(withBody(s.setPushTarget)))
+	v1.PUT("/devices/:device/push", manage(withRead(withBody(s.setPushTarget))))
 	v1.DELETE("/devices/:device/push", manage(s.removePushTarget))
 	s.get("/v1/profile", read(s.profile))
 	v1.PUT("/profile", manage(withBody(s.setProfile)))
@@ -179,7 +179,10 @@ func (s *Server) me(c *call) error {
 		Device chat.DeviceID `json:"device,omitempty"`
 		Admin  bool          `json:"admin"`
 		Scopes []string      `json:"scopes"`
-	}{c.who.User, c.who.Device, c.who.Admin, c.who.Scopes.Names()})
+
+		App        bool `json:"app,omitempty"`
+		Restricted bool `json:"restricted,omitempty"`
+	}{c.who.User, c.who.Device, c.who.Admin, c.who.ScopeNames(), c.who.IsApp(), c.who.Restricted})
 }
 
 type passwordChange struct {

@@ -110,7 +110,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.echo.Serv
 func (s *Server) routes() {
 	const conv, message = "/v1/conversations/:conv", "/v1/conversations/:conv/messages/:seq"
 	write := func(method, path string, t wire.Type) {
-		s.echo.Add(method, path, s.authenticated(session.ScopeOf(t), s.write(t)))
+		s.echo.Add(method, path, s.authenticatedFor(t, s.write(t)))
 	}
 	write("POST", "/v1/conversations", wire.Create)
 	write("PATCH", conv, wire.Alter)

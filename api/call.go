@@ -128,14 +128,19 @@ func bearer(c echo.Context) string {
 	return auth.Bearer(c.Request().Header.Get(echo.HeaderAuthorization))
 }
 
-func (c *call) authenticate(scope auth.Scopes) (err error) {
+func (c *call) authenticate(scope auth.Scopes) error {
+	return c.authenticateBy(func(*auth.Principal) auth.Scopes { return scope })
+}
+
+// authenticateBy verifies the request's token, and checks that it has the scope that scopeFor returns.
+func (c *call) authenticateBy(scopeFor func(*auth.Principal) auth.Scopes) (err error) {
 	deps := &c.s.deps
 	if c.who, err = deps.Verifier.Verify(bearer(c)); err != nil {
 		return err
 	}
 	c.verified = deps.Now()
 	c.device, err = deviceOf(c.who, c.Request().Header.Get(headerDevice))
-	return cmp.Or(session.Authorize(&c.who, scope, deps.Writes), session.CheckUser(deps.Backend.Level(), c.who.User), err)
+	return cmp.Or(session.CheckCaller(deps.Backend.Level(), &c.who), session.Authorize(&c.who, scopeFor(&c.who), deps.Writes), err)
 }
 
 // reverifyAfter is how long a request may continue without checking its credential again.

@@ -79,7 +79,7 @@ func (s *Server) marks(c *call) error {
 // readers returns the read positions of the conversation's members.
 func (s *Server) readers(c *call) error {
 	marks, err := timed(c, func(ctx context.Context) ([]reads.Mark, error) {
-		return router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: c.conv, User: c.who.User})
+		return router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: c.conv, User: c.reader()})
 	})
 	list := make([]wire.MemberMark, len(marks))
 	for i, m := range marks {

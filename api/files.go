@@ -73,7 +73,7 @@ func (s *Server) fileRoutes() {
 // ref returns the file that the URL path identifies.
 func (c *call) ref() (gateway.Ref, error) {
 	id, err := chat.ParseClientID(c.name)
-	return gateway.Ref{User: c.who.User, Conv: c.conv, ID: id}, require(err == nil && !id.IsZero(), "the file ID in the path must be a UUID")
+	return gateway.RefFor(&c.who, c.conv, id), require(err == nil && !id.IsZero(), "the file ID in the path must be a UUID")
 }
 
 const filesPath = "/v1/files/"
@@ -137,6 +137,7 @@ type link struct {
 	Epoch     uint64        `json:"s,omitempty"`
 	Key       bool          `json:"k,omitempty"`
 	ExpiresMS int64         `json:"e"`
+	Roles     auth.Roles    `json:"r,omitempty"` // only the application role
 }
 
 func (f *fileAPI) link(c *call) error {
@@ -144,7 +145,7 @@ func (f *fileAPI) link(c *call) error {
 	if err != nil {
 		return err
 	}
-	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, f.deps.Now().Add(linkLife).UnixMilli()}
+	l := link{ref.User, c.who.Device, c.who.Epoch, c.who.Key, f.deps.Now().Add(linkLife).UnixMilli(), c.who.Roles & auth.RoleApp}
 	body, err := json.Marshal(l)
 	sealed := f.files.Secret().SignValue(linkKind, f.files.Cluster+filePath(ref), body)
 	return c.ok(map[string]any{"url": filePath(ref) + "?link=" + sealed, "expires": l.ExpiresMS}, err)
@@ -169,7 +170,7 @@ func (f *fileAPI) openLink(c *call) error {
 	if !ok || json.Unmarshal(body, &l) != nil || f.deps.Now().UnixMilli() >= l.ExpiresMS {
 		return cmp.Or[error](err, chat.E("http", chat.Unauthenticated, "this download link has expired or is not valid for this file; request a new link", nil))
 	}
-	c.who = auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key}
+	c.who = auth.Principal{User: l.User, Device: l.Device, Epoch: l.Epoch, Key: l.Key, Roles: l.Roles}
 	c.verified = f.deps.Now()
 	if live := f.deps.Verifier.Live; live != nil {
 		return live(c.who)
@@ -249,9 +250,9 @@ func (c *call) interrupted() func() error {
 }
 
 // sourceOf parses the Chatnode-Copy header.
-func sourceOf(header string, user chat.UserID) (gateway.Ref, error) {
+func sourceOf(header string, who *auth.Principal) (gateway.Ref, error) {
 	conv, file, _ := strings.Cut(header, "/")
 	id, err := chat.ParseClientID(file)
-	return gateway.Ref{User: user, Conv: chat.ConvID(conv), ID: id},
+	return gateway.RefFor(who, chat.ConvID(conv), id),
 		require(err == nil && chat.ValidConvID(conv), headerCopy+" must have the form CONVERSATION/FILE")
 }

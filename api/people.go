@@ -29,7 +29,7 @@ func (s *Server) peopleRoutes() {
 	s.get("/v1/people", s.authenticated(auth.Read, s.findPeople, "q", "conv", "limit"))
 	s.get("/v1/users/:user/conversations", s.authenticated(auth.Read, s.inCommon))
 	s.get("/v1/conversations/:conv/members", s.authenticated(auth.Read, s.findMembers, "q", "offset", "limit"))
-	s.get("/v1/password", s.authenticated(auth.Manage, s.hasPassword))
+	s.get("/v1/password", s.unrestricted(s.hasPassword))
 }
 
 // person is a user with their profile.
@@ -145,7 +145,7 @@ func (s *Server) findMembers(c *call) error {
 	text, offset, limit := q.nameText(), int(q.number("offset", 0, chat.ChannelMembersMax)), int(q.number("limit", 1, membersMax))
 	count := 0
 	found, err := timed(c, func(ctx context.Context) (found []account.Member, err error) {
-		found, count, err = s.deps.Accounts.FindMembers(ctx, c.conv, c.who.User, text)
+		found, count, err = s.deps.Accounts.FindMembers(ctx, c.conv, c.reader(), text)
 		return found, err
 	})
 	type member struct {

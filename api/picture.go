@@ -38,8 +38,8 @@ func (s *Server) pictureRoutes() {
 	s.echo.DELETE(ofConv, change(session.ScopeOf(wire.Alter), s.setConvPicture))
 	if s.deps.Accounts != nil {
 		s.get("/v1/users/:user/picture", s.withCookie(s.withPictures(s.userPicture), "v"))
-		s.echo.PUT(own, change(auth.Manage, s.setOwnPicture))
-		s.echo.DELETE(own, change(auth.Manage, s.setOwnPicture))
+		s.echo.PUT(own, change(auth.Profile, s.setOwnPicture))
+		s.echo.DELETE(own, change(auth.Profile, s.setOwnPicture))
 	}
 }
 
@@ -53,7 +53,7 @@ func (s *Server) withPictures(serve handler) handler {
 }
 
 func (s *Server) convPicture(c *call) error {
-	q := reads.PictureQuery{Conv: c.conv, User: c.who.User, Freshness: reads.Freshness{Level: wire.Leader}}
+	q := reads.PictureQuery{Conv: c.conv, User: c.reader(), Freshness: reads.Freshness{Level: wire.Leader}}
 	return c.picture(func(ctx context.Context) ([]byte, error) { return router.Ask(ctx, s.deps.Backend, q) })
 }
 
@@ -129,16 +129,8 @@ func (s *Server) setConvPicture(c *call) error {
 		cmd = conv.SetPicture{Conv: c.conv, Actor: c.who.User, Device: c.device, ClientID: id, Picture: picture}
 		answer.Avatar = chat.PicturePath(c.conv, chat.PictureVersion(picture))
 	}
-	result, err := router.Await(c.ctx(), func(done func(fsm.Result, error)) {
-		s.deps.Backend.Propose(c.conv, fsm.Encode(nil, cmd), s.deps.Now().Add(s.cfg.ProposeWait), done)
-	})
-	switch {
-	case err == nil:
-		return c.ok(answer, result.Err("picture"))
-	case c.ctx().Err() != nil:
-		return c.gone()
-	}
-	return err
+	_, err = c.apply("picture", cmd)
+	return c.ok(answer, err)
 }
 
 // ownPicturePath returns the URL path of the caller's avatar, without the version at its end.

@@ -30,7 +30,7 @@ func timed[T any](c *call, read func(context.Context) (T, error)) (v T, err erro
 // fetch answers a request as the WebSocket would.
 func (c *call) fetch(req wire.Request) (*wire.Reply, error) {
 	return timed(c, func(ctx context.Context) (*wire.Reply, error) {
-		return session.Fetch(ctx, c.s.deps.Backend, c.who.User, req)
+		return session.FetchFor(ctx, c.s.deps.Backend, &c.who, req)
 	})
 }
 
@@ -71,7 +71,7 @@ func (s *Server) entries(c *call) error {
 	if wait == 0 {
 		return c.reply(c.fetch(req))
 	}
-	return c.waiting("long polls", func() error { return s.poll(c, session.HistoryQuery(req, c.who.User), wait) })
+	return c.waiting("long polls", func() error { return s.poll(c, session.HistoryQuery(req, c.reader()), wait) })
 }
 
 // busyPollWait is the least wait of a poll whose read was one too many, and the spread
@@ -107,7 +107,7 @@ func (s *Server) poll(c *call, q reads.Query, wait time.Duration) error {
 		// The leader tells of an entry before its own state shows it, and long before
 		// another replica does. Nothing tells of it again, so what is known to be there
 		// is read as of now, at any level.
-		case q.Level != wire.Linearizable && tail.HeadFor(q.Seq, 0, c.who.User) > q.Seq:
+		case q.Level != wire.Linearizable && tail.HeadFor(q.Seq, 0, q.User) > q.Seq:
 			q.Level = wire.Linearizable
 			continue
 		default:

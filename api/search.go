@@ -24,6 +24,9 @@ func (s *Server) search(c *call) error {
 	if q.err != nil || err != nil {
 		return cmp.Or(q.err, err)
 	}
+	if req.Conv != "" {
+		query.User = c.reader()
+	}
 	if q.Has("from") {
 		for user := range strings.SplitSeq(q.Get("from"), ",") {
 			q.err = cmp.Or(q.err, query.AddSender(user))

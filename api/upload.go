@@ -149,7 +149,7 @@ func sizeIn(r *http.Request, header string) (int64, error) {
 
 func (f *fileAPI) create(c *call) (err error) {
 	r := c.Request()
-	ref := gateway.Ref{User: c.who.User, Conv: c.conv, ID: chat.ClientID(uuid.New())}
+	ref := gateway.RefFor(&c.who, c.conv, chat.ClientID(uuid.New()))
 	if key := r.Header.Get(headerIdempotency); key != "" {
 		if ref.ID, err = keyOf(key); err != nil || ref.ID.IsZero() {
 			return invalid("the header " + headerIdempotency + " must be a UUID, which becomes the ID of the file")
@@ -157,7 +157,7 @@ func (f *fileAPI) create(c *call) (err error) {
 	}
 	p, err := f.receive(c, func(body gateway.Body) (gateway.Progress, error) {
 		if header := r.Header.Get(headerCopy); header != "" {
-			from, err := sourceOf(header, ref.User)
+			from, err := sourceOf(header, &c.who)
 			mayRead := session.Authorize(&c.who, auth.Read, nil) // without this check, a send-only API key could read files by copying them
 			if err = cmp.Or(mayRead, err, require(body.Bytes == 0, "a request with "+headerCopy+" must not have a body")); err != nil {
 				return gateway.Progress{}, err

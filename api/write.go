@@ -94,7 +94,7 @@ type outcome struct {
 
 // propose brings a checked request into the log and waits for its answer.
 func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
-	if err := s.deps.Sender.CheckPrivacy(&c.who, req, s.deps.Now()); err != nil {
+	if err := s.deps.Sender.Check(&c.who, req, s.deps.Now()); err != nil {
 		return nil, err
 	}
 	if invite, ok := req.(*wire.InviteRequest); ok && invite.Code == "" && s.deps.Accounts != nil {
@@ -115,7 +115,7 @@ func (s *Server) propose(c *call, req wire.Request) (*wire.Reply, error) {
 		s.deps.Marks.Write(c.who.User, req.Marks, func(err error) { done <- outcome{&wire.Reply{Type: wire.Marked}, err} })
 	default:
 		changes := s.changes
-		changes.Backend = session.Traced(s.deps.Backend, span)
+		changes.Backend = session.BackendFor(session.Traced(s.deps.Backend, span), &c.who)
 		changes.Propose(req, c.who.User, c.device, s.deps.Now(), func(rep *wire.Reply, err error) { done <- outcome{rep, err} })
 	}
 	select {

@@ -10,7 +10,7 @@
 // Invariants:
 //
 //	A1  Every invalid token is rejected with the same message, and only the wrapped cause gives the reason. The exception is
-//	    a correctly signed token whose user ID is invalid.
+//	    a correctly signed token whose user ID or list of permissions is invalid.
 //	A2  Each key verifies one algorithm, for one issuer and its audience. A JWT without an expiry time is rejected.
 //	A3  A verified token is cached at most until it expires, and the cache is bounded. When many clients reconnect, each
 //	    token is therefore verified only once.
@@ -45,12 +45,15 @@ type Principal struct {
 	User    chat.UserID
 	Device  chat.DeviceID // the device to which the token is bound, or "" if it is not bound
 	Admin   bool          // whether the caller is a full administrator
-	Roles   Roles         // the operator roles of a caller who is not a full administrator
+	Roles   Roles         // the roles of a caller who is not a full administrator
 	Secret  bool          // whether the token was signed with this cluster's auth secret
 	Epoch   uint64        // identifies the token's session; 0 if the token has no session
 	Key     bool          // whether the token is a bot's API key
-	Scopes  Scopes        // the scopes of an API key; 0 allows all scopes
+	Scopes  Scopes        // the permissions of an API key or a restricted token; use [Principal.Allows] to check them
 	Expires time.Time     // the expiry time; the token is accepted for another [Leeway]
+
+	// Restricted is true for a token with the claim chatnode_can. Such a token allows only what Scopes lists.
+	Restricted bool
 
 	stray bool // whether the token has an audience although none is configured
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -17,6 +18,8 @@ type minted struct {
 	Device string `json:"dev,omitempty"`
 	Epoch  uint64 `json:"chatnode_session,omitempty"` // the name is prefixed so that it cannot collide with another issuer's claim
 	Scope  string `json:"scope,omitempty"`
+
+	Can []string `json:"chatnode_can,omitzero"` // unlike omitempty, omitzero keeps an empty list, which allows nothing
 }
 
 // claims holds the claims of a token, undecoded. Names are matched exactly, and other claims may have any type.
@@ -126,7 +129,28 @@ func (c *claims) principal() (Principal, error) {
 	if raw, ok := c.raw["chatnode_session"]; ok && json.Unmarshal(raw, &epoch) != nil {
 		return Principal{}, errDevice
 	}
-	return Principal{User: user, Device: chat.DeviceID(device), Admin: admin, Roles: rolesOf(scope), Epoch: epoch, Expires: end}, nil
+	return c.restrict(Principal{User: user, Device: chat.DeviceID(device), Admin: admin, Roles: rolesOf(scope), Epoch: epoch, Expires: end})
+}
+
+// restrict applies the claim chatnode_can to p. It ignores unknown permissions, which a later version may define. A malformed claim
+// invalidates the token, because its issuer meant to restrict it.
+func (c *claims) restrict(p Principal) (Principal, error) {
+	raw, ok := c.raw["chatnode_can"]
+	if !ok {
+		return p, nil
+	}
+	var names []string
+	if err := json.Unmarshal(raw, &names); err != nil || names == nil {
+		const msg = `the token is correctly signed, but its chatnode_can claim is not an array of permissions, such as ["read","send"]`
+		return Principal{}, chat.E("authenticate", chat.Unauthenticated, msg, err)
+	}
+	p.Restricted = true
+	for i, name := range permissionNames {
+		if slices.Contains(names, name) {
+			p.Scopes |= 1 << i
+		}
+	}
+	return p, nil
 }
 
 func (c *claims) end() (time.Time, error) {

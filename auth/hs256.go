@@ -82,7 +82,7 @@ func (s *HS256) Verify(token string, now time.Time) (Principal, error) {
 }
 
 // Mint returns a signed JWT for the principal p. The token is valid for the duration ttl, starting at the time `now`. It
-// rejects only values that Verify would reject, and does not check that the user exists.
+// does not check that the user exists. To issue a restricted token, set p.Restricted and list the permissions in p.Scopes.
 func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, error) {
 	if !chat.ValidUserID(string(p.User)) {
 		return "", chat.E("mint", chat.Invalid, "the user id must be "+chat.UserIDRule, errUser)
@@ -92,6 +92,9 @@ func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, err
 	}
 	if ttl <= 0 {
 		return "", chat.E("mint", chat.Invalid, "the lifetime of a token must be greater than 0", nil)
+	}
+	if p.Admin && p.IsApp() {
+		return "", chat.E("mint", chat.Invalid, "a token cannot have both full administrator rights and the application role", nil)
 	}
 	c := minted{
 		RegisteredClaims: jwt.RegisteredClaims{
@@ -104,6 +107,9 @@ func (s *HS256) Mint(p Principal, now time.Time, ttl time.Duration) (string, err
 	}
 	if p.Admin {
 		c.Scope = scopeAdmin
+	}
+	if p.Restricted {
+		c.Can = p.ScopeNames()
 	}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString(s.key)
 	if err != nil {

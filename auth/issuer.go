@@ -63,7 +63,10 @@ func (i *Issuer) Verify(token string, now time.Time) (Principal, error) {
 		return Principal{}, err
 	}
 	end, err := c.end()
-	return Principal{User: user, Expires: end}, err
+	if err != nil {
+		return Principal{}, err
+	}
+	return c.restrict(Principal{User: user, Expires: end})
 }
 
 // isNamed reports whether an iss claim refers to this issuer. Google documents two spellings of its own name.

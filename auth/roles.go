@@ -10,22 +10,30 @@ import (
 // claim, as in "admin:operate admin:backup".
 type Roles uint8
 
-// The operator roles. Every role includes RoleRead. No role allows its holder to grant roles.
+// The roles. Every role except RoleApp includes RoleRead. No role allows its holder to grant roles.
 const (
 	RoleRead    Roles = 1 << iota // may view the cluster status, the logs and the list of users
 	RoleOperate                   // may transfer leadership, drain and remove nodes, and finalize upgrades
 	RoleBackup                    // may take backups, and can therefore read every message
+
+	// RoleApp is the application role, for the backend of an application that embeds chatnode. Its holder may read, write and manage every
+	// conversation without being a member, and may disable and delete users. See docs/guides/server-side-control.md.
+	RoleApp
 )
 
 const rolePrefix = scopeAdmin + ":"
 
-var roleNames = []string{"read", "operate", "backup"}
+var roleNames = []string{"read", "operate", "backup", "app"}
 
-// Has reports whether the principal has the role r. A full administrator has every role. Has(0) is true only for a full
-// administrator.
+// Has reports whether the principal has one of the roles in r. A full administrator has every role except [RoleApp]. Has(0) is true only
+// for a full administrator.
 func (p Principal) Has(r Roles) bool {
-	return p.Admin || p.Roles&r != 0 || r == RoleRead && p.Roles != 0
+	return p.Admin && r != RoleApp || p.Roles&r != 0 || r&^RoleApp == RoleRead && p.Roles&^RoleApp != 0
 }
+
+// IsApp reports whether the principal has the application role, [RoleApp]. No other role implies it, because it changes what ordinary
+// requests do: an administrator's own messages must be treated like anyone else's.
+func (p Principal) IsApp() bool { return p.Roles&RoleApp != 0 }
 
 // ParseRoles parses role names, with or without the prefix "admin:".
 func ParseRoles(names []string) (r Roles, err error) {

@@ -52,6 +52,7 @@ const (
 	TagJoin           Tag = 58
 	TagSetDefault     Tag = 59
 	TagOnboarded      Tag = 367
+	TagWithRights     Tag = 47
 
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
@@ -168,6 +169,7 @@ var commands = [...]struct {
 	TagJoin:           {Level4, keyed},
 	TagSetDefault:     {Level4, keyed},
 	TagOnboarded:      {Level4, keyed},
+	TagWithRights:     {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

@@ -16,6 +16,10 @@ const ownTokenLife = 5 * time.Minute
 type TokenOptions struct {
 	TTL    time.Duration // the token's lifetime; the default is one hour
 	Device chat.DeviceID // if not empty, the token works only with this device ID
+
+	// Can restricts the token to these permissions, such as [auth.Read] and [auth.Send]. A nil list leaves the token unrestricted, and
+	// an empty list allows nothing.
+	Can []auth.Scopes
 }
 
 // Token returns a token with which one of the application's users can connect. It is signed locally, and the user needs no account.
@@ -24,7 +28,10 @@ func (c *Client) Token(user chat.UserID, o TokenOptions) (string, error) {
 	if c.signer == nil {
 		return "", invalid("issuing a token or acting as a user requires Config.Secret")
 	}
-	p := auth.Principal{User: user, Device: o.Device}
+	p := auth.Principal{User: user, Device: o.Device, Restricted: o.Can != nil}
+	for _, permission := range o.Can {
+		p.Scopes |= permission
+	}
 	return c.signer.Mint(p, time.Now(), cmp.Or(o.TTL, time.Hour))
 }
 
@@ -39,5 +46,5 @@ func (c *Client) credentials(ctx context.Context, r *Request) (string, error) {
 	case strings.HasPrefix(r.Path, "/v1/admin/") && !r.AsApp:
 		return c.signer.Mint(auth.Principal{User: c.user, Admin: true}, time.Now(), ownTokenLife)
 	}
-	return c.signer.Mint(auth.Principal{User: c.user}, time.Now(), ownTokenLife)
+	return c.signer.Mint(auth.Principal{User: c.user, Roles: auth.RoleApp}, time.Now(), ownTokenLife)
 }

@@ -22,7 +22,7 @@ type action struct {
 	m      *Machine
 	h      *hot
 	user   chat.UserID
-	role   chat.Role // the user's role before the command
+	role   chat.Role // the role with which the user acts; see [Machine.actingRole]
 	device chat.DeviceID
 	id     chat.ClientID
 
@@ -60,7 +60,7 @@ func (m *Machine) start(conv chat.ConvID, user chat.UserID, device chat.DeviceID
 	if err != nil || res.Refused() {
 		return nil, res, err
 	}
-	who, err := h.role(m.tx.W, []byte(user))
+	who, err := m.actingRole(h, []byte(user))
 	if err != nil {
 		return nil, res, err
 	}

@@ -57,13 +57,16 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 			return m.mask(h, v.Sender, ids.NoPredecessor(&v.After, m.now(h)))
 		}
 	}
-	who, err := m.roleByMark(h, v.Sender)
+	who, err := m.senderRole(h, v.Sender)
 	if err != nil {
 		return fsm.Result{}, err
 	}
 	res, err := m.mayPost(h, v.Sender, who.role)
 	if err != nil {
 		return fsm.Result{}, err
+	}
+	if !res.Refused() && h.MsgNo == 0 {
+		res = m.mayBeginDirect(v)
 	}
 	if res.Refused() {
 		return m.refuse(h, v.Sender, &v.ClientID, res)
@@ -94,6 +97,10 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 // mayWrite refuses a user who may not write.
 func (m *Machine) mayWrite(h *hot, user []byte, role chat.Role) (res fsm.Result, err error) {
 	switch {
+	case m.rights.App && chat.IsPrivate(h.ID):
+		return appInPrivate, nil
+	case m.rights.App:
+		return res, nil
 	case role == chat.NoRole:
 		return m.rejectNonMember(h, user)
 	case role < chat.Writer:
@@ -183,6 +190,9 @@ func (m *Machine) openDirect(v *AppendView) (fsm.Result, error) {
 	}
 	if v.Target != 0 {
 		return noMessage, nil
+	}
+	if res := m.mayBeginDirect(v); res.Refused() {
+		return res, nil
 	}
 	if res, err := m.checkNewMessage(v); err != nil || res.Refused() {
 		return res, err

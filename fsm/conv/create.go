@@ -14,7 +14,7 @@ import (
 // create begins a conversation. Creating again what is there already answers
 // with the first entry.
 func (m *Machine) create(c *Create) (fsm.Result, error) {
-	if res := normalize(c, m.tx.Level, false); res.Refused() {
+	if res := m.normalize(c, false); res.Refused() {
 		return res, nil
 	}
 	h, taken, err := m.find([]byte(c.Conv))
@@ -54,9 +54,9 @@ func (m *Machine) createAgain(h *hot, c *Create) (fsm.Result, error) {
 	return fsm.Refuse(chat.Exists, "a conversation with this ID already exists"), nil
 }
 
-// normalize fills in the defaults of a creation and holds it to the limits. The
-// members become the whole list, the creator first.
-func normalize(c *Create, level fsm.Level, private bool) fsm.Result {
+// normalize fills in the defaults of a creation and checks its limits. Afterward, c.Members lists all initial members.
+func (m *Machine) normalize(c *Create, private bool) fsm.Result {
+	level := m.tx.Level
 	if c.Policy == 0 {
 		c.Policy = chat.FromJoin
 	}
@@ -101,15 +101,20 @@ func normalize(c *Create, level fsm.Level, private bool) fsm.Result {
 	if c.MembersMax > most {
 		return fsm.Refuse(chat.TooLarge, fmt.Sprintf("members_max of a %s must be at most %d", c.Kind, most))
 	}
-	all := make([]chat.Change, 1, 1+len(c.Members))
-	all[0] = chat.Change{User: c.Creator, Role: chat.Owner}
+	all := make([]chat.Change, 0, 1+len(c.Members))
+	if !m.rights.App {
+		all = append(all, chat.Change{User: c.Creator, Role: chat.Owner})
+	}
 	for _, ch := range c.Members {
 		if !level.ValidUserID(string(ch.User)) || ch.Role < chat.Reader || ch.Role > chat.Owner {
 			return fsm.Refuse(chat.Invalid, "a member has a malformed user ID or an invalid role")
 		}
-		if ch.User != c.Creator {
+		if ch.User != c.Creator || m.rights.App {
 			all = append(all, ch)
 		}
+	}
+	if m.rights.App { // a retry is then recognized whatever the order of its members
+		slices.SortFunc(all, func(a, b chat.Change) int { return cmp.Compare(a.User, b.User) })
 	}
 	if hasDouble(all) {
 		return fsm.Refuse(chat.Invalid, "the same user is listed more than once")
@@ -188,7 +193,7 @@ func (m *Machine) begin(c *Create) (*hot, fsm.Result, error) {
 // beginDirect creates a direct conversation on the way to its first message, or to blocking the peer.
 func (m *Machine) beginDirect(user, peer chat.UserID, device chat.DeviceID) (*hot, fsm.Result, error) {
 	c := Create{Conv: chat.DirectID(user, peer), Kind: chat.Direct, Creator: user, Device: device, Members: []chat.Change{{User: peer}}}
-	if res := normalize(&c, m.tx.Level, false); res.Refused() {
+	if res := m.normalize(&c, false); res.Refused() {
 		return nil, res, nil
 	}
 	return m.begin(&c)

@@ -41,6 +41,14 @@ func (m *Machine) readOwn(h *hot, sender []byte, threadOnly bool) error {
 	if !m.hasFeeds() {
 		return nil
 	}
+	switch outsider, err := m.writesAsOutsider(h, sender); {
+	case err != nil:
+		return err
+	case outsider && threadOnly:
+		return m.uncount(h, h.MsgNo)
+	case outsider:
+		return nil
+	}
 	k, user, err := m.mark(h, sender)
 	if err != nil {
 		return err

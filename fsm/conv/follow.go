@@ -263,7 +263,7 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 		return err
 	}
 	f, err := m.follower(h, sender)
-	if err != nil {
+	if err != nil || f == nil { // the application can reply without being a member
 		return err
 	}
 	if v.ThreadOnly {

@@ -114,10 +114,13 @@ func (s *Statement) hasBox(user chat.UserID) bool {
 
 // createPrivate applies [CreatePrivate].
 func (m *Machine) createPrivate(c *CreatePrivate) (fsm.Result, error) {
+	if m.rights.App {
+		return appInPrivate, nil
+	}
 	if c.Kind == chat.Group && c.MembersMax == 0 {
 		c.MembersMax = chat.GroupMembersMax
 	}
-	if res := normalize(&c.Create, m.tx.Level, true); res.Refused() {
+	if res := m.normalize(&c.Create, true); res.Refused() {
 		return res, nil
 	}
 	if res := c.check(c.Conv); res.Refused() {

@@ -18,6 +18,9 @@ type Machine struct {
 
 	capitals chat.Capitals // of the client id of the present command
 
+	rights Rights        // the caller's rights in the current command; see [WithRights]
+	device chat.DeviceID // if set, replaces the device ID in the entries of the current command, whose sender need not be a member
+
 	// Room that every command reuses.
 	entryKey, val []byte // of the entry being written
 	key, row      []byte // of any other row
@@ -121,6 +124,9 @@ func ruleOf[T fsm.Command, P fsm.Walker[T]](apply func(*Machine, *T) (fsm.Result
 // Apply implements [fsm.Part].
 func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
 	m.tx = tx
+	if tag == fsm.TagWithRights {
+		return m.applyWithRights(body)
+	}
 	if isCapitalized(tag) {
 		return m.applyCapitalized(tag, body)
 	}

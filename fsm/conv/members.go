@@ -3,6 +3,7 @@ package conv
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -22,6 +23,9 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 	}
 	if a.role == chat.NoRole {
 		return a.keep(a.h.membersOnly())
+	}
+	if m.rights.App && chat.IsPrivate(c.Conv) && slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return ch.Role != chat.NoRole }) {
+		return appInPrivate, nil
 	}
 	if c.needsKey() {
 		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in a private conversation requires a new key: send a `key` request instead"), nil
@@ -145,10 +149,16 @@ func (a *action) planRoles(p *planned, by chat.Role, changes []chat.Change, stor
 	switch {
 	case p.members > int(a.h.MembersMax):
 		return tooManyMembers(a.h.MembersMax)
-	case p.members > 0 && p.owners == 0:
+	case p.members > 0 && p.owners == 0 && a.needsOwner():
 		return fsm.Refuse(chat.LastOwner, "a conversation must keep at least one owner: make another member an owner first")
 	}
 	return fsm.Result{}
+}
+
+// needsOwner reports whether the conversation must have an owner after the action. The application can manage a conversation that has no
+// owner, and the members of such a conversation must still be able to leave it.
+func (a *action) needsOwner() bool {
+	return a.m.tx.Level < fsm.Level4 || a.h.Owners > 0 && !a.m.rights.App
 }
 
 func tooManyMembers(most uint32) fsm.Result {

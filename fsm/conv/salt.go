@@ -1,6 +1,9 @@
 package conv
 
 import (
+	"crypto/sha256"
+	"encoding/binary"
+
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
@@ -17,6 +20,16 @@ func (m *Machine) salt(h *hot, seq chat.Seq, typ chat.EntryType) chat.Salt {
 		return m.tx.Salt
 	}
 	return h.Seed.Salt(seq)
+}
+
+// withOwnSalt calls write, which appends the i-th of several entries of the current command, with a salt that is derived from the command's
+// salt. If the entries shared one salt, a reader could take it from one entry and use it to guess deleted messages.
+func (m *Machine) withOwnSalt(i int, write func() (fsm.Result, error)) (fsm.Result, error) {
+	shared := m.tx.Salt
+	defer func() { m.tx.Salt = shared }()
+	sum := sha256.Sum256(binary.BigEndian.AppendUint32(shared[:], uint32(i)))
+	m.tx.Salt = chat.Salt(sum[:])
+	return write()
 }
 
 // writtenAlone reports whether an entry of the given type is always the only entry of its command. Only then can the command's

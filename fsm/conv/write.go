@@ -26,6 +26,9 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 	if !v.ClientID.IsZero() {
 		v.Capitals = m.capitals
 	}
+	if m.device != "" {
+		v.Device = []byte(m.device)
+	}
 	m.entryKey = h.Prefix.EntryKey(m.entryKey[:0], seq)
 	key := m.entryKey
 	form := rows.FormPlain

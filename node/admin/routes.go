@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/router"
@@ -134,6 +135,11 @@ func (a *admin) guard(next endpoint) endpoint {
 		}
 		if err := permitted(r, p); err != nil {
 			return err
+		}
+		if p.IsApp() || p.Restricted {
+			if err := session.CheckCaller(a.Router.Level(), &p); err != nil {
+				return err
+			}
 		}
 		return a.audited(w, r.WithContext(context.WithValue(r.Context(), operatorKey{}, p)), p.User, next)
 	}

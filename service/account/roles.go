@@ -47,6 +47,9 @@ func (s *Provisioning) SetRoles(ctx context.Context, u chat.UserID, roles auth.R
 	if s.deps.Store.Level() < fsm.Level3 {
 		return chat.E("assign a role", chat.Conflict, "operator roles for accounts require feature level 3; run chatnode upgrade to see how to enable it", nil)
 	}
+	if roles&auth.RoleApp != 0 {
+		return chat.E("assign a role", chat.Invalid, "the application role cannot be assigned to an account; create a token with chatnode token USER --role app", nil)
+	}
 	var flags user.Flags
 	for role, flag := range roleFlags {
 		if roles&role != 0 {

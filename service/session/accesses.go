@@ -144,10 +144,10 @@ func (s *Session) followsOn(b *subscription, from chat.Seq) bool {
 // the entry at which the access ended, or a user for whom the tail has requested it (`separately`).
 func (s *Session) readAccess(ctx context.Context, b *subscription, separately bool) (reads.Page, error) {
 	if !separately && s.followsOn(b, 0) {
-		page, err := s.deps.Accesses.page(ctx, b.conv, s.who.User, 0)
+		page, err := s.deps.Accesses.page(ctx, b.conv, ReaderOf(&s.who), 0)
 		if since, _ := openInterval(page.Visible); err != nil || since == b.visibleFrom {
 			return page, err
 		}
 	}
-	return router.Ask(ctx, s.deps.Backend, reads.Query{Conv: b.conv, User: s.who.User, Mode: reads.Latest, Limit: 1})
+	return router.Ask(ctx, s.deps.Backend, reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1})
 }

@@ -21,7 +21,7 @@ func (s *Session) change(req wire.Request, now time.Time) {
 		return
 	}
 	span := s.beginSpan(req.Type())
-	changes := Changes{Backend: Traced(s.deps.Backend, span), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
+	changes := Changes{Backend: BackendFor(Traced(s.deps.Backend, span), &s.who), Presence: s.deps.Presence, Wait: s.cfg.ProposeWait}
 	done := func(rep *wire.Reply, err error) {
 		s.meter().Wrote(time.Since(now))
 		span.End(err)
@@ -39,7 +39,7 @@ func (s *Session) change(req wire.Request, now time.Time) {
 
 // Changes executes all write requests except sends, edits and read position updates. The WebSocket and HTTP APIs both use it.
 type Changes struct {
-	Backend  Backend
+	Backend  Backend // see [BackendFor]
 	Presence *presence.Tracker
 	Wait     time.Duration // how long to wait for a quorum
 }
@@ -58,7 +58,7 @@ type memberCheck struct {
 }
 
 func checkMembers(b Backend, req wire.Request, caller chat.UserID) (check memberCheck) {
-	if check.deleted, check.err = deletedMember(b, req, caller); check.err == nil {
+	if check.deleted, check.err = deletedMember(b, req, caller); check.err == nil && !actsAsApp(b) {
 		check.blocker = blockingNewcomer(b, req, caller)
 	}
 	return check

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
@@ -13,8 +14,8 @@ import (
 
 // Files gives access to uploaded files. Package service/files/gateway implements it.
 type Files interface {
-	Describe(ctx context.Context, user chat.UserID, conv chat.ConvID, list []chat.Attachment) (_ []chat.Attachment, refusal, err error)
-	Forward(ctx context.Context, user chat.UserID, from chat.ConvID, file chat.ClientID, to chat.ConvID, newFile chat.ClientID) error
+	Describe(ctx context.Context, who *auth.Principal, conv chat.ConvID, list []chat.Attachment) (_ []chat.Attachment, refusal, err error)
+	Forward(ctx context.Context, who *auth.Principal, from chat.ConvID, file chat.ClientID, to chat.ConvID, newFile chat.ClientID) error
 	MaxBytes() int64
 }
 
@@ -60,7 +61,7 @@ func (s *Sender) describeUploads(ctx context.Context, m *Outgoing) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, filesWait)
 	defer cancel()
-	list, refusal, err := s.files.Describe(ctx, a.Sender, a.Conv, a.Attachments)
+	list, refusal, err := s.files.Describe(ctx, &m.who, a.Conv, a.Attachments)
 	a.Attachments = list
 	if err == nil && refusal != nil {
 		m.onlyAsRetry(refusal)
@@ -82,7 +83,7 @@ func (m *Outgoing) onlyAsRetry(refusal error) {
 }
 
 // copyFiles copies the uploads of a forwarded message, so that the files remain when the original message is deleted.
-func (s *Sender) copyFiles(ctx context.Context, from chat.ConvID, a *conv.Append) error {
+func (s *Sender) copyFiles(ctx context.Context, who *auth.Principal, from chat.ConvID, a *conv.Append) error {
 	for i := range a.Attachments {
 		file, err := chat.ParseClientID(a.Attachments[i].File)
 		if err != nil { // the attachment is external, not an upload
@@ -92,7 +93,7 @@ func (s *Sender) copyFiles(ctx context.Context, from chat.ConvID, a *conv.Append
 			return errNoFiles
 		}
 		own := derivedID(a.ClientID, "file "+file.String())
-		if err := s.files.Forward(ctx, a.Sender, from, file, a.Conv, own); err != nil {
+		if err := s.files.Forward(ctx, who, from, file, a.Conv, own); err != nil {
 			return err
 		}
 		a.Attachments[i].File = own.String()

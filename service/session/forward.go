@@ -22,7 +22,7 @@ func (s *Sender) copySource(ctx context.Context, m *Outgoing) error {
 	if err := readSource(ctx, s.backend, &m.who, m.source, &m.cmd); err != nil {
 		return err
 	}
-	err := s.copyFiles(ctx, m.source.Conv, &m.cmd)
+	err := s.copyFiles(ctx, &m.who, m.source.Conv, &m.cmd)
 	if err == nil || wire.FaultOf(chat.CodeOf(err)).Retry {
 		return err
 	}
@@ -41,7 +41,7 @@ func readSource(ctx context.Context, b Backend, who *auth.Principal, from wire.S
 	}
 	reading, cancel := context.WithTimeout(ctx, sourceWait)
 	defer cancel()
-	src, err := router.Ask(reading, b, reads.SourceQuery{Conv: from.Conv, Seq: from.Seq, User: a.Sender, Peer: chat.DirectPeer(a.Conv, a.Sender)})
+	src, err := router.Ask(reading, b, reads.SourceQuery{Conv: from.Conv, Seq: from.Seq, User: ReaderOf(who), Peer: chat.DirectPeer(a.Conv, a.Sender)})
 	if a.SourceGone = chat.CodeOf(err) == chat.NotFound; a.SourceGone {
 		return nil
 	}

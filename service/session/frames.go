@@ -82,10 +82,10 @@ func (s *Session) fillFrame() {
 func (s *Session) appendNew(b *subscription) {
 	if b.cursor+1 >= b.visibleFrom && s.skip(b) {
 		start := s.out.begin()
-		head := b.tail.HeadFor(b.cursor, b.memberAt, s.who.User)
+		head := b.tail.HeadFor(b.cursor, b.memberAt, ReaderOf(&s.who))
 		buf := wire.OpenEntries(start, b.conv, max(head, b.cursor))
 		bare := len(buf)
-		out, last, removed, ok := b.tail.Append(buf, b.cursor, b.memberAt, s.who.User, bare+s.cfg.FrameBytes)
+		out, last, removed, ok := b.tail.Append(buf, b.cursor, b.memberAt, ReaderOf(&s.who), bare+s.cfg.FrameBytes)
 		if ok {
 			if last > max(head, b.cursor) { // more entries arrived after head was read
 				entries := slices.Clone(out[bare:])

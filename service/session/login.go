@@ -26,7 +26,7 @@ func (s *Session) hello(req *wire.HelloRequest, st state, now time.Time) {
 	}
 	who, err := s.deps.Verify(token)
 	if err == nil {
-		err = CheckUser(s.deps.Backend.Level(), who.User)
+		err = CheckCaller(s.deps.Backend.Level(), &who)
 	}
 	device := req.Device
 	if err == nil {
@@ -50,6 +50,8 @@ func (s *Session) hello(req *wire.HelloRequest, st state, now time.Time) {
 // enter binds the session to a user and device, and registers it. It returns false if the session is already closing.
 func (s *Session) enter(who auth.Principal, device chat.DeviceID, now time.Time) bool {
 	switch {
+	case who.Epoch != 0 && (who.IsApp() || who.Restricted): // ends with the session or with the token, whichever is first
+		s.login = user.SessionID{User: who.User, Device: who.Device, Epoch: who.Epoch}
 	case who.Epoch != 0: // lasts until [Registry.SignOut], regardless of the token's expiry
 		s.login, who.Expires = user.SessionID{User: who.User, Device: who.Device, Epoch: who.Epoch}, now.Add(sessionMax)
 	case !who.Admin || !who.Secret:
@@ -78,19 +80,24 @@ func (s *Session) renew(req *wire.HelloRequest, now time.Time) {
 		return
 	}
 	who, err := s.deps.Verify(req.Token)
-	if err == nil && (who.User != s.who.User || who.Epoch != s.who.Epoch || who.Key != s.who.Key || who.Scopes != s.who.Scopes) {
+	if err == nil && !sameCaller(&who, &s.who) {
 		err = chat.E("hello", chat.Forbidden, "the new token is for a different user, session or set of scopes; open a new connection to use it", nil)
 	}
 	if err != nil {
 		s.refuse(req.Ref, err)
 		return
 	}
-	if who.Epoch == 0 { // a connection with an account session does not expire with its token
+	if who.Epoch == 0 || who.IsApp() || who.Restricted { // otherwise the connection does not expire with its token
 		s.mu.Lock()
 		s.who.Expires = who.Expires
 		s.mu.Unlock()
 	}
 	s.reply(s.welcome(req.Ref, now))
+}
+
+// sameCaller reports whether two tokens grant the same access to conversations.
+func sameCaller(a, b *auth.Principal) bool {
+	return a.User == b.User && a.Epoch == b.Epoch && a.Key == b.Key && a.Scopes == b.Scopes && a.Restricted == b.Restricted && a.IsApp() == b.IsApp()
 }
 
 func (s *Session) welcome(ref uint64, now time.Time) *wire.Reply {

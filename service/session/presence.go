@@ -47,6 +47,9 @@ func (s *Session) features() []string {
 		all = append(all, "permissions", "channels")
 		all = append(all, "moderation")
 	}
+	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
+		all = append(all, "app", "restricted_tokens")
+	}
 	if s.fileBytes() > 0 {
 		all = append(all, "files")
 	}

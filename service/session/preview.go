@@ -60,6 +60,7 @@ func (s *Sender) addPreview(_ context.Context, m *Outgoing) error {
 		a.Preview = &cached
 	}
 	late := conv.SetPreview{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: derivedID(a.ClientID, "preview"), Target: a.Target}
+	b := BackendFor(s.backend, &m.who)
 	m.done = func(res fsm.Result, err error) {
 		done(res, err)
 		if err != nil || res.Refused() || known && !res.Ack.Dup { // for a retry, the first attempt may have had no preview
@@ -78,7 +79,7 @@ func (s *Sender) addPreview(_ context.Context, m *Outgoing) error {
 			if edit && level >= fsm.LevelOf(fsm.TagReplacePreview) {
 				cmd = conv.ReplacePreview{SetPreview: late, Edit: res.Ack.Seq}
 			}
-			s.backend.Propose(late.Conv, fsm.Encode(nil, cmd), time.Now().Add(latePreviewWait), func(fsm.Result, error) {})
+			b.Propose(late.Conv, fsm.Encode(nil, cmd), time.Now().Add(latePreviewWait), func(fsm.Result, error) {})
 		})
 	}
 	return nil

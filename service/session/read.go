@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -18,7 +19,7 @@ func (s *Session) read(req wire.Request, level wire.Level) {
 		if err := ctx.Err(); err != nil { // the request timed out while it was queued
 			return nil, chat.E(req.Type().String(), chat.Timeout, "the request timed out; try again", err)
 		}
-		return Fetch(ctx, s.deps.Backend, s.who.User, req)
+		return FetchFor(ctx, s.deps.Backend, &s.who, req)
 	})
 }
 
@@ -70,6 +71,23 @@ func (s *Session) answer(ref uint64, fetch fetcher, l *readQueue, at readStart) 
 	if err == nil && rep.Feed.Token != "" {
 		s.followFeed(rep.Feed.Token)
 	}
+}
+
+// FetchFor is like [Fetch], but lets the application read conversations that it is not a member of.
+func FetchFor(ctx context.Context, b Backend, who *auth.Principal, req wire.Request) (*wire.Reply, error) {
+	personal := req.Head().Conv == ""
+	switch req := req.(type) {
+	case *wire.FeedRequest, *wire.DraftsRequest, *wire.KeysRequest, *wire.ThreadRequest:
+		personal = true
+	case *wire.SearchRequest:
+		personal = personal || req.Mentioned
+	case *wire.HistoryRequest:
+		personal = req.View == wire.ViewAnswers
+	}
+	if personal {
+		return Fetch(ctx, b, who.User, req)
+	}
+	return Fetch(ctx, b, ReaderOf(who), req)
 }
 
 // Fetch executes a validated read request: feed, history, thread, search, reactions, keys, drafts, info or proof.

@@ -54,7 +54,7 @@ func (s *Session) ofOthers(marks []reads.Mark) []wire.MemberMark {
 func (s *Session) readMarks(b *subscription) {
 	ctx, cancel := context.WithTimeout(s.reads.ctx, s.cfg.ReadWait)
 	defer cancel()
-	marks, err := router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: b.conv, User: s.who.User})
+	marks, err := router.Ask(ctx, s.deps.Backend, reads.MarksQuery{Conv: b.conv, User: ReaderOf(&s.who)})
 	s.mu.Lock()
 	switch code := chat.CodeOf(err); {
 	case b.closed || s.finished():

@@ -42,8 +42,11 @@ func NewSender(deps SenderDeps) *Sender {
 	}
 }
 
-// CheckPrivacy applies [Privacy.Check] to a request of any type. Call it before the request is executed.
-func (s *Sender) CheckPrivacy(who *auth.Principal, req wire.Request, now time.Time) error {
+// Check rejects a request of any type that the caller's token or the operator's settings forbid. Call it before the request is executed.
+func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) error {
+	if err := checkCreation(who, req); err != nil {
+		return err
+	}
 	return s.privacy.Check(s.backend, who, req, now)
 }
 
@@ -143,7 +146,7 @@ func (s *Sender) Prepare(ctx context.Context, m *Outgoing) error {
 // Submit proposes a prepared message or edit without waiting. The callback of m may run before Submit returns. If earlier messages of the
 // same device have an unknown outcome, Submit proposes them again first, so that the new message cannot overtake them.
 func (s *Sender) Submit(m *Outgoing, deadline time.Time) Attempt {
-	b, id := Traced(s.backend, m.span), m.cmd.Conv
+	b, id := BackendFor(Traced(s.backend, m.span), &m.who), m.cmd.Conv
 	if m.edit {
 		b.Propose(id, withCapitals(b, id, m.capitals, fsm.Encode(nil, editCommand(&m.cmd, b.Level()))), deadline, m.done)
 		return Attempt{}

@@ -258,12 +258,13 @@ func (s *Session) admit(now time.Time, first bool) (st state, allowed bool, afte
 	return s.state, s.in.objects <= s.cfg.ObjectsPerSecMax, now
 }
 
-// Authorize returns an error if the caller's API key lacks the scope, or if a write exceeds the user's rate limit.
+// Authorize returns an error if the caller's API key or restricted token lacks the scope, or if a write exceeds the user's rate limit. The
+// application writes on behalf of all its users, so that limit does not apply to it.
 func Authorize(who *auth.Principal, scope auth.Scopes, writes *ratelimit.Rate) error {
 	if !who.Allows(scope) {
-		return chat.E("receive", chat.Forbidden, "this API key does not have the required scope "+scope.Names()[0], nil)
+		return missingScope(who, scope)
 	}
-	if scope != auth.Read {
+	if scope != auth.Read && !who.IsApp() {
 		if wait := writes.Take(string(who.User)); wait > 0 {
 			return RetryAfter(chat.RateLimited, "too many writes by this user; the rate limit (limits.writes) is "+writes.String(), wait)
 		}
@@ -280,13 +281,13 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	if len(s.writes.creations) > 0 && !checkedConcurrently(req) {
 		s.writes.creations.wait(0)
 	}
-	if scope := ScopeOf(req.Type()); scope != 0 {
+	if scope := ScopeFor(&s.who, req.Type()); scope != 0 {
 		if err := Authorize(&s.who, scope, s.deps.Writes); err != nil {
 			s.failSend(req, err)
 			return
 		}
 	}
-	if err := s.deps.Sender.CheckPrivacy(&s.who, req, now); err != nil {
+	if err := s.deps.Sender.Check(&s.who, req, now); err != nil {
 		s.failSend(req, err)
 		return
 	}
@@ -333,7 +334,7 @@ func (s *Session) handle(req wire.Request, st state, now time.Time) {
 	}
 }
 
-// ScopeOf returns the scope that an API key needs for a request type.
+// ScopeOf returns the scope that an API key or a restricted token needs for a request type.
 func ScopeOf(t wire.Type) auth.Scopes {
 	switch t {
 	case wire.Hello, wire.Ping:

@@ -150,14 +150,14 @@ func (s *Session) open(b *subscription, ref uint64, from chat.Seq, at readStart)
 		s.reply(&wire.Reply{Type: wire.Unsubscribed, Ref: ref, Conv: b.conv})
 		return
 	}
-	q := reads.Query{Conv: b.conv, User: s.who.User, Mode: reads.Latest, Limit: 1}
+	q := reads.Query{Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.Latest, Limit: 1}
 	if from > 0 && !b.live {
 		q.Mode, q.Seq, q.Limit, q.Bytes = reads.After, from-1, chat.PageEntriesMax, s.cfg.CatchUpBytes
 	}
 	read := func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) }
 	if s.followsOn(b, from) {
 		read = func(ctx context.Context) (reads.Page, error) {
-			return s.deps.Accesses.page(ctx, b.conv, s.who.User, from)
+			return s.deps.Accesses.page(ctx, b.conv, ReaderOf(&s.who), from)
 		}
 	}
 	page, timedOut, err := s.page(b, read, s.timeLeft(at))
@@ -283,7 +283,7 @@ func (b *subscription) removal(page *reads.Page) chat.Seq {
 			continue
 		}
 		for _, c := range e.Body.Changes {
-			if c.User == b.s.who.User {
+			if c.User == ReaderOf(&b.s.who) {
 				return e.Seq
 			}
 		}
@@ -331,7 +331,7 @@ func (s *Session) catchUp(b *subscription) {
 		return
 	}
 	q := reads.Query{
-		Conv: b.conv, User: s.who.User, Mode: reads.After, Seq: after,
+		Conv: b.conv, User: ReaderOf(&s.who), Mode: reads.After, Seq: after,
 		Limit: chat.PageEntriesMax, Bytes: s.cfg.CatchUpBytes,
 	}
 	read := func(ctx context.Context) (reads.Page, error) { return router.Ask(ctx, s.deps.Backend, q) }

@@ -10,6 +10,11 @@ import (
 	"github.com/chatnode/chatnode/wire"
 )
 
+// App is the reader of a query that is made with the application role. It sees every conversation as an owner who has been a member from
+// the start. Unlike with [Query.All], deleted conversations and expired messages stay hidden. App is not a valid user ID, so no user can
+// authenticate as App.
+const App chat.UserID = "~app"
+
 // reading is one reader's view of a conversation in one snapshot.
 type reading struct {
 	r      fsm.Reader
@@ -67,7 +72,7 @@ func open(op string, r fsm.Reader, group uint32, conv chat.ConvID, user chat.Use
 		return in, notFound(op)
 	}
 	in.row = row
-	if all {
+	if all || user == App {
 		in.see = rows.Access{Role: chat.Owner, Intervals: []rows.Interval{{From: 1}}}
 	} else {
 		member, ok, err := rows.ReadMember(r, &in.prefix, string(user))

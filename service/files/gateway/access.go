@@ -54,7 +54,7 @@ func newAccesses(backend router.Reader) *accesses {
 }
 
 func (a *accesses) read(ctx context.Context, ref Ref, level wire.Level) (reads.FileAccess, error) {
-	b, i := a.join(ctx, queueKey{ref.Conv, level}, reads.FileAsk{User: ref.User, File: ref.ID})
+	b, i := a.join(ctx, queueKey{ref.Conv, level}, reads.FileAsk{User: ref.reader(), File: ref.ID})
 	if b == nil {
 		return reads.FileAccess{}, busy("too many requests for this conversation's files are waiting on this node; try again later")
 	}

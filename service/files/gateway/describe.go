@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -22,13 +23,13 @@ import (
 //
 // A non-nil `refusal` result explains why a new message cannot use the attachments. The message may still be a retry, which only the Raft
 // log can determine, so the attachments are filled in as they were for the first attempt.
-func (s *Service) Describe(ctx context.Context, user chat.UserID, conv chat.ConvID, list []chat.Attachment) (_ []chat.Attachment, refusal, err error) {
+func (s *Service) Describe(ctx context.Context, who *auth.Principal, conv chat.ConvID, list []chat.Attachment) (_ []chat.Attachment, refusal, err error) {
 	list = slices.Clone(list)
 	refusals, errs := make([]error, len(list)), make([]error, len(list))
 	var all sync.WaitGroup
 	for i := range list {
 		if id, err := chat.ParseClientID(list[i].File); err == nil {
-			all.Go(func() { refusals[i], errs[i] = s.describe(ctx, Ref{user, conv, id}, &list[i]) })
+			all.Go(func() { refusals[i], errs[i] = s.describe(ctx, RefFor(who, conv, id), &list[i]) })
 		}
 	}
 	all.Wait()
@@ -78,7 +79,7 @@ func (s *Service) fillDimensions(ctx context.Context, ref Ref, a *reads.FileAcce
 		into.Width, into.Height = uint64(info.Width), uint64(info.Height)
 		return nil
 	}
-	message, err := router.Ask(ctx, s.deps.Backend, reads.SourceQuery{Conv: ref.Conv, Seq: a.File.Seq, User: ref.User})
+	message, err := router.Ask(ctx, s.deps.Backend, reads.SourceQuery{Conv: ref.Conv, Seq: a.File.Seq, User: ref.reader()})
 	if chat.CodeOf(err) == chat.NotFound { // the message was just deleted, so a retry is no longer compared with it
 		return nil
 	}
@@ -91,8 +92,8 @@ func (s *Service) fillDimensions(ctx context.Context, ref Ref, a *reads.FileAcce
 }
 
 // Forward copies the attachment of a forwarded message. See [Service.Copy].
-func (s *Service) Forward(ctx context.Context, user chat.UserID, from chat.ConvID, file chat.ClientID, to chat.ConvID, newFile chat.ClientID) error {
-	_, err := s.Copy(ctx, Ref{user, from, file}, Ref{user, to, newFile})
+func (s *Service) Forward(ctx context.Context, who *auth.Principal, from chat.ConvID, file chat.ClientID, to chat.ConvID, newFile chat.ClientID) error {
+	_, err := s.Copy(ctx, RefFor(who, from, file), RefFor(who, to, newFile))
 	return err
 }
 

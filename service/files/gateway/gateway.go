@@ -14,6 +14,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/chatnode/chatnode/auth"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
@@ -82,6 +83,21 @@ type Ref struct {
 	User chat.UserID
 	Conv chat.ConvID
 	ID   chat.ClientID
+	App  bool // the user has the application role, and so has access to every conversation
+}
+
+// RefFor returns the reference with which a caller requests a file.
+func RefFor(who *auth.Principal, conv chat.ConvID, id chat.ClientID) Ref {
+	return Ref{User: who.User, Conv: conv, ID: id, App: who.IsApp()}
+}
+
+// reader returns the user whose access to the conversation applies. The application is an ordinary user in its own direct conversations,
+// which may not exist yet when it uploads a file.
+func (r Ref) reader() chat.UserID {
+	if r.App && chat.DirectPeer(r.Conv, r.User) == "" {
+		return reads.App
+	}
+	return r.User
 }
 
 func (r Ref) key() rows.FileKey { return rows.FileKeyOf(r.Conv, r.ID) }

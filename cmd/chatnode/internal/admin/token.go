@@ -12,14 +12,21 @@ import (
 
 func (a *app) tokenCommand() *cobra.Command {
 	var admin bool
+	var can []string
 	var ttl time.Duration
 	cmd := &cobra.Command{
 		Use:   "token USER",
 		Short: "Create a bearer token (JWT) for a user",
 		Long: `Sign a bearer token for USER with the cluster's auth secret, and print it. The
-command does not contact the cluster.`,
+command does not contact the cluster.
+
+With --role app, the token is for an application's backend: it can read, write
+and manage every conversation without being a member. With --can, the token
+allows only the listed permissions.`,
 		Example: `  chatnode token ann --auth-secret-file auth.secret
-  chatnode token nightly --role backup --ttl 365d --auth-secret-file auth.secret`,
+  chatnode token nightly --role backup --ttl 365d --auth-secret-file auth.secret
+  chatnode token backend --role app --auth-secret-file auth.secret
+  chatnode token buyer-17 --can read,send --auth-secret-file auth.secret`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			roles, err := givenRoles(cmd, "admin")
@@ -31,6 +38,10 @@ command does not contact the cluster.`,
 				return err
 			}
 			p := auth.Principal{User: chat.UserID(args[0]), Device: chat.DeviceID(cli.FlagText(cmd, "device")), Admin: admin, Roles: roles}
+			if p.Scopes, err = auth.ParsePermissions(can); err != nil {
+				return cli.UsageError("--can: " + err.Error())
+			}
+			p.Restricted = cmd.Flags().Changed("can")
 			token, err := scheme.Mint(p, time.Now(), ttl)
 			if err != nil {
 				return err
@@ -42,7 +53,8 @@ command does not contact the cluster.`,
 	cmd.Flags().String("data-dir", "", "data directory of a dev node; the token is signed with that node's generated secret")
 	cmd.Flags().String("device", "", "restrict the token to this device ID")
 	cmd.Flags().BoolVar(&admin, "admin", false, "grant full administrator rights")
-	cmd.Flags().StringSlice("role", nil, roleUsage)
+	cmd.Flags().StringSlice("role", nil, "grant only these roles: read, operate, backup or app (comma-separated)")
+	cmd.Flags().StringSliceVar(&can, "can", nil, "restrict the token to these permissions: read, send, manage, direct or profile (comma-separated)")
 	cmd.Flags().DurationVar(&ttl, "ttl", 24*time.Hour, "how long the token stays valid")
 	return cmd
 }
