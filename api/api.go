@@ -130,6 +130,7 @@ func (s *Server) routes() {
 	s.echo.POST("/v1/previews", s.authenticated(auth.Send, s.preview))
 	s.echo.POST("/v1/keys", s.authenticated(auth.Read, s.keys))
 	s.threadRoutes(conv, message)
+	s.abuseRoutes(conv, message)
 	s.echo.POST("/v1/marks", s.authenticated(auth.Read, s.marks))
 
 	const place, fresh = "before after around time limit ", " consistency min_seq"

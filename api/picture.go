@@ -2,7 +2,6 @@ package api
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -114,9 +113,8 @@ type avatarAnswer struct {
 }
 
 func (s *Server) setConvPicture(c *call) error {
-	id, err := c.idempotencyKey()
-	const rule = "the header " + headerIdempotency + " must be a UUID (version 7); reuse the same UUID when you retry"
-	if err := cmp.Or(err, require(!id.IsZero(), rule)); err != nil {
+	id, err := c.requiredKey()
+	if err != nil {
 		return err
 	}
 	picture, err := c.readPicture()

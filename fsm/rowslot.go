@@ -51,6 +51,9 @@ var letters = [256]slotRule{
 	'B': {stays: true},    // the progress of the backfill job
 	'T': {stays: true},    // the number of push subscriptions
 	'P': {stays: true},    // the log position of push notifications
+
+	'A': {slot: byFirstID}, // a running job that deletes one user's messages in a conversation
+	'X': {slot: byID},      // a deleted user whose messages are being erased
 }
 
 // SlotOfRow returns the slot of a row, given its key without the group prefix. The result `moves` is false for a row that
@@ -135,6 +138,12 @@ func byPlace(rest []byte) (shard.Slot, bool) {
 }
 
 func byID(id []byte) (shard.Slot, bool) { return shard.SlotOfBytes(id), len(id) > 0 }
+
+// byFirstID returns the slot of a row whose key is an ID, followed by a zero byte and more.
+func byFirstID(rest []byte) (shard.Slot, bool) {
+	id, _, _ := bytes.Cut(rest, []byte{0})
+	return byID(id)
+}
 
 // byMark returns the slot of a read state row, whose key is place(user) ‖ user str8 ‖ conv. These rows are sorted by
 // user, but belong to the slot of the conversation.

@@ -44,6 +44,12 @@ const (
 	TagCapitalsLevel4        Tag = 45
 	TagReplacePreview        Tag = 46
 
+	TagWithRights Tag = 47
+	TagEraseAll   Tag = 48
+	TagEraseBatch Tag = 49
+	TagEraseUser  Tag = 50
+	TagReport     Tag = 51
+
 	TagRestrict       Tag = 65
 	TagRetire         Tag = 66
 	TagAppendLevel4   Tag = 54
@@ -52,7 +58,6 @@ const (
 	TagJoin           Tag = 58
 	TagSetDefault     Tag = 59
 	TagOnboarded      Tag = 367
-	TagWithRights     Tag = 47
 
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
@@ -114,6 +119,8 @@ const (
 	TagEndOrder       Tag = 361
 	TagSetActive      Tag = 362
 
+	TagEraseAccount Tag = 363
+
 	TagSetIdentity      Tag = 350
 	TagMakeLinkedTicket Tag = 351
 	TagBeginCheck       Tag = 352
@@ -161,6 +168,13 @@ var commands = [...]struct {
 	TagCapitalsLevel4:        {Level4, keyed},
 	TagReplacePreview:        {Level4, keyed},
 
+	TagWithRights:   {Level4, keyed},
+	TagEraseAll:     {Level4, keyed},
+	TagEraseBatch:   {Level4, keyed},
+	TagEraseUser:    {Level4, keyed},
+	TagReport:       {Level4, keyed},
+	TagEraseAccount: {Level4, keyed},
+
 	TagRestrict:       {Level4, keyed},
 	TagRetire:         {Level4, keyed},
 	TagAppendLevel4:   {Level4, keyed},
@@ -169,7 +183,6 @@ var commands = [...]struct {
 	TagJoin:           {Level4, keyed},
 	TagSetDefault:     {Level4, keyed},
 	TagOnboarded:      {Level4, keyed},
-	TagWithRights:     {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

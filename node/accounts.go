@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/channels"
+	"github.com/chatnode/chatnode/service/erasure"
 	"github.com/chatnode/chatnode/service/session"
 )
 
@@ -32,6 +33,8 @@ func (n *base) startAccounts(sockets *session.Registry) {
 func (n *Node) startAccountDuties() {
 	n.background("user deletion", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.DeletionJob()) })
 	n.background("disabled users", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.RetirementJob()) })
+	n.background("user erasure", erasure.Users{Host: n.leaderJobs(), Store: n.router, Grace: n.cfg.Storage.ErasureGrace}.Run)
+	n.background("message erasure", erasure.Conversations{Host: n.leaderJobs()}.Run)
 	n.background("API key maintenance", n.accounts.KeepKeys)
 	n.background("default channels", func(ctx context.Context) { n.onboarding().Run(ctx, n.leaderJobs()) })
 	n.startIssuerJobs()

@@ -68,7 +68,10 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	if err != nil {
 		return err
 	}
-	sender := session.NewSender(session.SenderDeps{Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules()})
+	sender := session.NewSender(session.SenderDeps{
+		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
+		Reports: session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
+	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
 		Backend: b, Marks: marks, Follow: n.follows.Open, Presence: n.present, Typing: n.typing, Verify: n.verifySocket,
@@ -151,6 +154,7 @@ func (n *base) handler(
 	operators.Self, operators.Replicas, operators.Map, operators.Router = n.self, n.cfg.Cluster.Replicas, n.view.Map, n.router
 	operators.Past, operators.Recall, operators.Files = n.past, n.pool.Recall, n.uploads.service
 	operators.Verifier, operators.Accounts, operators.Logger = n.verifier, n.accounts, n.log
+	operators.Signer, operators.ReportsConv = n.secrets.Signer, chat.ConvID(n.cfg.Reports.Conv)
 	operators.OwnCertificates, operators.UsesSSO = n.certs.Keyring == nil, n.cfg.Auth.usesSSO
 	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Handler: socket})
 	routes = append(routes, n.routes...)

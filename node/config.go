@@ -48,6 +48,7 @@ type Config struct {
 	Push      Push          `json:"push"`
 	Previews  Previews      `json:"previews"`
 	Private   Private       `json:"private"`
+	Reports   Reports       `json:"reports"`
 	Search    Search        `json:"search"`
 	Log       obs.LogConfig `json:"log"`
 	Trace     trace.Config  `json:"trace"`
@@ -98,6 +99,8 @@ type Storage struct {
 
 	EraseWithin time.Duration `json:"erase_within" help:"maximum time from the deletion of a message until its content is purged from disk"`
 	ScrubEvery  time.Duration `json:"scrub_every" help:"interval between background scans of stored data for corruption"`
+
+	ErasureGrace time.Duration `json:"erasure_grace" help:"how long the erasure of a user waits for delayed messages before its final pass"`
 }
 
 // Raft holds the timeouts of consensus.
@@ -159,10 +162,12 @@ func Default() Config {
 		host = "node1"
 	}
 	return Config{
-		NodeID:    host,
-		Listen:    Listen{Client: "127.0.0.1:7400", Peer: "127.0.0.1:7401"},
-		TLS:       TLS{PeerAuto: true, PeerLife: 90 * 24 * time.Hour},
-		Storage:   Storage{Log: "segment", ReserveBytes: 512 << 20, CacheBytes: 64 << 20, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour},
+		NodeID: host,
+		Listen: Listen{Client: "127.0.0.1:7400", Peer: "127.0.0.1:7401"},
+		TLS:    TLS{PeerAuto: true, PeerLife: 90 * 24 * time.Hour},
+		Storage: Storage{
+			Log: "segment", ReserveBytes: 512 << 20, CacheBytes: 64 << 20, EraseWithin: 24 * time.Hour, ScrubEvery: 24 * time.Hour, ErasureGrace: 10 * time.Minute,
+		},
 		Files:     attachments.DefaultConfig(),
 		Auth:      Auth{Registration: account.Invite, Inviters: account.Members, Passwords: true, Findable: usersearch.Shared.String()},
 		Raft:      Raft{ElectionTimeout: time.Second},
@@ -171,6 +176,7 @@ func Default() Config {
 		Push:      push.DefaultConfig(),
 		Previews:  linkpreview.DefaultConfig(),
 		Private:   Private{Allow: "no"},
+		Reports:   Reports{Conv: "chatnode:reports"},
 		Search:    search.DefaultConfig(),
 		Log:       obs.LogConfig{Level: "info", Format: "text"},
 		Trace:     trace.DefaultConfig(),
@@ -224,6 +230,9 @@ func (c Config) Validate() error {
 	if e := c.Storage.EraseWithin; e < time.Second || e > eraseWithinMax {
 		errs.add("storage.erase_within: %v is out of range: must be between 1s and %v", e, eraseWithinMax)
 	}
+	if e := c.Storage.ErasureGrace; e < time.Second || e > 24*time.Hour {
+		errs.add("storage.erasure_grace: %v is out of range: must be between 1s and 24h", e)
+	}
 	if e := c.Raft.ElectionTimeout; e < 50*time.Millisecond || e > time.Minute {
 		errs.add("raft.election_timeout: %v is out of range: must be between 50ms and 1m", e)
 	}
@@ -247,7 +256,7 @@ func (c Config) ValidateFrontend() error {
 	errs = append(errs, c.Listen.validate(), c.TLS.Validate(),
 		c.exposed("client", c.Listen.Client, c.TLS.ClientCert, "tls.client_cert and tls.client_key"),
 		reachable("client", c.Listen.Client, c.Advertise.Client), c.Log.Validate(), c.validIssuers(), c.Presence.Validate(), c.Push.Validate(),
-		c.Previews.Validate(), c.Private.validate(), c.Trace.Validate())
+		c.Previews.Validate(), c.Private.validate(), c.Reports.validate(), c.Trace.Validate())
 	if _, err := origin.ParseRules(c.Origins); err != nil {
 		errs.add("origins: %w", err)
 	}

@@ -92,6 +92,11 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagBackfill:      ruleOf((*Machine).backfill),
 	fsm.TagProbe:         ruleOf((*Machine).probe),
 
+	fsm.TagEraseAll:   ruleOf((*Machine).eraseAll),
+	fsm.TagEraseBatch: ruleOf((*Machine).eraseBatch),
+	fsm.TagEraseUser:  ruleOf((*Machine).eraseUser),
+	fsm.TagReport:     ruleOf((*Machine).report),
+
 	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions),
 	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),

@@ -19,7 +19,7 @@ func (m *Machine) removeRest(h *hot) error {
 	for _, kind := range [...]byte{
 		rows.KindMember, rows.KindFormerReader, rows.KindNote, rows.KindReaction, rows.KindReply, rows.KindInvitation, rows.KindDeleted,
 		rows.KindQuiet, rows.KindFollower, rows.KindCall, rows.KindErasedFile, rows.KindBox, rows.KindKeyEvent, rows.KindKeyDebt,
-		rows.KindRestriction, rows.KindAdmission,
+		rows.KindRestriction, rows.KindAdmission, rows.KindErasure,
 	} {
 		lower := h.Prefix.Key(nil, kind)
 		keys, err := rows.Keys(m.tx.W, lower, h.Prefix.Key(nil, kind+1), room)
@@ -29,6 +29,11 @@ func (m *Machine) removeRest(h *hot) error {
 		for _, key := range keys {
 			if kind == rows.KindMember {
 				if err := m.endMark(h, chat.UserID(key[len(lower):])); err != nil {
+					return err
+				}
+			}
+			if kind == rows.KindErasure {
+				if err := m.tx.W.Delete(rows.ErasureID{Conv: h.ID, User: chat.UserID(key[len(lower):])}.RunningKey(m.tx.Group)); err != nil {
 					return err
 				}
 			}

@@ -35,6 +35,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagDue:            ofGroup(due),
 	fsm.TagPushed:         ofGroup(pushed),
 
+	fsm.TagEraseAccount: ofAnyUser((*change).erase),
+
 	fsm.TagSetIdentity:      ofUser((*change).setIdentity),
 	fsm.TagMakeLinkedTicket: ofUser((*change).makeLinkedTicket),
 	fsm.TagBeginCheck:       ofUser((*change).beginCheck),

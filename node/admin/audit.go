@@ -105,6 +105,7 @@ type target struct {
 	Admin    any `json:"admin,omitempty"`
 	Roles    any `json:"roles,omitempty"`
 	Disabled any `json:"disabled,omitempty"`
+	Erase    any `json:"erase,omitempty"`
 	ID       any `json:"id,omitempty"`
 	Bot      any `json:"bot,omitempty"`
 	Key      any `json:"key_name,omitempty"`

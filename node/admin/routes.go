@@ -48,6 +48,9 @@ type Deps struct {
 	UsesSSO  func(chat.UserID) bool // reports whether a user ID belongs to an identity provider with single sign-on
 	Logger   *slog.Logger
 
+	Signer      func() *auth.HS256 // returns the current auth secret
+	ReportsConv chat.ConvID        // the setting reports.conv
+
 	OwnCertificates bool  // the peer ports use operator-supplied certificates
 	ReserveBytes    int64 // the setting storage.reserve_bytes
 
@@ -76,8 +79,10 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleRead, route(api.ReadMethods(), "status", a.observable(asJSON(http.StatusOK, a.status)))),
 		allow(auth.RoleRead, route(api.ReadMethods(), "series", a.observable(asJSON(http.StatusOK, a.series)))),
 		allow(auth.RoleRead, read("events", a.events)),
-		allow(auth.RoleRead, read("conversations/:conv", a.conversation)),
-		allow(auth.RoleRead, read("users", a.users)),
+		allow(auth.RoleApp, read("conversations", a.conversations)),
+		allow(auth.RoleRead|auth.RoleApp, read("conversations/:conv", a.conversation)),
+		post("app-token", http.StatusOK, a.appToken),
+		allow(auth.RoleRead|auth.RoleApp, read("users", a.users)),
 		allow(auth.RoleRead, read("users/sessions", a.sessions)),
 		allow(auth.RoleOperate, read("debug", a.debug)),
 		allow(auth.RoleOperate, post("transfer", http.StatusOK, a.transfer)),
@@ -94,11 +99,11 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleOperate, post("drain", http.StatusOK, a.drain)),
 		post("invitations", http.StatusCreated, a.invite),
 		post("users", http.StatusCreated, onUser(a.addUser)),
-		post("users/disable", http.StatusOK, onUser(a.disableUser)),
+		allow(auth.RoleApp, post("users/disable", http.StatusOK, onUser(a.exceptAdmins(a.disableUser)))),
 		route([]string{http.MethodGet}, "export", a.guard(a.export)),
 		post("users/reset", http.StatusOK, onUser(a.resetUser)),
 		post("users/admin", http.StatusOK, onUser(a.makeAdmin)),
-		post("users/delete", http.StatusOK, onUser(a.deleteUser)),
+		allow(auth.RoleApp, post("users/delete", http.StatusOK, onUser(a.exceptAdmins(a.deleteUser)))),
 		post("users/sessions/end", http.StatusOK, onUser(a.endSession)),
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup", a.guard(asJSON(http.StatusOK, a.backup)))),
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/file", a.guard(a.backupFile))),

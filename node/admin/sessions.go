@@ -54,7 +54,3 @@ func (a *admin) makeAdmin(r *http.Request, req UserRequest) (any, error) {
 	}
 	return UserAnswer{User: req.User, Roles: roles.Names()}, a.provisioning(r, req.User).SetRoles(r.Context(), req.User, roles)
 }
-
-func (a *admin) deleteUser(r *http.Request, req UserRequest) (any, error) {
-	return UserAnswer{User: req.User, Deleted: true}, a.provisioning(r, req.User).Delete(r.Context(), req.User)
-}

@@ -23,6 +23,7 @@ type UserRequest struct {
 	Disabled bool        `json:"disabled,omitempty"`
 	Device   string      `json:"device,omitempty"` // the device whose session to revoke
 	Ticket   bool        `json:"ticket,omitempty"` // add, reset: issue a ticket with which the user sets a password
+	Erase    bool        `json:"erase,omitempty"`  // delete: also delete the user's messages and reactions
 }
 
 // UserAnswer describes an account.
@@ -34,7 +35,8 @@ type UserAnswer struct {
 	Roles     []string    `json:"roles,omitempty"`
 	Disabled  bool        `json:"disabled,omitempty"`
 	Deleted   bool        `json:"deleted,omitempty"` // only the reserved name remains
-	New       bool        `json:"new,omitempty"`     // disable: the user was not known before
+	New       bool        `json:"new,omitempty"`     // disable, delete: the user was not known before
+	Erasure   string      `json:"erasure,omitempty"` // "running" or "done" if the user's messages are erased too
 	CreatedMS int64       `json:"created_ms,omitempty"`
 	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
 	Ticket    string      `json:"ticket,omitempty"` // a single-use sign-in token
@@ -72,10 +74,14 @@ func answerOf(u *user.Account) UserAnswer {
 	return UserAnswer{
 		User: u.User, Kind: kind, CreatedMS: u.CreatedMS, Roles: account.RolesOf(u).Names(),
 		Admin: u.Flags&user.Admin != 0, Disabled: u.Flags&user.Disabled != 0, Deleted: u.Flags&user.Deleted != 0,
+		Erasure: erasureNames[u.Erasure],
 	}
 }
 
 func (a *admin) users(r *http.Request) (any, error) {
+	if r.URL.Query().Has("user") {
+		return a.oneUser(r)
+	}
 	all, err := a.Accounts.Accounts(r.Context())
 	if err != nil {
 		return nil, err

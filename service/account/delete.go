@@ -33,8 +33,38 @@ const (
 // The user's messages remain, and so do their direct conversations, which the other user can still read. The last enabled administrator
 // cannot be deleted.
 func (s *Provisioning) Delete(ctx context.Context, u chat.UserID) error {
+	return s.deleteBy(ctx, u, user.DeleteUser{User: u})
+}
+
+// Erase is like [Provisioning.Delete], but also has the user's messages and reactions deleted in the background (see package erasure). It
+// also accepts a user who has already been deleted.
+func (s *Provisioning) Erase(ctx context.Context, u chat.UserID) error {
+	if err := s.CheckErasure(); err != nil {
+		return err
+	}
+	return s.deleteBy(ctx, u, user.EraseAccount{User: u})
+}
+
+// CheckErasure returns an error if the cluster's feature level does not support [Provisioning.Erase].
+func (s *Provisioning) CheckErasure() error {
+	if s.deps.Store.Level() >= fsm.LevelOf(fsm.TagEraseAccount) {
+		return nil
+	}
+	return chat.E(opDelete, chat.Invalid, "erasing a user requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+}
+
+// Reserve creates the account of a user who has none, so that the user can be deleted. A user who only connects with externally issued
+// tokens may have no account. Reserve reports whether it created one.
+func (s *Provisioning) Reserve(ctx context.Context, u chat.UserID) (created bool, err error) {
+	if known, err := s.account(ctx, u); err != nil || known.Exists {
+		return false, err
+	}
+	return true, s.reserve(ctx, u)
+}
+
+func (s *Provisioning) deleteBy(ctx context.Context, u chat.UserID, deletion fsm.Command) error {
 	err := s.unlessLastAdmin(ctx, u, func(ctx context.Context) error {
-		_, err := s.do(ctx, opDelete, string(u), user.DeleteUser{User: u})
+		_, err := s.do(ctx, opDelete, string(u), deletion)
 		s.access.ended(u, err)
 		s.directory.names.forget(u)
 		return err

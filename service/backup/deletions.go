@@ -164,7 +164,7 @@ func repeatSlots(ctx context.Context, state *store.GroupState, slots shard.SlotS
 	deleted, err := user.AllDeleted(later, g)
 	for i := 0; err == nil && i < len(deleted); i++ {
 		if s := shard.SlotOf(string(deleted[i])); slots.Has(s) {
-			err = of(s).user(deleted[i])
+			err = of(s).user(deleted[i], later, g)
 		}
 	}
 	return err
@@ -237,11 +237,39 @@ func (r *repeating) apply(c fsm.Command) (bool, error) {
 	return true, b.Commit(index+1, term)
 }
 
-// applyAs applies a command as the first user who is permitted to. It tries the given users first, and then the admins and owners
-// of the restored conversation, because the user who deleted something may not have had that permission at the restore point.
-func (r *repeating) applyAs(p *rows.Prefix, what string, command func(chat.UserID, chat.ClientID) fsm.Command, users ...chat.UserID) (bool, error) {
+// applyAsApp applies a command with the application role. It fails if the restore point is below feature level 4.
+func (r *repeating) applyAsApp(id chat.ConvID, by chat.UserID, command func(chat.UserID, chat.ClientID) fsm.Command) (bool, error) {
+	return r.apply(conv.AsApp(id, command(by, chat.ClientID(uuid.New()))))
+}
+
+// deleter is the origin of a later entry that deleted something.
+type deleter struct {
+	user chat.UserID
+	app  bool // the entry was written by the application or by an erasure job
+}
+
+func deleterOf(e *rows.Stored) deleter {
+	device := chat.DeviceID(e.Device)
+	return deleter{chat.UserID(e.Sender), device == chat.AppDevice || device == chat.EraseDevice}
+}
+
+// applyAs applies a command to the conversation `id`, as the application if the application made the deletion. Otherwise it tries the user
+// who made it, the other given users, the admins and owners of the restored conversation, and finally the application role, because the
+// user who deleted something may not have had that permission at the restore point.
+func (r *repeating) applyAs(
+	id chat.ConvID, what string, command func(chat.UserID, chat.ClientID) fsm.Command, by deleter, others ...chat.UserID,
+) (bool, error) {
 	if !r.first(what) {
 		return false, nil
+	}
+	if by.app {
+		if ok, err := r.applyAsApp(id, by.user, command); ok || err != nil {
+			return ok, err
+		}
+	}
+	p, users := rows.PrefixOf(r.group, id), others
+	if by.user != "" {
+		users = append([]chat.UserID{by.user}, others...)
 	}
 	try := func(users []chat.UserID) (ok bool, err error) {
 		for i := 0; i < len(users) && !ok && err == nil; i++ {
@@ -265,6 +293,9 @@ func (r *repeating) applyAs(p *rows.Prefix, what string, command func(chat.UserI
 	}
 	ok, err := try(users)
 	if !ok && err == nil {
+		ok, err = r.applyAsApp(id, cmp.Or(by.user, chat.UserID(restoreDevice)), command)
+	}
+	if !ok && err == nil {
 		r.newest.repo.o.Note(what + " will reappear, because no member had permission to delete it at the restore point")
 	}
 	return ok, err
@@ -284,17 +315,17 @@ func (r *repeating) conversation(p *rows.Prefix, c laterConv) error {
 		return err
 	}
 	if later.Deleted {
-		return r.deleteConversation(p, c, &then, head)
+		return r.deleteConversation(c, &then, head)
 	}
 	if err := r.eraseMessages(p, c, &then, head); err != nil || later.Trimmed.Seq <= then.Trimmed.Seq {
 		return err
 	}
 	if later.RetentionMS > 0 && later.RetentionMS != then.RetentionMS {
-		_, err := r.applyAs(p, "expired content in "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+		_, err := r.applyAs(then.ID, "expired content in "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
 			return conv.Alter{
 				Conv: then.ID, Actor: by, Device: restoreDevice, ClientID: id, Fields: chat.AlterRetention, Settings: chat.Settings{RetentionMS: later.RetentionMS},
 			}
-		})
+		}, deleter{})
 		if err != nil {
 			return err
 		}
@@ -302,26 +333,26 @@ func (r *repeating) conversation(p *rows.Prefix, c laterConv) error {
 	return r.trim(&then, then.Trimmed.Seq, min(later.Trimmed.Seq, head))
 }
 
-func lastEntry(view fsm.Reader, p *rows.Prefix) (seq chat.Seq, sender chat.UserID, err error) {
+func lastEntry(view fsm.Reader, p *rows.Prefix) (seq chat.Seq, by deleter, err error) {
 	err = rows.ScanEntries(view, p, 1, math.MaxInt64, true, func(e *rows.Stored) (bool, error) {
-		seq, sender = e.Seq, chat.UserID(e.Sender)
+		seq, by = e.Seq, deleterOf(e)
 		return false, nil
 	})
-	return seq, sender, err
+	return seq, by, err
 }
 
-func (r *repeating) deleteConversation(p *rows.Prefix, later laterConv, then *rows.Conv, head chat.Seq) error {
-	_, deleter, err := lastEntry(later.view, later.prefix)
+func (r *repeating) deleteConversation(later laterConv, then *rows.Conv, head chat.Seq) error {
+	_, origin, err := lastEntry(later.view, later.prefix)
 	if err != nil {
 		return err
 	}
-	ok, err := r.applyAs(p, "the conversation "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+	ok, err := r.applyAs(then.ID, "the conversation "+string(then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
 		c := conv.Delete{Conv: then.ID, Actor: by, Device: restoreDevice, ClientID: id}
 		if then.ID == chat.SavedID(by) { // a user's saved messages are deleted only together with the account
 			c.Device = ""
 		}
 		return c
-	}, deleter)
+	}, origin)
 	if err != nil || !ok {
 		return err
 	}
@@ -347,9 +378,9 @@ func (r *repeating) eraseMessages(p *rows.Prefix, later laterConv, then *rows.Co
 		if err != nil {
 			return false, err
 		}
-		ok, err := r.applyAs(p, fmt.Sprintf("message %d in %s", e.Target, then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
+		ok, err := r.applyAs(then.ID, fmt.Sprintf("message %d in %s", e.Target, then.ID), func(by chat.UserID, id chat.ClientID) fsm.Command {
 			return conv.Act{Conv: then.ID, Sender: by, Device: restoreDevice, ClientID: id, Type: chat.Redact, Target: e.Target}
-		}, chat.UserID(e.Sender), chat.UserID(message.Sender))
+		}, deleterOf(e), chat.UserID(message.Sender))
 		if ok {
 			r.Messages++
 		}
@@ -357,13 +388,27 @@ func (r *repeating) eraseMessages(p *rows.Prefix, later laterConv, then *rows.Co
 	})
 }
 
-// user deletes an account. As after any account deletion, the new cluster then removes the user from all conversations.
-func (r *repeating) user(u chat.UserID) error {
-	if has, err := user.HasAccount(r.then, r.group, u); err != nil || !has || !r.first("the user "+string(u)) {
+// user deletes an account, which is deleted in the later state of Raft group g. As after any account deletion, the new cluster then removes
+// the user from all conversations. If the user was erased, the new cluster repeats the erasure, which may have been incomplete.
+func (r *repeating) user(u chat.UserID, later fsm.Reader, g uint32) error {
+	has, err := user.HasAccount(r.then, r.group, u)
+	if err != nil {
 		return err
 	}
-	r.Users++
-	_, err := r.apply(user.DeleteUser{User: u})
+	if has && r.first("the user "+string(u)) {
+		r.Users++
+		if _, err := r.apply(user.DeleteUser{User: u}); err != nil {
+			return err
+		}
+	}
+	known, err := user.ReadAccount(later, g, u)
+	if err != nil || known.Erasure == 0 || !r.first("the messages of "+string(u)) {
+		return err
+	}
+	ok, err := r.apply(user.EraseAccount{User: u})
+	if !ok && err == nil {
+		r.newest.repo.o.Note("the erasure of the user " + string(u) + " cannot be completed below feature level 4: upgrade the cluster and erase the user again")
+	}
 	return err
 }
 

@@ -48,7 +48,10 @@ func (s *Session) features() []string {
 		all = append(all, "moderation")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
-		all = append(all, "app", "restricted_tokens")
+		all = append(all, "app", "restricted_tokens", "erase_all")
+		if s.deps.Sender.reports != nil {
+			all = append(all, "reports")
+		}
 	}
 	if s.fileBytes() > 0 {
 		all = append(all, "files")

@@ -21,6 +21,7 @@ type Sender struct {
 	files    Files
 	previews Previews
 	privacy  *Privacy
+	reports  *Reports
 
 	inDoubt inDoubt
 	directs peerCache
@@ -32,23 +33,27 @@ type SenderDeps struct {
 	Files    Files    // nil if file uploads are disabled
 	Previews Previews // nil if link previews are disabled
 	Privacy  *Privacy // the settings for end-to-end encryption; nil allows no new encrypted conversations
+	Reports  *Reports // nil if reports are disabled
 }
 
 // NewSender returns a Sender.
 func NewSender(deps SenderDeps) *Sender {
 	return &Sender{
 		backend: deps.Backend, files: deps.Files, previews: deps.Previews, privacy: cmp.Or(deps.Privacy, new(Privacy)),
-		inDoubt: inDoubt{of: make(map[orderKey][]*message)},
+		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports,
 	}
 }
 
 // Check rejects a request of any type that the caller's token or the operator's settings forbid. Call it before the request is executed.
 func (s *Sender) Check(who *auth.Principal, req wire.Request, now time.Time) error {
-	if err := checkCreation(who, req); err != nil {
+	if err := cmp.Or(checkCreation(who, req), s.reports.protect(who, req)); err != nil {
 		return err
 	}
 	return s.privacy.Check(s.backend, who, req, now)
 }
+
+// Reports returns the service that accepts reports of messages. It is nil if reports are disabled.
+func (s *Sender) Reports() *Reports { return s.reports }
 
 // A step checks or completes a message or an edit before it is proposed.
 type step struct {

@@ -53,6 +53,7 @@ var rows = []row{
 	{path: "service/session", rank: 32},
 	{path: "service/fanout", rank: 30},
 	{path: "service/presence", rank: 30},
+	{path: "service/erasure", rank: 32},
 	{path: "shard/router", rank: 30},
 	{path: "shard/leaderjob", rank: 31},
 	{path: "service/blocking", rank: 31},

@@ -39,6 +39,9 @@ const (
 	readFates      = 34
 	readKeys       = 35
 
+	readConversations = 47
+	readErasure       = 48
+
 	readChannel = 59
 )
 
@@ -52,6 +55,8 @@ var since = [...]uint8{
 	readTimeline: 3, readUnread: 3, readFollowing: 3,
 	readFile: 3, readGallery: 3, readFileUsage: 3, readFates: 3,
 	readPicture: 3, readSource: 3, readReactors: 3, readKeys: 3,
+
+	readConversations: 4, readErasure: 4,
 
 	readRestrictions: 4, readInviteLinks: 4, readDuties: 4, readRanking: 4, readMentioners: 4,
 	readChannel: 4,
@@ -113,6 +118,10 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 	switch {
 	case err != nil:
 		return dst, err
+	case h.Kind == readConversations:
+		return answerConversations(dst, r, group, rest)
+	case h.Kind == readErasure:
+		return answerErasure(dst, r, group, rest)
 	case h.Kind == readFeed:
 		return answerFeed(dst, r, group, rest)
 	case h.Kind >= readRestrictions && h.Kind <= readMentioners:

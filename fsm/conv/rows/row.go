@@ -63,6 +63,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Listing:
 		row.walk(c)
+	case *Erasure:
+		row.walk(c)
 	case *Box:
 		row.walk(c)
 	default:

@@ -36,6 +36,9 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 	if err != nil {
 		return out, err
 	}
+	if err := checkRunningErasures(r, group); err != nil {
+		return out, err
+	}
 	feeds, summaries := feedRowCount{complete: complete}, 0
 	files, listed := 0, 0
 	next := fsm.AppendPrefix(nil, group, fsm.AreaConv)
@@ -153,7 +156,7 @@ func (v *verifier) conversation() error {
 	if v.at != v.end.HeadInfo || v.tree.Root() != v.end.Tree.Root() {
 		return v.broken("the Merkle tree built from the checkpoints does not match the entries", "seq", v.at.Seq)
 	}
-	if err := cmp.Or(v.checkIDRows(), v.checkFiles()); err != nil {
+	if err := cmp.Or(v.checkIDRows(), v.checkFiles(), v.checkErasures()); err != nil {
 		return err
 	}
 	if v.row.Deleted { // its entries are being erased, so take the members from the rows

@@ -1,0 +1,57 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// abuseRoutes registers the routes for reporting a message and for deleting all messages of one user. A user who can only read must be
+// able to report.
+func (s *Server) abuseRoutes(conv, message string) {
+	s.echo.POST(message+"/report", s.authenticated(auth.Read, withBody(s.report)))
+	s.echo.POST(conv+"/erase", s.authenticated(auth.Manage, withBody(s.eraseAll)))
+}
+
+// requiredKey returns the request's Idempotency-Key, which must be present.
+func (c *call) requiredKey() (chat.ClientID, error) {
+	id, err := c.idempotencyKey()
+	return id, cmp.Or(err, require(!id.IsZero(), "the header "+headerIdempotency+" must be a UUID (version 7); reuse the same UUID when you retry"))
+}
+
+type reportRequest struct {
+	Reason string `json:"reason"`
+}
+
+func (s *Server) report(c *call, req reportRequest) error {
+	id, err := c.requiredKey()
+	if err != nil {
+		return err
+	}
+	if err := s.deps.Sender.Reports().Submit(c.ctx(), &c.who, id, wire.Source{Conv: c.conv, Seq: c.seq}, req.Reason); err != nil {
+		return err
+	}
+	return c.NoContent(http.StatusNoContent)
+}
+
+type eraseAllRequest struct {
+	User chat.UserID `json:"user"`
+}
+
+func (s *Server) eraseAll(c *call, req eraseAllRequest) error {
+	id, err := c.requiredKey()
+	if err := cmp.Or(err,
+		require(s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagEraseAll),
+			"deleting all messages of a user requires feature level 4; an operator can enable it with chatnode upgrade --finalize"),
+		require(chat.ValidUserID(string(req.User)), "the user field must be a user ID of "+chat.UserIDRule),
+	); err != nil {
+		return err
+	}
+	res, err := c.apply("erase", conv.EraseAll{Conv: c.conv, Actor: c.who.User, Device: c.device, ClientID: id, User: req.User})
+	return c.reply(&wire.Reply{Type: wire.Ack, Conv: c.conv, Ack: res.Ack}, err)
+}

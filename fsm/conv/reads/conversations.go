@@ -1,0 +1,144 @@
+package reads
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// Limits of one response that lists conversations.
+const (
+	ConversationsMax = 500
+	headsScannedMax  = 10_000
+)
+
+// ConversationsQuery asks a Raft group for a page of all its conversations, except deleted ones and key logs. They are sorted by their key
+// prefix (place), which does not depend on the Raft group, so a cursor stays valid when slots move.
+type ConversationsQuery struct {
+	After string // the place after which the page starts; "" for the first page
+	Limit int
+}
+
+// Overview is one conversation in a [Conversations] page.
+type Overview struct {
+	Conv chat.ConvID
+	Kind chat.Kind
+	rows.HeadInfo
+}
+
+// Conversations is the response to a [ConversationsQuery].
+type Conversations struct {
+	List []Overview
+	Next string // the last place that was examined; "" if there are no more conversations
+}
+
+func (q *ConversationsQuery) walk(c *flat.Codec) {
+	flat.Str8(c, &q.After)
+	flat.Count(c, &q.Limit, ConversationsMax)
+}
+
+func (p *Conversations) walk(c *flat.Codec) {
+	for i := range flat.List(c, &p.List, ConversationsMax) {
+		l := &p.List[i]
+		flat.Str8(c, &l.Conv)
+		flat.Byte(c, &l.Kind)
+		flat.Uint(c, &l.Seq)
+		flat.Uint(c, &l.MsgNo)
+		flat.Uint(c, &l.TimeMS)
+	}
+	flat.Str8(c, &p.Next)
+}
+
+// Request encodes the query.
+func (q ConversationsQuery) Request() ([]byte, error) {
+	return request(fsm.ReadHeader{Kind: readConversations, Level: wire.Leader}, q.walk)
+}
+
+// Decode decodes the response.
+func (ConversationsQuery) Decode(b []byte) (Conversations, error) {
+	return decode("list conversations", b, (*Conversations).walk)
+}
+
+// Merge combines the responses of all Raft groups into one page.
+func (q ConversationsQuery) Merge(parts []Conversations) (page Conversations) {
+	type placed struct {
+		place string
+		Overview
+	}
+	var all []placed
+	for _, part := range parts {
+		for _, l := range part.List {
+			at := PlaceOf(l.Conv)
+			all = append(all, placed{string(at[:]), l})
+		}
+		if part.Next != "" && (page.Next == "" || part.Next < page.Next) {
+			page.Next = part.Next
+		}
+	}
+	slices.SortFunc(all, func(a, b placed) int { return strings.Compare(a.place, b.place) })
+	for i, p := range all {
+		if page.Next != "" && p.place > page.Next { // a Raft group has not been examined this far
+			break
+		}
+		if i == q.Limit {
+			page.Next = all[i-1].place
+			break
+		}
+		page.List = append(page.List, p.Overview)
+	}
+	return page
+}
+
+// placedHead is a conversation's head row together with its place.
+type placedHead struct {
+	place string
+	kind  chat.Kind
+	rows.HeadInfo
+}
+
+// headsAfter returns up to `most` conversations that are not deleted and follow the place `after`. The result `next` is the last place
+// that was examined, or "" if there are no more conversations.
+func headsAfter(r fsm.Reader, group uint32, after string, most int) (list []placedHead, next string, err error) {
+	scanned := 0
+	var from []byte
+	if after != "" {
+		from = append([]byte(after), 0xff)
+	}
+	err = rows.ScanHeads(r, group, from, func(place []byte, h rows.Head) bool {
+		if h.Card.Kind != 0 {
+			list = append(list, placedHead{string(place), h.Card.Kind, h.Newest})
+		}
+		if scanned++; len(list) >= most || scanned == headsScannedMax {
+			next = string(place)
+		}
+		return next == ""
+	})
+	return list, next, err
+}
+
+func answerConversations(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {
+	var q ConversationsQuery
+	if !flat.Decode(req, q.walk) {
+		return dst, fsm.ErrRead()
+	}
+	heads, next, err := headsAfter(r, group, q.After, q.Limit)
+	if err != nil {
+		return dst, err
+	}
+	page := Conversations{Next: next}
+	for _, h := range heads {
+		row, err := rows.ConvAt(r, rows.PrefixAt(group, []byte(h.place)))
+		if err != nil {
+			return dst, err
+		}
+		if chat.KeyLogUser(row.ID) == "" {
+			page.List = append(page.List, Overview{row.ID, h.kind, h.HeadInfo})
+		}
+	}
+	return flat.Encode(dst, page.walk), nil
+}
