@@ -53,7 +53,8 @@ export class Client<S extends Sealer = Sealer> {
   private readonly outgoing: Outbox;
   private readonly marks: Marks;
   private readonly presence: Presence;
-  private readonly link: Link;
+  /** @internal */
+  readonly link: Link;
   private readonly acked: Outgoing[] = [];
   private adopting: Timer;
 

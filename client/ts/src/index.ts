@@ -28,6 +28,7 @@ export type { CreateOptions, Events, HistoryOptions, Options } from "./options.j
 export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
 export type { Common, FoundMembers, FoundPeople, Offer, Profile } from "./people.js";
 export type { PresenceState, Typing } from "./presence.js";
+export { deleteAllMessages, reportMessage, reportOf, type Report } from "./moderate.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";
 export type * from "./protocol.js";
 export { Push } from "./push.js";

@@ -76,7 +76,7 @@ export class Link {
   private readonly answers = new Map<number, Waiting>(); // pending requests by ref, oldest first
 
   constructor(
-    private readonly options: LinkOptions,
+    readonly options: LinkOptions,
     private readonly events: LinkEvents,
   ) {
     this.followPage("addEventListener");

@@ -118,6 +118,9 @@ func altered(e *chat.Entry) string {
 	if e.Target != 1 || json.Unmarshal([]byte(e.Body.Text), &changes) != nil {
 		return fmt.Sprintf("changed #%d: %s", e.Target, e.Body.Text)
 	}
+	if user, ok := changes["erase_all"].(string); ok {
+		return "deleted all messages of " + user
+	}
 	var done []string
 	for _, s := range chat.SettingFields {
 		if to := changes[s.Name]; to != nil {

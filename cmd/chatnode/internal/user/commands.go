@@ -24,6 +24,7 @@ func ChatCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
 		a.chatCommand(), a.sendCommand(), a.tailCommand(), a.filesCommand(), a.searchCommand(), a.peopleCommand(), a.createCommand(), a.renameCommand(),
+		a.reportCommand(), a.eraseAllCommand(),
 		a.channelsCommand(), a.joinChannelCommand(), a.leaveCommand(),
 		a.updateCommand(), a.inviteCommand(), a.acceptCommand(), a.transferOwnershipCommand(), a.deleteCommand(), a.webhookCommand(), a.webClientCommand(),
 	}

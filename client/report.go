@@ -1,0 +1,59 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// Report reports a message to the server's administrators, who receive a copy of it (see [chat.Report]). The reason is optional. Report
+// requires the server feature "reports".
+func (c *Client) Report(ctx context.Context, conv chat.ConvID, message chat.Seq, reason string) error {
+	const op = "report"
+	if err := c.requireLevel4(op, "reports", "reporting a message, which the setting reports.conv can disable,"); err != nil {
+		return err
+	}
+	_, err := c.post(ctx, op, conv, fmt.Sprintf("/messages/%d/report", message), map[string]string{"reason": reason})
+	return err
+}
+
+// EraseAll deletes all messages and reactions that a user has written in a conversation so far. It returns the acknowledgment of the entry
+// that records the request, and the deletions follow in the background. The caller must be an admin of the conversation or have the
+// application role. EraseAll requires the server feature "erase_all".
+func (c *Client) EraseAll(ctx context.Context, conv chat.ConvID, user chat.UserID) (chat.Ack, error) {
+	const op = "erase all"
+	if err := c.requireLevel4(op, "erase_all", "deleting all messages of a user"); err != nil {
+		return chat.Ack{}, err
+	}
+	var reply wire.Reply
+	body, err := c.post(ctx, op, conv, "/erase", map[string]string{"user": string(user)})
+	if err == nil {
+		err = reply.Body(wire.Ack, string(body))
+	}
+	return reply.Ack, err
+}
+
+// post sends a POST request to a route of a conversation, and returns the response body. All attempts use the same idempotency key.
+func (c *Client) post(ctx context.Context, op string, conv chat.ConvID, route string, fields map[string]string) (response []byte, err error) {
+	body, _ := json.Marshal(fields) // cannot fail for strings
+	r := request{
+		method: http.MethodPost, path: "/v1/conversations/" + url.PathEscape(string(conv)) + route, header: http.Header{"Idempotency-Key": {NewID().String()}},
+	}
+	err = c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
+		return t.persist(ctx, func() error {
+			r.body = io.NewSectionReader(bytes.NewReader(body), 0, int64(len(body)))
+			return t.exchange(ctx, r, func(_ *http.Response, from io.Reader) (err error) {
+				response, err = io.ReadAll(io.LimitReader(from, answerBytesMax))
+				return err
+			})
+		})
+	})
+	return response, err
+}

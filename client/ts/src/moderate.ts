@@ -1,0 +1,55 @@
+// Reporting a message, and deleting all messages of one user. These are functions instead of methods so that bundlers can omit them.
+import type { Client } from "./client.js";
+import { newID } from "./ids.js";
+import type { Ack, Attachment, Entry } from "./protocol.js";
+import { callRoute } from "./routes.js";
+
+/** A user's complaint about a message, with a copy of that message. See {@link reportOf}. */
+export interface Report {
+  /** The conversation of the reported message. */
+  conv: string;
+  /** The sequence number of the reported message. */
+  seq: number;
+  /** The author of the reported message. */
+  sender: string;
+  /** When the reported message was sent, in Unix milliseconds. */
+  time: number;
+  /** The message's text as the reporter saw it. */
+  text: string;
+  /** The media type of `text`. */
+  content_type?: string;
+  /** `text` has only the first 10,000 characters. */
+  truncated?: boolean;
+  /** The message's attachments. The files themselves are not copied. */
+  attachments?: Attachment[];
+  /** The reporter's explanation. */
+  reason?: string;
+}
+
+const pathOf = (conv: string) => `/v1/conversations/${encodeURIComponent(conv)}`;
+
+/**
+ * Reports a message to the server's administrators, who receive a copy of it. The reason is optional and has at most 1,000 characters.
+ * Requires the server feature `reports`.
+ */
+export async function reportMessage(client: Client, conv: string, seq: number, reason = ""): Promise<void> {
+  await callRoute(client, "reports", "POST", `${pathOf(conv)}/messages/${seq}/report`, { key: newID(), body: { reason } });
+}
+
+/**
+ * Deletes all messages and reactions that a user has written in a conversation so far. The deletions follow in the background. The caller
+ * must be an admin of the conversation or have the application role. Requires the server feature `erase_all`.
+ */
+export function deleteAllMessages(client: Client, conv: string, user: string): Promise<Ack> {
+  return callRoute(client, "erase_all", "POST", `${pathOf(conv)}/erase`, { key: newID(), body: { user } });
+}
+
+/** Returns the report that an entry of the reports conversation stores, if any. The entry's sender is the reporter. */
+export function reportOf(entry: Entry): Report | undefined {
+  if (entry.type !== "message" || entry.device !== "!app" || entry.content_type !== "application/vnd.chatnode.report+json") return undefined;
+  try {
+    return JSON.parse(entry.text ?? "") as Report;
+  } catch {
+    return undefined;
+  }
+}
