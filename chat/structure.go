@@ -18,6 +18,8 @@ type Structure struct {
 	More      bool `json:"more"`      // the message is being streamed, so further edits will follow
 	Streamed  bool `json:"streamed"`  // this edit continues or finishes a streamed message, so clients do not label the message as edited
 	Rewritten bool `json:"rewritten"` // the before-send webhook replaced the author's text
+
+	Webhook *WebhookAuthor `json:"webhook"` // the incoming webhook that posted the message; nil for other messages
 }
 
 // Structure returns the metadata of a message or an edit, and the zero value for other entries. In an edit,

@@ -59,6 +59,11 @@ const (
 	TagSetDefault     Tag = 59
 	TagOnboarded      Tag = 367
 
+	TagReject        Tag = 72
+	TagCreateWebhook Tag = 73
+	TagRevokeWebhook Tag = 74
+	TagPostWebhook   Tag = 75
+
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
 	TagBootstrap    Tag = 100
@@ -183,6 +188,11 @@ var commands = [...]struct {
 	TagJoin:           {Level4, keyed},
 	TagSetDefault:     {Level4, keyed},
 	TagOnboarded:      {Level4, keyed},
+
+	TagReject:        {Level4, keyed},
+	TagCreateWebhook: {Level4, keyed},
+	TagRevokeWebhook: {Level4, keyed},
+	TagPostWebhook:   {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},

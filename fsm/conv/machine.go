@@ -97,6 +97,11 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagEraseUser:  ruleOf((*Machine).eraseUser),
 	fsm.TagReport:     ruleOf((*Machine).report),
 
+	fsm.TagReject:        ruleOf((*Machine).reject),
+	fsm.TagCreateWebhook: ruleOf((*Machine).createWebhook),
+	fsm.TagRevokeWebhook: ruleOf((*Machine).revokeWebhook),
+	fsm.TagPostWebhook:   ruleOf((*Machine).postWebhook),
+
 	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions),
 	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions),
 	fsm.TagReplacePreview:        ruleOf((*Machine).replacePreview),

@@ -61,6 +61,11 @@ func (a *action) changeMembers(changes []chat.Change, by chat.Role) (res fsm.Res
 		if err := cmp.Or(m.forgetAdmission(h, ch.User, &stored[i]), m.trackReader(h, stored[i].Role, ch)); err != nil {
 			return res, err
 		}
+		if stored[i].Role >= chat.Admin && ch.Role < chat.Admin {
+			if err := m.endWebhooks(h, ch.User); err != nil {
+				return res, err
+			}
+		}
 		if !stored[i].Change(h.Seq+1, ch.Role, h.JoinPolicy()) {
 			return res, invariant.Broken("a current member's stored periods of membership have all ended", "conv", h.ID, "seq", h.Seq+1)
 		}

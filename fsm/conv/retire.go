@@ -8,7 +8,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// Retire revokes the invitations that a disabled user created, and can make an admin an owner in the user's place. The user keeps
+// Retire revokes the invitations and incoming webhooks that a disabled user created, and can make an admin an owner in the user's place. The user keeps
 // their role. Only the server proposes this command, and it is safe to repeat.
 //
 // Accounts are stored in other Raft groups, so the proposer determines who is disabled. The promotion has no effect if the roles have
@@ -44,6 +44,9 @@ func (m *Machine) retire(c *Retire) (res fsm.Result, err error) {
 		return res, err
 	}
 	if err := m.endInvitations(h, []chat.UserID{c.User}); err != nil {
+		return res, err
+	}
+	if err := m.endWebhooks(h, c.User); err != nil {
 		return res, err
 	}
 	owner, err := h.role(m.tx.W, []byte(c.User))

@@ -75,6 +75,9 @@ func (a *action) becomeStranger(role chat.Role, behind bool) (fsm.Result, error)
 		h.Members--
 	}
 	h.setRole(a.user, chat.NoRole)
+	if err := m.endWebhooks(h, a.user); err != nil {
+		return fsm.Result{}, err
+	}
 	if err := cmp.Or(m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindMember, a.user)), m.trackReader(h, chat.NoRole, changes[0])); err != nil {
 		return fsm.Result{}, err
 	}

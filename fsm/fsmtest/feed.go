@@ -40,10 +40,10 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 		c.Marks[e.Sender].LiftedMS = e.TimeMS
 		return
 	}
-	if e.Type == chat.Message || e.Type == chat.Created {
+	if e.Device != chat.WebhookDevice && (e.Type == chat.Message || e.Type == chat.Created) {
 		c.Marks[e.Sender].readTo(e.Seq)
 	}
-	if e.Type == chat.Message {
+	if e.Device != chat.WebhookDevice && e.Type == chat.Message {
 		c.Marks[e.Sender].Flags = c.Marks[e.Sender].Flags&^rows.Mentioned | rows.Wrote
 	}
 	if e.Structure().Mentions == nil || e.Type == chat.Edit && c.Entries[e.Target-1].ThreadOnly {

@@ -43,6 +43,7 @@ type Conversation struct {
 	seed  chat.Salt   // of the newest run
 	level fsm.Level   // of the present command
 
+	webhooks map[string]*webhook
 	attached []chat.Attachment // of all messages, erased ones too
 
 	Invitations map[chat.Hash]*Invitation
@@ -246,6 +247,8 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.join(ms, salt, c, got)
 	case conv.SetDefault:
 		return m.setDefault(c)
+	case conv.Reject, conv.CreateWebhook, conv.RevokeWebhook, conv.PostWebhook:
+		return m.applyWebhook(ms, salt, c, got)
 	case conv.Invite:
 		return m.invite(ms, c)
 	case conv.Accept:

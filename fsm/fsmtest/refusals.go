@@ -46,6 +46,8 @@ func (m *Model) told(cmd fsm.Command, code chat.Code) chat.Code {
 	switch tag := cmd.Tag(); {
 	case id == "", tag == fsm.TagCreate, tag == fsm.TagCreateWithPermissions, message.Direct != "", tag == fsm.TagDelete && m.Deleted[id] != nil:
 		return code
+	case tag == fsm.TagPostWebhook, tag == fsm.TagReject && cmd.(conv.Reject).Direct != "":
+		return code
 	case tag == fsm.TagAccept && (code == chat.MemberLimit || code == chat.Forbidden): // the code has told that the conversation exists
 		return code
 	}

@@ -103,6 +103,7 @@ func (m *Model) retire(ms int64, salt chat.Salt, c conv.Retire) fsm.Result {
 		return fsm.Result{}
 	}
 	in.revokeInvitations(c.User)
+	in.retireWebhooks(c.User)
 	owner, successor := in.Standings()[c.User], in.Standings()[c.Successor]
 	if !owner.member() || owner.Role != chat.Owner || !successor.member() || successor.Role != chat.Admin || successor.Seq != c.Seq {
 		return fsm.Result{}

@@ -51,6 +51,7 @@ const (
 var since = [...]uint8{
 	readPage: 1, readInfo: 1, readProof: 1,
 	readFeed: 2, readMarks: 2, readMessages: 2, readAccesses: 2, readSharing: 2, readThread: 2, readPins: 2,
+	readWebhook: 4, readWebhooks: 4,
 	readInvitation: 3, readMembers: 3, readCommon: 3, readCircle: 3, readHeld: 3,
 	readTimeline: 3, readUnread: 3, readFollowing: 3,
 	readFile: 3, readGallery: 3, readFileUsage: 3, readFates: 3,
@@ -138,6 +139,10 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerSharing(dst, r, group, rest)
 	case h.Kind == readInvitation:
 		return answerInvitation(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == readWebhook:
+		return answerWebhook(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == readWebhooks:
+		return answerWebhooks(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readMembers:
 		return answerMembers(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readChannel:

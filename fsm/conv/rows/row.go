@@ -45,6 +45,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Invitation:
 		row.walk(c)
+	case *Webhook:
+		row.walk(c)
 	case *Restriction:
 		row.walk(c)
 	case *Admission:

@@ -1,0 +1,114 @@
+package conv_test
+
+import (
+	"encoding/hex"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/fsmtest"
+)
+
+func rejectionOf(a conv.Append) conv.Reject {
+	return conv.Reject{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: a.ClientID, Direct: a.Direct}
+}
+
+func TestFirstVerdictWins(t *testing.T) {
+	s := newScene(t, fsm.Level4)
+	allowed, rejected := fsmtest.Send(s.in, "bob", s.id(), "first"), fsmtest.Send(s.in, "bob", s.id(), "second")
+	seq := s.ok(allowed)
+	s.equal("a rejection after the message", s.ok(rejectionOf(allowed)), seq)
+	s.want(chat.Forbidden, rejectionOf(rejected))
+	s.want(chat.Forbidden, rejected)
+	s.want(chat.NotFound, rejectionOf(fsmtest.Send(s.in, "eve", s.id(), "from a non-member")))
+
+	edit := s.act("bob", chat.Edit, seq, "changed")
+	s.want(chat.Forbidden, conv.Reject{Conv: s.in, Sender: "bob", Device: "phone", ClientID: edit.ClientID})
+	s.want(chat.Forbidden, edit)
+
+	first := conv.Append{Conv: chat.DirectID("bob", "dee"), Sender: "bob", Device: "phone", ClientID: s.id(), Text: "hello", Direct: "dee"}
+	s.want(chat.Forbidden, rejectionOf(first))
+	s.want(chat.Forbidden, first)
+}
+
+func (s *scene) createWebhook(by chat.UserID, n byte) conv.CreateWebhook {
+	return conv.CreateWebhook{Conv: s.in, Actor: by, Hash: chat.Hash{n}, Cluster: "c", Name: "Build bot"}
+}
+
+func (s *scene) postWebhook(n byte) conv.PostWebhook {
+	return conv.PostWebhook{Conv: s.in, Hash: chat.Hash{n}, ClientID: s.id(), Text: "passed"}
+}
+
+func TestIncomingWebhook(t *testing.T) {
+	s := newScene(t, fsm.Level4)
+	s.want(chat.Forbidden, s.createWebhook("bob", 1))
+	s.want(chat.NotFound, s.postWebhook(1))
+	s.ok(s.createWebhook("abe", 1))
+	s.ok(s.createWebhook("abe", 1))
+	s.equal("the list for a writer", s.readCode(reads.WebhooksQuery{Conv: s.in, User: "bob"}), chat.Forbidden)
+
+	post := s.postWebhook(1)
+	post.Username, post.Mentions = "ann", []chat.UserID{"bob"}
+	seq := s.ok(post)
+	e := s.entry(seq)
+	s.equal("a retry", s.ok(post), seq)
+	s.equal("the author", []any{e.Sender, e.Device}, []any{chat.UserID("hook:Build_bot:010000000000"), chat.WebhookDevice})
+	s.equal("the metadata", e.Body.Title, `{"mentions":["bob"],"webhook":{"name":"Build bot","username":"ann"}}`)
+	s.equal("unread for the creator", s.row("abe").Unread(), uint64(1))
+	s.say("bob", seq)
+	s.ok(s.act("abe", chat.Redact, seq, ""))
+
+	post = s.postWebhook(1)
+	post.Hash[31] = 1
+	s.want(chat.NotFound, post)
+
+	s.ok(conv.RevokeWebhook{Conv: s.in, Actor: "ann", ID: "010000000000"})
+	s.want(chat.NotFound, s.postWebhook(1))
+	s.want(chat.Conflict, s.createWebhook("abe", 1))
+	s.equal("the list", len(askScene(s, reads.WebhooksQuery{Conv: s.in, User: "ann"})), 0)
+
+	for n := range byte(chat.WebhooksMax) {
+		s.ok(s.createWebhook("ann", 2+n))
+	}
+	s.want(chat.TooLarge, s.createWebhook("ann", 100))
+}
+
+func TestWebhookEndsWithItsCreator(t *testing.T) {
+	for name, loseAccess := range map[string]func(*scene){
+		"demoted":  func(s *scene) { s.role(chat.Writer, "abe"); s.role(chat.Admin, "abe") },
+		"removed":  func(s *scene) { s.role(chat.NoRole, "abe") },
+		"banned":   func(s *scene) { s.ok(s.ban("ann", "abe")) },
+		"disabled": func(s *scene) { s.ok(conv.Retire{Conv: s.in, User: "abe"}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, fsm.Level4)
+			s.ok(s.createWebhook("abe", 1))
+			s.ok(s.createWebhook("ann", 2))
+			loseAccess(s)
+			s.want(chat.NotFound, s.postWebhook(1))
+			s.ok(s.postWebhook(2))
+			s.equal("shown as revoked", askScene(s, reads.WebhooksQuery{Conv: s.in, User: "ann"})[0].CreatorRemoved, true)
+		})
+	}
+}
+
+func TestWebhookOfTheApplication(t *testing.T) {
+	s := newScene(t, fsm.Level4)
+	s.ok(conv.AsApp(s.in, s.createWebhook("backend", 1)))
+	s.ok(conv.AsApp(s.in, s.createWebhook("abe", 2)))
+	s.role(chat.NoRole, "abe")
+	s.ok(s.postWebhook(1))
+	s.ok(s.postWebhook(2))
+	s.equal("the list", len(askScene(s, reads.WebhooksQuery{Conv: s.in, User: reads.App})), 2)
+}
+
+func TestGoldenWebhookRow(t *testing.T) {
+	row := rows.Webhook{Hash: chat.Hash{1}, Cluster: "c", Name: "n", By: "a", CreatedMS: 5, CreatorRemoved: true, DeletedMS: 6}
+	if got, want := hex.EncodeToString(rows.Append(nil, &row)), "01"+strings.Repeat("00", 31)+"0163016e0161050206"; got != want {
+		t.Errorf("encoding = %s, want %s", got, want)
+	}
+}

@@ -1,0 +1,171 @@
+package fsmtest
+
+import (
+	"cmp"
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+)
+
+// webhook is an incoming webhook. The generator creates too few to reach the limits.
+type webhook struct {
+	conv.CreateWebhook
+	after     chat.Seq // the latest entry when it was created
+	retired   bool
+	deletedMS int64
+}
+
+func webhookID(hash chat.Hash) string { return hex.EncodeToString(hash[:6]) }
+
+// revoked reports whether a webhook was revoked, or whether its creator has been anything less than an admin since it was created.
+func (c *Conversation) revoked(w *webhook) bool {
+	return w.retired || w.deletedMS != 0 || slices.ContainsFunc(c.Entries[w.after:], func(e chat.Entry) bool {
+		return slices.ContainsFunc(e.Body.Changes, func(ch chat.Change) bool { return ch.User == w.Actor && ch.Role < chat.Admin })
+	})
+}
+
+func (c *Conversation) retireWebhooks(by chat.UserID) {
+	for _, w := range c.webhooks {
+		w.retired = w.retired || w.Actor == by
+	}
+}
+
+func (m *Model) applyWebhook(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result) fsm.Result {
+	switch c := cmd.(type) {
+	case conv.Reject:
+		return m.reject(ms, salt, c, got)
+	case conv.CreateWebhook:
+		return m.createWebhook(ms, c)
+	case conv.PostWebhook:
+		return m.postWebhook(ms, salt, c, got)
+	case conv.RevokeWebhook:
+		in := m.Convs[c.Conv]
+		if code := in.mayManageWebhooks(c.Actor); code != chat.OK {
+			return refuse(code)
+		}
+		if in.webhooks[c.ID] == nil {
+			return refuse(chat.NotFound)
+		}
+		in.webhooks[c.ID].deletedMS = cmp.Or(in.webhooks[c.ID].deletedMS, in.now(ms))
+	}
+	return fsm.Result{}
+}
+
+func (m *Model) reject(ms int64, salt chat.Salt, c conv.Reject, got fsm.Result) fsm.Result {
+	if c.Direct != "" && m.Convs[c.Conv] == nil {
+		if code := badID(c.ClientID, ms); code != chat.OK {
+			return refuse(code)
+		}
+		m.Convs[c.Conv] = &Conversation{}
+		m.Convs[c.Conv].add(ms, salt, chat.Entry{Conv: c.Conv, Sender: c.Sender, Device: c.Device, Type: chat.Created, Body: directBody(c.Sender, c.Direct)})
+	}
+	in := m.Convs[c.Conv]
+	if res, done := in.retried(ms, c.Sender, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Message && e.EditedMessage() == 0 }); done {
+		return res
+	}
+	if !in.Standings()[c.Sender].member() {
+		return m.refuse(c, in.membersOnly())
+	}
+	return m.refuse(c, chat.Forbidden)
+}
+
+func (c *Conversation) mayManageWebhooks(user chat.UserID) chat.Code {
+	if c == nil {
+		return chat.NotFound
+	}
+	switch s := c.Standings()[user]; {
+	case !s.member():
+		return c.membersOnly()
+	case c.Entries[0].Body.Kind == chat.Direct:
+		return chat.Invalid
+	case s.Role < chat.Admin:
+		return chat.Forbidden
+	}
+	return chat.OK
+}
+
+func (m *Model) createWebhook(ms int64, c conv.CreateWebhook) fsm.Result {
+	in := m.Convs[c.Conv]
+	if code := in.mayManageWebhooks(c.Actor); code != chat.OK {
+		return refuse(code)
+	}
+	switch w := in.webhooks[webhookID(c.Hash)]; {
+	case c.Name == "":
+		return refuse(chat.Invalid)
+	case w != nil && (w.Name != c.Name || in.revoked(w)):
+		return refuse(chat.Conflict)
+	case w != nil:
+		return fsm.Result{}
+	case in.webhooks == nil:
+		in.webhooks = map[string]*webhook{}
+	}
+	for id, w := range in.webhooks {
+		if w.deletedMS != 0 && w.deletedMS < in.now(ms)-keepAge {
+			delete(in.webhooks, id)
+		}
+	}
+	in.webhooks[webhookID(c.Hash)] = &webhook{CreateWebhook: c, after: chat.Seq(len(in.Entries))}
+	return fsm.Result{}
+}
+
+func (m *Model) postWebhook(ms int64, salt chat.Salt, c conv.PostWebhook, got fsm.Result) fsm.Result {
+	in, id := m.Convs[c.Conv], webhookID(c.Hash)
+	if in == nil || in.webhooks[id] == nil || in.revoked(in.webhooks[id]) {
+		return refuse(chat.NotFound)
+	}
+	if code := badID(c.ClientID, in.now(ms)); code != chat.OK {
+		return refuse(code)
+	}
+	name := in.webhooks[id].Name
+	message := conv.Append{
+		Conv: c.Conv, Sender: chat.UserID("hook:" + name + ":" + id), Device: "hook", ClientID: c.ClientID,
+		Text: c.Text, Mentions: c.Mentions, Everyone: c.Everyone, Rewritten: c.Rewritten,
+	}
+	if res, done := in.retried(ms, message.Sender, c.ClientID, got, func(e *chat.Entry) bool {
+		return !c.Rejected && !c.Rewritten && !e.Erased() && !e.Structure().Rewritten && e.Body.Text != c.Text
+	}); done {
+		return res
+	}
+	if c.Rejected {
+		return m.refuse(message, chat.Forbidden)
+	}
+	if code := badMessage(message); code != chat.OK {
+		return refuse(code)
+	}
+	author, _ := json.Marshal(chat.WebhookAuthor{Name: name, Username: c.Username}) // cannot fail with strings
+	title := `{"webhook":` + string(author) + "}"
+	if others := in.structure(message); others != "" {
+		title = strings.TrimSuffix(others, "}") + "," + title[1:]
+	}
+	message.Device = "!hook"
+	defer in.posted(m.level)
+	return in.add(ms, salt, entry(message, chat.Message, 0, chat.Body{Text: c.Text, Title: title}))
+}
+
+// webhookCommand returns the rejection of the given message, or a command for an incoming webhook.
+func (g *Generator) webhookCommand(m *Model, cmd fsm.Command) fsm.Command {
+	if c, ok := cmd.(conv.Append); ok && g.r.IntN(3) == 0 {
+		return conv.Reject{Conv: c.Conv, Sender: c.Sender, Device: c.Device, ClientID: c.ClientID, Direct: c.Direct}
+	}
+	id, hash, actor := g.group(), chat.Hash{byte(1 + g.r.IntN(3))}, g.User()
+	if in := m.Convs[id]; in != nil && in.mayManageWebhooks(actor) != chat.OK {
+		actor = in.Entries[0].Sender
+	}
+	switch n := g.r.IntN(16); {
+	case n == 0:
+		return conv.RevokeWebhook{Conv: id, Actor: actor, ID: webhookID(hash)}
+	case n < 6:
+		return conv.CreateWebhook{Conv: id, Actor: actor, Hash: hash, Cluster: "c", Name: oneOf(g, "CI", "CI", "CI", "Alerts", "")}
+	case n == 6:
+		return conv.PostWebhook{Conv: id, Hash: hash, ClientID: IDv4(uint64(g.r.IntN(8))), Rejected: true}
+	}
+	return conv.PostWebhook{
+		Conv: id, Hash: hash, ClientID: oneOf(g, g.id(), g.id(), IDv4(uint64(g.r.IntN(8)))), Text: g.text(), Username: oneOf(g, "", "bot"),
+		Mentions: oneOf(g, nil, []chat.UserID{g.User()}), Everyone: oneOf(g, "", "", chat.EveryoneAll, chat.EveryoneHere), Rewritten: g.r.IntN(8) == 0,
+	}
+}
