@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/incoming"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/session"
 	"github.com/chatnode/chatnode/shard"
@@ -31,7 +32,8 @@ type Deps struct {
 	Sharing   *session.Sharing
 	Registry  *session.Registry
 	Sender    *session.Sender // shared with the WebSocket API
-	Tracer    *trace.Tracer   // nil if tracing is disabled
+	Incoming  *incoming.Service
+	Tracer    *trace.Tracer // nil if tracing is disabled
 	Tails     session.Tails
 	Verifier  *auth.Verifier
 	Accounts  *account.Service                        // nil when nobody signs in here
@@ -131,6 +133,7 @@ func (s *Server) routes() {
 	s.echo.POST("/v1/keys", s.authenticated(auth.Read, s.keys))
 	s.threadRoutes(conv, message)
 	s.abuseRoutes(conv, message)
+	s.incomingRoutes(conv)
 	s.echo.POST("/v1/marks", s.authenticated(auth.Read, s.marks))
 
 	const place, fresh = "before after around time limit ", " consistency min_seq"

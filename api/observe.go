@@ -58,7 +58,7 @@ func (s *Server) beginSpan(c echo.Context) *trace.Span {
 }
 
 func ofClients(route string) bool {
-	return strings.HasPrefix(route, "/v1/") && !strings.HasPrefix(route, "/v1/admin/") && route != "/v1/ws"
+	return route == incomingRoute || strings.HasPrefix(route, "/v1/") && !strings.HasPrefix(route, "/v1/admin/") && route != "/v1/ws"
 }
 
 // prompt reports whether the duration of a request reflects the server's latency. Streams, long polls, file transfers and

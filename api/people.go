@@ -50,6 +50,9 @@ func personOf(u chat.UserID, stored []byte) (person, error) {
 		}
 	}
 	p.Name = chat.CleanName(p.Name) // older releases stored names without normalizing them
+	if name := chat.WebhookDisplayName(u); name != "" && len(stored) == 0 {
+		p.Name, p.About = name, "Incoming webhook"
+	}
 	return p, nil
 }
 
@@ -82,7 +85,7 @@ func (s *Server) profiles(c *call) error {
 			return err
 		}
 		list[i].Address, list[i].Disabled, list[i].Data = addresses[u], disabled[u], data[u]
-		list[i].Unknown = !known && u != c.who.User && s.deps.Accounts.MayTellUnknown(c.who.User, u)
+		list[i].Unknown = !known && list[i].Name == "" && u != c.who.User && s.deps.Accounts.MayTellUnknown(c.who.User, u)
 	}
 	return c.ok(map[string]any{"users": list}, nil)
 }

@@ -41,7 +41,7 @@ func (s *Server) profile(c *call) error {
 		answer.Disabled, err = s.deps.Accounts.IsDisabled(c.ctx(), u)
 	}
 	answer.Address = s.deps.Accounts.Addresses(c.ctx(), []chat.UserID{u})[u]
-	answer.Unknown = len(b) == 0 && u != c.who.User && s.deps.Accounts.Unknown(c.ctx(), c.who.User, u)
+	answer.Unknown = len(b) == 0 && answer.Name == "" && u != c.who.User && s.deps.Accounts.Unknown(c.ctx(), c.who.User, u)
 	return c.ok(answer, err)
 }
 

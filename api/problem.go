@@ -25,6 +25,10 @@ func (s *Server) fail(err error, c echo.Context) {
 	h.Del(echo.HeaderContentEncoding) // of an answer that found no room to go out
 	h.Del(echo.HeaderContentLength)
 	p.SetHeaders(h.Set)
+	if c.Path() == incomingRoute {
+		failLikeSlack(c, err, &p)
+		return
+	}
 	_ = c.Blob(p.Status, wire.ProblemContentType, wire.AppendProblem(nil, &p)) // fails only when the caller is gone
 }
 

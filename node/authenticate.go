@@ -16,7 +16,7 @@ import (
 // of [Config.Validate], plus errors for missing or invalid secrets and keys.
 func (c Config) Startable() error {
 	_, err := givenSecret(c, false)
-	errs := []error{c.Validate(), c.checkIssuerFiles(), err}
+	errs := []error{c.Validate(), c.checkIssuerFiles(), c.checkBeforeSend(), err}
 	_, err = reload.ReadFiles(c.Auth.AcceptSecretFiles)
 	errs = append(errs, err)
 	if c.Push.Enabled {
@@ -55,6 +55,9 @@ func (n *base) openAuth(secret string) (err error) {
 		}
 	}
 	if err := n.secrets.Load(secret, file, n.cfg.Auth.AcceptSecretFiles, n.reloader); err != nil {
+		return permanent.Error(err)
+	}
+	if err := n.openBeforeSend(); err != nil {
 		return permanent.Error(err)
 	}
 	if err := n.openIssuers(); err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/chatnode/chatnode/node/reload"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/beforesend"
 	"github.com/chatnode/chatnode/service/fanout"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/push/provider"
@@ -72,6 +73,8 @@ type base struct {
 	sessions *session.Registry
 	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
+
+	beforeSend *beforesend.Webhook
 
 	ready    atomic.Bool   // the process has been ready at least once
 	serving  chan struct{} // closed when ready is set

@@ -70,7 +70,8 @@ func (n *base) startClientServer(ctx context.Context, client net.Listener, feeds
 	}
 	sender := session.NewSender(session.SenderDeps{
 		Backend: b, Files: n.uploads.service, Previews: previews, Privacy: n.cfg.Private.rules(),
-		Reports: session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
+		Reports:    session.NewReports(b, chat.ConvID(n.cfg.Reports.Conv)),
+		BeforeSend: n.startBeforeSend(),
 	})
 	sessions := session.DefaultConfig()
 	deps := &session.Deps{
@@ -182,7 +183,7 @@ func (n *base) handler(
 	routes = append(routes, n.scimRoute())
 	return api.New(api.DefaultConfig(), api.Deps{
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Registry: deps.Registry,
-		Sender: deps.Sender, Tracer: n.tracer,
+		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer,
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
 		Files: n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso,

@@ -20,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
+	"github.com/chatnode/chatnode/service/beforesend"
 	"github.com/chatnode/chatnode/service/files/attachments"
 	"github.com/chatnode/chatnode/service/linkpreview"
 	"github.com/chatnode/chatnode/service/presence"
@@ -57,6 +58,8 @@ type Config struct {
 	Limits    Limits        `json:"limits"`
 	Drain     Drain         `json:"drain"`
 	StopAfter time.Duration `json:"stop_after" help:"maximum time to wait for a graceful shutdown"`
+
+	BeforeSend BeforeSend `json:"before_send"`
 }
 
 // Listen holds the addresses that the node binds. Port 0 takes a free one.
@@ -183,6 +186,8 @@ func Default() Config {
 		Memory:    Memory{GCPercent: 100, HugePages: true},
 		Drain:     Drain{PerSecond: 1000},
 		StopAfter: 15 * time.Second,
+
+		BeforeSend: beforesend.DefaultConfig(),
 	}
 }
 
@@ -272,7 +277,7 @@ func (c Config) ValidateFrontend() error {
 	if c.Cluster.JoinTimeout <= 0 {
 		errs.add("cluster.join_timeout: must be positive, got %v", c.Cluster.JoinTimeout)
 	}
-	errs = append(errs, c.Files.Validate())
+	errs = append(errs, c.Files.Validate(), c.BeforeSend.Validate())
 	errs.atLeast("memory.limit_bytes", c.Memory.LimitBytes, 0)
 	errs.atLeast("memory.gc_percent", int64(c.Memory.GCPercent), 10)
 	if _, err := safedial.ParseNetworks(c.Proxies); err != nil {

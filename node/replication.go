@@ -265,7 +265,8 @@ func (n *Node) status() shard.NodeStatus {
 		Moves: n.mover.Status(), Erasures: erasures, ErasureMS: oldest.Milliseconds(),
 		Level: uint32(fsm.LevelMax), Version: n.how.Version, UptimeMS: time.Since(n.started).Milliseconds(),
 		Ready: n.Ready(), Stopping: n.stopping.Load() || n.draining.Load(), KeyIDs: n.secrets.KeyIDs(), Load: n.meter.Load(n.agent.Map(), time.Now()),
-		FreeBytes: int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
+		BeforeSend: n.beforeSend.Fingerprint(),
+		FreeBytes:  int64(n.reserve.Free()), DiskFull: n.reserve.Full(), LogBytes: n.stores.Logs.Stats().Bytes, Bucket: n.bucketStatus(),
 	}
 }
 

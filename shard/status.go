@@ -40,6 +40,8 @@ type NodeStatus struct {
 	KeyIDs []string `json:"key_ids,omitempty"` // of the auth secret that signs, then of the accepted ones
 	Load   Load     `json:"load,omitzero"`
 
+	BeforeSend string `json:"before_send,omitempty"` // fingerprint of the before-send webhook's settings; "" if there is none
+
 	// For people. Only placement decides by one of them: the free space.
 	Version   string `json:"version,omitempty"`
 	UptimeMS  int64  `json:"uptime_ms,omitempty"`

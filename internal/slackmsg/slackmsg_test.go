@@ -174,3 +174,10 @@ func FuzzConvert(f *testing.F) {
 		}
 	})
 }
+
+func TestSummary(t *testing.T) {
+	text := workspace.Text("*<https://example.com/a|[FIRING:1] disk>* 2*3\n```df```").Text
+	if got, want := Summary(text), "[FIRING:1] disk 2*3\ndf\n"; got != want {
+		t.Errorf("Summary(%q) = %q, want %q", text, got, want)
+	}
+}

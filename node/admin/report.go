@@ -60,6 +60,7 @@ type NodeReport struct {
 	FilesMissing int          `json:"files_missing,omitempty"` // files and previews that it has yet to fetch
 	FilesLost    int          `json:"files_lost,omitempty"`    // others that it lacks, and that no replica has
 	KeyIDs       []string     `json:"key_ids,omitempty"`       // of the auth secret that signs, then of the accepted ones
+	BeforeSend   string       `json:"before_send,omitempty"`   // fingerprint of the before-send webhook's settings; "" if there is none
 	Error        string       `json:"error,omitempty"`
 }
 
@@ -153,6 +154,7 @@ func merge(m *shard.Map, from shard.NodeID, wanted int, answers map[shard.NodeID
 		out.addBucketStatus(n.Node, answers[n.Node].status.Bucket)
 	}
 	out.compareSecrets()
+	out.compareBeforeSend()
 	return out
 }
 
@@ -240,7 +242,7 @@ func nodeReport(n *shard.Node, a answer) NodeReport {
 	}
 	s := a.status
 	out.Reachable = s.Node == n.ID
-	out.Level, out.KeyIDs = s.Level, s.KeyIDs
+	out.Level, out.KeyIDs, out.BeforeSend = s.Level, s.KeyIDs, s.BeforeSend
 	out.Version, out.UptimeMS, out.FreeBytes, out.DiskFull, out.LogBytes = s.Version, s.UptimeMS, s.FreeBytes, s.DiskFull, s.LogBytes
 	out.Replicas, out.Draining, out.Erasures, out.ErasureMS = len(s.Groups), s.Stopping, s.Erasures, s.ErasureMS
 	for _, g := range s.Groups {

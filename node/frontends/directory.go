@@ -40,8 +40,9 @@ type Frontend struct {
 	Limit       int          `json:"limit"` // maximum number of connections
 	Load        float64      `json:"load"`  // the greater of connection and CPU utilization, from 0 to 1
 	Draining    bool         `json:"draining"`
-	Trust       uint64       `json:"trust,omitempty"`   // latest version of the trust settings that it has applied
-	KeyIDs      []string     `json:"key_ids,omitempty"` // as in [shard.NodeStatus]; not shown to clients
+	Trust       uint64       `json:"trust,omitempty"`       // latest version of the trust settings that it has applied
+	KeyIDs      []string     `json:"key_ids,omitempty"`     // as in [shard.NodeStatus]; not shown to clients
+	BeforeSend  string       `json:"before_send,omitempty"` // fingerprint of the before-send webhook's settings; "" if there is none
 }
 
 // Encode returns the report as JSON.

@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/slackmsg"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
@@ -152,6 +153,8 @@ func (w *Worker) notice(ctx context.Context, u chat.UserID, r *reads.FeedRow, e 
 	}
 	switch {
 	case !w.cfg.Preview:
+	case e.Device == chat.WebhookDevice && e.Body.ContentType == "text/markdown": // the links of an alert would fill the notification
+		n.Text = cut(slackmsg.Summary(e.Body.Text))
 	case !chat.IsPrivate(r.Conv):
 		n.Text = cut(cmp.Or(e.Body.Text, inWords(e.Structure().Attachments)))
 	case e.Body.Text == "" || len(e.Body.Text) > sealedBytesMax:

@@ -35,6 +35,9 @@ func (n namesakes) Bytes() int { return 256 + len(n.name) }
 // senderName returns the name under which a notification shows its sender. Users choose their display names freely, and a notification
 // offers no profile to check, so the user ID is appended whenever the name could be mistaken for someone else's.
 func (w *Worker) senderName(ctx context.Context, u chat.UserID) string {
+	if name := chat.WebhookDisplayName(u); name != "" {
+		return name
+	}
 	encoded, err := router.Ask(ctx, w.deps.Router, user.ProfileQuery{User: u})
 	var profile struct {
 		Name string `json:"name"`

@@ -21,6 +21,8 @@ type holds struct {
 	pipelines  int // pipelines with held sends; each may be reading a whole message
 	bytes      int // the total size of the frames held since the session last had no held sends
 	frameBytes int // the size of the current frame until it is added to `bytes`; only Receive uses it
+
+	earlyChecks int // calls to the before-send webhook that were started by hold and have not finished
 }
 
 // hold queues a send that cannot be proposed yet, after the other waiting sends to the same conversation.
@@ -34,6 +36,7 @@ func (s *Session) hold(p *pending) {
 	}
 	defer s.mu.Unlock()
 	all.bytes, all.frameBytes = all.bytes+all.frameBytes, 0
+	s.startCheck(&p.msg)
 	line.held = append(line.held, p)
 	if len(line.held) == 1 {
 		all.pipelines++
@@ -48,9 +51,9 @@ func (s *Session) mayHold(line *pipeline) error {
 	case s.state >= ending: // Close may already be waiting for the goroutines
 		return chat.E("send", chat.Canceled, "the message was not sent because the connection is closing", nil)
 	case len(line.held) == 0 && all.pipelines >= s.cfg.RequestsMax:
-		return busy(s.cfg.RequestsMax, "conversations with forwarded messages or attachments")
+		return busy(s.cfg.RequestsMax, "conversations with messages that wait for a forward, an attachment or the before-send webhook")
 	case all.bytes+all.frameBytes > heldBytesMax:
-		return busy(heldBytesMax>>20, "MiB of messages queued behind forwarded messages and attachments")
+		return busy(heldBytesMax>>20, "MiB of messages that wait for a forward, an attachment or the before-send webhook")
 	}
 	return nil
 }

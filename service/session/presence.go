@@ -43,6 +43,10 @@ func (s *Session) features() []string {
 		}
 	}
 	if s.deps.Backend.Level() >= fsm.Level4 {
+		all = append(all, "incoming_webhooks")
+		if s.deps.Sender.beforeSend != nil {
+			all = append(all, "before_send")
+		}
 		all = append(all, "data", "streaming", "edit_content_type")
 		all = append(all, "permissions", "channels")
 		all = append(all, "moderation")

@@ -77,6 +77,7 @@ func (s *Session) send(req wire.Request, now time.Time) {
 		return
 	}
 	p.msg.span = s.beginSpan(req.Type())
+	p.msg.checked = s.deps.Sender.checks(&p.msg)
 	if waits || p.msg.slow() {
 		s.hold(p)
 	} else if s.prepare(s.ctx, p) {

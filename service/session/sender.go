@@ -23,6 +23,8 @@ type Sender struct {
 	privacy  *Privacy
 	reports  *Reports
 
+	beforeSend BeforeSend
+
 	inDoubt inDoubt
 	directs peerCache
 }
@@ -34,13 +36,15 @@ type SenderDeps struct {
 	Previews Previews // nil if link previews are disabled
 	Privacy  *Privacy // the settings for end-to-end encryption; nil allows no new encrypted conversations
 	Reports  *Reports // nil if reports are disabled
+
+	BeforeSend BeforeSend // nil if there is no before-send webhook
 }
 
 // NewSender returns a Sender.
 func NewSender(deps SenderDeps) *Sender {
 	return &Sender{
 		backend: deps.Backend, files: deps.Files, previews: deps.Previews, privacy: cmp.Or(deps.Privacy, new(Privacy)),
-		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports,
+		inDoubt: inDoubt{of: make(map[orderKey][]*message)}, reports: deps.Reports, beforeSend: deps.BeforeSend,
 	}
 }
 
@@ -69,6 +73,7 @@ type step struct {
 var steps = [...]step{
 	{applies: (*Outgoing).isForward, run: (*Sender).copySource, slow: true},
 	{applies: (*Outgoing).hasUploads, run: (*Sender).describeUploads, slow: true},
+	{applies: (*Outgoing).needsVerdict, run: (*Sender).applyVerdict, slow: true},
 	{applies: (*Outgoing).wantsPreview, run: (*Sender).addPreview},
 	{applies: (*Outgoing).isDirectMessage, run: (*Sender).checkRecipient}, // waits for at most accountWait, and only on a cache miss
 }
@@ -84,6 +89,10 @@ type Outgoing struct {
 	link     string      // the URL for a link preview
 	span     *trace.Span // nil if the request is not traced
 	done     func(fsm.Result, error)
+
+	checked  bool            // the before-send webhook applies
+	early    *pendingVerdict // the call to that webhook, if it has already started
+	rejected bool            // that webhook rejected the message, so only the rejection is proposed
 
 	attempt  Attempt                 // set by Submit
 	resolved func(fsm.Result, error) // the method resolve; kept when the Outgoing is reused, so that it is allocated only once
@@ -137,6 +146,7 @@ func (m *Outgoing) slow() bool {
 // Prepare runs the steps that apply to m. It may wait for other nodes. If it returns an error, m must not be submitted, and its callback
 // is not called.
 func (s *Sender) Prepare(ctx context.Context, m *Outgoing) error {
+	m.checked = s.checks(m)
 	for i := range steps {
 		if !steps[i].applies(m) {
 			continue
@@ -152,6 +162,10 @@ func (s *Sender) Prepare(ctx context.Context, m *Outgoing) error {
 // same device have an unknown outcome, Submit proposes them again first, so that the new message cannot overtake them.
 func (s *Sender) Submit(m *Outgoing, deadline time.Time) Attempt {
 	b, id := BackendFor(Traced(s.backend, m.span), &m.who), m.cmd.Conv
+	if m.rejected { // its order does not matter, because it appends nothing
+		b.Propose(id, fsm.Encode(nil, m.rejection()), deadline, m.done)
+		return Attempt{}
+	}
 	if m.edit {
 		b.Propose(id, withCapitals(b, id, m.capitals, fsm.Encode(nil, editCommand(&m.cmd, b.Level()))), deadline, m.done)
 		return Attempt{}

@@ -67,6 +67,8 @@ slow down        ok             ok             forbidden      forbidden      for
 set a picture    ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 no picture       ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 invite           ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+add a webhook    ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+list webhooks    ok             ok             forbidden      forbidden      forbidden      forbidden not_found forbidden
 delete           ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
 show history     ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 share history    ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
@@ -144,6 +146,7 @@ show history     invalid       invalid       invalid       not_found
 set data         ok            ok            forbidden     not_found
 set a picture    invalid       invalid       invalid       not_found
 invite           fixed_members fixed_members fixed_members not_found
+add a webhook    invalid       invalid       invalid       not_found
 delete           invalid       invalid       invalid       not_found
 accept           already_member already_member already_member not_found
 block            ok            ok            ok            not_found

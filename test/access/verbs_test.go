@@ -89,6 +89,8 @@ var verbs = map[string]verb{
 	"close":          {"PATCH", "/v1/conversations/{conv}", "alter", `{"open":false}`, `-"open"`},
 	"delete":         {"DELETE", "/v1/conversations/{conv}", "delete", `{}`, `"code":"not_found"`},
 	"invite":         {"POST", "/v1/conversations/{conv}/invitations", "invite", `{"role":"writer"}`, ""},
+	"add a webhook":  {"POST", "/v1/conversations/{conv}/incoming", "", `{"name":"Alerts"}`, ""},
+	"list webhooks":  {"GET", "/v1/conversations/{conv}/incoming", "", "", ""},
 	"accept":         {"POST", "/v1/conversations/{conv}/accept", "accept", `{"code":"an-invitation-of-these-tests"}`, `{"user":"ME","role":"reader"`},
 	"accept a guess": {"POST", "/v1/conversations/{conv}/accept", "accept", `{"code":"a-guess-at-an-invitation"}`, ""},
 }

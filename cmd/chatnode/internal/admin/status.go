@@ -20,8 +20,8 @@ const statusHelp = `Show the health of the cluster. The node that you connect to
 of all other nodes. The exit status reports the result:
 
   0  Healthy. Every Raft group has a leader and all its replicas.
-  1  Degraded. Replicas are missing, a disk is full, or the nodes have
-     different auth secrets.
+  1  Degraded. Replicas are missing, a disk is full, the nodes have
+     different auth secrets, or only some nodes have a before-send webhook.
   2  Down. A Raft group has no leader, or the status could not be read, for
      example because the address, secret or token is wrong.`
 

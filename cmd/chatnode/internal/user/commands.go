@@ -27,6 +27,7 @@ func ChatCommands(shared *cli.App) []*cobra.Command {
 		a.reportCommand(), a.eraseAllCommand(),
 		a.channelsCommand(), a.joinChannelCommand(), a.leaveCommand(),
 		a.updateCommand(), a.inviteCommand(), a.acceptCommand(), a.transferOwnershipCommand(), a.deleteCommand(), a.webhookCommand(), a.webClientCommand(),
+		a.incomingWebhookCommand(),
 	}
 }
 

@@ -1,0 +1,99 @@
+package api
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/labstack/echo/v4"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/incoming"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/wire"
+)
+
+// incomingRoute is the URL of an incoming webhook. Logs, metrics and traces contain only this pattern, never the secret.
+const incomingRoute = "/hooks/:conv/:secret"
+
+// headerError explains an error of an incoming webhook, whose body must be one of Slack's error names.
+const headerError = "Chatnode-Error"
+
+func (s *Server) incomingRoutes(conv string) {
+	s.echo.POST(conv+"/incoming", s.authenticated(auth.Manage, withSecret(withBody(s.createIncoming))))
+	s.get(conv+"/incoming", s.authenticated(auth.Manage, s.listIncoming))
+	s.echo.DELETE(conv+"/incoming/:webhook", s.authenticated(auth.Manage, s.revokeIncoming))
+	s.echo.POST(incomingRoute, s.steps(s.postIncoming))
+}
+
+type incomingRequest struct {
+	Name string `json:"name"`
+}
+
+func (s *Server) createIncoming(c *call, body incomingRequest) error {
+	if err := session.Authorize(&c.who, auth.Send, nil); err != nil { // the URL lets its creator send messages
+		return err
+	}
+	key, err := keyOf(cmp.Or(c.Request().Header.Get(headerIdempotency), uuid.NewString()))
+	if err != nil {
+		return chat.E("http", chat.Invalid, "the header "+headerIdempotency+" must be a UUID; reuse the same UUID when you retry", err)
+	}
+	created, err := s.deps.Incoming.Create(c.ctx(), &c.who, c.conv, body.Name, key)
+	if err != nil {
+		return err
+	}
+	return c.json(http.StatusCreated, created)
+}
+
+func (s *Server) listIncoming(c *call) error {
+	list, err := s.deps.Incoming.List(c.ctx(), &c.who, c.conv)
+	return c.ok(map[string]any{"webhooks": list}, err)
+}
+
+func (s *Server) revokeIncoming(c *call) error {
+	return c.done(s.deps.Incoming.Revoke(c.ctx(), &c.who, c.conv, c.name))
+}
+
+func (s *Server) postIncoming(c *call) error {
+	id, err := segmentOf(c, "conv")
+	if err != nil || !chat.ValidID(id) {
+		return chat.E("http", chat.NotFound, "the URL is not the URL of an incoming webhook", err)
+	}
+	body, err := s.read(c)
+	if err != nil {
+		return err
+	}
+	header := c.Request().Header
+	err = s.deps.Incoming.Post(c.ctx(), incoming.Request{
+		Conv: chat.ConvID(id), Secret: strings.TrimSuffix(c.Param("secret"), "/"),
+		IdempotencyKey: header.Get(headerIdempotency), ContentType: header.Get(echo.HeaderContentType), Body: body,
+	})
+	if err != nil {
+		return err
+	}
+	return c.String(http.StatusOK, "ok") // Alertmanager treats any other body as an error, even with a trailing newline
+}
+
+// failLikeSlack responds to a failed request to an incoming webhook with one of Slack's plain-text errors.
+func failLikeSlack(c echo.Context, err error, p *wire.Problem) {
+	status, name := p.Status, string(p.Code)
+	switch {
+	case errors.Is(err, incoming.ErrNoText):
+		name = "no_text"
+	case errors.Is(err, incoming.ErrRevoked):
+		name = "no_service"
+	case p.Code == chat.NotFound:
+		name = "channel_not_found"
+	case p.Code == chat.Forbidden:
+		name = "action_prohibited"
+	case p.Code == chat.Invalid || p.Code == chat.InvalidUTF8:
+		name = "invalid_payload"
+	case wire.FaultOf(p.Code).Retry: // not 429, because Alertmanager retries only after a 5xx status
+		status = http.StatusServiceUnavailable
+	}
+	c.Response().Header().Set(headerError, p.Detail)
+	_ = c.String(status, name) // fails only when the caller is gone
+}

@@ -1,0 +1,56 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+)
+
+// CreateIncomingWebhook creates a Slack-compatible incoming webhook, whose messages show the given name. Its URL is the server's public
+// address followed by the result's Path, which is secret and cannot be retrieved again.
+//
+// Only admins can manage incoming webhooks. This requires the server feature "incoming_webhooks".
+func (c *Client) CreateIncomingWebhook(ctx context.Context, conv chat.ConvID, name string) (created chat.IncomingWebhook, err error) {
+	body, err := json.Marshal(map[string]string{"name": name})
+	if err != nil {
+		return created, err
+	}
+	r := request{
+		method: http.MethodPost, body: io.NewSectionReader(bytes.NewReader(body), 0, int64(len(body))),
+		header: http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {NewID().String()}},
+	}
+	err = c.callIncoming(ctx, "create webhook", conv, r, &created)
+	return created, err
+}
+
+// IncomingWebhooks returns the incoming webhooks of a conversation, oldest first, without their secret paths.
+func (c *Client) IncomingWebhooks(ctx context.Context, conv chat.ConvID) ([]chat.IncomingWebhook, error) {
+	var response struct{ Webhooks []chat.IncomingWebhook }
+	err := c.callIncoming(ctx, "list webhooks", conv, request{method: http.MethodGet}, &response)
+	return response.Webhooks, err
+}
+
+// RevokeIncomingWebhook permanently revokes the incoming webhook with the given ID. Its messages remain.
+func (c *Client) RevokeIncomingWebhook(ctx context.Context, conv chat.ConvID, id string) error {
+	if !chat.ValidID(id) {
+		return fault("revoke webhook", chat.Invalid, "the webhook ID is malformed: use an ID from the list of the conversation's webhooks", nil)
+	}
+	return c.callIncoming(ctx, "revoke webhook", conv, request{method: http.MethodDelete, path: "/" + id}, nil)
+}
+
+// callIncoming calls a route below the conversation's incoming webhooks, on any available node.
+func (c *Client) callIncoming(ctx context.Context, op string, conv chat.ConvID, r request, into any) error {
+	if !slices.Contains(c.Welcome().Features, "incoming_webhooks") {
+		return fault(op, chat.Invalid, "this server does not support incoming webhooks: they require feature level 4 (see chatnode upgrade)", nil)
+	}
+	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + "/incoming" + r.path
+	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
+		return t.persist(ctx, func() error { return t.call(ctx, r, into) })
+	})
+}

@@ -1,0 +1,213 @@
+// Package beforesend calls the before-send webhook, through which an application rejects or rewrites messages before they are stored.
+// Package session decides when to call it, and records its decisions.
+package beforesend
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/obs"
+	"github.com/chatnode/chatnode/internal/textfile"
+	"github.com/chatnode/chatnode/internal/webhooksig"
+	"github.com/chatnode/chatnode/service/session"
+)
+
+const (
+	responseBytesMax = 2 << 20 // enough for the longest text, even if every character is escaped
+	retryAfter       = 250 * time.Millisecond
+)
+
+// Webhook calls the configured endpoint. It implements [session.BeforeSend], and is safe for concurrent use.
+type Webhook struct {
+	cfg    Config
+	log    *slog.Logger
+	client *http.Client
+	slots  chan struct{} // one element for each call in progress
+	keys   atomic.Pointer[keys]
+	level  func() fsm.Level
+
+	warnings obs.Rarely
+	results  *prometheus.CounterVec
+	duration prometheus.Histogram
+}
+
+// keys is the part of the configuration that is reloaded.
+type keys struct {
+	signer      *webhooksig.Signer
+	fingerprint string
+}
+
+// New returns a Webhook. The function `level` returns the cluster's feature level. Call [Webhook.SetSecrets] before the first check.
+func New(cfg Config, level func() fsm.Level, log *slog.Logger) *Webhook {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.MaxIdleConns, transport.MaxIdleConnsPerHost = cfg.MaxCalls, cfg.MaxCalls
+	return &Webhook{
+		cfg: cfg, level: level, log: log, slots: make(chan struct{}, max(cfg.MaxCalls, 0)),
+		client: &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
+		results: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "chatnode_before_send_checks_total",
+			Help: "Number of checks by the before-send webhook, by result: allowed, rewritten, rejected, failed or overloaded.",
+		}, []string{"result"}),
+		duration: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "chatnode_before_send_seconds", Help: "Duration of requests to the before-send webhook.",
+		}),
+	}
+}
+
+// RegisterMetrics registers the webhook's metrics.
+func (w *Webhook) RegisterMetrics(m prometheus.Registerer) {
+	for _, result := range []string{"allowed", "rewritten", "rejected", "failed", "overloaded"} {
+		w.results.WithLabelValues(result)
+	}
+	m.MustRegister(w.results, w.duration)
+}
+
+// SetSecrets replaces the signing secrets with those in the contents of before_send.secret_file.
+func (w *Webhook) SetSecrets(file []byte) error {
+	text, err := textfile.Decode(file)
+	if err != nil {
+		return fmt.Errorf("before_send.secret_file: %w", err)
+	}
+	secrets := strings.Fields(string(text))
+	signer, err := webhooksig.New(secrets...)
+	if err != nil {
+		return fmt.Errorf("before_send.secret_file: %w", err)
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %v %q %q", w.cfg.URL, w.cfg.Timeout, w.cfg.OnFailure, secrets))
+	w.keys.Store(&keys{signer, hex.EncodeToString(sum[:4])})
+	return nil
+}
+
+// Fingerprint identifies the settings and secrets without revealing them, so that processes can be compared. It returns "" if the
+// webhook is disabled.
+func (w *Webhook) Fingerprint() string {
+	if k := w.keys.Load(); k != nil {
+		return k.fingerprint
+	}
+	return ""
+}
+
+// Close closes the idle connections to the endpoint.
+func (w *Webhook) Close() { w.client.CloseIdleConnections() }
+
+// Check implements [session.BeforeSend].
+func (w *Webhook) Check(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+	if w.level() < fsm.LevelOf(fsm.TagReject) {
+		const needsUpgrade = "the before-send webhook requires feature level 4; an operator can enable it with chatnode upgrade --finalize"
+		return w.fail(errors.New(needsUpgrade), needsUpgrade)
+	}
+	if err := w.acquire(ctx); err != nil {
+		return session.Verdict{}, err
+	}
+	began := time.Now()
+	body, err := w.post(ctx, m)
+	<-w.slots
+	if ctx.Err() != nil { // not a failure of the endpoint, or a sender could skip the check by disconnecting
+		return session.Verdict{}, canceled(ctx)
+	}
+	w.duration.Observe(time.Since(began).Seconds())
+	var v session.Verdict
+	if err == nil {
+		v, err = parseVerdict(body, m)
+	}
+	switch {
+	case err != nil:
+		return w.fail(err, "the message cannot be checked right now because the before-send webhook failed; try again")
+	case v.Rejected:
+		w.results.WithLabelValues("rejected").Inc()
+	case v.Rewritten:
+		w.results.WithLabelValues("rewritten").Inc()
+	default:
+		w.results.WithLabelValues("allowed").Inc()
+	}
+	return v, nil
+}
+
+// acquire waits until fewer than MaxCalls calls are in progress. OnFailure does not apply to a timeout here, because senders control
+// the load.
+func (w *Webhook) acquire(ctx context.Context) error {
+	timeout := time.NewTimer(w.cfg.Timeout)
+	defer timeout.Stop()
+	select {
+	case w.slots <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return canceled(ctx)
+	case <-timeout.C:
+		w.results.WithLabelValues("overloaded").Inc()
+		return session.RetryAfter(chat.Busy,
+			fmt.Sprintf("this node has reached its limit of %d concurrent checks (before_send.max_calls); try again shortly", w.cfg.MaxCalls), retryAfter)
+	}
+}
+
+func canceled(ctx context.Context) error {
+	err := chat.E("send", chat.Canceled, "the message was not sent because the request was canceled", context.Cause(ctx))
+	err.NoEffect = true
+	return err
+}
+
+// fail logs the cause of a failed check, which the sender must not see, and applies OnFailure.
+func (w *Webhook) fail(cause error, message string) (session.Verdict, error) {
+	w.results.WithLabelValues("failed").Inc()
+	if omitted, ok := w.warnings.Now(time.Now()); ok {
+		w.log.Warn("the before-send webhook failed", "err", cause, "on_failure", w.cfg.OnFailure, "omitted", omitted)
+	}
+	if w.cfg.OnFailure == Allow {
+		return session.Verdict{}, nil
+	}
+	return session.Verdict{}, session.RetryAfter(chat.Busy, message, retryAfter)
+}
+
+// post sends one request and returns the body of a successful response.
+func (w *Webhook) post(ctx context.Context, m *session.Candidate) ([]byte, error) {
+	body, err := json.Marshal(m)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, w.cfg.Timeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, w.cfg.URL, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("User-Agent", "chatnode")
+	req.Header["Idempotency-Key"] = nil // not sent, but lets net/http retry if the endpoint has just closed an idle connection
+	// Receivers may cache their decision by this ID. It covers the content, because a sender can reuse a message ID for another text.
+	sum := sha256.Sum256(body)
+	w.keys.Load().signer.Sign(req.Header, "msg_"+hex.EncodeToString(sum[:16]), time.Now(), body)
+	resp, err := w.client.Do(req)
+	if withURL, ok := errors.AsType[*url.Error](err); ok {
+		err = withURL.Err // the URL may contain a secret
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	response, err := io.ReadAll(io.LimitReader(resp.Body, responseBytesMax+1))
+	switch {
+	case err != nil:
+		return nil, err
+	case resp.StatusCode/100 != 2:
+		return nil, fmt.Errorf("the endpoint returned HTTP status %d", resp.StatusCode)
+	case len(response) > responseBytesMax:
+		return nil, errors.New("the response exceeds the limit of 2 MiB")
+	}
+	return response, nil
+}

@@ -1,0 +1,96 @@
+package beforesend
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/webhooksig"
+	"github.com/chatnode/chatnode/service/session"
+)
+
+func newWebhook(t *testing.T, onFailure string, level fsm.Level, endpoint http.HandlerFunc) *Webhook {
+	t.Helper()
+	server := httptest.NewServer(endpoint)
+	t.Cleanup(server.Close)
+	w := New(Config{URL: server.URL, Timeout: time.Minute, OnFailure: onFailure, MaxCalls: 1}, func() fsm.Level { return level }, slog.New(slog.DiscardHandler))
+	t.Cleanup(w.Close)
+	if err := w.SetSecrets([]byte("\ufeff" + webhooksig.NewSecret() + "\r\n" + webhooksig.NewSecret())); err != nil {
+		t.Fatal(err)
+	}
+	return w
+}
+
+func respond(status int, body string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Location", "/elsewhere")
+		w.WriteHeader(status)
+		_, _ = io.WriteString(w, body)
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	plain, forward := session.Candidate{Text: "hi"}, session.Candidate{Text: "hi", Forward: new(chat.Origin)}
+	for _, c := range []struct {
+		message  session.Candidate
+		response string
+		want     session.Verdict
+	}{
+		{plain, `{"allow":true,"text":null,"other":1}`, session.Verdict{}},
+		{plain, `{"allow":true,"text":"**"}`, session.Verdict{Rewritten: true, Text: "**"}},
+		{plain, `{"allow":false,"reason":"No\n\u001bway"}`, session.Verdict{Rejected: true, Reason: "No way"}},
+		{plain, `{"allow":false,"reason":"` + strings.Repeat("é", 300) + `"}`, session.Verdict{Rejected: true, Reason: strings.Repeat("é", 200)}},
+		{forward, `{"allow":true,"text":"hi"}`, session.Verdict{}},
+		{forward, `{"allow":true,"text":"**"}`, session.Verdict{Rejected: true, Reason: "This message cannot be forwarded."}},
+	} {
+		if got, err := newWebhook(t, Retry, fsm.Level4, respond(200, c.response)).Check(t.Context(), &c.message); got != c.want || err != nil {
+			t.Errorf("%s: got %+v, %v, want %+v", c.response, got, err, c.want)
+		}
+	}
+}
+
+func TestFailures(t *testing.T) {
+	const allow = `{"allow":true}`
+	for name, c := range map[string]struct {
+		endpoint  http.HandlerFunc
+		encrypted bool
+		level     fsm.Level
+	}{
+		"server error":      {respond(500, allow), false, fsm.Level4},
+		"redirect":          {respond(307, allow), false, fsm.Level4},
+		"no decision":       {respond(200, `{}`), false, fsm.Level4},
+		"not JSON":          {respond(200, `ok`), false, fsm.Level4},
+		"empty text":        {respond(200, `{"allow":true,"text":""}`), false, fsm.Level4},
+		"long text":         {respond(200, `{"allow":true,"text":"`+strings.Repeat("x", 100_000)+`"}`), false, fsm.Level4},
+		"large response":    {respond(200, allow+strings.Repeat(" ", responseBytesMax)), false, fsm.Level4},
+		"encrypted rewrite": {respond(200, `{"allow":true,"text":"x"}`), true, fsm.Level4},
+		"old cluster":       {respond(200, allow), false, fsm.Level3},
+	} {
+		for onFailure, want := range map[string]chat.Code{Retry: chat.Busy, Allow: chat.OK} {
+			got, err := newWebhook(t, onFailure, c.level, c.endpoint).Check(t.Context(), &session.Candidate{Text: "hi", Encrypted: c.encrypted})
+			if got != (session.Verdict{}) || chat.CodeOf(err) != want {
+				t.Errorf("%s with on_failure %s: got %+v, %v, want the code %q", name, onFailure, got, err, want)
+			}
+		}
+	}
+}
+
+func TestSenderCannotForceAllow(t *testing.T) {
+	ctx, disconnect := context.WithCancel(t.Context())
+	w := newWebhook(t, Allow, fsm.Level4, func(http.ResponseWriter, *http.Request) { disconnect() })
+	if _, err := w.Check(ctx, new(session.Candidate)); chat.CodeOf(err) != chat.Canceled {
+		t.Errorf("after a disconnect: %v, want canceled", err)
+	}
+	w.cfg.Timeout = time.Millisecond
+	w.slots <- struct{}{}
+	if _, err := w.Check(t.Context(), new(session.Candidate)); chat.CodeOf(err) != chat.Busy {
+		t.Errorf("at the limit of calls: %v, want busy", err)
+	}
+}

@@ -1,0 +1,234 @@
+// Package incoming implements Slack-compatible incoming webhooks: secret URLs through which other tools post to a conversation.
+//
+// A conversation stores only a hash of each secret. The secret is checked before a request is parsed, and again by the state machine, so
+// that no message is stored after its webhook was revoked.
+package incoming
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/reads"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/ratelimit"
+	"github.com/chatnode/chatnode/internal/slackmsg"
+	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/shard/router"
+)
+
+const (
+	op   = "incoming webhook"
+	wait = 10 * time.Second // for one read or write, including a leader change
+
+	messagesPerSecond = 10 // for each webhook on each node
+	messagesBurst     = 100
+)
+
+// Deps contains the dependencies of a [Service].
+type Deps struct {
+	Backend    session.Backend
+	BeforeSend session.BeforeSend         // nil if there is no before-send webhook
+	Live       func(auth.Principal) error // returns an error if a user has been disabled or deleted
+	// Derive returns a secret for the given input, which is the same on all nodes.
+	Derive func(input []byte) string
+}
+
+// Service manages incoming webhooks and posts their messages. It is safe for concurrent use.
+type Service struct {
+	deps Deps
+	rate *ratelimit.Rate
+}
+
+// New returns a Service.
+func New(deps Deps) *Service {
+	return &Service{deps: deps, rate: ratelimit.New(messagesPerSecond, time.Second, messagesBurst)}
+}
+
+// cluster returns the cluster ID, or an error if the cluster does not support incoming webhooks.
+func (s *Service) cluster() (string, error) {
+	id := session.ClusterOf(s.deps.Backend)
+	switch {
+	case id == "":
+		return "", chat.E(op, chat.Unavailable, "this node has not loaded the cluster metadata yet; try again shortly", nil)
+	case s.deps.Backend.Level() < fsm.LevelOf(fsm.TagPostWebhook):
+		return "", chat.E(op, chat.Invalid, "incoming webhooks require feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+	}
+	return id, nil
+}
+
+// hashOf returns the stored hash of a secret. A restored cluster has a new ID, so a restore cannot revive a URL that was revoked after
+// the backup was made.
+func hashOf(cluster, secret string) chat.Hash { return sha256.Sum256([]byte(cluster + " " + secret)) }
+
+// Create creates a webhook. A retry with the same key returns the same webhook.
+func (s *Service) Create(ctx context.Context, who *auth.Principal, id chat.ConvID, name string, key chat.ClientID) (chat.IncomingWebhook, error) {
+	cluster, err := s.cluster()
+	if err != nil {
+		return chat.IncomingWebhook{}, err
+	}
+	secret := s.deps.Derive(append(key[:], cluster+" "+string(id)+" "+string(who.User)...))
+	cmd := conv.CreateWebhook{Conv: id, Actor: who.User, Hash: hashOf(cluster, secret), Cluster: cluster, Name: chat.CleanName(name)}
+	if err := errorOf(propose(ctx, session.BackendFor(s.deps.Backend, who), id, cmd)); err != nil {
+		return chat.IncomingWebhook{}, err
+	}
+	row, err := read(ctx, s.deps.Backend, reads.WebhookQuery{Conv: id, Hash: cmd.Hash})
+	if err != nil {
+		return chat.IncomingWebhook{}, err
+	}
+	created := s.describe(&row, cluster)
+	created.Path = "/hooks/" + url.PathEscape(string(id)) + "/" + secret
+	return created, nil
+}
+
+// List returns the webhooks of a conversation, oldest first.
+func (s *Service) List(ctx context.Context, who *auth.Principal, id chat.ConvID) ([]chat.IncomingWebhook, error) {
+	cluster, err := s.cluster()
+	if err != nil {
+		return nil, err
+	}
+	stored, err := read(ctx, s.deps.Backend, reads.WebhooksQuery{Conv: id, User: session.ReaderOf(who)})
+	list := make([]chat.IncomingWebhook, len(stored))
+	for i := range stored {
+		list[i] = s.describe(&stored[i], cluster)
+	}
+	slices.SortStableFunc(list, func(a, b chat.IncomingWebhook) int { return cmp.Compare(a.TimeMS, b.TimeMS) })
+	return list, err
+}
+
+func (s *Service) describe(w *rows.Webhook, cluster string) chat.IncomingWebhook {
+	state := chat.WebhookActive
+	if w.Cluster != cluster {
+		state = chat.WebhookRestored
+	} else if w.CreatorRemoved || s.creatorDisabled(w) {
+		state = chat.WebhookCreatorRemoved
+	}
+	return chat.IncomingWebhook{ID: w.ID(), Name: w.Name, Sender: w.Sender(), By: w.By, TimeMS: w.CreatedMS, State: state}
+}
+
+// creatorDisabled reports whether the creator's account has been disabled or deleted. A background job revokes such a user's webhooks, but
+// only in conversations of which the user is a member.
+func (s *Service) creatorDisabled(w *rows.Webhook) bool {
+	return chat.CodeOf(s.deps.Live(auth.Principal{User: w.By})) == chat.Unauthenticated
+}
+
+// Revoke revokes a webhook. Its messages remain.
+func (s *Service) Revoke(ctx context.Context, who *auth.Principal, id chat.ConvID, webhook string) error {
+	if _, err := s.cluster(); err != nil {
+		return err
+	}
+	return errorOf(propose(ctx, session.BackendFor(s.deps.Backend, who), id, conv.RevokeWebhook{Conv: id, Actor: who.User, ID: webhook}))
+}
+
+// Request is a request to the URL of a webhook.
+type Request struct {
+	Conv           chat.ConvID
+	Secret         string
+	IdempotencyKey string // optional
+	ContentType    string
+	Body           []byte
+}
+
+// Post stores the message in a request, and returns after it has been committed.
+func (s *Service) Post(ctx context.Context, r Request) error {
+	webhook, err := s.authenticate(ctx, r.Conv, r.Secret)
+	if err != nil {
+		return err
+	}
+	p, err := parsePayload(r.ContentType, r.Body)
+	if err != nil {
+		return err
+	}
+	converter := slackmsg.Converter{User: func(id string) (chat.UserID, string) { return chat.UserID(id), "" }}
+	message := converter.Convert(p.Message)
+	if message.Text == "" {
+		return ErrNoText
+	}
+	cmd := conv.PostWebhook{
+		Conv: r.Conv, Hash: webhook.Hash, ClientID: clientID(r.IdempotencyKey), ContentType: message.ContentType, Text: message.Text,
+		Username: p.username(), Mentions: message.Mentions, Everyone: message.Everyone,
+	}
+	var verdict session.Verdict
+	if s.deps.BeforeSend != nil { // otherwise any user could bypass it by creating a webhook
+		verdict, err = s.deps.BeforeSend.Check(ctx, &session.Candidate{
+			Type: "send", Conv: r.Conv, User: webhook.Sender(), Device: chat.WebhookDevice, ID: cmd.ClientID.String(),
+			Text: cmd.Text, ContentType: cmd.ContentType, Mentions: cmd.Mentions, Everyone: cmd.Everyone, Username: cmd.Username,
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if verdict.Rejected {
+		cmd = conv.PostWebhook{Conv: cmd.Conv, Hash: cmd.Hash, ClientID: cmd.ClientID, Rejected: true}
+	} else if verdict.Rewritten {
+		cmd.Text, cmd.Rewritten = verdict.Text, true
+	}
+	res, err := propose(ctx, s.deps.Backend, r.Conv, cmd)
+	return errorOf(verdict.Explain(res), err)
+}
+
+// authenticate returns the webhook that has the given secret, if it may post now.
+func (s *Service) authenticate(ctx context.Context, id chat.ConvID, secret string) (w rows.Webhook, err error) {
+	cluster, err := s.cluster()
+	if err != nil {
+		return w, err
+	}
+	if w, err = read(ctx, s.deps.Backend, reads.WebhookQuery{Conv: id, Hash: hashOf(cluster, secret)}); err != nil {
+		return w, err
+	}
+	if w.Revoked() || s.creatorDisabled(&w) {
+		return w, ErrRevoked
+	}
+	if delay := s.rate.Take(string(w.Hash[:])); delay > 0 {
+		return w, session.RetryAfter(chat.RateLimited, "too many messages from this webhook; the rate limit is "+s.rate.String(), delay)
+	}
+	return w, nil
+}
+
+// clientID returns the ID of a message. Without an idempotency key every request is a new message, because a repeated alert can be
+// identical to a retry.
+func clientID(key string) chat.ClientID {
+	if key = strings.Trim(key, `"`); key == "" {
+		return chat.ClientID(uuid.Must(uuid.NewV7())) // fails only if the system has no randomness
+	}
+	if id, err := chat.ParseClientID(key); err == nil {
+		return id
+	}
+	return chat.ClientID(uuid.NewHash(sha256.New(), uuid.Nil, []byte(key), 8))
+}
+
+func propose(ctx context.Context, b session.Backend, id chat.ConvID, cmd fsm.Command) (fsm.Result, error) {
+	res, err := router.Await(ctx, func(done func(fsm.Result, error)) { b.Propose(id, fsm.Encode(nil, cmd), time.Now().Add(wait), done) })
+	if err != nil && ctx.Err() != nil {
+		err = chat.E(op, chat.Canceled, "the client canceled the request, which may still take effect", err)
+	}
+	return res, err
+}
+
+// errorOf returns the error of a proposal, or else the rejection of its command.
+func errorOf(res fsm.Result, err error) error {
+	if err != nil {
+		return err
+	}
+	return res.Err(op)
+}
+
+func read[T any](ctx context.Context, b session.Backend, q router.Query[T]) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	v, err := router.Ask(ctx, b, q)
+	if err != nil && ctx.Err() != nil {
+		err = chat.E(op, chat.Unavailable, "the conversation is temporarily unavailable; try again", err)
+	}
+	return v, err
+}

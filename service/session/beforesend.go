@@ -1,0 +1,136 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+)
+
+// BeforeSend lets an application reject or rewrite a message before it is stored. Package service/beforesend implements it.
+type BeforeSend interface {
+	// Check returns the application's decision. An error means that the message must not be stored now.
+	Check(ctx context.Context, m *Candidate) (Verdict, error)
+}
+
+// Candidate is a message or an edit that awaits the application's decision. Its JSON encoding is the body of the webhook request.
+type Candidate struct {
+	Type        string            `json:"type"` // "send", "edit" or "forward"
+	Conv        chat.ConvID       `json:"conv"`
+	User        chat.UserID       `json:"user"`
+	Device      chat.DeviceID     `json:"device"`
+	ID          string            `json:"id"`
+	Target      chat.Seq          `json:"target,omitempty"`
+	Encrypted   bool              `json:"encrypted,omitempty"` // the content is end-to-end encrypted, and is omitted
+	Text        string            `json:"text"`
+	ContentType string            `json:"content_type,omitempty"`
+	Mentions    []chat.UserID     `json:"mentions,omitempty"`
+	Everyone    chat.Everyone     `json:"everyone,omitempty"`
+	Attachments []chat.Attachment `json:"attachments,omitempty"`
+	Data        chat.Data         `json:"data,omitempty"`
+	More        bool              `json:"more,omitempty"`
+	Forward     *chat.Origin      `json:"forward,omitempty"`
+	Username    string            `json:"username,omitempty"` // the username in a request to an incoming webhook
+}
+
+// Verdict is the application's decision about a [Candidate]. The zero value allows the message unchanged.
+type Verdict struct {
+	Rejected  bool
+	Reason    string // why the message was rejected; may be empty
+	Rewritten bool
+	Text      string // the new text, if Rewritten is set
+}
+
+// Explain adds the reason to the result of proposing the rejection. Clients recognize the rejection by the start of its message.
+func (v *Verdict) Explain(r fsm.Result) fsm.Result {
+	if r.Code == chat.Forbidden {
+		r.Msg = "message rejected: " + cmp.Or(v.Reason, "This message is not allowed.")
+	}
+	return r
+}
+
+// pendingVerdict is a call to the webhook that started before its message reached the front of the send queue.
+type pendingVerdict struct {
+	finished chan struct{}
+	verdict  Verdict
+	err      error
+}
+
+// earlyChecksMax limits the calls that one session starts ahead of time, so that it cannot occupy all of the node's calls.
+const earlyChecksMax = 64
+
+// BeforeSend returns the before-send webhook, or nil if there is none.
+func (s *Sender) BeforeSend() BeforeSend { return s.beforeSend }
+
+// checks reports whether the before-send webhook applies to m. The application does not check its own messages.
+func (s *Sender) checks(m *Outgoing) bool { return s.beforeSend != nil && !m.who.IsApp() }
+
+// needsVerdict reports whether the before-send webhook must decide about m. A forward whose source is gone has no content.
+func (m *Outgoing) needsVerdict() bool { return m.checked && !m.cmd.SourceGone }
+
+// candidate describes m. The result stays valid when m is changed or reused.
+func (m *Outgoing) candidate() *Candidate {
+	a := &m.cmd
+	c := &Candidate{
+		Type: "send", Conv: a.Conv, User: a.Sender, Device: a.Device, ID: a.ClientID.String(), Target: a.Target,
+		Mentions: a.Mentions, Everyone: a.Everyone, More: a.More, Forward: a.Forward, Encrypted: chat.IsPrivate(a.Conv),
+	}
+	if m.edit {
+		c.Type = "edit"
+	} else if m.forwards {
+		c.Type = "forward"
+	}
+	if !c.Encrypted {
+		c.Text, c.ContentType, c.Attachments, c.Data = a.Text, a.ContentType, slices.Clone(a.Attachments), a.Data
+	}
+	return c
+}
+
+// startCheck calls the webhook as soon as a message is queued, so that the calls for one sender's messages overlap. The content of a
+// forward and the metadata of uploads are not known yet, so those messages are checked in their turn. The caller holds s.mu.
+func (s *Session) startCheck(m *Outgoing) {
+	if !m.checked || m.isForward() || m.hasUploads() || s.writes.holds.earlyChecks >= earlyChecksMax {
+		return
+	}
+	s.writes.holds.earlyChecks++
+	ctx, candidate, call := s.reading().ctx, m.candidate(), &pendingVerdict{finished: make(chan struct{})}
+	m.early = call
+	s.wg.Go(func() {
+		call.verdict, call.err = s.deps.Sender.beforeSend.Check(ctx, candidate)
+		close(call.finished)
+		s.mu.Lock()
+		s.writes.holds.earlyChecks--
+		s.mu.Unlock()
+	})
+}
+
+// applyVerdict waits for the webhook's decision, and changes the message accordingly.
+func (s *Sender) applyVerdict(ctx context.Context, m *Outgoing) (err error) {
+	var v Verdict
+	if m.early != nil {
+		<-m.early.finished // the call has its own timeout, and is canceled when the session ends
+		v, err = m.early.verdict, m.early.err
+	} else {
+		v, err = s.beforeSend.Check(ctx, m.candidate())
+	}
+	switch {
+	case err != nil:
+		return err
+	case v.Rejected:
+		done := m.done
+		m.rejected, m.link = true, ""
+		m.done = func(r fsm.Result, err error) { done(v.Explain(r), err) }
+	case v.Rewritten:
+		m.cmd.Text, m.cmd.Rewritten = v.Text, true
+	}
+	return nil
+}
+
+// rejection returns the command that records the webhook's rejection of m.
+func (m *Outgoing) rejection() conv.Reject {
+	a := &m.cmd
+	return conv.Reject{Conv: a.Conv, Sender: a.Sender, Device: a.Device, ClientID: a.ClientID, Direct: a.Direct}
+}

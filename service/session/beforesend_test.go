@@ -1,0 +1,74 @@
+package session_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/service/session"
+)
+
+type checkFunc func(context.Context, *session.Candidate) (session.Verdict, error)
+
+func (f checkFunc) Check(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+	return f(ctx, m)
+}
+
+func withCheck(t *testing.T, check checkFunc) *asker {
+	t.Helper()
+	c := twoRooms(t, fsm.Level4)
+	deps := c.Deps()
+	deps.Sender = session.NewSender(session.SenderDeps{Backend: c, BeforeSend: check})
+	return newAsker(t, deps, "ann")
+}
+
+// The check of the first message finishes only after the checks of the later requests have started.
+func TestChecksOverlapAndKeepOrder(t *testing.T) {
+	editChecked := make(chan struct{})
+	ann := withCheck(t, func(ctx context.Context, m *session.Candidate) (session.Verdict, error) {
+		switch m.Text {
+		case "first":
+			select {
+			case <-editChecked:
+			case <-ctx.Done():
+			}
+		case "edited":
+			close(editChecked)
+		}
+		return session.Verdict{}, nil
+	})
+	refs := []uint64{
+		ann.start(1, "send", `"conv":"a","text":"first"`), ann.start(2, "send", `"conv":"a","text":"second"`),
+		ann.start(3, "edit", `"conv":"a","target":2,"text":"edited"`),
+	}
+	for i, ref := range refs {
+		if r := ann.Answer(ref); r.Ack.Seq != chat.Seq(3+i) {
+			t.Errorf("request %d has the sequence number %d: %s", i, r.Ack.Seq, r.Message)
+		}
+	}
+}
+
+func TestVerdictsApplyToSendsEditsAndForwards(t *testing.T) {
+	ann := withCheck(t, func(_ context.Context, m *session.Candidate) (session.Verdict, error) {
+		return session.Verdict{Rejected: strings.Contains(m.Text, "tea"), Reason: m.Type, Rewritten: true, Text: "***"}, nil
+	})
+	for i, c := range []struct{ frame, fields, reason string }{
+		{"send", `"conv":"a","text":"tea"`, "send"},
+		{"send", `"to":"dee","text":"tea"`, "send"},
+		{"edit", `"conv":"a","target":2,"text":"more tea"`, "edit"},
+		{"send", `"conv":"b",` + fromA, "forward"},
+	} {
+		if r := ann.want(chat.Forbidden, uint64(i), c.frame, c.fields); r.Message != "message rejected: "+c.reason {
+			t.Errorf("%s: the message is %q", c.fields, r.Message)
+		}
+	}
+	ann.want(chat.Forbidden, 0, "send", `"conv":"a","text":"the same ID"`)
+	for frame, id := range map[string]uint64{"send": 10, "edit": 11} {
+		ann.want(chat.OK, id, frame, `"conv":"a","target":2,"text":"coffee"`)
+		if e := ann.newest("a"); e.Body.Text != "***" || !e.Structure().Rewritten {
+			t.Errorf("the rewritten %s is stored as %+v", frame, e.Body)
+		}
+	}
+}
