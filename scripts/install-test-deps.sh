@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs any missing test dependencies other than Go: browsers, packet filters for network
-# partitions, curl, nginx, an S3 server (rclone), and Node.js with the ws package. Prints details
+# partitions, curl, nginx, Alertmanager, an S3 server (rclone), and Node.js with the ws package. Prints details
 # only on failure.
 set -uo pipefail
 cd "$(dirname "$0")/.."
@@ -76,6 +76,28 @@ if ! serves_s3; then
 	echo "install: rclone"
 	if ! { install_s3_server && hash -r && serves_s3; }; then
 		echo "install: cannot install rclone 1.65 or later, which needs root, and either apt with such a version or micromamba"
+		failed=1
+	fi
+fi
+
+# The test starts its own Alertmanager on loopback. Debian's service would listen on all addresses, so it must not start.
+install_alertmanager() {
+	local policy=/usr/sbin/policy-rc.d added=0 result
+	[[ $(id -u) == 0 ]] && command -v apt-get >/dev/null 2>&1 || return 1
+	if [[ ! -e $policy ]]; then
+		added=1
+		printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod +x "$policy"
+	fi
+	try apt-get -o Acquire::Retries=3 update -q && try apt-get -o Acquire::Retries=3 install -q -y --no-install-recommends prometheus-alertmanager
+	result=$?
+	rm -f /etc/systemd/system/multi-user.target.wants/prometheus-alertmanager.service
+	((added)) && rm -f "$policy"
+	return "$result"
+}
+if ! command -v prometheus-alertmanager >/dev/null 2>&1; then
+	echo "install: prometheus-alertmanager"
+	if ! install_alertmanager; then
+		echo "install: cannot install prometheus-alertmanager, which needs root and apt"
 		failed=1
 	fi
 fi

@@ -17,6 +17,7 @@ var chunks = map[string][]string{
 		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/hints.js", "composer/paste.js",
 		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/status-line.js", "drafts/sync.js",
 		"list/first-steps.js", "list/mention-list.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js",
+		"messages/webhook-author.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "state/device-sync.js", "ui/menu.js",
 	},
 	"js/lazy/sharing.js": {"messages/delete-dialog.js", "messages/forward.js", "messages/link-preview.js", "messages/reactions.js"},

@@ -131,6 +131,8 @@ export interface Structure {
   streamed?: boolean;
   /** Set if the before-send webhook replaced the author's text. */
   rewritten?: boolean;
+  /** The incoming webhook that posted the message. The request chooses `username` freely, so show it only next to `name`. */
+  webhook?: { name: string; username?: string };
 }
 
 /** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */

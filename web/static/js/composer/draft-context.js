@@ -9,7 +9,7 @@ import { Icon } from "../ui/icons.js";
 
 function titleOf({ edit, reply }, { client, people, me }) {
   if (!edit) return `Reply to ${reply.sender === me ? "yourself" : isolated(people.name(reply.sender))}`;
-  if (edit.error) return `Not saved: ${edit.error}.`;
+  if (edit.error) return `Not saved: ${edit.error.replace(/^message rejected: |\.$/g, "")}.`;
   if (!edit.saving) return "Edit message";
   return client.state.phase === "online" ? "Saving…" : "Saved as soon as there is a connection";
 }

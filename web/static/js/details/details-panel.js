@@ -20,6 +20,7 @@ import { Switch } from "../ui/switch.js";
 import { AccessFields } from "./access-fields.js";
 import { Members } from "./members.js";
 import { manages, mayInvite, roleForNewMembers, setRole } from "./roles.js";
+import { WebhooksDialog } from "./webhooks-dialog.js";
 
 const days = 864e5;
 const keptFor = [365 * days, 90 * days, 30 * days, 7 * days, days];
@@ -65,6 +66,8 @@ export function DetailsPanel({ model, room, go, onClose }) {
       ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text="Pinned messages" n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
       ${!room.private && mayInvite(room) && html`<${Row} icon="link" text="Invitation link" onClick=${opens(InviteDialog)} />`}
+      ${!room.direct && !room.private && manages(role) && model.has("incoming_webhooks") &&
+        html`<${Row} icon="send" text="Incoming webhooks" onClick=${opens(WebhooksDialog)} />`}
     </ul>
     ${person && html`<${InCommon} model=${model} user=${room.other} go=${go} />`}
     ${

@@ -18,6 +18,7 @@ const MessageToolbar = lazy(() => import("./message-menu.js"), "MessageToolbar",
 const Origin = lazy(() => import("./forward.js"), "Origin", "idle");
 const ReactionTooltip = lazy(() => import("./reactions.js"), "ReactionTooltip", "idle");
 const SendFailure = lazy(() => import("./send-failure.js"), "SendFailure", "idle");
+const WebhookAuthor = lazy(() => import("./webhook-author.js"), "WebhookAuthor", "idle");
 const StreamStatus = lazy(() => import("./stream-status.js"), "StreamStatus", "idle");
 
 const joinWithin = 300_000; // ms
@@ -37,6 +38,7 @@ export const joined = (a, b) =>
   a?.type === "message" &&
   b?.type === "message" &&
   a.sender === b.sender &&
+  a.device !== "!hook" && // each message of a webhook can have its own username
   !newDay(a, b) &&
   b.time - a.time < joinWithin;
 
@@ -71,6 +73,7 @@ export function Message({ item, first, last, again, state, room }) {
   const edited = updated > 0 && !streamed;
   const unfinished = !erased && isUnfinished(item);
   const mine = item.sender === room.me;
+  const bot = item.device === "!hook";
   const faced = room.faces && !mine;
   const active = near || menu;
   const toggle = (emoji) => room.react(item, sameReaction(emoji, own) ? "" : emoji);
@@ -116,9 +119,9 @@ export function Message({ item, first, last, again, state, room }) {
   const name = room.name(item.sender);
   const className = Object.keys(classes).filter((key) => classes[key]).join(" ");
   return html`<li class=${className} data-key=${keyOf(item)} data-seq=${item.seq} tabindex="-1" ...${events}>
-    ${faced && (first ? html`<${Avatar} id=${item.sender} name=${name} size="s" opens />` : html`<span></span>`)}
+    ${faced && (first ? html`<${Avatar} id=${item.sender} name=${name} size="s" opens=${!bot} />` : html`<span></span>`)}
     <div class="stack"><div class="bubble" dir=${rightToLeft(text) ? "rtl" : "ltr"}>
-        ${faced && first
+        ${bot ? html`<${WebhookAuthor} item=${item} room=${room} />` : faced && first
           ? html`<div class="name g${hash(item.sender) % 6}" dir="auto" translate="no" data-user=${item.sender}>${room.sender(item.sender)}</div>`
           : html`<span class="sr">${name}: </span>`}
         ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
