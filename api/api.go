@@ -134,6 +134,7 @@ func (s *Server) routes() {
 	s.threadRoutes(conv, message)
 	s.abuseRoutes(conv, message)
 	s.incomingRoutes(conv)
+	s.moderationRoutes(conv)
 	s.echo.POST("/v1/marks", s.authenticated(auth.Read, s.marks))
 
 	const place, fresh = "before after around time limit ", " consistency min_seq"

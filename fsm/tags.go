@@ -52,6 +52,7 @@ const (
 
 	TagRestrict       Tag = 65
 	TagRetire         Tag = 66
+	TagResolveCase    Tag = 67
 	TagAppendLevel4   Tag = 54
 	TagEditLevel4     Tag = 55
 	TagSetProfileData Tag = 366
@@ -182,6 +183,7 @@ var commands = [...]struct {
 
 	TagRestrict:       {Level4, keyed},
 	TagRetire:         {Level4, keyed},
+	TagResolveCase:    {Level4, keyed},
 	TagAppendLevel4:   {Level4, keyed},
 	TagEditLevel4:     {Level4, keyed},
 	TagSetProfileData: {Level4, keyed},

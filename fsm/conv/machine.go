@@ -111,6 +111,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagEditLevel4: ruleOf((*Machine).applyEdit),
 	fsm.TagJoin:       ruleOf((*Machine).joinChannel),
 	fsm.TagSetDefault: ruleOf((*Machine).setDefault),
+
+	fsm.TagResolveCase: ruleOf((*Machine).resolveCase),
 }
 
 type rule struct {

@@ -112,6 +112,11 @@ func (a *action) plan(p *planned, by chat.Role, changes []chat.Change, stored []
 	if res := a.planRoles(p, by, changes, stored); res.Refused() {
 		return res, nil
 	}
+	if a.h.Moderated && a.role != chat.NoRole && p.typ == chat.MemberAdded { // a restricted member must not bring in others
+		if res, err := a.m.checkRestriction(a.h, []byte(a.user), a.role); err != nil || res.Refused() {
+			return res, err
+		}
+	}
 	return a.checkBans(changes)
 }
 

@@ -64,10 +64,14 @@ func (m *Machine) report(c *Report) (fsm.Result, error) {
 	case !valid:
 		return nothingToReport, nil
 	}
-	return m.append(&AppendView{
+	res, err = m.append(&AppendView{
 		Conv: []byte(c.Conv), Sender: []byte(c.Reporter), Device: []byte(reportDevice), ClientID: c.ClientID,
 		ContentType: []byte(chat.ReportContentType), Text: []byte(c.Text),
 	})
+	if err != nil || res.Refused() {
+		return res, err
+	}
+	return res, m.fileReport(h, c.Reporter, &report)
 }
 
 // reportsConversation returns the conversation to append a report to, or nil and the command's rejection. A user who had created a

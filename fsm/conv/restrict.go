@@ -238,7 +238,7 @@ func (m *Machine) checkRestriction(h *hot, user []byte, role chat.Role) (fsm.Res
 	}
 	if r.UntilMS > m.now(h) {
 		until := time.UnixMilli(r.UntilMS).UTC().Format(time.RFC3339)
-		return fsm.Refuse(chat.Forbidden, "an admin has restricted you from posting in this conversation until "+until), nil
+		return fsm.Refuse(chat.Forbidden, "an admin has restricted you in this conversation until "+until), nil
 	}
 	// A restriction counts as over only by the time of the latest entry, because the time of the Raft log can go backward.
 	if at >= 0 && r.UntilMS <= h.TimeMS {

@@ -110,6 +110,8 @@ func (m *Model) invite(ms int64, c conv.Invite) fsm.Result {
 		return refuse(chat.FixedMembers)
 	case !in.mayInvite(in.Standings()[c.Actor].Role):
 		return refuse(chat.Forbidden)
+	case c.Uses != 0 && in.restricted(ms, c.Actor):
+		return refuse(chat.Forbidden)
 	case c.Uses == 0 && there == nil:
 		return refuse(chat.Invalid)
 	case c.Uses == 0 && there.Actor != c.Actor && in.Standings()[c.Actor].Role < chat.Admin:

@@ -421,7 +421,8 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 		return m.refuse(c, chat.MemberLimit)
 	case members > 0 && owners == 0:
 		return m.refuse(c, chat.LastOwner)
-	case slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
+	case typ == chat.MemberAdded && conv.restricted(ms, c.Actor),
+		slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
 		return m.refuse(c, chat.Forbidden)
 	}
 	for _, ch := range c.Changes {

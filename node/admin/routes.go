@@ -105,6 +105,8 @@ func Routes(d Deps) []api.Route {
 		post("users/admin", http.StatusOK, onUser(a.makeAdmin)),
 		allow(auth.RoleApp, post("users/delete", http.StatusOK, onUser(a.exceptAdmins(a.deleteUser)))),
 		post("users/sessions/end", http.StatusOK, onUser(a.endSession)),
+		allow(auth.RoleApp, read("reports", a.reports)),
+		allow(auth.RoleApp, post("reports/resolve", http.StatusOK, a.resolveReport)),
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup", a.guard(asJSON(http.StatusOK, a.backup)))),
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/file", a.guard(a.backupFile))),
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/log/:group", a.guard(a.backupLog))),

@@ -40,6 +40,9 @@ type UserAnswer struct {
 	CreatedMS int64       `json:"created_ms,omitempty"`
 	Key       string      `json:"key,omitempty"`    // a bot's API key, returned only once
 	Ticket    string      `json:"ticket,omitempty"` // a single-use sign-in token
+
+	// Ownerless lists, in the response to a disable request, the user's conversations that have no enabled owner and no admin to promote.
+	Ownerless []chat.ConvID `json:"ownerless,omitempty"`
 }
 
 // UsersAnswer lists accounts.
@@ -147,7 +150,11 @@ func (a *admin) disableUser(r *http.Request, req UserRequest) (any, error) {
 		return nil, err
 	}
 	a.by(r).Info("changed whether a user account is disabled", "user", string(req.User), "disabled", req.Disabled)
-	return UserAnswer{User: req.User, Disabled: req.Disabled, New: chat.CodeOf(unknown) == chat.NotFound}, nil
+	answer := UserAnswer{User: req.User, Disabled: req.Disabled, New: chat.CodeOf(unknown) == chat.NotFound}
+	if req.Disabled {
+		answer.Ownerless = a.retire(r, req.User)
+	}
+	return answer, nil
 }
 
 func (a *admin) resetUser(r *http.Request, req UserRequest) (any, error) {

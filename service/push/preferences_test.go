@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
 	"github.com/chatnode/chatnode/fsm/user"
 )
@@ -60,6 +61,32 @@ func TestChoicesOfNotices(t *testing.T) {
 		w.write("tea", "ann", conv.Append{})
 		w.write("tea", "ann", conv.Append{Mentions: []chat.UserID{"cy"}})
 		w.heard(map[string][]chat.Seq{"bob tea": {7, 8, 9}, "cy tea": {9}})
+	})
+}
+
+// TestBlockedSenderDoesNotNotify: bob wants all messages and cy only mentions. Both have blocked ann, whom dee has not.
+func TestBlockedSenderDoesNotNotify(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t)
+		w.create("tea", "ann", "bob", "cy", "dee")
+		for _, u := range []chat.UserID{"bob", "cy"} {
+			w.subscribe(u, "phone")
+			direct := chat.DirectID("ann", u)
+			w.must(string(direct), conv.SetMark{Conv: direct, User: u, Device: "phone", Mask: rows.Blocks, Flags: rows.Blocks})
+		}
+		w.choose("tea", "cy", chat.NotifyMentions)
+		w.wait(time.Minute)
+
+		w.write("tea", "ann", conv.Append{Mentions: []chat.UserID{"bob", "cy"}})
+		w.write("tea", "ann", conv.Append{Everyone: chat.EveryoneAll})
+		w.write("tea", "dee", conv.Append{Mentions: []chat.UserID{"cy"}})
+		w.heard(map[string][]chat.Seq{"bob tea": {4}, "cy tea": {4}})
+		w.set(func() {
+			if w.badges["cy"] != 1 {
+				t.Errorf("the badge of cy is %d, want 1", w.badges["cy"])
+			}
+		})
 	})
 }
 

@@ -128,7 +128,8 @@ func (f *frame) outcome() string {
 // request asks over HTTP. The fields of a GET become its query.
 func (c *cluster) request(t *testing.T, user, conv, id string, v *verb) answer {
 	t.Helper()
-	target, body := c.url+strings.NewReplacer("{conv}", url.PathEscape(conv), "{seq}", "6").Replace(v.path), v.with(user, conv)
+	placeholders := strings.NewReplacer("{conv}", url.PathEscape(conv), "{seq}", "6", "{user}", "tom", "{invitation}", invitationID)
+	target, body := c.url+placeholders.Replace(v.path), v.with(user, conv)
 	if strings.Contains(v.path, "{seq}") {
 		body = strings.Replace(strings.Replace(body, `"target":6`, "", 1), "{,", "{", 1)
 	}

@@ -64,6 +64,8 @@ func TestRolesOfRoutes(t *testing.T) {
 		"GET debug":  auth.RoleOperate,
 		"GET backup": auth.RoleBackup, "GET backup/file": auth.RoleBackup, "GET backup/:group": auth.RoleBackup,
 		"GET backup/log/:group": auth.RoleBackup, "POST backup/progress": auth.RoleBackup,
+
+		"GET reports": auth.RoleApp, "POST reports/resolve": auth.RoleApp,
 	}
 	for _, verb := range []string{"add", "balance", "cancel", "isolate", "move", "pause", "release", "resume"} {
 		open["POST groups/"+verb] = auth.RoleOperate

@@ -61,6 +61,16 @@ change a role    ok             forbidden      forbidden      forbidden      for
 hand over        ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
 leave            last_owner     ok             ok             ok             ok             not_found not_found forbidden
 
+ban a writer     ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+ban an admin     ok             forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
+unban            invalid        invalid        forbidden      forbidden      forbidden      not_found not_found forbidden
+restrict         ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+restrict admin   forbidden      forbidden      forbidden      forbidden      forbidden      not_found not_found forbidden
+unrestrict       invalid        invalid        forbidden      forbidden      forbidden      not_found not_found forbidden
+list bans        ok             ok             forbidden      forbidden      forbidden      forbidden not_found forbidden
+link of a user   ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+revoke a link    ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
+
 rename           ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 set the topic    ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 slow down        ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden

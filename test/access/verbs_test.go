@@ -1,9 +1,14 @@
 package access
 
-import "strings"
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+)
 
 // verb is one thing to do, as a request and as a frame: both have the same fields. In them
-// ME stands for the caller, and CONV for the conversation. {seq} in a path is the target.
+// ME stands for the caller, and CONV for the conversation. {seq} in a path is the target, {user} is tom,
+// and {invitation} is the ID of the conversation's invitation.
 type verb struct {
 	method, path string // "" where there is only the frame
 	frame        string // "" where there is only the request
@@ -12,6 +17,8 @@ type verb struct {
 }
 
 const invitation = `"code":"an-invitation-of-these-tests","role":"reader"`
+
+var invitationID = fmt.Sprintf("%x", sha256.Sum256([]byte("an-invitation-of-these-tests")))
 
 // with gives the fields as a user sends them.
 func (v *verb) with(user, conv string) string {
@@ -70,6 +77,16 @@ var verbs = map[string]verb{
 	"hand over":       members(`{"user":"tom","role":"owner"},{"user":"ME","role":"admin"}`, `{"user":"tom","role":"owner"`),
 	"leave":           members(`{"user":"ME","role":"none"}`, `-"ME"`),
 
+	"ban a writer":   {"PUT", "/v1/conversations/{conv}/bans/{user}", "", `{"reason":"spam"}`, `-"tom"`},
+	"ban an admin":   {"PUT", "/v1/conversations/{conv}/bans/tim", "", `{}`, `-"tim"`},
+	"unban":          {"DELETE", "/v1/conversations/{conv}/bans/{user}", "", `{}`, ""},
+	"restrict":       {"PUT", "/v1/conversations/{conv}/restrictions/{user}", "", `{"duration_ms":60000}`, `"head":7`},
+	"restrict admin": {"PUT", "/v1/conversations/{conv}/restrictions/tim", "", `{"duration_ms":60000}`, ""},
+	"unrestrict":     {"DELETE", "/v1/conversations/{conv}/restrictions/{user}", "", `{}`, ""},
+	"list bans":      {"GET", "/v1/conversations/{conv}/restrictions", "", `{}`, ""},
+	"link of a user": {"GET", "/v1/conversations/{conv}/invitations", "", `{"user":"tom"}`, ""},
+	"revoke a link":  {"DELETE", "/v1/conversations/{conv}/invitations/{invitation}", "", `{}`, `"head":6`},
+
 	"set a picture": {"PUT", "/v1/conversations/{conv}/picture", "", "GIF89a\x01\x00\x01\x00\x00\x00\x00;", `/picture?v=`},
 	"no picture":    {"DELETE", "/v1/conversations/{conv}/picture", "", `{}`, `"head":7`},
 
@@ -90,7 +107,7 @@ var verbs = map[string]verb{
 	"delete":         {"DELETE", "/v1/conversations/{conv}", "delete", `{}`, `"code":"not_found"`},
 	"invite":         {"POST", "/v1/conversations/{conv}/invitations", "invite", `{"role":"writer"}`, ""},
 	"add a webhook":  {"POST", "/v1/conversations/{conv}/incoming", "", `{"name":"Alerts"}`, ""},
-	"list webhooks":  {"GET", "/v1/conversations/{conv}/incoming", "", "", ""},
+	"list webhooks":  {"GET", "/v1/conversations/{conv}/incoming", "", `{}`, ""},
 	"accept":         {"POST", "/v1/conversations/{conv}/accept", "accept", `{"code":"an-invitation-of-these-tests"}`, `{"user":"ME","role":"reader"`},
 	"accept a guess": {"POST", "/v1/conversations/{conv}/accept", "accept", `{"code":"a-guess-at-an-invitation"}`, ""},
 }

@@ -18,6 +18,7 @@ const (
 	readDuties       = 67
 	readRanking      = 68
 	readMentioners   = 69
+	readCases        = 70
 )
 
 // answerModeration executes a read of one of the kinds above.
@@ -32,6 +33,8 @@ func answerModeration(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, 
 		return answerDuties(dst, r, group, req)
 	case readRanking:
 		return answerRanking(dst, r, group, conv, req)
+	case readCases:
+		return answerCases(dst, r, group, conv, req)
 	case readMentioners:
 		return answerMentioners(dst, r, group, req)
 	}

@@ -51,6 +51,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Admission:
 		row.walk(c)
+	case *Case:
+		row.walk(c)
 	case *File:
 		row.walk(c)
 	case *Usage:

@@ -165,7 +165,7 @@ func (v *verifier) conversation() error {
 			return true
 		})
 	}
-	if err := cmp.Or(v.checkRestrictions(), v.checkListing(), v.checkWebhooks()); err != nil {
+	if err := cmp.Or(v.checkRestrictions(), v.checkCases(), v.checkListing(), v.checkWebhooks()); err != nil {
 		return err
 	}
 	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())

@@ -1,0 +1,112 @@
+package conv
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+)
+
+// ResolveCase moves a case of the report queue from the open to the resolved cases. The first resolution wins. The command only records
+// the actions, which the proposer has already performed, and appends no entry. Only the server proposes it.
+type ResolveCase struct {
+	Conv    chat.ConvID // the conversation that stores the reports
+	By      chat.UserID
+	Request chat.ClientID // identifies retries
+	ID      chat.Seq
+	Actions []chat.ReportAction
+}
+
+// Tag implements [fsm.Command].
+func (ResolveCase) Tag() fsm.Tag { return fsm.TagResolveCase }
+
+// AppendBody implements [fsm.Command].
+func (c ResolveCase) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
+
+// Walk implements [fsm.Walker].
+func (c *ResolveCase) Walk(f *fsm.Codec) {
+	fsm.Text(f, 1, &c.Conv)
+	fsm.Text(f, 2, &c.By)
+	fsm.ID(f, 3, &c.Request)
+	fsm.Uint(f, 4, &c.ID, math.MaxUint64)
+	fsm.Texts(f, 5, &c.Actions, len(chat.ReportActions()))
+}
+
+// Check validates the fields that do not depend on the state of the queue.
+func (c *ResolveCase) Check() fsm.Result {
+	known := slices.DeleteFunc(chat.ReportActions(), func(a chat.ReportAction) bool { return !slices.Contains(c.Actions, a) })
+	switch {
+	case !chat.ValidUserID(string(c.By)):
+		return fsm.Refuse(chat.Invalid, "the moderator's user ID must be "+chat.UserIDRule)
+	case len(known) == 0 || len(known) != len(c.Actions):
+		return fsm.Refuse(chat.Invalid, "actions must be dismiss, or any of revoke_link, ban, delete_message, delete_all and disable_account, each at most once")
+	case len(known) > 1 && known[0] == chat.ActionDismiss:
+		return fsm.Refuse(chat.Invalid, "dismiss cannot be combined with other actions")
+	}
+	return fsm.Result{}
+}
+
+// NoSuchCase is the rejection for an unknown case ID.
+func NoSuchCase() fsm.Result {
+	return fsm.Refuse(chat.NotFound, "no report has this ID: list the reports to see their IDs")
+}
+
+// AlreadyResolved is the rejection for a case that another request has resolved.
+func AlreadyResolved(by chat.UserID) fsm.Result {
+	return fsm.Refuse(chat.Conflict, "this report has already been resolved by "+string(by))
+}
+
+// resolveCase applies [ResolveCase].
+func (m *Machine) resolveCase(c *ResolveCase) (fsm.Result, error) {
+	if res := c.Check(); res.Refused() {
+		return res, nil
+	}
+	h, _, err := m.find([]byte(c.Conv))
+	if err != nil || h == nil {
+		return NoSuchCase(), err
+	}
+	var row rows.Case
+	open, resolved := rows.CaseKey(&h.Prefix, false, c.ID), rows.CaseKey(&h.Prefix, true, c.ID)
+	switch ok, err := rows.Get(m.tx.W, resolved, &row); {
+	case err != nil || ok && row.Request == c.Request:
+		return fsm.Result{}, err
+	case ok:
+		return AlreadyResolved(row.Resolution.By), nil
+	}
+	if ok, err := rows.Get(m.tx.W, open, &row); !ok {
+		return NoSuchCase(), err
+	}
+	row.Resolution, row.Request = chat.Resolution{By: c.By, TimeMS: m.now(h), Actions: c.Actions}, c.Request
+	return fsm.Result{}, cmp.Or(m.tx.W.Delete(open), m.tx.W.Delete(rows.OpenCaseKey(&h.Prefix, row.Conv, row.Seq)), m.put(resolved, &row))
+}
+
+// fileReport adds the conversation's latest entry, which is a report, to the open case about the reported message, or opens a case.
+func (m *Machine) fileReport(h *hot, reporter chat.UserID, about *chat.Report) error {
+	if !chat.ValidConvID(about.Conv) || !chat.ValidUserID(string(about.Sender)) { // the row cannot store them, and the server never proposes them
+		return nil
+	}
+	row := rows.Case{Conv: about.Conv, Seq: about.Seq, Sender: about.Sender}
+	id, pointer := rows.Number(h.Seq), rows.OpenCaseKey(&h.Prefix, about.Conv, about.Seq)
+	ok, err := rows.Get(m.tx.W, pointer, &id)
+	key := rows.CaseKey(&h.Prefix, false, chat.Seq(id))
+	if ok {
+		row = rows.Case{}
+		_, err = rows.Get(m.tx.W, key, &row)
+	}
+	if err != nil {
+		return err
+	}
+	switch at := slices.IndexFunc(row.Reports, func(r rows.CaseReport) bool { return r.User == reporter }); {
+	case at >= 0:
+		row.Reports[at].Seq = h.Seq
+	case len(row.Reports) < chat.ReportersMax:
+		row.Reports = append(row.Reports, rows.CaseReport{User: reporter, Seq: h.Seq})
+		fallthrough
+	default:
+		row.Count = min(row.Count+1, math.MaxInt32-1)
+	}
+	return cmp.Or(m.put(pointer, &id), m.put(key, &row))
+}
