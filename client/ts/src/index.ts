@@ -21,6 +21,8 @@ export { isOtherCluster, newID } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, type IncomingWebhook, type WebhookCaller } from "./incoming.js";
 export type { State } from "./link.js";
 export { findMentions, mayAddressEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
+export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser, type Restriction } from "./moderation.js";
+export { inviteLinkOf, listInviteLinks, revokeInviteLink, type InviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";
 export { followThread, markThread, threadState } from "./threads.js";
 export { directID, isPrivate, privateID, structureOf, threadOf, type Message, type Outgoing, type Revision, type Structure } from "./message.js";

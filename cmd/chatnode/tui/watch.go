@@ -78,7 +78,7 @@ func (m *model) feed(rows []wire.FeedRow) {
 		if m.isOpen(r.Conv) {
 			m.open.title = m.titles[r.Conv]
 		}
-		if r.Deleted || r.Hidden || r.Archived && Unread(r) == 0 {
+		if r.Deleted || r.Hidden || r.Blocked && r.MsgNo == 0 || r.Archived && Unread(r) == 0 {
 			m.list.remove(r.Conv)
 			continue
 		}

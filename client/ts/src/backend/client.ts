@@ -4,6 +4,7 @@ import { http } from "../http.js";
 import { pauseAfter } from "../retry.js";
 import type { Requester, RequestOptions } from "./request.js";
 import { Signer, type TokenOptions } from "./token.js";
+import { Moderation } from "./moderation.js";
 import { Users } from "./users.js";
 
 const attemptTimeout = 20_000;
@@ -37,6 +38,9 @@ export interface BackendOptions {
 export class Backend implements Requester {
   /** Accounts, profiles and sessions. */
   readonly users = new Users(this);
+
+  /** Bans, restrictions, invite links and the report queue. */
+  readonly moderation = new Moderation(this);
 
   private readonly nodes: string[];
   private readonly user: string;

@@ -9,6 +9,8 @@ export { newID } from "../ids.js";
 export { structureOf } from "../message.js";
 export type * from "../protocol.js";
 export { Backend, type BackendOptions } from "./client.js";
+export type { InviteLink, Restriction } from "../moderation.js";
+export type { Moderation, ReportAction, ReportCase } from "./moderation.js";
 export { path, type Requester, type RequestOptions } from "./request.js";
 export type { Permission, TokenOptions } from "./token.js";
 export type { User, Users, UserSession } from "./users.js";

@@ -33,5 +33,6 @@ func UserCommands(shared *cli.App) []*cobra.Command {
 	return []*cobra.Command{
 		a.userCommand(), a.tokenCommand(),
 		a.channelCommand(),
+		a.reportsCommand(),
 	}
 }

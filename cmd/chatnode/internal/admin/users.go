@@ -149,6 +149,9 @@ func (a *app) changeUser(cmd *cobra.Command, route string, req *admin.UserReques
 		if changed.New {
 			fmt.Fprintf(a.Stderr, "chatnode: %s has never signed in, and that name is now blocked; if you meant another user, see chatnode user list\n", req.User)
 		}
+		for _, conv := range changed.Ownerless {
+			fmt.Fprintf(a.Stderr, "chatnode: the conversation %s has no enabled owner or admin: choose a new owner in the console\n", conv)
+		}
 		return err
 	})
 }

@@ -22,13 +22,13 @@ func AccountCommands(shared *cli.App) []*cobra.Command {
 // ChatCommands returns the commands that read and change conversations.
 func ChatCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
-	return []*cobra.Command{
+	return append([]*cobra.Command{
 		a.chatCommand(), a.sendCommand(), a.tailCommand(), a.filesCommand(), a.searchCommand(), a.peopleCommand(), a.createCommand(), a.renameCommand(),
 		a.reportCommand(), a.eraseAllCommand(),
 		a.channelsCommand(), a.joinChannelCommand(), a.leaveCommand(),
 		a.updateCommand(), a.inviteCommand(), a.acceptCommand(), a.transferOwnershipCommand(), a.deleteCommand(), a.webhookCommand(), a.webClientCommand(),
 		a.incomingWebhookCommand(),
-	}
+	}, a.moderationCommands()...)
 }
 
 // ExportCommand returns the command that writes and verifies exports.

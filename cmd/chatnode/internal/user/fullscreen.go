@@ -59,7 +59,7 @@ func (a *app) listConversations(cmd *cobra.Command, c *client.Client) error {
 		}
 		for i := range f.Rows {
 			r := &f.Rows[i]
-			if r.Hidden || r.Deleted {
+			if r.Hidden || r.Deleted || r.Blocked && r.MsgNo == 0 { // blocking a user creates an empty direct conversation
 				continue
 			}
 			rows = append(rows, []string{
