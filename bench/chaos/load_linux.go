@@ -41,6 +41,7 @@ type load struct {
 	guests  []*guest
 	readers []*reader
 	pairs   []*pair
+	bans    *bans
 	sharers []*sharer
 	new     newcomers
 	wg      sync.WaitGroup // operations and loops under way
@@ -135,6 +136,9 @@ func newLoad(ctx context.Context, cfg Config, c *cluster, rec *check.Recorder) (
 		if err := l.newPair(ctx, i); err != nil {
 			return l, err
 		}
+	}
+	if err := l.newBans(ctx); err != nil {
+		return l, err
 	}
 	if err := l.newSharers(ctx); err != nil {
 		return l, err

@@ -108,6 +108,7 @@ type running struct {
 	res    *Result
 	finals []check.Final
 	files  []*check.File
+	bans   check.BanRun
 	hashes []check.Hashes
 }
 
@@ -170,6 +171,7 @@ func (r *running) phases(ctx context.Context) error {
 	for _, p := range r.l.pairs {
 		wg.Go(func() { p.run(loading) })
 	}
+	wg.Go(func() { r.l.bans.run(loading) })
 	for _, s := range r.l.sharers {
 		wg.Go(func() { s.run(loading) })
 	}
@@ -215,6 +217,8 @@ func (r *running) phases(ctx context.Context) error {
 		r.check(err)
 		return fmt.Errorf("no final reads: %w", err)
 	}
+	r.bans, err = r.l.bans.final(final)
+	r.check(err)
 	if len(r.m.failures()) == 0 {
 		r.check(r.l.awaitErased(final))
 		r.files, err = r.l.finalFiles(final)
@@ -261,6 +265,7 @@ func (r *running) judge() error {
 	}
 	rep := check.Sweep(h, r.finals, r.hashes)
 	check.Files(rep, r.files, r.c.replicas())
+	check.Bans(rep, r.bans)
 	pages := 0
 	check.Porcupine(h, r.finals, porcupineMax, rep, func(conv string, info porcupine.LinearizationInfo) {
 		if pages++; pages <= 3 {

@@ -29,6 +29,7 @@
 //	K13 account: a name can be registered only once, and a revoked session is rejected within 5 seconds.
 //	K14 erased: a response that reflects the deletion of a message contains neither its text nor the text of its
 //	    edits. No other entry loses its text, except edits older than the last 256.
+//	K15 banned: a banned user is not a member, and cannot join, write or read until the ban is lifted. [Bans] checks it.
 //
 // [Sweep] runs these checks. [Porcupine] cross-checks a bounded sample with a general linearizability checker, using
 // only sequence numbers that appeared in responses.

@@ -70,6 +70,7 @@ type Report struct {
 	Feeds      int `json:"feeds"`
 	Marks      int `json:"marks"` // and blocks
 	Accounts   int `json:"accounts"`
+	Bans       int `json:"bans"`
 	Erased     int `json:"erased"` // entries without their text
 	Files      int `json:"files"`
 	Downloads  int `json:"downloads"`
@@ -101,10 +102,10 @@ func (r *Report) Has(rule Rule) bool { return r.Counts[rule] > 0 }
 func (r *Report) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d conversations, %d entries on %d replica logs, %d operations "+
-		"(%d acknowledged, %d unknown, %d refused, %d reads, %d stale reads, %d feeds, %d marks, %d accounts), "+
+		"(%d acknowledged, %d unknown, %d refused, %d reads, %d stale reads, %d feeds, %d marks, %d accounts), %d bans, "+
 		"%d erased texts, %d files, %d downloads, %d deliveries, %d skips, %d state hashes, %d operations by porcupine (%d conversations undecided)",
 		r.Convs, r.Entries, r.Logs, r.Ops, r.Acked, r.Unknown, r.Refused, r.Reads, r.StaleReads, r.Feeds,
-		r.Marks, r.Accounts, r.Erased, r.Files, r.Downloads, r.Deliveries, r.Skips, r.Hashes, r.Sampled, r.Undecided)
+		r.Marks, r.Accounts, r.Bans, r.Erased, r.Files, r.Downloads, r.Deliveries, r.Skips, r.Hashes, r.Sampled, r.Undecided)
 	rules := make([]string, 0, len(r.Counts))
 	for rule, n := range r.Counts {
 		rules = append(rules, fmt.Sprintf("%s ×%d", rule, n))
