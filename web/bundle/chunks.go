@@ -33,6 +33,7 @@ var chunks = map[string][]string{
 	"js/lazy/files/later.js":   {"attachments/gallery.js", "attachments/picture-editor.js", "attachments/prepare.js", "attachments/viewer.js"},
 	"js/lazy/icons.js":         {"ui/extra-icons.js"},
 	"js/lazy/install.js":       {"pwa/install-prompt.js"},
+	"js/lazy/moderation.js":    {"moderation/dialogs.js"},
 	"js/lazy/notifier.js":      {"notifications/notifier.js"},
 	"js/lazy/person.js":        {"people/profile-card.js"},
 	"js/lazy/private/index.js": {"encryption/index.js"},

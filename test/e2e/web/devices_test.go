@@ -102,7 +102,7 @@ func TestPhone(t *testing.T) {
 	step("details", ".who", "", ".hero")
 	step("group settings", ".hero button", "Settings", "dialog[open]")
 	call[bool](ann, "press", "dialog button", "Cancel")
-	step("invitation", ".side .rowb", "Invitation link", "dialog[open]")
+	step("invitation", ".side .rowb", "Invite links", "dialog[open]")
 	call[bool](ann, "press", "dialog button", "Done")
 	call[bool](ann, "gone", "dialog")
 	step("profile", ".meb", "", ".rowb")

@@ -73,8 +73,16 @@ func TestPeople(t *testing.T) {
 		call[string](ann, "says", ".person .btn", "Muted")
 		call[bool](ann, "press", ".person .rowb", "Block Ida")
 		call[bool](ann, "press", "dialog button", "Block")
-		call[bool](ann, "press", ".conv", "Ida Lindqvist")
-		call[string](ann, "says", ".closed", "You have blocked")
+		call[bool](ann, "gone", "dialog")
+		if run[bool](ann, `!!document.querySelector('.conv[href*="d~"]')`) {
+			t.Error("blocking a user added a conversation to the list")
+		}
+		call[bool](ann, "press", ".meb", "")
+		call[bool](ann, "press", ".rowb", "Blocked users")
+		call[string](ann, "says", ".records li", "Ida Lindqvist")
+		accessible(ann)
+		ann.shot("blocked users")
+		call[bool](ann, "press", `[aria-label="Back to conversations"]`, "")
 		call[bool](ann, "open", "Tea at four")
 		call[bool](ann, "press", ".msg .name", "Ida")
 		call[bool](ann, "press", ".person .rowb", "Unblock Ida")

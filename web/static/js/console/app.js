@@ -17,6 +17,7 @@ import { Groups } from "./groups.js";
 import { recommendations, verdict } from "./health.js";
 import { Node } from "./node.js";
 import { Overview } from "./overview.js";
+import { Reports } from "./reports.js";
 import { Traffic } from "./traffic.js";
 import { Users } from "./users.js";
 
@@ -28,6 +29,7 @@ const pages = {
   traffic: ["chart", "Traffic", Traffic],
   people: ["users", "People", Users],
   conversations: ["thread", "Conversations", Conversations],
+  reports: ["flag", "Reports", Reports],
   files: ["file", "Files", Files],
   events: ["list", "Events", EventsPage],
 };

@@ -72,7 +72,7 @@ export function Conversation({ model, room, go, tell, place, at }) {
     <${Header} model=${model} room=${room} title=${title} open=${place.panel} panel=${panel} onBack=${() => go("/")} />
     <div class="stage">
       ${locked ? html`<${Encryption} part="Locked" model=${model} />` : !opened && html`<${Skeleton} />`}
-      ${opened && !locked && !room.row.deleted && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} />`}
+      ${opened && !locked && !room.gone && html`<${Stage} model=${model} room=${room} at=${at} tell=${tell} timeline=${timeline} />`}
       ${threads > 0 && !locked && place.panel !== "thread" && !room.unreadFrom?.far && html`<div class="jumpup">
         <button onClick=${() => go(`${address}/thread/${answer}`)}><${Icon} name="thread" s />New answers</button></div>`}
     </div>
@@ -115,10 +115,7 @@ function Foot({ model, room, opened, at, onFailure }) {
   const { draft } = room;
   const title = model.title(room);
   const box = useRef();
-  const unblock = () => room.set({ blocked: false }).catch((error) => onFailure(error.message));
-  if (room.direct && room.row.blocked)
-    return html`<p class="closed">You have blocked <bdi>${title}</bdi>. <button class="btn s" onClick=${unblock}>Unblock</button></p>`;
-  if (opened && !room.mayPost) return html`<${ClosedNotice} model=${model} room=${room} />`;
+  if (room.row.blocked || (opened && !room.mayPost)) return html`<${ClosedNotice} model=${model} room=${room} onFailure=${onFailure} />`;
   const send = (message) => {
     if (draft.edit) return room.saveEdit(draft, message);
     room.send({ ...message, target: draft.reply?.seq });

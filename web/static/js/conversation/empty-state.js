@@ -13,6 +13,6 @@ export function EmptyState({ model, room, tell }) {
     <p>${room.row.msg_no > 0 ? "Earlier messages are not shown here." : "Nobody has written here yet."}</p>
     <p>
       ${greets && button("👋 Say hello", () => room.send({ text: "👋" }))}
-      ${mayInvite(room) && [button("Add people", () => tell("add")), " ", !room.private && button("Invitation link", () => tell("invite"))]}
+      ${mayInvite(room) && [button("Add people", () => tell("add")), " ", !room.private && button("Invite link", () => tell("invite"))]}
     </p></div>`;
 }

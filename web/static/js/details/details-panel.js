@@ -7,6 +7,7 @@ import { InviteDialog } from "../invitations/invite-dialog.js";
 import { count, every, spanName } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { RoomAvatar } from "../list/conversation-row.js";
+import { Moderation } from "../moderation/loader.js";
 import { NotifyRow } from "../notifications/conversation-menu.js";
 import { isolated } from "../people/names.js";
 import { InCommon, Profile } from "../people/profile.js";
@@ -28,6 +29,8 @@ const slowFor = [5e3, 10e3, 30e3, 6e4, 3e5, 36e5]; // ms
 
 const Row = ({ icon, text, n, bad, onClick }) => html`<li><button class=${bad ? "rowb bad" : "rowb"} onClick=${onClick}>
   <${Icon} name=${icon} /><span class="grow">${text}</span>${n > 0 && html`<span class="soft num">${count(n)}</span>`}</button></li>`;
+
+const Restrictions = (props) => html`<${Moderation} part="RestrictionsDialog" ...${props} />`;
 
 export function DetailsPanel({ model, room, go, onClose }) {
   useChanges(model, room, model.people);
@@ -65,7 +68,9 @@ export function DetailsPanel({ model, room, go, onClose }) {
       ${model.files && row.head > 0 && html`<${Row} icon="file" text="Photos and files" onClick=${() => go(addressOf(room.id, "files"))} />`}
       ${info?.pinned?.length > 0 && html`<${Row} icon="pin" text="Pinned messages" n=${info.pinned.length}
         onClick=${() => go(addressOf(room.id, "pins"))} />`}
-      ${!room.private && mayInvite(room) && html`<${Row} icon="link" text="Invitation link" onClick=${opens(InviteDialog)} />`}
+      ${!room.private && mayInvite(room) && html`<${Row} icon="link" text="Invite links" onClick=${opens(InviteDialog)} />`}
+      ${!room.direct && manages(role) && model.has("moderation") &&
+        html`<${Row} icon="ban" text="Banned and restricted users" onClick=${opens(Restrictions)} />`}
       ${!room.direct && !room.private && manages(role) && model.has("incoming_webhooks") &&
         html`<${Row} icon="send" text="Incoming webhooks" onClick=${opens(WebhooksDialog)} />`}
     </ul>

@@ -3,6 +3,7 @@ import { html } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
 import { copy } from "../lib/clipboard.js";
 import { count, exactTime } from "../lib/format.js";
+import { mayBan } from "../moderation/rules.js";
 import { isolated } from "../people/names.js";
 import { showProfile } from "../people/profile-cards.js";
 import { addressOf } from "../shell/links.js";
@@ -26,6 +27,8 @@ function changesOf(item, { model, conversation: room, draft, writable, openThrea
     model.has("reactions") && item.note?.reactions?.length && { icon: "users", text: "Who reacted", run: () => openDialog("reactions", item) },
     manages && { icon: "pin", text: pinned ? "Unpin" : "Pin for all", key: "P", run: () => model.client.pin(room.id, item.seq, !pinned).catch(failed) },
     (own || (manages && !room.direct)) && { icon: "trash", text: "Delete for everyone", key: "Delete", bad: true, run: () => openDialog("delete", item) },
+    !own && !room.private && model.has("reports") && { icon: "flag", text: "Report…", run: () => openDialog("report", item) },
+    mayBan(model, room, item.sender) && { icon: "ban", text: "Ban sender…", bad: true, run: () => openDialog("ban", item) },
   ];
 }
 

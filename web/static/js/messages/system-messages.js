@@ -12,13 +12,14 @@ let listOf; // made when it is first used
 export function noticeText(entry, nameOf, invited = (_user) => false) {
   const name = (user) => isolated(nameOf(user));
   const by = name(entry.sender);
+  const object = (user) => name(user).replace(/^You$/, "you");
   const users = (entry.changes ?? []).map(({ user }) => user);
   const others = users.filter((user) => user !== entry.sender);
   listOf ??= new Intl.ListFormat("en-GB", { type: "conjunction" });
   const people = listOf.format(
     others
       .slice(0, 3)
-      .map((user) => name(user).replace(/^You$/, "you"))
+      .map(object)
       .concat(others.length > 3 ? [`${others.length - 3} more`] : []),
   );
   switch (entry.type) {
@@ -33,13 +34,13 @@ export function noticeText(entry, nameOf, invited = (_user) => false) {
     case "role_changed":
       return `${by} made ${people || by} ${roles[entry.changes[0]?.role] ?? "a member"}`;
     case "edit":
-      return entry.target === 1 ? changeText(by, entry.text) : null;
+      return entry.target === 1 ? changeText(by, entry.text, object) : null;
     default:
       return null;
   }
 }
 
-function changeText(by, text) {
+function changeText(by, text, name) {
   let change;
   try {
     change = JSON.parse(text);
@@ -60,6 +61,11 @@ function changeText(by, text) {
   if (change.policy) return change.policy === "all" ? `${by} made the chat history visible to new members` : `${by} hid the chat history from new members`;
   if (change.post) return `${by} allowed ${change.post === "admins" ? "only admins" : "all members"} to post`;
   if (change.invite || change.everyone) return `${by} changed the permissions`;
+  if (change.ban) return `${by} banned ${name(change.ban)}`;
+  if (change.unban) return `${by} unbanned ${name(change.unban)}`;
+  if (change.restrict) return `${by} restricted ${name(change.restrict)} for ${spanName(change.duration_ms)}`;
+  if (change.unrestrict) return `${by} allowed ${name(change.unrestrict)} to post again`;
+  if (change.erase_all) return `${by} deleted all messages from ${name(change.erase_all)}`;
   if (change.pin) return `${by} pinned a message`;
   if (change.unpin) return `${by} unpinned a message`;
   return change.avatar !== undefined ? `${by} changed the picture` : null;

@@ -10,9 +10,11 @@ import { DaySeparator, joined, keyOf, Message, UnreadSeparator, newDay, SystemMe
 import { gather, noticeText } from "./system-messages.js";
 
 const dialogs = {
+  ban: lazy(() => import("../moderation/dialogs.js"), "BanDialog"),
   delete: lazy(() => import("./delete-dialog.js"), "DeleteDialog", "idle"),
   forward: lazy(() => import("./forward.js"), "Forward", "idle"),
   reactions: lazy(() => import("./reactions.js"), "ReactionsDialog", "idle"),
+  report: lazy(() => import("../moderation/dialogs.js"), "ReportDialog"),
   save: lazy(() => import("./forward.js"), "Save", "idle"),
 };
 

@@ -130,6 +130,7 @@ export class InPageNotifications {
   /** Of what is unread after a seq: the newest mention, else answer, else @here, else, if the user wants all, the newest message. */
   async #message(row, after) {
     const { client, me, groups } = this.#model;
+    const isBlocked = (user) => this.#model.rooms.get(this.#model.directID(user))?.row.blocked;
     const all = notifyOf(row, groups) === "all";
     const [mention] = row.mentions ? (await client.mentions({ conv: row.conv, limit: 1 })).hits : [];
     const addressed = [mention?.seq > row.read && mention.seq, (row.threads || !all) && row.answer, row.here].find((seq) => seq > after);
@@ -138,7 +139,7 @@ export class InPageNotifications {
     const { entries, notes = [] } = await client.history(row.conv, { view, before: (addressed ?? row.head) + 1, limit: addressed ? 1 : newestMax });
     const message = entries
       .map((entry) => ({ ...entry, ...notes.find(({ seq }) => seq === entry.seq) }))
-      .findLast(({ type, seq, sender, erased }) => type === "message" && seq > after && sender !== me && !erased);
+      .findLast(({ type, seq, sender, erased }) => type === "message" && seq > after && sender !== me && !erased && !isBlocked(sender));
     return !all && addressed === row.here && client.now() - message?.time > hereFor ? undefined : message;
   }
 

@@ -6,6 +6,8 @@ import { manages, ranks, setRole } from "../details/roles.js";
 import { Encryption } from "../encryption/loader.js";
 import { useChanges } from "../lib/observable.js";
 import { roles } from "../messages/system-messages.js";
+import { Moderation } from "../moderation/loader.js";
+import { mayBan } from "../moderation/rules.js";
 import { notifyActions } from "../notifications/conversation-menu.js";
 import { addressOf } from "../shell/links.js";
 import { FormDialog } from "../ui/dialog.js";
@@ -23,7 +25,7 @@ const Row = ({ icon, text, bad, run, ...more }) =>
 /** @param {{model: Model, room: Room | null, user: string, beside: Element | null, go: (path: string) => void, onClose: () => void}} props */
 export function ProfileCard({ model, room, user, beside, go, onClose }) {
   useChanges(model, model.people);
-  const [open, setOpen] = useState(""); // "mute", or the question before "block" or "remove"
+  const [open, setOpen] = useState(""); // "mute", or the question before "block", "remove", "ban" or "restrict"
   const [failure, setFailure] = useState(null);
   const name = model.people.name(user);
   const short = shortName(name);
@@ -32,7 +34,7 @@ export function ProfileCard({ model, room, user, beside, go, onClose }) {
   const failed = (error) => setFailure(error.message);
   const problem = failure && html`<p class="note bad" role="alert">${failure}</p>`;
   const membership =
-    room && !room.direct && html`<${Membership} model=${model} room=${room} user=${user} onRemove=${() => setOpen("remove")} onFailure=${failed} />`;
+    room && !room.direct && html`<${Membership} model=${model} room=${room} user=${user} onAsk=${setOpen} onFailure=${failed} />`;
   if (user === model.me)
     return frame(html`${problem}<ul class="rows last">
       <${Row} icon="edit" text="Change your profile" run=${() => go("/#settings/profile")} />${membership}</ul>`);
@@ -40,10 +42,13 @@ export function ProfileCard({ model, room, user, beside, go, onClose }) {
   const direct = model.room(model.directID(user));
   if (open === "block")
     return html`<${FormDialog} title="Block ${isolated(name)}?" button="Block" danger run=${() => direct.set({ blocked: true })} onClose=${onClose}>
-      <p>They can no longer write to you, or add you to a group. In groups that you share you still see each other’s messages.</p><//>`;
+      <p>They can no longer write to you, or add you to a group. In groups that you share you still see each other’s messages,
+        but their mentions do not notify you.</p><//>`;
   if (open === "remove" && room)
     return html`<${FormDialog} title="Remove ${isolated(name)}?" button="Remove" danger run=${() => setRole(model, room, user, "none")} onClose=${onClose}>
       <p>They get nothing new from “${isolated(model.title(room))}”. Links that were made until now do not bring them back.</p><//>`;
+  if (open === "ban" || open === "restrict")
+    return html`<${Moderation} part=${open === "ban" ? "BanDialog" : "RestrictDialog"} model=${model} room=${room} user=${user} onClose=${onClose} />`;
 
   // From a private conversation the way leads to a private one, where the service allows it.
   const privately = room?.private && model.has("private") && !model.client.welcome.private_member;
@@ -78,17 +83,20 @@ function useRole(model, room, user) {
 }
 
 // For admins and owners: the person's place in the conversation that is open.
-function Membership({ model, room, user, onRemove, onFailure }) {
+function Membership({ model, room, user, onAsk, onFailure }) {
   const [choosing, setChoosing] = useState(false);
   const has = useRole(model, room, user);
   const own = room.info?.role;
-  if (!has || !manages(own)) return null;
+  const ban = mayBan(model, room, user, has) && html`<${Row} icon="ban" text="Ban from ${isolated(model.title(room))}" bad run=${() => onAsk("ban")} />`;
+  if (!has || !manages(own)) return ban; // a former member can be banned too
   const title = isolated(model.title(room));
   const give = (role) => html`<${Row} icon=${role === has ? "check" : "none"} text=${role === has ? `Is ${roles[role]}` : `Make ${roles[role]}`}
     run=${() => role === has || setRole(model, room, user, role).catch(onFailure)} />`;
   return [
     own === "owner" && html`<${Row} icon="user" text="Role: ${roles[has].split(" ")[1]}" aria-expanded=${choosing} run=${() => setChoosing(!choosing)} />`,
     choosing && own === "owner" && ranks.map(give),
-    user !== model.me && (own === "owner" || !manages(has)) && html`<${Row} icon="exit" text="Remove from ${title}" bad run=${onRemove} />`,
+    ban && has === "writer" && html`<${Row} icon="clock" text="Restrict from posting" run=${() => onAsk("restrict")} />`,
+    user !== model.me && (own === "owner" || !manages(has)) && html`<${Row} icon="exit" text="Remove from ${title}" bad run=${() => onAsk("remove")} />`,
+    ban,
   ];
 }

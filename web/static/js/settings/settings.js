@@ -14,6 +14,7 @@ import { newPassword, oldPassword, useForm } from "../ui/form.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { appearance, setAppearance } from "./appearance.js";
+import { BlockedUsers } from "./blocked.js";
 import { Discoverability } from "./discoverability.js";
 import { NotificationSettings } from "./notifications.js";
 
@@ -21,6 +22,7 @@ import { NotificationSettings } from "./notifications.js";
 const pages = {
   profile: ["user", "Profile", Profile],
   notifications: ["bell", "Notifications", NotificationSettings],
+  blocked: ["ban", "Blocked users", BlockedUsers],
   devices: ["laptop", "Devices", Devices],
   password: ["lock", "Password", Password],
   look: ["theme", "Appearance", Look],

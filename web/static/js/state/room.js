@@ -94,9 +94,14 @@ export class Room extends Observable {
   }
 
   get listed() {
-    const { head, hidden, deleted, role, blocked } = this.row;
-    // Blocking or muting somebody makes an empty direct conversation, which must not appear in their list.
-    return (head > (this.direct && !blocked ? (this.private ? 2 : 1) : 0) || this.pending.length > 0) && !hidden && !deleted && role !== "none";
+    const { head, hidden, deleted, role } = this.row;
+    // Blocking or muting somebody makes an empty direct conversation, which must not appear in either user's list.
+    return (head > (this.direct ? (this.private ? 2 : 1) : 0) || this.pending.length > 0) && !hidden && !deleted && role !== "none";
+  }
+
+  /** Whether the user may no longer see even the messages that are stored on this device. */
+  get gone() {
+    return this.row.deleted || this.ended === "banned";
   }
 
   get muted() {
@@ -158,7 +163,8 @@ export class Room extends Observable {
   }
 
   get writable() {
-    return !this.ended && this.history?.state !== "broken" && !["reader", "none"].includes(this.row.role ?? this.info?.role);
+    const paused = this.history?.state === "broken" || this.info?.restricted_until;
+    return !this.ended && !paused && !["reader", "none"].includes(this.row.role ?? this.info?.role);
   }
 
   /** Whether the user may send and edit messages. Members of an announcement channel are `writable` only in that they may react. */
@@ -483,7 +489,7 @@ export class Room extends Observable {
   #savePage() {
     clearTimeout(this.#timers.page);
     this.#timers.page = undefined;
-    if (this.row.deleted || !(this.#recent || this.#opened)) {
+    if (this.gone || !(this.#recent || this.#opened)) {
       this.#kept = null;
       this.#storage.delete(`page/${this.id}`).catch(() => {});
       return;

@@ -1,0 +1,110 @@
+// The dialogs for reporting a message, and for banning and restricting users.
+import { html, useEffect, useState } from "../ui/view.js";
+import { deleteAllMessages, reportMessage } from "../../sdk/moderate.js";
+import { banUser, inviteLinkOf, listRestrictions, restrictUser, revokeInviteLink, unbanUser, unrestrictUser } from "../../sdk/moderation.js";
+import { since, spanName } from "../lib/format.js";
+import { useChanges } from "../lib/observable.js";
+import { isolated } from "../people/names.js";
+import { FormDialog, InfoDialog } from "../ui/dialog.js";
+import { Field } from "../ui/field.js";
+import { deadline } from "./deadline.js";
+
+/** @typedef {{model: import("../state/model.js").Model, room: import("../state/room.js").Room, onClose: () => void}} DialogProps */
+
+const hour = 36e5; // ms
+const durations = [hour / 6, hour, 8 * hour, 24 * hour, 7 * 24 * hour, 30 * 24 * hour];
+const listedMax = 100;
+
+/** @param {{value: string, onChange: (value: string) => void, hint: string, max?: number}} props */
+const Reason = ({ value, onChange, hint, max = 500 }) => html`<${Field} id="reason" label="Reason (optional)" hint=${hint} dir="auto" maxlength=${max}
+  autocomplete="off" value=${value} onInput=${(event) => onChange(event.target.value)} />`;
+
+/** @param {{id: string, text: string, on: boolean, onChange: (on: boolean) => void}} props */
+const Option = ({ id, text, on, onChange }) =>
+  html`<label><input type="checkbox" id=${id} checked=${on} onChange=${(event) => onChange(event.target.checked)} /><span>${text}</span></label>`;
+
+/** @param {DialogProps & {item: {seq: number}}} props */
+export function ReportDialog({ model, room, item, onClose }) {
+  const [reason, setReason] = useState("");
+  const [sent, setSent] = useState(false);
+  const run = async () => {
+    await reportMessage(model.client, room.id, item.seq, reason.trim());
+    setSent(true);
+    return new Promise(() => {}); // the confirmation replaces the form, and closes the dialog
+  };
+  if (sent) return html`<${InfoDialog} key="sent" title="Report sent" onClose=${onClose}><p>The server administrators will review the message.</p><//>`;
+  return html`<${FormDialog} title="Report this message?" button="Report" danger run=${run} onClose=${onClose}>
+    <p>The server administrators get a copy of the message, and can see that you reported it. The sender is not notified.</p>
+    <${Reason} value=${reason} onChange=${setReason} max=${1000} hint="For example: spam, harassment or illegal content." /><//>`;
+}
+
+/**
+ * Bans a user, or the sender of the message `item`. It can also delete the user's messages and revoke the link that admitted the user.
+ * @param {DialogProps & {user?: string, item?: {sender: string}}} props
+ */
+export function BanDialog({ model, room, item, user = item?.sender ?? "", onClose }) {
+  const { client, people } = model;
+  const [reason, setReason] = useState("");
+  const [erases, setErases] = useState(false);
+  const [revokes, setRevokes] = useState(true);
+  const [link, setLink] = useState(undefined); // null if no valid link admitted the user
+  const [banned, setBanned] = useState(false); // a retry after a later step has failed must not ban again
+  useEffect(() => void inviteLinkOf(client, room.id, user).then((found) => setLink(found?.uses ? found : null), () => setLink(null)), []);
+  const run = async () => {
+    if (!banned) await banUser(client, room.id, user, reason.trim());
+    setBanned(true);
+    if (link && revokes) await revokeInviteLink(client, room.id, link.id);
+    if (erases) await deleteAllMessages(client, room.id, user);
+  };
+  const name = isolated(people.name(user));
+  const canErase = model.has("erase_all");
+  return html`<${FormDialog} title="Ban ${name}?" button="Ban" danger disabled=${link === undefined} run=${run} onClose=${onClose}>
+    <p>They are removed from “${isolated(model.title(room))}”, and cannot read or rejoin it until an admin lifts the ban.</p>
+    <${Reason} value=${reason} onChange=${setReason} hint="Visible to the admins and to ${name}." />
+    ${(canErase || link) && html`<fieldset class="choice"><legend class="sr">Additional actions</legend>
+      ${canErase && html`<${Option} id="erase" text="Delete all their messages here. This can’t be undone." on=${erases} onChange=${setErases} />`}
+      ${link && html`<${Option} id="revoke" text="Revoke the invite link that they joined with" on=${revokes} onChange=${setRevokes} />`}</fieldset>`}<//>`;
+}
+
+/** @param {DialogProps & {user: string}} props */
+export function RestrictDialog({ model, room, user, onClose }) {
+  const [reason, setReason] = useState("");
+  const [duration, setDuration] = useState(hour);
+  const name = isolated(model.people.name(user));
+  const run = () => restrictUser(model.client, room.id, user, duration, reason.trim());
+  return html`<${FormDialog} title="Restrict ${name}?" button="Restrict" danger run=${run} onClose=${onClose}>
+    <p>They can still read “${isolated(model.title(room))}”, but cannot post, edit or react there.</p>
+    <div class="field"><label for="duration">Duration</label>
+      <select class="input" id="duration" value=${duration} onChange=${(event) => setDuration(Number(event.target.value))}>
+        ${durations.map((ms) => html`<option value=${ms}>${spanName(ms)}</option>`)}</select></div>
+    <${Reason} value=${reason} onChange=${setReason} hint="Visible to the admins and to ${name}." /><//>`;
+}
+
+/** Lists a conversation's bans and restrictions, most recent first, and lifts them. @param {DialogProps} props */
+export function RestrictionsDialog({ model, room, onClose }) {
+  const { client, people } = model;
+  useChanges(people);
+  const [all, setAll] = useState(null);
+  const [text, setText] = useState("");
+  const [failure, setFailure] = useState(null);
+  const failed = (error) => setFailure(error.message);
+  const load = () => listRestrictions(client, room.id).then((list) => setAll(list.sort((a, b) => b.time - a.time)), failed);
+  useEffect(() => void load(), []);
+  const lift = ({ user, banned }) => (banned ? unbanUser : unrestrictUser)(client, room.id, user).then(() => setFailure(null), failed).then(load);
+  const row = (r) => {
+    const name = people.name(r.user);
+    const by = isolated(people.name(r.by));
+    return html`<li key=${r.user}><span class="grow"><b><bdi translate="no">${name}</bdi></b>
+        <small>${r.banned ? `Banned by ${by}, ${since(r.time)}` : `Restricted by ${by} until ${deadline(r.until)}`}</small>
+        ${r.reason && html`<small dir="auto">${r.reason}</small>`}</span>
+      <button type="button" class="btn s" aria-label=${r.banned ? `Unban ${name}` : `Lift restriction of ${name}`}
+        onClick=${() => lift(r)}>${r.banned ? "Unban" : "Lift restriction"}</button></li>`;
+  };
+  const shown = all?.filter(({ user }) => user.toLowerCase().includes(text.trim().toLowerCase()));
+  return html`<${InfoDialog} title="Banned and restricted users" onClose=${onClose}>
+    ${failure && html`<p class="note bad" role="alert">${failure}</p>`}
+    ${all?.length > listedMax && html`<${Field} id="banned" type="search" label="Username" value=${text}
+      hint="Only the ${listedMax} most recent matches are shown." onInput=${(event) => setText(event.target.value)} />`}
+    ${shown?.length > 0 && html`<ul class="records">${shown.slice(0, listedMax).map(row)}</ul>`}
+    ${all?.length === 0 && html`<p class="soft" role="status">No one is banned or restricted.</p>`}<//>`;
+}
