@@ -40,6 +40,7 @@ func (l Level) Brings() string {
 		return "image dimensions from the server; tus upload metadata; " +
 			"the application role and restricted tokens; message reports; erasing a user's messages; " +
 			"the before-send webhook; Slack-compatible incoming webhooks; " +
+			"the change stream and cluster webhooks; " +
 			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
 			"custom data on messages and profiles; streamed messages; edits that change the content type; " +
 			"the channel directory and default channels; changing history visibility; permissions to post, invite and mention everyone; " +

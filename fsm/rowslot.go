@@ -26,6 +26,8 @@ var areas = [256]slotRule{
 	AreaUser:    {slot: byPlace, placed: true},
 	AreaRoster:  {slot: byPlace, placed: true},
 	AreaHandle:  {slot: byPlace, placed: true},
+	AreaChange:  {slot: bySlot, placed: true},
+	AreaWebhook: {slot: byPlace, placed: true},
 	AreaDue:     {slot: byPlace, placed: true},
 	AreaListing: {slot: byPlace, placed: true},
 	AreaMove:    {stays: true},
@@ -45,6 +47,7 @@ var letters = [256]slotRule{
 	'V': {slot: byID},     // the storage usage of a conversation
 	'J': {slot: byID},     // an account that is queued for the default channels
 	'C': {stays: true},    // the version of the channel directory
+	'K': {slot: bySlot},   // the state of a slot's change index
 	'U': {stays: true},    // the storage usage of a user in this group
 	'L': {stays: true},    // the feature level
 	'M': {stays: true},    // the slot ownership
@@ -107,7 +110,7 @@ func appendPlaced(ranges []Range, group uint32, area byte, slots *shard.SlotSet)
 		if s == shard.Slots {
 			return AppendPrefix(nil, group, area+1)
 		}
-		return binary.BigEndian.AppendUint16(AppendPrefix(nil, group, area), uint16(s)<<4)
+		return AppendSlot(AppendPrefix(nil, group, area), s)
 	}
 	for first, last := range slots.Runs() {
 		ranges = append(ranges, Range{Lower: start(first), Upper: start(last + 1)})
@@ -132,6 +135,19 @@ const placeBytes = 16
 
 func byPlace(rest []byte) (shard.Slot, bool) {
 	if len(rest) < placeBytes {
+		return 0, false
+	}
+	return shard.Slot(binary.BigEndian.Uint16(rest) >> 4), true
+}
+
+// AppendSlot appends the two bytes with which the key prefixes of a slot's IDs begin.
+func AppendSlot(dst []byte, s shard.Slot) []byte {
+	return binary.BigEndian.AppendUint16(dst, uint16(s)<<4)
+}
+
+// bySlot returns the slot of a row whose key starts with the result of [AppendSlot].
+func bySlot(rest []byte) (shard.Slot, bool) {
+	if len(rest) < 2 {
 		return 0, false
 	}
 	return shard.Slot(binary.BigEndian.Uint16(rest) >> 4), true

@@ -101,6 +101,14 @@ const (
 	TagActivateSlots Tag = 213
 	TagDropRows      Tag = 214
 
+	TagEnableChanges Tag = 220
+	TagTrimChanges   Tag = 221
+	TagPutWebhook    Tag = 380
+	TagDeleteWebhook Tag = 381
+	TagRotateWebhook Tag = 382
+	TagResumeWebhook Tag = 383
+	TagSaveWebhook   Tag = 384
+
 	TagRegister       Tag = 300
 	TagChangeAccount  Tag = 301
 	TagSetProfile     Tag = 302
@@ -229,6 +237,14 @@ var commands = [...]struct {
 	TagImportRows:    {Level3, wholeGroup},
 	TagActivateSlots: {Level3, wholeGroup},
 	TagDropRows:      {Level3, wholeGroup},
+
+	TagEnableChanges: {Level4, wholeGroup},
+	TagTrimChanges:   {Level4, wholeGroup},
+	TagPutWebhook:    {Level4, keyed},
+	TagDeleteWebhook: {Level4, keyed},
+	TagRotateWebhook: {Level4, keyed},
+	TagResumeWebhook: {Level4, keyed},
+	TagSaveWebhook:   {Level4, keyed},
 
 	TagRegister:       {Level2, keyed},
 	TagChangeAccount:  {Level2, keyed},

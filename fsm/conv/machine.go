@@ -5,6 +5,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/merkle"
 )
@@ -13,6 +14,8 @@ import (
 type Machine struct {
 	tx  *fsm.Tx // the present batch
 	hot cache
+
+	changeIndex changes.Index
 
 	files FileWatcher // may be nil
 
@@ -38,6 +41,7 @@ var _ fsm.Part = (*Machine)(nil)
 // Reset implements [fsm.Part].
 func (m *Machine) Reset() {
 	m.hot, m.rootless, m.feed = cache{}, nil, feedChanges{}
+	m.changeIndex = changes.Index{}
 	if m.files != nil {
 		m.files.RowsReplaced()
 	}
@@ -62,6 +66,9 @@ func (m *Machine) Raise(tx *fsm.Tx, to fsm.Level) (fsm.Result, error) {
 func (m *Machine) End(tx *fsm.Tx) error {
 	m.tx = tx
 	m.fillRoots()
+	if err := m.changeIndex.Flush(tx); err != nil {
+		return err
+	}
 	return m.writeFeeds()
 }
 
@@ -101,6 +108,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagCreateWebhook: ruleOf((*Machine).createWebhook),
 	fsm.TagRevokeWebhook: ruleOf((*Machine).revokeWebhook),
 	fsm.TagPostWebhook:   ruleOf((*Machine).postWebhook),
+
+	fsm.TagEnableChanges: ruleOf((*Machine).enableChanges),
+	fsm.TagTrimChanges:   ruleOf((*Machine).trimChanges),
 
 	fsm.TagAlterWithPermissions:  ruleOf((*Machine).alterWithPermissions),
 	fsm.TagCreateWithPermissions: ruleOf((*Machine).createWithPermissions),

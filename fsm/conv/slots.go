@@ -13,6 +13,7 @@ var _ fsm.SlotPart = (*Machine)(nil)
 // SlotsChanged implements [fsm.SlotPart].
 func (m *Machine) SlotsChanged(tx *fsm.Tx, c fsm.SlotChange) error {
 	m.tx = tx
+	m.changeIndex.Invalidate(tx)
 	switch c.Step {
 	case fsm.Activated:
 		return cmp.Or(m.countFilesOf(c.Slots, +1), m.listingsMoved(c.Slots))

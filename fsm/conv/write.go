@@ -98,6 +98,9 @@ func (m *Machine) advance(h *hot, v *rows.View) error {
 		h.KeptSeq, h.KeptTime = 1, v.TimeMS
 	}
 	m.headChanged(h)
+	if err := m.changeIndex.Add(m.tx, h.Prefix.Slot(), h.ID, h.Seq); err != nil {
+		return err
+	}
 	if err := m.noteKeyEvent(h, v); err != nil {
 		return err
 	}

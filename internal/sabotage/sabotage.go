@@ -71,3 +71,6 @@ func FileLeak() bool { return chosen == "fileleak" }
 
 // FileStays injects a bug that prevents stored files from being deleted.
 func FileStays() bool { return chosen == "filestays" }
+
+// ChangeSkip injects a bug that omits entries from the change index.
+func ChangeSkip() bool { return chosen == "changeskip" }

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/raftgroup"
@@ -178,6 +179,9 @@ func (c *checker) look(g *GroupReport) error {
 	} else {
 		verified, bad := verify.Group(v, uint32(g.Group))
 		if bad != nil {
+			return bad
+		}
+		if _, bad := webhook.All(v, uint32(g.Group)); bad != nil {
 			return bad
 		}
 		g.Conversations, g.Entries = verified.Conversations, int(verified.Entries)

@@ -165,6 +165,9 @@ func (r *building) fill(ctx context.Context, s *datadir.Stores) (admin chat.User
 	if err == nil {
 		err = r.place(ctx, groups)
 	}
+	if err == nil {
+		err = rewindWebhooks(groups)
+	}
 	if err == nil && r.o.amend != nil {
 		err = r.o.amend(ctx, groups, r.dir.Path())
 	}

@@ -14,24 +14,37 @@ import (
 // reconcile repairs references between Raft groups. The references can be inconsistent because the data of each group
 // ends at a different time. reconcile returns the ID of an administrator, if there is one.
 func reconcile(groups []*store.GroupState) (admin chat.UserID, err error) {
-	all := allGroups{spread: shard.Spread(len(groups))}
+	all, err := openAll(groups)
 	defer all.close()
+	if err != nil {
+		return "", err
+	}
+	if admin, err = user.Reconcile(all, uint32(len(groups))); err != nil {
+		return "", err
+	}
+	return admin, all.commit(groups)
+}
+
+// openAll begins a transaction in every Raft group. The caller must close the result, even after an error.
+func openAll(groups []*store.GroupState) (*allGroups, error) {
+	all := &allGroups{spread: shard.Spread(len(groups))}
 	for _, g := range groups {
 		v, err := g.View()
 		if err != nil {
-			return "", err
+			return all, err
 		}
 		all.views, all.batches = append(all.views, v), append(all.batches, g.Begin())
 	}
-	if admin, err = user.Reconcile(&all, uint32(len(groups))); err != nil {
-		return "", err
-	}
+	return all, nil
+}
+
+func (a *allGroups) commit(groups []*store.GroupState) error {
 	for i, g := range groups {
-		if err := all.batches[i].Commit(g.Applied()); err != nil {
-			return "", err
+		if err := a.batches[i].Commit(g.Applied()); err != nil {
+			return err
 		}
 	}
-	return admin, nil
+	return nil
 }
 
 // allGroups implements [user.Cluster].

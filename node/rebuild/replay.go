@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
 )
@@ -70,7 +71,7 @@ type replayer struct {
 }
 
 func newReplayer(state *store.GroupState) replayer {
-	return replayer{state, fsm.New(uint32(state.ID()), conv.New(), user.New(), move.New())}
+	return replayer{state, fsm.New(uint32(state.ID()), conv.New(), user.New(), move.New(), webhook.New())}
 }
 
 func (r replayer) apply(e Entry) error {

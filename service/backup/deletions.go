@@ -19,6 +19,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
@@ -70,7 +71,7 @@ func cannotCompare(err error) error {
 }
 
 func newMachine(g shard.GroupID) fsm.Machine {
-	return fsm.New(uint32(g), conv.New(), user.New(), move.New())
+	return fsm.New(uint32(g), conv.New(), user.New(), move.New(), webhook.New())
 }
 
 // Repeat applies the deletions to the restored Raft groups. The slice must hold all groups, starting at group 1, with slots assigned as by

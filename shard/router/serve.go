@@ -10,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/shard"
 )
 
@@ -77,7 +78,7 @@ func (r *Router) checkCommand(g shard.GroupID, cmd []byte) error {
 	if g == shard.Meta {
 		return meta.CheckCommand(r.Level(), cmd)
 	}
-	if err := fsm.CheckCommand(r.Level(), cmd, conv.Check, user.Check, move.Check); err != nil {
+	if err := fsm.CheckCommand(r.Level(), cmd, conv.Check, user.Check, move.Check, webhook.Check); err != nil {
 		return err
 	}
 	key, keyed, err := fsm.KeyOf(cmd)

@@ -32,12 +32,18 @@ func (g *GroupState) Recount(ctx context.Context) error {
 	return errors.Join(err, s.Close())
 }
 
-// HistoryBytes estimates the table space used by the conversations in the slot range from `first` to `last`. It reads
-// only table indexes.
-func (g *GroupState) HistoryBytes(first, last shard.Slot) (int64, error) {
-	area := fsm.AppendPrefix(nil, uint32(g.id), fsm.AreaConv)
-	lower := binary.BigEndian.AppendUint16(slices.Clone(area), uint16(first)<<4)
-	upper := binary.BigEndian.AppendUint32(area, uint32(last)<<20|(1<<20-1))
-	n, err := g.s.db.EstimateDiskUsage(lower, upper)
-	return int64(n), readError("size", err)
+// HistoryBytes estimates the table space used by the conversations and the change index in the slot range from `first` to `last`. It
+// reads only table indexes.
+func (g *GroupState) HistoryBytes(first, last shard.Slot) (total int64, _ error) {
+	for _, area := range [...]byte{fsm.AreaConv, fsm.AreaChange} {
+		prefix := fsm.AppendPrefix(nil, uint32(g.id), area)
+		lower := fsm.AppendSlot(slices.Clone(prefix), first)
+		upper := binary.BigEndian.AppendUint32(prefix, uint32(last)<<20|(1<<20-1))
+		n, err := g.s.db.EstimateDiskUsage(lower, upper)
+		if err != nil {
+			return 0, readError("size", err)
+		}
+		total += int64(n)
+	}
+	return total, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/internal/flat"
+	"github.com/chatnode/chatnode/shard"
 )
 
 // The kinds of conversation rows. The kind byte follows the conversation's prefix, and each comment shows the rest of
@@ -52,6 +53,11 @@ func PrefixOf[T ~string | ~[]byte](group uint32, conv T) Prefix {
 	sum := sha256.Sum256(id)
 	copy(p[13:], sum[:8])
 	return p
+}
+
+// Slot returns the slot of the conversation.
+func (p *Prefix) Slot() shard.Slot {
+	return shard.Slot(binary.BigEndian.Uint16(p[fsm.GroupBytes+1:]) >> 4)
 }
 
 // Key appends the common prefix of the conversation's rows of one kind.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/conv/ids"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/internal/invariant"
@@ -48,7 +49,8 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 			return out, err
 		}
 		if place == nil {
-			return out, cmp.Or(feeds.check(r, group), countSummaries(r, group, summaries), countFiles(r, group, files), countListings(r, group, listed))
+			return out, cmp.Or(feeds.check(r, group), countSummaries(r, group, summaries), countFiles(r, group, files), countListings(r, group, listed),
+				changes.Verify(r, group))
 		}
 		v := verifier{
 			r: r, group: group, prefix: *rows.PrefixAt(group, place), users: map[chat.UserID]*rows.Member{},

@@ -18,6 +18,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/service/backup/tail"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/store"
@@ -49,7 +50,7 @@ type group struct {
 }
 
 func newGroup(id shard.GroupID) group {
-	return group{machine: fsm.New(uint32(id), conv.New(), user.New(), move.New())}
+	return group{machine: fsm.New(uint32(id), conv.New(), user.New(), move.New(), webhook.New())}
 }
 
 func open(tb testing.TB, id string, groups int, level fsm.Level) *Cluster {

@@ -1,0 +1,166 @@
+package webhook
+
+import (
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+)
+
+// Sink is an [fsm.Sink] that also wants to know when the webhooks of a Raft group may have changed, other than by their own progress. It
+// is called before a view shows the change, with the index of the Raft log entry, and must not block.
+type Sink interface {
+	WebhooksChanged(index uint64)
+}
+
+// Machine applies the commands for cluster webhooks. It has no in-memory state.
+type Machine struct{}
+
+// New returns the state machine.
+func New() Machine { return Machine{} }
+
+var _ fsm.SlotPart = Machine{}
+
+// Reset implements [fsm.Part].
+func (Machine) Reset() {}
+
+// End implements [fsm.Part].
+func (Machine) End(*fsm.Tx) error { return nil }
+
+// Raise implements [fsm.Part].
+func (Machine) Raise(*fsm.Tx, fsm.Level) (fsm.Result, error) { return fsm.Result{}, nil }
+
+// SlotsChanged implements [fsm.SlotPart].
+func (Machine) SlotsChanged(tx *fsm.Tx, _ fsm.SlotChange) error {
+	notify(tx)
+	return nil
+}
+
+func notify(tx *fsm.Tx) {
+	if sink, ok := tx.Sink.(Sink); ok {
+		sink.WebhooksChanged(tx.Index)
+	}
+}
+
+// command is a decoded command of this state machine.
+type command interface {
+	apply(tx *fsm.Tx) (fsm.Result, error)
+}
+
+func decodeCommand(tag fsm.Tag, body []byte) (command, error) {
+	switch tag {
+	case fsm.TagPutWebhook:
+		return fsm.Read[Put](body)
+	case fsm.TagDeleteWebhook:
+		return fsm.Read[Delete](body)
+	case fsm.TagRotateWebhook:
+		return fsm.Read[Rotate](body)
+	case fsm.TagResumeWebhook:
+		return fsm.Read[Resume](body)
+	case fsm.TagSaveWebhook:
+		return fsm.Read[Save](body)
+	}
+	return nil, fsm.UnknownTag(tag)
+}
+
+// Check returns an error unless body is a valid encoding of the webhook command with the given tag.
+func Check(tag fsm.Tag, body []byte) error {
+	_, err := decodeCommand(tag, body)
+	return err
+}
+
+// Apply implements [fsm.Part].
+func (Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error) {
+	c, err := decodeCommand(tag, body)
+	if err != nil {
+		return fsm.Result{}, err
+	}
+	return c.apply(tx)
+}
+
+var (
+	notFound = fsm.Refuse(chat.NotFound, "there is no cluster webhook with this name")
+	invalid  = fsm.Refuse(chat.Invalid, "the cluster webhook is incomplete, or exceeds a limit")
+)
+
+func validSecret(secret string) bool { return secret != "" && len(secret) <= secretBytesMax }
+
+// revise stores an operator's change.
+func revise(tx *fsm.Tx, w *Webhook) error {
+	w.Revision++
+	w.Failures = nil
+	notify(tx)
+	return write(tx.W, tx.Group, w)
+}
+
+func (c Put) apply(tx *fsm.Tx) (res fsm.Result, err error) {
+	w, exists, err := read(tx.W, tx.Group, c.Name)
+	switch {
+	case err != nil:
+		return res, err
+	case !chat.ValidID(c.Name) || c.Settings.Lanes == 0 || c.Settings.URL == "" || len(c.Settings.URL) > URLBytesMax:
+		return invalid, nil
+	case !exists && (!validSecret(c.Secret) || len(c.Offsets) == 0):
+		return invalid, nil
+	case !exists:
+		w = Webhook{Name: c.Name, ID: c.ID, Secret: c.Secret, Offsets: c.Offsets}
+	}
+	if w.ID == c.ID {
+		res.Data = []byte{1}
+	}
+	w.Settings = c.Settings
+	return res, revise(tx, &w)
+}
+
+func (c Delete) apply(tx *fsm.Tx) (fsm.Result, error) {
+	if _, exists, err := read(tx.W, tx.Group, c.Name); err != nil || !exists {
+		return fsm.Result{}, err
+	}
+	notify(tx)
+	return fsm.Result{Data: []byte{1}}, tx.W.Delete(keyOf(tx.Group, c.Name))
+}
+
+func (c Rotate) apply(tx *fsm.Tx) (fsm.Result, error) {
+	w, exists, err := read(tx.W, tx.Group, c.Name)
+	switch {
+	case err != nil || !exists:
+		return notFound, err
+	case !validSecret(c.Secret):
+		return invalid, nil
+	case c.Secret == w.Secret: // a retry must not displace the previous secret
+		return fsm.Result{}, nil
+	}
+	w.Secret, w.OldSecret, w.OldSecretEndMS = c.Secret, w.Secret, tx.TimeMS+c.OverlapMS
+	if c.OverlapMS == 0 {
+		w.OldSecret, w.OldSecretEndMS = "", 0
+	}
+	return fsm.Result{}, revise(tx, &w)
+}
+
+func (c Resume) apply(tx *fsm.Tx) (fsm.Result, error) {
+	w, exists, err := read(tx.W, tx.Group, c.Name)
+	if err != nil || !exists {
+		return notFound, err
+	}
+	for s, offset := range c.SkipTo {
+		w.Offsets[s] = max(w.Offsets[s], offset)
+	}
+	return fsm.Result{}, revise(tx, &w)
+}
+
+func (c Save) apply(tx *fsm.Tx) (fsm.Result, error) {
+	w, exists, err := read(tx.W, tx.Group, c.Name)
+	switch {
+	case err != nil || !exists || w.ID != c.ID:
+		return notFound, err
+	case slices.ContainsFunc(c.Failures, func(f Failure) bool { return len(f.Error) > ErrorBytesMax }):
+		return invalid, nil
+	}
+	for _, p := range c.Delivered {
+		w.Offsets[p.Slot] = max(w.Offsets[p.Slot], p.Offset)
+	}
+	if c.Revision == w.Revision {
+		w.Failures = c.Failures
+	}
+	return fsm.Result{}, write(tx.W, tx.Group, &w)
+}
