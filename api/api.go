@@ -16,6 +16,7 @@ import (
 	"github.com/chatnode/chatnode/internal/trace"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/sso"
+	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/incoming"
 	"github.com/chatnode/chatnode/service/presence"
 	"github.com/chatnode/chatnode/service/session"
@@ -35,6 +36,7 @@ type Deps struct {
 	Incoming  *incoming.Service
 	Tracer    *trace.Tracer // nil if tracing is disabled
 	Tails     session.Tails
+	Changes   *changestream.Stream
 	Verifier  *auth.Verifier
 	Accounts  *account.Service                        // nil when nobody signs in here
 	SSO       *sso.Service                            // nil when nobody signs in here
@@ -136,6 +138,7 @@ func (s *Server) routes() {
 	s.incomingRoutes(conv)
 	s.moderationRoutes(conv)
 	s.echo.POST("/v1/marks", s.authenticated(auth.Read, s.marks))
+	s.echo.POST("/v1/changes", s.authenticated(auth.Read, s.readChanges))
 
 	const place, fresh = "before after around time limit ", " consistency min_seq"
 	read := func(path string, serve handler, params string) {

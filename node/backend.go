@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/search"
 	"github.com/chatnode/chatnode/shard"
@@ -40,6 +41,8 @@ func answerRead(index *search.Index, guesses *account.LoginThrottle) answerFunc 
 			return meta.Answer(dst, r, req)
 		case err == nil && h.Kind == user.ReadKind:
 			return user.Answer(dst, r, uint32(g), req)
+		case err == nil && h.Kind == webhook.ReadKind:
+			return webhook.Answer(dst, r, uint32(g))
 		case err == nil && h.Kind == account.GuessKind:
 			return guesses.Answer(dst, req, time.Now())
 		case err == nil && h.Kind == search.ReadKind:

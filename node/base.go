@@ -73,6 +73,7 @@ type base struct {
 	sessions *session.Registry
 	routes   []api.Route // client port routes specific to a node or a front-end
 	uploads  uploads
+	changes  changeStream
 
 	beforeSend *beforesend.Webhook
 

@@ -157,6 +157,7 @@ func (n *base) handler(
 	operators.Verifier, operators.Accounts, operators.Logger = n.verifier, n.accounts, n.log
 	operators.Signer, operators.ReportsConv = n.secrets.Signer, chat.ConvID(n.cfg.Reports.Conv)
 	operators.OwnCertificates, operators.UsesSSO = n.certs.Keyring == nil, n.cfg.Auth.usesSSO
+	operators.Changes = n.changes.stream
 	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Handler: socket})
 	routes = append(routes, n.routes...)
 	for path, h := range map[string]http.Handler{
@@ -183,7 +184,7 @@ func (n *base) handler(
 	routes = append(routes, n.scimRoute())
 	return api.New(api.DefaultConfig(), api.Deps{
 		Backend: deps.Backend, Marks: deps.Marks, Follow: deps.Follow, Presence: n.present, Sharing: deps.Sharing, Registry: deps.Registry,
-		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer,
+		Sender: deps.Sender, Incoming: n.incomingWebhooks(deps), Tracer: n.tracer, Changes: n.changes.stream,
 		Tails: deps.Tails, Verifier: n.verifier, Accounts: n.accounts, Origins: pages, Now: time.Now, Logger: n.log, Routes: routes,
 		PushKey: n.pushKey, Admit: port.Admit, Places: port.Stats().Max, Writes: deps.Writes, BadTokens: limits.badTokens,
 		Files: n.filesAPI(), Meter: n.metrics.Requests("http"), SSO: n.sso,

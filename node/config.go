@@ -21,6 +21,7 @@ import (
 	"github.com/chatnode/chatnode/service/account"
 	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/service/beforesend"
+	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/files/attachments"
 	"github.com/chatnode/chatnode/service/linkpreview"
 	"github.com/chatnode/chatnode/service/presence"
@@ -51,6 +52,7 @@ type Config struct {
 	Private   Private       `json:"private"`
 	Reports   Reports       `json:"reports"`
 	Search    Search        `json:"search"`
+	Changes   Changes       `json:"changes"`
 	Log       obs.LogConfig `json:"log"`
 	Trace     trace.Config  `json:"trace"`
 	Memory    Memory        `json:"memory"`
@@ -181,6 +183,7 @@ func Default() Config {
 		Private:   Private{Allow: "no"},
 		Reports:   Reports{Conv: "chatnode:reports"},
 		Search:    search.DefaultConfig(),
+		Changes:   changestream.DefaultConfig(),
 		Log:       obs.LogConfig{Level: "info", Format: "text"},
 		Trace:     trace.DefaultConfig(),
 		Memory:    Memory{GCPercent: 100, HugePages: true},
@@ -210,7 +213,7 @@ func (f *faults) within(key string, n, least, most int) {
 
 // Validate reports every fault at once, each under its key.
 func (c Config) Validate() error {
-	errs := faults{c.ValidateFrontend()}
+	errs := faults{c.ValidateFrontend(), c.Changes.Validate()}
 	if c.DataDir == "" {
 		errs.add("data_dir: a data directory is required: set --data-dir")
 	}

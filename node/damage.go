@@ -8,6 +8,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/changes"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/internal/permanent"
@@ -43,6 +44,8 @@ func (n *Node) answer(dst []byte, r fsm.Reader, g shard.GroupID, req []byte) ([]
 		answer = n.people.Answer
 	} else if channels.IsRead(req) {
 		answer = n.channels.Answer
+	} else if changes.IsRead(req) {
+		answer = n.changes.ends.Answer
 	} else if user.IsRevocationsRead(req) {
 		return n.revocations.Answer(dst, r, g)
 	}

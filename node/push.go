@@ -3,7 +3,6 @@ package node
 import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/permanent"
-	"github.com/chatnode/chatnode/node/datadir"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/push/provider"
 	"github.com/chatnode/chatnode/shard"
@@ -39,9 +38,7 @@ func (n *Node) startPush() error {
 	if err != nil {
 		return permanent.Error(err)
 	}
-	// After a restore, the setting push.resume must contain the new cluster's ID. This ensures that a restore test with a copy of the
-	// production configuration sends no notifications.
-	if datadir.IsRestored(n.cluster) && n.cfg.Push.Resume != n.cluster {
+	if n.awaitsPushResume() {
 		n.log.Warn("push notifications and webhooks are disabled because this cluster was restored; unless this is a restore test, "+
 			"set push.resume to the cluster ID on every node", "cluster", n.cluster)
 		return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/fsm/move"
 	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/node/admin"
 	"github.com/chatnode/chatnode/node/jobs"
 	"github.com/chatnode/chatnode/node/membership"
@@ -80,12 +81,16 @@ func (n *Node) openReplication(listener net.Listener) (_, _ net.Listener, err er
 		if g == shard.Meta {
 			return nil
 		}
-		return feedSink{n.bus, n.moves.Group(g), n.push, g}
+		moves := n.moves.Group(g)
+		return feedSink{n.bus, moves, n.changes.ends.Lead(g, n.host.Applied(g), moves.ChangeIndexMoved), n.changes.webhooks.Sink(g), n.push, g}
 	})
 	n.background("moves", n.moves.Run)
 	n.startFollows(n.moves)
 	n.openPresence()
 	if err := n.startPush(); err != nil {
+		return nil, nil, err
+	}
+	if err := n.startChangeJobs(); err != nil {
 		return nil, nil, err
 	}
 	n.background("backfill", (&jobs.Backfill{Host: n.leaderJobs(), ReserveName: n.keepName}).Run)
@@ -126,6 +131,7 @@ func (n *base) startFollows(local *fanout.Moves) {
 	n.follows = fanout.NewFollows(local, n.pool.Follow)
 	n.background("follows", n.follows.Run)
 	n.onStop("follows of new leaders", n.router.Watch(n.follows.Renew))
+	n.openChangeStream()
 }
 
 func (n *Node) identity() peer.Identity {
@@ -159,7 +165,7 @@ func (n *Node) machine(g shard.GroupID) fsm.Machine {
 	}
 	files := n.uploads.reconciler.Watcher(g)
 	users := user.New().Watch(n.people.Watcher(g)).Track(n.revocations.Index(g))
-	return fsm.New(uint32(g), conv.New().WatchFiles(files), users, move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged))
+	return fsm.New(uint32(g), conv.New().WatchFiles(files), users, move.New().Watch(n.slotsChanged).WatchFiles(files.FileChanged), webhook.New())
 }
 
 // serveAndFollow lets other nodes in and begins to follow the map.
@@ -192,6 +198,8 @@ func (n *Node) serveAndFollow(rpc, enrolments net.Listener, m *shard.Map) error 
 type feedSink struct {
 	*fanout.Bus
 	fanout.GroupMoves
+	changeSink
+	webhookSink
 	push  *push.Service
 	group shard.GroupID
 }
@@ -244,6 +252,7 @@ func (h ledGroups) Conversations(g shard.GroupID, users []chat.UserID, fn func(u
 
 func (n *Node) leaderChanged(c raftgroup.Change) {
 	n.router.LeaderChanged(c.Group, c.Leader)
+	n.changes.webhooks.LeaderChanged()
 	if c.Local {
 		n.moves.Lead(c.Group)
 		n.push.Leads(c.Group)

@@ -3,6 +3,8 @@ package backoff
 
 import (
 	"math/rand/v2"
+	"net/http"
+	"strconv"
 	"time"
 )
 
@@ -25,4 +27,15 @@ func (p Policy) Delay(failures int) time.Duration {
 		delay -= rand.N(delay / 2)
 	}
 	return delay
+}
+
+// RetryAfter returns the delay that an HTTP Retry-After header asks for, up to a limit. The header is a number of seconds or a date.
+func RetryAfter(header string, limit time.Duration) time.Duration {
+	if seconds, err := strconv.Atoi(header); err == nil {
+		return time.Duration(min(max(seconds, 0), int(limit/time.Second))) * time.Second
+	}
+	if at, err := http.ParseTime(header); err == nil {
+		return min(max(time.Until(at), 0), limit)
+	}
+	return 0
 }

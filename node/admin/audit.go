@@ -43,7 +43,7 @@ const (
 func recordingOf(method, action string) recording {
 	group, isBackup := strings.CutPrefix(action, "backup/")
 	switch {
-	case method != http.MethodPost:
+	case method == http.MethodGet || method == http.MethodHead:
 		if isBackup && strings.Trim(group, "0123456789") == "" || strings.HasPrefix(action, "export") {
 			return recordBefore
 		}
@@ -66,6 +66,9 @@ func (a *admin) audited(w http.ResponseWriter, r *http.Request, who chat.UserID,
 	when := recordingOf(r.Method, rec.Action)
 	if when != recordNever {
 		rec.Target = targetOf(r)
+	}
+	if r.Method == http.MethodPut || r.Method == http.MethodDelete { // one path has both
+		rec.Action += "/" + strings.ToLower(r.Method)
 	}
 	r = r.WithContext(context.WithValue(r.Context(), recordKey{}, rec))
 	if when != recordBefore {
@@ -110,6 +113,8 @@ type target struct {
 	Bot      any `json:"bot,omitempty"`
 	Key      any `json:"key_name,omitempty"`
 	Scopes   any `json:"scopes,omitempty"`
+
+	SkipBacklog any `json:"skip_backlog,omitempty"`
 }
 
 // targetOf extracts the object of an admin action (such as a user or a node) from the request for the audit log, and

@@ -13,6 +13,7 @@ import (
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/fsm/meta"
 	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/service/webhooks"
 )
 
 type openAPIDocument struct {
@@ -66,6 +67,7 @@ func TestOpenAPISchemasMatchTheTypes(t *testing.T) {
 		"AdminFrontend": frontends.Frontend{}, "AdminSeries": Series{}, "AdminEvent": Event{}, "AdminAuditRecord": meta.Record{},
 		"AdminConversation": ConversationReport{}, "AdminGroupsChange": GroupsAnswer{}, "AdminJoinToken": meta.Token{},
 		"AdminCertificates": Certificates{}, "AdminUser": UserAnswer{}, "AdminSession": SessionAnswer{},
+		"AdminChangeStream": ChangeStreamState{}, "AdminWebhook": webhooks.Status{}, "AdminWebhookChange": WebhookResponse{},
 	} {
 		var want []string
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/node/frontends"
+	"github.com/chatnode/chatnode/service/webhooks"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 )
@@ -101,6 +102,7 @@ type ClusterReport struct {
 	Slots   SlotsReport   `json:"slots"`
 
 	Frontends []frontends.Frontend `json:"frontends"`
+	Webhooks  []webhooks.Status    `json:"webhooks,omitempty"`
 }
 
 // answer is what one node said of itself, or why it said nothing.

@@ -15,8 +15,10 @@ import (
 	"github.com/chatnode/chatnode/internal/httpgzip"
 	"github.com/chatnode/chatnode/node/frontends"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/changestream"
 	"github.com/chatnode/chatnode/service/files/gateway"
 	"github.com/chatnode/chatnode/service/session"
+	"github.com/chatnode/chatnode/service/webhooks"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/placement"
 	"github.com/chatnode/chatnode/shard/router"
@@ -41,6 +43,7 @@ type Deps struct {
 	Copies   *Copies   // nil on a front-end
 	Archives *Archives // nil on a front-end
 	Files    *gateway.Service
+	Changes  *changestream.Stream
 	Past     History // this process's monitoring history
 	Recall   func(ctx context.Context, node shard.NodeID, kind string, arg int64) ([]byte, error)
 	Verifier *auth.Verifier
@@ -113,6 +116,7 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleBackup, route([]string{http.MethodPost}, "backup/progress", a.guard(asJSON(http.StatusOK, a.backupProgress)))),
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/:group", a.guard(a.backupGroup))),
 	}
+	routes = append(routes, a.changeRoutes()...)
 	routes = append(routes, a.groupRoutes(post)...)
 	routes = append(routes, a.channelRoutes(read, post)...)
 	if fsm.LevelOf(fsm.TagProbe) != 0 {
@@ -213,9 +217,12 @@ func (a *admin) status(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	hooks := make(chan []webhooks.Status, 1)
+	go func() { hooks <- a.webhookStatus(r.Context()) }()
 	answers := a.ask(r.Context(), m)
 	report := merge(m, a.Self, a.Replicas, answers, a.Frontends(r.Context()))
 	report.addSlots(m, a.rules(), answers)
+	report.addWebhooks(<-hooks)
 	return report, nil
 }
 

@@ -138,6 +138,12 @@ func (s GroupMoves) Marked(index uint64, _ chat.ConvID, user chat.UserID, _, _ c
 	}
 }
 
+// ChangeStream is the pseudo user whose subscribers are notified of changes to the change index. It is not a valid user ID.
+const ChangeStream chat.UserID = "~changes"
+
+// ChangeIndexMoved notifies the subscribers of [ChangeStream].
+func (s GroupMoves) ChangeIndexMoved(index uint64) { s.Marked(index, "", ChangeStream, 0, 0) }
+
 // take returns the users who must be notified, and the Raft log index of the latest change. It clears the set of pending notifications.
 func (m *Moves) take(g *ledGroup, now int64) (users map[uint32]struct{}, index uint64) {
 	m.mu.Lock()

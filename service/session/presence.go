@@ -50,6 +50,7 @@ func (s *Session) features() []string {
 		all = append(all, "data", "streaming", "edit_content_type")
 		all = append(all, "permissions", "channels")
 		all = append(all, "moderation")
+		all = append(all, "changes")
 	}
 	if s.deps.Backend.Level() >= fsm.LevelOf(fsm.TagWithRights) {
 		all = append(all, "app", "restricted_tokens", "erase_all")

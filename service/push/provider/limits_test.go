@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/internal/safedial"
 	"github.com/chatnode/chatnode/service/push"
 	"github.com/chatnode/chatnode/service/push/pushtest"
@@ -156,7 +157,7 @@ func FuzzRetryAfter(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, header string) {
 		seconds, err := strconv.Atoi(header)
-		if d := retryAfter(header); d < 0 || d > retryMost || err == nil && seconds > 0 && d == 0 {
+		if d := backoff.RetryAfter(header, retryMost); d < 0 || d > retryMost || err == nil && seconds > 0 && d == 0 {
 			t.Errorf("retryAfter(%q) = %v", header, d)
 		}
 	})

@@ -8,10 +8,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/chatnode/chatnode/internal/backoff"
 	"github.com/chatnode/chatnode/service/push"
 )
 
@@ -62,7 +62,7 @@ func judge(resp *http.Response, body []byte) push.Outcome {
 	case resp.StatusCode == http.StatusNotFound, resp.StatusCode == http.StatusGone:
 		o.Result = push.Gone
 	case resp.StatusCode == http.StatusTooManyRequests, resp.StatusCode == http.StatusRequestTimeout, resp.StatusCode >= http.StatusInternalServerError:
-		o.Result, o.After = push.Later, retryAfter(resp.Header.Get("Retry-After"))
+		o.Result, o.After = push.Later, backoff.RetryAfter(resp.Header.Get("Retry-After"), retryMost)
 		// Providers rate limit per device. If a provider limits the whole sender instead, each subscription gets its own 429 response and
 		// waits separately.
 		o.OfTarget = resp.StatusCode == http.StatusTooManyRequests
@@ -73,17 +73,6 @@ func judge(resp *http.Response, body []byte) push.Outcome {
 // denied returns the outcome for a configuration error. The subscription is kept, and is notified once the settings are corrected.
 func denied(err error, hint string) push.Outcome {
 	return push.Outcome{Result: push.Denied, After: deniedRest, Err: fmt.Errorf("%w; %s", err, hint)}
-}
-
-// retryAfter parses a Retry-After header, which is a number of seconds or a date.
-func retryAfter(header string) time.Duration {
-	if seconds, err := strconv.Atoi(header); err == nil {
-		return time.Duration(min(max(seconds, 0), int(retryMost/time.Second))) * time.Second
-	}
-	if at, err := http.ParseTime(header); err == nil {
-		return min(max(time.Until(at), 0), retryMost)
-	}
-	return 0
 }
 
 // failed returns the outcome of a request that got no response. It strips the URL from the error. The URL must not be logged,
