@@ -2,10 +2,12 @@ import { baseURL } from "../address.js";
 import { ChatError } from "../errors.js";
 import { http } from "../http.js";
 import { pauseAfter } from "../retry.js";
+import { Changes } from "./changes.js";
 import type { Requester, RequestOptions } from "./request.js";
 import { Signer, type TokenOptions } from "./token.js";
 import { Moderation } from "./moderation.js";
 import { Users } from "./users.js";
+import { Webhooks } from "./webhooks.js";
 
 const attemptTimeout = 20_000;
 const retryFor = 30_000; // longer than an election
@@ -38,6 +40,10 @@ export interface BackendOptions {
 export class Backend implements Requester {
   /** Accounts, profiles and sessions. */
   readonly users = new Users(this);
+  /** The change stream: every entry of every conversation. */
+  readonly changes = new Changes(this);
+  /** Cluster webhooks, which post the change stream to an endpoint. */
+  readonly webhooks = new Webhooks(this);
 
   /** Bans, restrictions, invite links and the report queue. */
   readonly moderation = new Moderation(this);
