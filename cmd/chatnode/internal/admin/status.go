@@ -128,6 +128,12 @@ func writeStatus(w io.Writer, r admin.ClusterReport) error {
 		}
 		fmt.Fprintln(w)
 	}
+	if len(r.Webhooks) > 0 {
+		if err := writeWebhooks(w, r.Webhooks); err != nil {
+			return err
+		}
+		fmt.Fprintln(w)
+	}
 	return writeGroups(w, r)
 }
 
