@@ -178,3 +178,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Push notifications ({{ $labels.kind }}) on {{ $labels.instance }} have been waiting for more than ten minutes."
+
+      # The maximum over all nodes keeps an alert pending while the webhook moves to another leader.
+      - alert: ChatnodeWebhookLagging
+        expr: max by (job, webhook) (chatnode_webhook_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster webhook {{ $labels.webhook }} is more than five minutes behind."
+
+      - alert: ChatnodeWebhookStopped
+        expr: max by (job, webhook) (chatnode_webhook_stopped_lanes) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster webhook {{ $labels.webhook }} has stopped, and delivers again only after an operator resumes it."

@@ -324,3 +324,30 @@ tests:
         exp_alerts:
           - exp_labels: {job: chat, instance: n1, kind: fcm, severity: warning}
             exp_annotations: {summary: "Push notifications (fcm) on n1 have been waiting for more than ten minutes."}
+
+  - name: WebhookLagging
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_webhook_lag_seconds{job="chat",instance="n1",webhook="archive"}', values: 400x2 stale}
+      - {series: 'chatnode_webhook_lag_seconds{job="chat",instance="n2",webhook="archive"}', values: _x3 600x20}
+      - {series: 'chatnode_webhook_lag_seconds{job="chat",instance="n1",webhook="search"}', values: 2x20}
+    alert_rule_test:
+      - {alertname: ChatnodeWebhookLagging, eval_time: 4m}
+      - alertname: ChatnodeWebhookLagging
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: chat, webhook: archive, severity: warning}
+            exp_annotations: {summary: "The cluster webhook archive is more than five minutes behind."}
+
+  - name: WebhookStopped
+    interval: 1m
+    input_series:
+      - {series: 'chatnode_webhook_stopped_lanes{job="chat",instance="n1",webhook="archive"}', values: 0x2 1x10}
+      - {series: 'chatnode_webhook_stopped_lanes{job="chat",instance="n1",webhook="search"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: ChatnodeWebhookStopped, eval_time: 3m}
+      - alertname: ChatnodeWebhookStopped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: chat, webhook: archive, severity: warning}
+            exp_annotations: {summary: "The cluster webhook archive has stopped, and delivers again only after an operator resumes it."}

@@ -5,6 +5,7 @@ import { Remove, Upgrade } from "./action-dialogs.js";
 import { action, begin, Card, minuteOf, newest, nodeURL, Placement, short, size, stateOf, styled, table } from "./components.js";
 import { copyTrouble, daysLeft, recommendations, verdict } from "./health.js";
 import { progress } from "./moves.js";
+import { Webhooks } from "./webhooks.js";
 
 const width = 160;
 const height = 32;
@@ -92,6 +93,7 @@ export function Overview({ cluster, ask }) {
     ${things.length > 0 && html`<section class="todo" aria-label="To do now"><h2>To do now</h2><ul>${things.map(item)}</ul></section>`}
     <${Figures} cluster=${cluster} />
     <div class="pair"><div class="stack"><${Card} title="Nodes">${nodes(cluster)}</>
+      ${status.webhooks && html`<${Webhooks} webhooks=${status.webhooks} />`}
       ${status.frontends?.length > 0 && html`<${Card} title="Front-ends">${frontends(status.frontends)}</>`}</div>
       <${Placement} status=${status} /></div>`;
 }
