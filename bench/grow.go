@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/chatnode/chatnode/bench/internal/consumer"
 	"github.com/chatnode/chatnode/bench/internal/valid"
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -26,6 +27,7 @@ type Grow struct {
 	Join          int           // nodes
 	Before        time.Duration // load before anything changes
 	Patience      time.Duration // longest wait for each change to end
+	Changes       bool          // also check the change stream, with a consumer that is killed at random
 }
 
 // DefaultGrow returns a workload that grows from 8 to 24 Raft groups, and from 3 to 5 nodes.
@@ -77,6 +79,8 @@ type growing struct {
 	out     sync.WaitGroup
 	errors  tally
 
+	consumer *consumer.Consumer // nil unless the change stream is enabled
+
 	mu       sync.Mutex // guards what follows
 	phases   []*growPhase
 	steps    []*Histogram    // of acknowledgements, by the step in which they came
@@ -94,6 +98,13 @@ func (w Grow) Run(ctx context.Context, r *Run) error {
 	g := &growing{w: w, usage: r.Target.Usage, sent: make([][]growMessage, w.Conversations), received: make([]int, w.Conversations)}
 	closeClients := sync.OnceFunc(func() { closeAll(slices.Concat(g.senders, g.readers)) })
 	defer closeClients()
+	if w.Changes {
+		var err error
+		if g.consumer, err = consumer.Start(ctx, r.Target.Backend(), r.Seed); err != nil {
+			return err
+		}
+		defer g.consumer.Stop()
+	}
 	if err := g.open(ctx, r); err != nil {
 		return err
 	}
@@ -121,6 +132,9 @@ func (w Grow) Run(ctx context.Context, r *Run) error {
 	g.figures(&res)
 	r.say("reading all histories")
 	err = errors.Join(r.Target.Alive(), g.verify(ctx))
+	if err == nil && w.Changes {
+		err = g.verifyConsumer(ctx, &res)
+	}
 	closeClients()
 	if err == nil {
 		r.say("comparing the replicas")

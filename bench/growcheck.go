@@ -33,6 +33,23 @@ func (g *growing) verify(ctx context.Context) error {
 	}))
 }
 
+// verifyConsumer checks that the change stream consumer reproduces the Merkle root of every conversation, and then stops it.
+func (g *growing) verifyConsumer(ctx context.Context, res *Result) error {
+	ctx, cancel := context.WithTimeout(ctx, g.w.Patience)
+	defer cancel()
+	defer g.consumer.Stop()
+	err := each(len(g.convs), len(g.readers), func(k int) error {
+		info, err := g.readers[k%len(g.readers)].Info(ctx, g.convs[k])
+		if err != nil {
+			return err
+		}
+		return g.consumer.Verify(ctx, g.convs[k], info.Head, info.Root)
+	})
+	stats := g.consumer.Stats()
+	res.Values["consumer_roots"], res.Values["consumer_kills"] = float64(stats.Roots), float64(stats.Kills)
+	return err
+}
+
 // verifyHistory checks that a conversation contains the sent messages at their acknowledged sequence numbers, and matches its
 // Merkle root.
 func verifyHistory(ctx context.Context, c *client.Client, conv chat.ConvID, sent []growMessage) error {

@@ -28,6 +28,7 @@ type Config struct {
 	Guests        int     // users that are added and removed
 	Rate          float64 // operations a second and client
 	TextBytesMax  int
+	Changes       bool // enable the change stream, and run a consumer that is killed, too
 
 	NodeEnv []string // added to the environment of the nodes
 	Keep    bool     // keep the directory of a run without violations
@@ -43,7 +44,7 @@ func DefaultConfig() Config {
 		Seed: 1, Nodes: 3, Groups: 8,
 		Faults: []string{"kill", "kill-leader", "kill-all", "pause"},
 		Load:   time.Minute, Calm: 2 * time.Second, Liveness: time.Minute,
-		Clients: 20, Conversations: 8, Guests: 3, Rate: 20, TextBytesMax: 400,
+		Clients: 20, Conversations: 8, Guests: 3, Rate: 20, TextBytesMax: 400, Changes: true,
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/chatnode/chatnode/bench/internal/consumer"
 	"github.com/chatnode/chatnode/internal/testkit/check"
 )
 
@@ -42,6 +43,8 @@ type Result struct {
 	Kept       string         `json:"kept,omitempty"`
 	Replay     string         `json:"replay,omitempty"`
 	Unfinished string         `json:"unfinished,omitempty"` // why the run could not be judged
+
+	Changes *consumer.Stats `json:"changes,omitempty"`
 }
 
 // ErrMeans says that the machine lacks what a chosen fault needs.
@@ -110,6 +113,8 @@ type running struct {
 	files  []*check.File
 	bans   check.BanRun
 	hashes []check.Hashes
+
+	consumer *consumer.Consumer // nil unless the change stream is enabled
 }
 
 func (r *running) run(ctx context.Context) error {
@@ -117,6 +122,12 @@ func (r *running) run(ctx context.Context) error {
 	defer cancel()
 	if err := r.c.start(setup); err != nil {
 		return fmt.Errorf("start: %w", err)
+	}
+	if r.cfg.Changes {
+		if err := r.startConsumer(setup); err != nil {
+			return err
+		}
+		defer r.consumer.Stop()
 	}
 	var err error
 	if r.l, err = newLoad(setup, r.cfg, r.c, r.rec); err != nil {
@@ -219,6 +230,9 @@ func (r *running) phases(ctx context.Context) error {
 	}
 	r.bans, err = r.l.bans.final(final)
 	r.check(err)
+	if r.consumer != nil {
+		r.check(r.verifyConsumer(final))
+	}
 	if len(r.m.failures()) == 0 {
 		r.check(r.l.awaitErased(final))
 		r.files, err = r.l.finalFiles(final)
@@ -288,6 +302,9 @@ func replay(cfg Config) string {
 		quoted(cfg.Binary), cfg.Seed, faults, cfg.Load, cfg.Calm, cfg.Liveness, cfg.Clients, cfg.Guests, cfg.Conversations, cfg.Nodes, cfg.Groups, cfg.Rate)}
 	if cfg.Frontends > 0 {
 		words = append(words, fmt.Sprintf("--frontends %d", cfg.Frontends))
+	}
+	if !cfg.Changes {
+		words = append(words, "--changes=false")
 	}
 	if cfg.Pairs {
 		words = append(words, "--pairs")

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/client/backend"
 	"github.com/chatnode/chatnode/internal/testkit/launch"
 )
 
@@ -103,6 +104,11 @@ func (t *Target) Tokens(user string) client.TokenSource {
 		}
 		return launch.Token(t.secret, user, ""), nil
 	}
+}
+
+// Backend returns the configuration of a server-side client. It requires the auth secret.
+func (t *Target) Backend() backend.Config {
+	return backend.Config{Addresses: t.URLs(), Secret: t.secret, HTTP: &http.Client{Transport: &http.Transport{DialContext: t.NetDial()}}}
 }
 
 // URLs gives the addresses for clients.

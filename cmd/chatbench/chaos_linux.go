@@ -89,6 +89,7 @@ require root.`,
 	flag(fl, &cfg.Conversations, "conversations", "number of conversations")
 	flag(fl, &cfg.Guests, "guests", "number of users who are repeatedly added to and removed from conversations")
 	flag(fl, &cfg.Rate, "rate", "operations per second for each client")
+	fl.BoolVar(&cfg.Changes, "changes", cfg.Changes, "enable the change stream, and check it with a consumer that is killed at random")
 	fl.StringSliceVar(&cfg.NodeEnv, "node-env", nil, "environment variables for the nodes, as NAME=VALUE")
 	fl.BoolVar(&cfg.Keep, "keep", false, "also keep the history, logs and data of successful runs")
 	fl.StringVar(&f.results, "results", "", "append the result of each run to this file as a JSON line")
@@ -231,6 +232,10 @@ func tellRun(w io.Writer, res chaos.Result) error {
 		res.Seed, verdict, faults, res.LoadS, res.SettledS, res.ReadMaxS)
 	for _, text := range res.Failures {
 		_, err2 := fmt.Fprintf(w, "  %s\n", text)
+		err = errors.Join(err, err2)
+	}
+	if c := res.Changes; c != nil {
+		_, err2 := fmt.Fprintf(w, "  change stream: %d entries, %d Merkle roots reproduced, consumer killed %d times\n", c.Entries, c.Roots, c.Kills)
 		err = errors.Join(err, err2)
 	}
 	if res.Check != nil {

@@ -211,6 +211,7 @@ Merkle root, and the replicas of each Raft group are identical.`,
 	flag(fs, &w.Join, "join", "number of nodes to add after the Raft groups")
 	flag(fs, &w.Before, "before", "time under load before the cluster is changed")
 	flag(fs, &w.Patience, "patience", "timeout for the moves phase, and for the joins phase")
+	fs.BoolVar(&w.Changes, "changes", false, "enable the change stream, and check it with a consumer that is killed at random")
 	return cmd
 }
 
