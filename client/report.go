@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/wire"
@@ -17,8 +18,8 @@ import (
 // requires the server feature "reports".
 func (c *Client) Report(ctx context.Context, conv chat.ConvID, message chat.Seq, reason string) error {
 	const op = "report"
-	if err := c.requireLevel4(op, "reports", "reporting a message, which the setting reports.conv can disable,"); err != nil {
-		return err
+	if !slices.Contains(c.Welcome().Features, "reports") {
+		return fault(op, chat.Invalid, "this server does not accept reports: they require feature level 4 (see chatnode upgrade) and the setting reports.conv", nil)
 	}
 	_, err := c.post(ctx, op, conv, fmt.Sprintf("/messages/%d/report", message), map[string]string{"reason": reason})
 	return err

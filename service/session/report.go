@@ -100,7 +100,7 @@ func (r *Reports) protect(who *auth.Principal, req wire.Request) error {
 	case req.Type() == wire.Create && !who.IsApp():
 		return chat.E("create", chat.Exists, "this conversation ID is not available: choose another", nil)
 	case req.Type() == wire.Delete && who.IsApp():
-		return chat.E("delete", chat.Forbidden, "the reports conversation cannot be deleted, because its ID could not be used again; set a retention period instead", nil)
+		return chat.E("delete", chat.Forbidden, "the reports conversation cannot be deleted, because its ID could not be reused; set a retention period", nil)
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ func BackupCommands(shared *cli.App) []*cobra.Command {
 func UserCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
-		a.userCommand(), a.tokenCommand(),
+		a.userCommand(), a.tokenCommand(), a.conversationsCommand(),
 		a.channelCommand(),
 		a.reportsCommand(),
 	}

@@ -44,14 +44,7 @@ func (a *app) userCommand() *cobra.Command {
 			Short:   "Allow a disabled user to sign in again",
 			Example: "  chatnode user enable bob",
 		}, "/disable", &admin.UserRequest{}),
-		a.changeUser(&cobra.Command{
-			Use:   "delete USER",
-			Short: "Permanently delete a user",
-			Long: `Permanently delete a user. This revokes the user's sessions and removes the user
-from all conversations. Their messages remain, and no one else can register
-their username.`,
-			Example: "  chatnode user delete bob",
-		}, "/delete", &admin.UserRequest{}),
+		a.userDeleteCommand(),
 	)
 	return cmd
 }
@@ -178,6 +171,10 @@ func (a *app) userListCommand() *cobra.Command {
 		for _, u := range all.Users {
 			state := "-"
 			switch {
+			case u.Erasure == "running":
+				state = "erasing"
+			case u.Erasure == "done":
+				state = "erased"
 			case u.Deleted:
 				state = "deleted"
 			case u.Disabled:
