@@ -17,6 +17,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/testkit/require"
 	"github.com/chatnode/chatnode/internal/testkit/wait"
 )
@@ -55,11 +56,13 @@ func TestSCIMThroughAFrontend(t *testing.T) {
 	type answer struct {
 		Name         string
 		TotalResults int
+		MemberCount  int `json:"member_count"`
 		Resources    []struct{ ID string }
 	}
 	ask := func(token, method, target, body string) (status int, a answer) {
 		r, _ := http.NewRequestWithContext(t.Context(), method, target, strings.NewReader(body))
 		r.Header.Set("Authorization", "Bearer "+token)
+		r.Header.Set("Idempotency-Key", "00000000-0000-4000-8000-000000000001") // only the creation of the channel uses it
 		resp, err := client.Do(r)
 		if err != nil {
 			t.Error(err)
@@ -69,6 +72,13 @@ func TestSCIMThroughAFrontend(t *testing.T) {
 		b, _ := io.ReadAll(resp.Body)
 		_ = json.Unmarshal(b, &a) // a field of another type stays empty
 		return resp.StatusCode, a
+	}
+
+	operator, _ := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "op", "scope": "admin", "exp": time.Now().Add(time.Hour).Unix()}).
+		SignedString([]byte(c.Auth.Secret))
+	ask(operator, "POST", node+"/v1/conversations", `{"conv":"general","kind":"channel","listed":true}`)
+	if status, _ := ask(operator, "POST", front+"/v1/admin/channels/default", `{"conv":"general","default":true}`); status != http.StatusOK {
+		t.Fatalf("setting the default channel: %d", status)
 	}
 
 	began := time.Now()
@@ -101,6 +111,11 @@ func TestSCIMThroughAFrontend(t *testing.T) {
 	if len(seen) != people || found.TotalResults != 1 {
 		t.Fatalf("the pages have %d people, and the filter finds %+v", len(seen), found)
 	}
+
+	wait.True(t, "the users are in the default channel", func() bool {
+		_, info := ask(operator, "GET", node+"/v1/conversations/general", "")
+		return info.MemberCount == min(people+1, chat.ChannelMembersMax)
+	})
 
 	claims := jwt.MapClaims{"iss": "corp", "aud": "chat", "oid": "7", "exp": time.Now().Add(time.Hour).Unix()}
 	own, _ := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(key))

@@ -30,7 +30,7 @@ func (o *Options) follow(e chat.Entry) {
 	if e.Type == chat.Created && e.Body.Policy == chat.AllHistory {
 		o.SharedFrom = 1
 	}
-	if e.Type != chat.Edit || e.Target != 1 {
+	if e.Type != chat.Edit || e.Target != 1 || e.Erased() { // only a deleted conversation loses these entries
 		return
 	}
 	var change struct {
@@ -157,4 +157,34 @@ func (g *Generator) options() conv.Options {
 func (g *Generator) joining(c conv.Accept) fsm.Command {
 	join := conv.Join{Conv: c.Conv, User: c.User, Device: c.Device, ClientID: c.ClientID, Automatic: g.r.IntN(3) == 0}
 	return oneOf[fsm.Command](g, c, c, join, join, conv.SetDefault{Conv: c.Conv, Default: g.r.IntN(4) > 0})
+}
+
+// NextInChannel generates a command of feature level 4 for one channel. Most commands change its settings or members. The first
+// user owns the channel and never leaves it, so that the settings can keep changing.
+func (g *Generator) NextInChannel(m *Model) fsm.Command {
+	const in = "ch"
+	owner, user := g.Users[0], oneOf(g, g.Users[1:]...)
+	actor, hash := oneOf(g, owner, owner, g.User()), chat.Hash{byte(1 + g.r.IntN(8))}
+	if m.Convs[in] == nil {
+		return conv.Create{Conv: in, Kind: chat.Channel, Policy: oneOf(g, chat.FromJoin, chat.AllHistory), Creator: owner, Device: "phone", ClientID: g.id()}
+	}
+	switch g.r.IntN(12) {
+	case 0, 1, 2:
+		return g.withPermissions(conv.Alter{Conv: in, Actor: actor, Device: "phone", ClientID: g.id(), Fields: chat.AlterOpen})
+	case 3:
+		return Change(in, actor, g.id(), oneOf(g, chat.NoRole, chat.Reader, chat.Writer, chat.Admin), user)
+	case 4:
+		return Change(in, user, g.id(), chat.NoRole, user)
+	case 5:
+		return conv.Invite{Conv: in, Actor: g.User(), Hash: hash, Role: oneOf(g, chat.Reader, chat.Writer), ExpiresMS: g.Now + 30*day, Uses: g.r.Uint32N(4)}
+	case 6, 7, 8:
+		return g.joining(conv.Accept{Conv: in, User: user, Device: "phone", ClientID: g.id(), Hash: hash})
+	case 9:
+		newcomer := chat.UserID(fmt.Sprint("new", g.r.IntN(20)))
+		return conv.Join{Conv: in, User: newcomer, Device: "phone", ClientID: g.id(), Automatic: true}
+	case 10:
+		target := chat.Seq(1 + g.r.IntN(len(m.Convs[in].Entries)))
+		return conv.Act{Conv: in, Sender: user, Device: "phone", ClientID: g.id(), Type: chat.React, Target: target, Text: "👍"}
+	}
+	return conv.Append{Conv: in, Sender: g.User(), Device: "phone", ClientID: g.id(), Text: "hello", Everyone: oneOf(g, "", chat.EveryoneAll)}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/chatnode/chatnode/chat"
 )
@@ -206,10 +207,15 @@ func alterRows() []row {
 		r.omitZero, r.afterRead = false, fmt.Sprintf("v.Fields |= %d", flag)
 		rows = append(rows, r.as("Settings."+r.field).when(fmt.Sprintf("v.Fields&%d != 0", flag)))
 	}
-	return append(append(rows, permissions()...),
+	return slices.Concat(rows, permissions(), options())
+}
+
+// options has a row for each setting of feature level 4 that alter accepts, other than permissions.
+func options() []row {
+	return []row{
 		optional("listed", toggle, "Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels."),
 		optional("policy", policy, "Whether new members can read the entries between this change and their joining. Requires the feature channels."),
 		optional("share_history", boolean, "With the policy all: also share the entries before this change. Only owners can set it."),
 		optional("data", customData, "Replaces the application's custom data. An empty object removes it. Requires the feature channels."),
-	)
+	}
 }

@@ -420,6 +420,14 @@ export interface Settings {
   invite?: "admins" | "members";
   /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
   everyone?: "admins" | "members";
+  /** Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels. */
+  listed?: boolean;
+  /** Whether new members can read the entries between this change and their joining. Requires the feature channels. */
+  policy?: Policy;
+  /** With the policy all: also share the entries before this change. Only owners can set it. */
+  share_history?: boolean;
+  /** Replaces the application's custom data. An empty object removes it. Requires the feature channels. */
+  data?: Data;
 }
 
 /** Source identifies a message to forward. */

@@ -7,6 +7,7 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/test/e2e/clustertest"
 )
 
 // TestChannels checks the channel directory, links to channels, and the settings for visibility, history and permissions.
@@ -113,4 +114,14 @@ func sharedHistory(w writer) {
 	w.shots("channels history")
 	call[bool](w.person, "press", "dialog .btn.main", "Save")
 	call[string](w.person, "says", ".msg", "Before ann") // without a reload
+}
+
+// defaultChannel creates a public channel to which new accounts are added.
+func defaultChannel(t *testing.T, c *clustertest.Cluster, conv, title string) {
+	t.Helper()
+	for _, args := range [][]string{{"create", conv, "--public", "--title", title}, {"channel", "default", conv}} {
+		if _, stderr, code := clustertest.Run(t, append(args, "--addr", c.Nodes[0].URL(), "--token", c.AdminToken(t))...); code != 0 {
+			t.Fatal(stderr)
+		}
+	}
 }

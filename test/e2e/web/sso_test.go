@@ -156,6 +156,7 @@ func TestSSO(t *testing.T) {
 	t.Parallel()
 	f, browser := newSSOCluster(t, 2, false), chromium(t)
 	link := strings.Replace(invitationLink(t, f.Cluster, "staff:ann", "tasting", "Winter tasting", 1), f.Nodes[0].URL(), f.url, 1)
+	defaultChannel(t, f.Cluster, "lobby", "Lobby")
 
 	ann := open(browser, t, f.url+"/c/tasting", laptop())
 	call[string](ann, "says", ".door", "You sign in with the account that you have there")
@@ -164,6 +165,7 @@ func TestSSO(t *testing.T) {
 	call[string](ann, "says", ".note.bad", "Kettle & Leaf did not let you in")
 	ann.shot("company refused")
 	ann.continueAs("ann", ".composer textarea")
+	call[string](ann, "says", ".conv", "Lobby")
 
 	f.idp.RotateKey(t)
 	bob := open(browser, t, link, phone())
