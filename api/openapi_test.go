@@ -54,7 +54,9 @@ func TestDocumentPromisesWhatIsSent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := ann.do("GET", "/v1/conversations/room", "").want(t, 200, "")
+	ann.do("PATCH", "/v1/conversations/room", `{"listed":true,"policy":"all","invite":"members","everyone":"members","data":{"a":1}}`,
+		headerIdempotency, key()).want(t, 200, "")
+	got := newCaller(t, s, token("eve")).do("GET", "/v1/conversations/room", "").want(t, 200, "")
 	for name := range doc.Components.Schemas["Info"].Value.Properties {
 		if _, ok := got.body[name]; !ok {
 			t.Errorf("%s is described and not sent: %s", name, got.raw)

@@ -171,7 +171,7 @@ func TestHistoryVisibility(t *testing.T) {
 	s.ok(s.setOptions(all.Options)) // 12
 	s.ok(s.setOptions(hide))        // 13
 	sees("gone", "[{3 4}]", false, false)
-	sees("during", "[{5 11}]", false, true)
+	sees("during", "[{5 11}]") // a former member can read the history, but downloads no files
 	sees("after", "[{1 0}]", true, true)
 	s.role(chat.Writer, "during") // 14
 	sees("during", "[{5 11} {14 0}]", false, true)

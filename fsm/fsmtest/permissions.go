@@ -69,7 +69,8 @@ func (g *Generator) withPermissions(cmd fsm.Command) fsm.Command {
 	case conv.Accept:
 		return g.joining(c)
 	case conv.Create:
-		if o.Policy, o.ShareHistory = 0, false; !p.IsZero() || o != (conv.Options{}) {
+		o.Policy, o.ShareHistory = 0, false
+		if !p.IsZero() || o != (conv.Options{}) {
 			return conv.CreateWithPermissions{Create: c, Permissions: p, Options: o}
 		}
 	case conv.Alter:

@@ -48,6 +48,8 @@ func (m *Model) told(cmd fsm.Command, code chat.Code) chat.Code {
 		return code
 	case tag == fsm.TagPostWebhook, tag == fsm.TagReject && cmd.(conv.Reject).Direct != "":
 		return code
+	case tag == fsm.TagJoin && code == chat.OK: // includes automatic joins without effect, whose result only the server sees
+		return code
 	case tag == fsm.TagAccept && (code == chat.MemberLimit || code == chat.Forbidden): // the code has told that the conversation exists
 		return code
 	}

@@ -82,7 +82,8 @@ func advanceAll(lists [][]uint32, position uint32) bool {
 		for len(list) > 0 && list[0] < position {
 			list = list[1:]
 		}
-		if lists[i] = list; len(list) == 0 || list[0] != position {
+		lists[i] = list
+		if len(list) == 0 || list[0] != position {
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ var interfaces = views{
 	"Box": {of: box}, "KeyLog": {of: keyLog},
 
 	"FeedRow":    {of: feedRow, require: "version head msg_no read read_no delivered unread"},
-	"Settings":   {of: &object{doc: "are the properties of a conversation that its admins can change.", rows: slices.Concat(settings(), permissions(), options())}},
+	"Settings":   {of: &object{doc: "are the properties of a conversation that admins can change.", rows: slices.Concat(settings(), permissions(), options())}},
 	"Ack":        {of: find(replies, "ack"), without: "peer"},
 	"Page":       {of: find(replies, "page"), require: "more"},
 	"Info":       {of: find(replies, "info"), require: "role"},

@@ -174,7 +174,8 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Comma
 func optionsOf(req wire.Request) (o conv.Options) {
 	switch req := req.(type) {
 	case *wire.CreateRequest:
-		if o.Data = req.Data; req.Listed {
+		o.Data = req.Data
+		if req.Listed {
 			o.Listing = conv.Listed
 		}
 	case *wire.AlterRequest:

@@ -39,7 +39,8 @@ func directory(t *testing.T, sdk *client.Client, q client.ChannelQuery) string {
 		for _, ch := range page.Channels {
 			titles = append(titles, ch.Title)
 		}
-		if pages, q.Page = append(pages, strings.Join(titles, ", ")), page.Next; q.Page == "" {
+		pages = append(pages, strings.Join(titles, ", "))
+		if q.Page = page.Next; q.Page == "" {
 			return strings.Join(pages, " | ")
 		}
 	}

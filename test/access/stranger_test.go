@@ -51,7 +51,7 @@ func TestStrangersLearnOfNoConversation(t *testing.T) {
 	asks["unsubscribe"] = verb{"", "", "unsubscribe", `{}`, ""}
 
 	for _, k := range kinds() {
-		if k.name == "open" {
+		if k.name == "open" || k.name == "listed" {
 			continue // for everybody to read
 		}
 		for transport, ask := range transports {

@@ -400,7 +400,7 @@ export interface SavedDraft {
   time: number;
 }
 
-/** Settings are the properties of a conversation that its admins can change. */
+/** Settings are the properties of a conversation that admins can change. */
 export interface Settings {
   /** The display name of the conversation. */
   title?: string;

@@ -16,7 +16,8 @@ func AllChannels(read func(page string) (chat.ChannelPage, error)) ([]chat.Liste
 		if page.Partial {
 			return nil, humanize.New("channels", chat.Unavailable, "part of the cluster is unavailable, so the list would be incomplete: try again later", nil)
 		}
-		if all, cursor = append(all, page.Channels...), page.Next; cursor == "" {
+		all = append(all, page.Channels...)
+		if cursor = page.Next; cursor == "" {
 			return all, nil
 		}
 	}
