@@ -25,8 +25,9 @@ type ChannelRequest struct {
 // needs no access to content.
 func (a *admin) channelRoutes(read func(string, handler) api.Route, post func(string, int, handler) api.Route) []api.Route {
 	return []api.Route{
-		allow(auth.RoleRead, read("channels", a.findChannels)),
-		post("channels/default", http.StatusOK, a.setDefaultChannel),
+		allow(auth.RoleRead|auth.RoleApp, read("channels", a.findChannels)),
+		allow(auth.RoleApp, post("channels/default", http.StatusOK, a.setDefaultChannel)),
+		allow(auth.RoleApp, post("channels/listed", http.StatusOK, a.setListedChannel)),
 	}
 }
 
@@ -51,4 +52,12 @@ func (a *admin) setDefaultChannel(r *http.Request) (any, error) {
 		return nil, chat.E("channels", chat.Invalid, `the body must be {"conv": "ID", "default": true or false}`, err)
 	}
 	return req, channels.SetDefault(r.Context(), a.Router, req.Conv, *req.Default)
+}
+
+func (a *admin) setListedChannel(r *http.Request) (any, error) {
+	var req ChannelRequest
+	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || !chat.ValidConvID(req.Conv) || req.Listed == nil || req.Default != nil {
+		return nil, chat.E("channels", chat.Invalid, `the body must be {"conv": "ID", "listed": true or false}`, err)
+	}
+	return req, channels.SetListed(r.Context(), a.Router, callerOf(r).User, req.Conv, *req.Listed)
 }
