@@ -56,6 +56,7 @@ func TestDocumentPromisesWhatIsSent(t *testing.T) {
 	}
 	ann.do("PATCH", "/v1/conversations/room", `{"listed":true,"policy":"all","invite":"members","everyone":"members","data":{"a":1}}`,
 		headerIdempotency, key()).want(t, 200, "")
+	ann.do("PUT", "/v1/conversations/room/restrictions/eve", `{"duration_ms":3600000}`, headerIdempotency, key()).want(t, 200, "")
 	got := newCaller(t, s, token("eve")).do("GET", "/v1/conversations/room", "").want(t, 200, "")
 	for name := range doc.Components.Schemas["Info"].Value.Properties {
 		if _, ok := got.body[name]; !ok {
