@@ -35,8 +35,9 @@ export function useChannelSuggestions(model, room, query, limit) {
   // The server must not see any part of a draft in an end-to-end encrypted conversation.
   const { channels } = useChannels(model, model.has("channels") && !room.private ? query : null, limit);
   if (query === null) return [];
-  const own = model.list().filter(({ row }) => row.kind === "channel").map((channel) => [channel.id, model.title(channel)]);
-  const names = new Map([...own, ...channels.map(({ conv, title }) => [conv, printable(title || conv)])]);
+  const own = model.list().filter(({ row }) => row.kind === "channel");
+  const names = new Map(own.map((channel) => [channel.id, model.title(channel)]));
+  for (const { conv, title } of channels) names.set(conv, printable(title || conv));
   const words = query.split(/[\p{P}]+/u);
   const matches = ([, name]) => words.every((word) => folded(name).includes(word));
   return [...names].filter(matches).slice(0, limit).map(([conv, name]) => ({
