@@ -51,6 +51,8 @@ func (r *runner) fanout(ctx context.Context, c *centrifugo) error {
 	m := r.schedule(ctx, base, r.o.Rate, &from, func(due time.Duration, counts bool) {
 		data, _ := json.Marshal(note{due, text}) // cannot fail
 		publishing.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, drainMax) // the client can lose a request, and would then wait forever
+			defer cancel()
 			switch _, err := sender.Publish(ctx, channel, data); {
 			case !counts:
 			case err != nil:
