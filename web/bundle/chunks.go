@@ -14,10 +14,10 @@ import (
 var chunks = map[string][]string{
 	// Frequently used components, which are downloaded as soon as the page is idle.
 	"js/lazy/everyday.js": {
-		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/hints.js", "composer/paste.js",
+		"composer/attached-urls.js", "composer/autocomplete.js", "composer/draft-context.js", "composer/formatting.js", "composer/hints.js",
 		"conversation/activity.js", "conversation/closed-notice.js", "conversation/empty-state.js", "conversation/status-line.js", "drafts/sync.js",
 		"list/first-steps.js", "list/mention-list.js", "messages/message-menu.js", "messages/send-failure.js", "messages/stream-status.js",
-		"messages/webhook-author.js",
+		"messages/copy-button.js", "messages/webhook-author.js",
 		"notifications/conversation-menu.js", "search/quick-switcher.js", "state/device-sync.js", "ui/menu.js",
 	},
 	"js/lazy/sharing.js": {"messages/delete-dialog.js", "messages/forward.js", "messages/link-preview.js", "messages/reactions.js"},

@@ -3,7 +3,9 @@ import { test } from "node:test";
 import { blankSigns, endsInCode, hasMarkdown, inOneLine, markdown, plain } from "../static/js/messages/markdown.js";
 
 const nobody = () => [];
-const parts = (tree) => [tree].flat(Infinity).filter(Boolean);
+// Lazily loaded components and the wrappers of blocks are left out.
+const parts = (tree) =>
+  [tree].flat(Infinity).filter((it) => it && typeof it.type !== "function").flatMap((it) => (it.type === "div" ? parts(it.kids) : it));
 // Elements as tag⟨content⟩, a list item with its number.
 const outline = (tree) => parts(tree).map((it) => (it.type ? `${it.type}${it.props.value ?? ""}⟨${outline(it.kids)}⟩` : it)).join("");
 const links = (tree) => parts(tree).flatMap((it) => it.props?.href ?? links(it.kids));
@@ -17,6 +19,8 @@ test("what only resembles Markdown stays, also beside real Markdown", () => {
     "\ta\tb\n\n\n    c  d", "one *\ntwo *", "¯\\_(ツ)_/¯ __init__", "``` open",
     "snake_case_name _my_var_ _private", "for _, x := range a_", "o_o -_- _ _ _ ^_^", "_config.yml and _site/", "~/tea ~/pot", "~5 or ~6", "~~x + ~~y",
     "hi~~ there~~", "好的~~谢谢~~", "^~~~~~~", ">.< >_>", "> 5 degrees", ">>> 1 + 1", "< old\n> new", "$ make\n> done",
+    "#hashtag #1", "# of users", "# install\nmake", "# Install the tools\nnpm ci", "# First\n# Second", "# Port\nPORT=80", "#!/bin/sh\n# Setup\nset -e",
+    "####### a", "ls | wc -l\n---", "a | b\n--+--\n1 | 2", "a | b | c\n--- | ---", "a || b\n|",
     "On 3 May 2026, Ida wrote:\n> Tea?", "Am 3.5. schrieb Ida <ida at home>:\n> Tea?\n> > Soup?",
   ]) {
     assert.equal(hasMarkdown(text), false, text);
@@ -38,6 +42,10 @@ test("Markdown", () => {
     "- a\n- *b*": "ul⟨li⟨a⟩li⟨em⟨b⟩⟩⟩",
     "```c++\n\ta *b*\n```": "pre⟨code⟨\ta *b*⟩⟩",
     "```make test```": "pre⟨code⟨make test⟩⟩",
+    "# Release *notes*\nWe shipped.\n\n### fixes\n- a\n- b": "h2⟨Release em⟨notes⟩⟩p⟨We shipped.⟩h2⟨fixes⟩ul⟨li⟨a⟩li⟨b⟩⟩",
+    "| a | **b** |\n|:--|--:|\n| 1 | `x \\| y` |\nend": "table⟨thead⟨tr⟨th⟨a⟩th⟨strong⟨b⟩⟩⟩⟩tbody⟨tr⟨td⟨1⟩td⟨code⟨x | y⟩⟩⟩⟩⟩p⟨end⟩",
+    "a | b\n--- | ---\n1 | 2 | extra": "table⟨thead⟨tr⟨th⟨a⟩th⟨b⟩⟩⟩tbody⟨tr⟨td⟨1⟩td⟨2⟩td⟨extra⟩⟩⟩⟩",
+    "```\n## a\n```": "pre⟨code⟨## a⟩⟩",
     "```one\ntwo```": "pre⟨code⟨one\ntwo⟩⟩",
   })) {
     assert.ok(hasMarkdown(text), text);
@@ -48,6 +56,7 @@ test("Markdown", () => {
 
 test("a preview keeps the signs that change the meaning", () => {
   assert.equal(preview("> **_Tea_** at ~~`five`~~ six"), "> Tea at ~~five~~ six");
+  assert.equal(preview("## Menu\n| a | b |\n| --- | --- |\n| 1 | 2 |"), "Menu | a | b | | 1 | 2 |");
 });
 
 test("links end where the sentence goes on", () => {
@@ -87,7 +96,7 @@ test("code blocks", () => {
 });
 
 test("the longest messages of unclosed markers render in bounded time", { timeout: 60_000 }, () => {
-  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) "]) {
+  for (const unit of ["[", "[a](https://x", "[a](https://x(", "`", "````a ```", "[a](http://x) ", "|", "|\n", "|-", "-|-\n", "# A", "# A\n", "#"]) {
     const text = unit.repeat(99_999 / unit.length);
     assert.ok(markdown(text, nobody));
     assert.equal(blankSigns(text).length, text.length);

@@ -35,6 +35,7 @@ func TestContent(t *testing.T) {
 		run  func(writer)
 	}{
 		{"paste", pastedRichText},
+		{"formatting", formattedMessages},
 		{"replies", draftsFollowTheirMessage},
 		{"media", unmeasuredMedia},
 		{"news", announcementChannel},

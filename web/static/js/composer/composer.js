@@ -16,9 +16,9 @@ const Autocomplete = lazy(() => import("./autocomplete.js"), "Autocomplete", "id
 const DraftConflict = lazy(() => import("../drafts/sync.js"), "DraftConflict", "idle");
 const DraftContext = lazy(() => import("./draft-context.js"), "DraftContext", "idle");
 const DraftPreview = lazy(() => import("../messages/link-preview.js"), "DraftPreview", "idle");
+const Formatting = lazy(() => import("./formatting.js"), "Formatting", "idle");
 const Hints = lazy(() => import("./hints.js"), "Hints", "idle");
 const Menu = lazy(() => import("../ui/menu.js"), "Menu", "idle");
-const RichTextPaste = lazy(() => import("./paste.js"), "RichTextPaste", "idle");
 
 const textMax = 99_999; // characters
 const tellFrom = 95_000;
@@ -100,7 +100,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
       html`<${DraftPreview} client=${model.client} draft=${draft} text=${text} link=${link} />`}
     ${files.length > 0 && html`<${AttachedURLs} draft=${draft} />`}
     <${Hints} model=${model} room=${room} edit=${edit} text=${text} left=${characters > 0 ? textMax - characters : null} />
-    <${RichTextPaste} box=${box} />
+    <${Formatting} box=${box} />
     <div class="box">${!touch.matches && html`<${IconButton} icon="smile" label="Emoji" expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}
       ${tray && html`<${Attachments} part="UploadTray" tray=${tray} box=${box} />`}
       ${byAddress && html`<${IconButton} icon="clip" label="Attach a file" onClick=${() => setAttaching(true)} />`}

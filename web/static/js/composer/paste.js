@@ -1,5 +1,4 @@
 // Pasting rich text, for example from a web page or a document, keeps its links and formatting as Markdown.
-import { useLayoutEffect } from "../ui/view.js";
 import { endsInCode } from "../messages/markdown.js";
 import { htmlToMarkdown } from "./html-to-markdown.js";
 import { replaceText } from "./textarea.js";
@@ -17,7 +16,7 @@ function parse(source) {
 }
 
 /** @param {ClipboardEvent} event */
-function onPaste(event) {
+export function onPaste(event) {
   const area = /** @type {HTMLTextAreaElement} */ (event.currentTarget);
   const data = event.clipboardData;
   const source = data?.getData("text/html");
@@ -29,14 +28,4 @@ function onPaste(event) {
   if (!markdown) return;
   event.preventDefault();
   replaceText(area, markdown);
-}
-
-/** @param {{box: {current: HTMLTextAreaElement}}} props */
-export function RichTextPaste({ box }) {
-  useLayoutEffect(() => {
-    const area = box.current;
-    area.addEventListener("paste", onPaste);
-    return () => area.removeEventListener("paste", onPaste);
-  }, []);
-  return null;
 }

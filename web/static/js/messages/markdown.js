@@ -1,12 +1,14 @@
-// The Markdown of messages: paragraphs, quotes, lists, code, bold, italic, struck text, links,
-// mentions. It makes elements, never markup as text, so nothing that a user writes can become a tag.
-// What it does not know stays as it was typed.
+// Renders the Markdown of messages: paragraphs, headings, quotes, lists, tables, code, emphasis, links and mentions. The renderer creates
+// elements rather than HTML source, so nothing that a user writes can become a tag. Unknown syntax is displayed as it was typed.
 import { html } from "../ui/view.js";
 import { filesOf, describeFiles } from "../attachments/describe.js";
 import { openHere } from "../shell/links.js";
+import { lazy } from "../ui/lazy.js";
 import { isErased, textOf, typeOf } from "./entries.js";
 
 /** @typedef {(text: string) => {from: number, to: number, user: string, name: string, me: boolean}[]} Mentions finds those to highlight */
+
+const CopyButton = lazy(() => import("./copy-button.js"), "CopyButton", "idle");
 
 const { raw } = String; // \x60 below is the backtick
 
@@ -34,6 +36,12 @@ const fence = /(`{3,5})(?:([\w+#.-]+)\n(?=(?:(?!\1).)+\n\1))?\n?(.+?)\n?\1/gs;
 // A list has at least two items: one line that begins with a dash or a number is a sentence.
 const list = /^[1-9]?\d\. .+(?:\n[1-9]?\d\. .+)+|^([-*]) (?!\*[ /]).+(?:\n\1 .+)+/gm;
 
+// A single # also starts shell comments and means "number". It is therefore no heading before a lowercase word, next to another such
+// line, or above a line that looks like code.
+const heading = /^(#{2,6}|#(?<!# .*\n#)(?! \p{Ll}|.*\n(?:[\p{Ll}$./]|# |\w+=))) (\S.*)/gmu;
+// A table has a header row and a delimiter row, followed by any number of rows that contain a pipe.
+const table = /^[^|\n]*\|.*\n(?=[^|\n]*\|)[ |:-]+$(?:\n[^|\n]*\|.*)*/gm;
+
 // "> 5 degrees" on its own is a comparison.
 const quote = /^> (?!\d.*$(?!\n>)).*\S.*(?:\n>(?: .*)?$)*/gm;
 // In a pasted mail, diff or terminal session the angle brackets are content.
@@ -48,6 +56,17 @@ function listsIn(text) {
   const literal = /^[+\t ]/m.test(text);
   return matches(text, list).filter(([, bullet]) => !(bullet && literal));
 }
+
+/** Splits the source of a table into rows of cells. A pipe after a backslash is content. @param {string} source */
+const rowsOf = (source) =>
+  source.split("\n").map((row) => row.trim().replace(/^\||(?<!\\)\|$/g, "").split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll("\\|", "|")));
+
+/** @param {string} text */
+const tablesIn = (text) =>
+  matches(text, table).filter(([source]) => {
+    const [header, delimiters] = rowsOf(source);
+    return header.length === delimiters.length && delimiters.every((cell) => /^:?-+:?$/.test(cell));
+  });
 
 /** @param {string} text */
 const quotesIn = (text) => (pasted.test(text) ? [] : matches(text, quote));
@@ -85,11 +104,15 @@ export function blankSigns(text) {
     return whole[0] === "~" ? `~~${kept}~~` : blank(whole, kept, signs);
   };
   const block = (match) => blank(match[0], match[3], match[0].lastIndexOf(match[3], match[0].length - match[1].length - match[3].length));
-  return weave(text, matches(text, fence), block, (rest) => rest.replace(inMarkdown, span)).flat(2).join("");
+  const prose = (rest) => rest
+    .replace(heading, (whole, signs, title) => blank(whole, title, signs.length + 1))
+    .replace(/^\|(?: *:?-+:? *\|)+$/gm, (delimiterRow) => blank(delimiterRow, "", 0))
+    .replace(inMarkdown, span);
+  return weave(text, matches(text, fence), block, prose).flat(2).join("");
 }
 
 /** @param {string} text */
-const blocksIn = (text) => [...matches(text, fence), ...quotesIn(text), ...listsIn(text)];
+const blocksIn = (text) => [...matches(text, fence), ...quotesIn(text), ...tablesIn(text), ...matches(text, heading), ...listsIn(text)];
 
 /** Whether a text says more as Markdown than as it stands. @param {string} text */
 export const hasMarkdown = (text) => blocksIn(text).length > 0 || matches(text, inMarkdown).some(([, address]) => !address);
@@ -101,7 +124,7 @@ export function endsInCode(text) {
   return !!open && !/^`{6}/.test(open);
 }
 
-/** Whether Markdown ends with code, a quote or a list, and not with a paragraph. @param {string} text */
+/** Returns whether Markdown ends with a block other than a paragraph. @param {string} text */
 export const endsWithBlock = (text) => blocksIn(text).some(({ to }) => to >= text.trimEnd().length);
 
 /** What a message says, where there is room for one line only. */
@@ -153,9 +176,20 @@ export function markdown(text, mentions) {
   const paragraph = (lines) => /\S/.test(lines) && plain(lines.replace(/^\n+/, "").trimEnd(), mentions, inMarkdown);
   const item = (line) => html`<li value=${line.match(/^\d+/)?.[0]}>${spans(line.replace(/\S+ /, ""), inMarkdown, mentions)}</li>`;
   const items = (match) => html`<${match[1] ? "ul" : "ol"} class=${match[1] === "-" ? "md dashed" : "md"} dir="auto">${match[0].split("\n").map(item)}<//>`;
-  const block = (match) =>
-    html`<pre class="code" dir="ltr" tabindex="0" role="group" aria-label="Code, ${match[2] ?? "text"}"><code>${match[3]}</code></pre>`;
-  const prose = (rest) => weave(rest, listsIn(rest), items, paragraph);
+  const block = (match) => html`<div class="code-block" dir="ltr">
+    <pre class="code" tabindex="0" role="group" aria-label="Code, ${match[2] ?? "text"}"><code>${match[3]}</code></pre>
+    <${CopyButton} text=${match[3]} /></div>`;
+  const title = (match) => html`<h2 class="md h${match[1].length}" dir="auto">${spans(match[2], inMarkdown, mentions)}</h2>`;
+  const grid = (match) => {
+    const [header, delimiters, ...body] = rowsOf(match[0]);
+    const align = (column) => (delimiters[column]?.endsWith(":") ? (delimiters[column][0] === ":" ? "center" : "end") : null);
+    const row = (cells, tag) => html`<tr>${cells.map((cell, i) => html`<${tag} data-align=${align(i)}>${spans(cell, inMarkdown, mentions)}<//>`)}</tr>`;
+    return html`<div class="md-table" tabindex="0" role="group" aria-label="Table" dir="auto">
+      <table><thead>${row(header, "th")}</thead><tbody>${body.map((cells) => row(cells, "td"))}</tbody></table></div>`;
+  };
+  const lines = (rest) => weave(rest, listsIn(rest), items, paragraph);
+  const sections = (rest) => weave(rest, matches(rest, heading), title, lines);
+  const prose = (rest) => weave(rest, tablesIn(rest), grid, sections);
   const quoted = (match) => html`<blockquote dir="auto">${prose(match[0].replace(/^> ?/gm, ""))}</blockquote>`;
   return weave(text, matches(text, fence), block, (rest) => weave(rest, quotesIn(rest), quoted, prose));
 }

@@ -14,6 +14,9 @@ const keys = [
   ["About its sender", "I"],
   ["Mark unread, delete", "U Delete"],
   ["Edit your last message, from an empty box", "↑"],
+  ["Bold, italic, code", "Ctrl B I E"],
+  ["Strikethrough", "Ctrl Shift X"],
+  ["Turn the selected text into a link", "Ctrl K"],
   ["First new message, newest", "Home End"],
   ["Close, then back to writing", "Esc"],
 ];

@@ -442,7 +442,7 @@ export class Room extends Observable {
   }
 
   // Gives a message the text of the edit in the box, where it stays until the service has it.
-  async saveEdit(draft, { mentions, preview }) {
+  async saveEdit(draft, { mentions, preview, content_type }) {
     const { edit } = draft;
     if (edit.saving) return;
     const text = trimmed(edit.text);
@@ -451,7 +451,8 @@ export class Room extends Observable {
       try {
         await this.#client.ready();
         if (draft.edit !== edit) return; // it was left meanwhile
-        await this.#client.editMessage(this.id, edit.message.seq, { text, mentions, preview });
+        const mayRetype = this.#client.welcome?.features?.includes("edit_content_type");
+        await this.#client.editMessage(this.id, edit.message.seq, { text, mentions, preview, ...(mayRetype && { content_type }) });
         return draft.edited(edit);
       } catch (error) {
         if (error.code !== "timeout") return draft.edited(edit, { error: error.message });

@@ -1,0 +1,16 @@
+import { html, useEffect, useState } from "../ui/view.js";
+import { copy } from "../lib/clipboard.js";
+import { IconButton } from "../ui/icon-button.js";
+
+const confirmationMs = 2000;
+
+/** The button that copies a code block. @param {{text: string}} props */
+export function CopyButton({ text }) {
+  const [copied, setCopied] = useState(false);
+  useEffect(() => {
+    const timer = copied ? setTimeout(() => setCopied(false), confirmationMs) : undefined;
+    return () => clearTimeout(timer);
+  }, [copied]);
+  const onClick = () => copy(text).then(() => setCopied(true), () => setCopied(false));
+  return html`<${IconButton} icon=${copied ? "check" : "copy"} label=${copied ? "Copied" : "Copy code"} s onClick=${onClick} />`;
+}
