@@ -37,9 +37,10 @@ type person struct {
 	User chat.UserID `json:"user"`
 	profile
 	profileData
-	Address  string `json:"address,omitempty"`
-	Unknown  bool   `json:"unknown,omitempty"`
-	Disabled bool   `json:"disabled,omitempty"`
+	Status   chat.CustomStatus `json:"status,omitzero"`
+	Address  string            `json:"address,omitempty"`
+	Unknown  bool              `json:"unknown,omitempty"`
+	Disabled bool              `json:"disabled,omitempty"`
 }
 
 func personOf(u chat.UserID, stored []byte) (person, error) {
@@ -78,13 +79,19 @@ func (s *Server) profiles(c *call) error {
 	if err != nil {
 		return err
 	}
+	statuses, err := timed(c, func(ctx context.Context) (map[chat.UserID]chat.CustomStatus, error) {
+		return s.deps.Accounts.Statuses(ctx, users...)
+	})
+	if err != nil {
+		return err
+	}
 	list, addresses := make([]person, len(users)), s.deps.Accounts.Addresses(c.ctx(), users)
 	for i, u := range users {
 		b, known := stored[u]
 		if list[i], err = personOf(u, b); err != nil {
 			return err
 		}
-		list[i].Address, list[i].Disabled, list[i].Data = addresses[u], disabled[u], data[u]
+		list[i].Address, list[i].Disabled, list[i].Data, list[i].Status = addresses[u], disabled[u], data[u], statuses[u]
 		list[i].Unknown = !known && list[i].Name == "" && u != c.who.User && s.deps.Accounts.MayTellUnknown(c.who.User, u)
 	}
 	return c.ok(map[string]any{"users": list}, nil)

@@ -35,7 +35,7 @@ func (s *Server) profile(c *call) error {
 	}
 	answer, err := personOf(u, b)
 	if err == nil {
-		answer.Data, err = s.profileDataOf(c, u)
+		err = s.addDataAndStatus(c, &answer)
 	}
 	if err == nil && u != c.who.User {
 		answer.Disabled, err = s.deps.Accounts.IsDisabled(c.ctx(), u)
@@ -80,7 +80,7 @@ func (s *Server) setProfile(c *call, body profileRequest) error {
 		return err
 	}
 	answer := person{User: c.who.User, profile: p}
-	answer.Data, err = s.profileDataOf(c, c.who.User)
+	err = s.addDataAndStatus(c, &answer)
 	return c.ok(answer, err)
 }
 

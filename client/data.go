@@ -18,11 +18,15 @@ func (c *Client) SetProfileData(ctx context.Context, data chat.Data) error {
 	if err := c.checkMetadata(op, "", data, false); err != nil {
 		return err
 	}
-	body := `{"data":` + string(data) + `}`
+	return c.putJSON(ctx, op, "/v1/profile/data", `{"data":`+string(data)+`}`)
+}
+
+// putJSON sends a PUT request, and retries it after temporary errors.
+func (c *Client) putJSON(ctx context.Context, op, path, body string) error {
 	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
 		return t.persist(ctx, func() error {
 			r := request{
-				method: http.MethodPut, path: "/v1/profile/data", header: http.Header{"Content-Type": {"application/json"}},
+				method: http.MethodPut, path: path, header: http.Header{"Content-Type": {"application/json"}},
 				body: io.NewSectionReader(strings.NewReader(body), 0, int64(len(body))),
 			}
 			return t.exchange(ctx, r, func(*http.Response, io.Reader) error { return nil })

@@ -30,6 +30,8 @@ type Profile struct {
 	Address string `json:"address"`
 	// Disabled is true if the user has been disabled or deleted, and therefore receives no messages.
 	Disabled bool `json:"disabled"`
+	// Status is the user's custom status. It is the zero value if the user has none, or if it has expired.
+	Status chat.CustomStatus `json:"status,omitzero"`
 }
 
 // Profiles returns the profiles of any number of users, in the given order. Like [Client.FindPeople],

@@ -41,7 +41,9 @@ func (c *Cluster) rows(ctx context.Context, u chat.UserID) (all rowList, err err
 	for _, s := range known.Sessions {
 		all.add("session", object{"device": s.Device, "name": s.Name, "opened_ms": s.OpenedMS, "renewed_ms": s.RenewedMS})
 	}
-	for _, read := range []func(context.Context, chat.UserID, *rowList) error{c.profile, c.profileData, c.addresses, c.settings, c.contacts, c.drafts} {
+	for _, read := range []func(context.Context, chat.UserID, *rowList) error{
+		c.profile, c.profileData, c.availability, c.addresses, c.settings, c.contacts, c.drafts,
+	} {
 		if err := read(ctx, u, &all); err != nil {
 			return nil, err
 		}
@@ -69,6 +71,21 @@ func (c *Cluster) profileData(ctx context.Context, u chat.UserID, to *rowList) e
 	all, err := c.Accounts.ProfileData(ctx, u)
 	if data := all[u]; data != "" {
 		to.add("profile_data", data)
+	}
+	return err
+}
+
+func (c *Cluster) availability(ctx context.Context, u chat.UserID, to *rowList) error {
+	statuses, err := c.Accounts.Statuses(ctx, u)
+	if err != nil {
+		return err
+	}
+	if status := statuses[u]; status != (chat.CustomStatus{}) {
+		to.add("status", status)
+	}
+	pause, err := c.Accounts.DoNotDisturb(ctx, u)
+	if pause != (chat.DoNotDisturb{}) {
+		to.add("do_not_disturb", pause)
 	}
 	return err
 }

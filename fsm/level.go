@@ -44,6 +44,7 @@ func (l Level) Brings() string {
 			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
 			"custom data on messages and profiles; streamed messages; edits that change the content type; " +
 			"the channel directory and default channels; changing history visibility; permissions to post, invite and mention everyone; " +
+			"custom statuses and do not disturb; " +
 			"link previews for corrected links; SSO sessions on several devices with Dex"
 	case l == Level3:
 		return "file attachments; end-to-end encrypted conversations; drafts; following threads; link previews; single sign-on and SCIM; " +

@@ -56,9 +56,11 @@ const (
 	TagAppendLevel4   Tag = 54
 	TagEditLevel4     Tag = 55
 	TagSetProfileData Tag = 366
-	TagJoin           Tag = 58
-	TagSetDefault     Tag = 59
-	TagOnboarded      Tag = 367
+
+	TagSetAvailability Tag = 390
+	TagJoin            Tag = 58
+	TagSetDefault      Tag = 59
+	TagOnboarded       Tag = 367
 
 	TagReject        Tag = 72
 	TagCreateWebhook Tag = 73
@@ -195,9 +197,11 @@ var commands = [...]struct {
 	TagAppendLevel4:   {Level4, keyed},
 	TagEditLevel4:     {Level4, keyed},
 	TagSetProfileData: {Level4, keyed},
-	TagJoin:           {Level4, keyed},
-	TagSetDefault:     {Level4, keyed},
-	TagOnboarded:      {Level4, keyed},
+
+	TagSetAvailability: {Level4, keyed},
+	TagJoin:            {Level4, keyed},
+	TagSetDefault:      {Level4, keyed},
+	TagOnboarded:       {Level4, keyed},
 
 	TagReject:        {Level4, keyed},
 	TagCreateWebhook: {Level4, keyed},

@@ -62,13 +62,14 @@ func (ProfileDataQuery) Decode(b []byte) (map[chat.UserID]chat.Data, error) {
 	})
 }
 
-func answerProfileData(dst []byte, r fsm.Reader, group uint32, query []byte) ([]byte, error) {
+// answerRowOfEach returns the row with the given kind and name for each user in a [ProfilesQuery] who has such a row.
+func answerRowOfEach(dst []byte, r fsm.Reader, group uint32, query []byte, kind byte, name string) ([]byte, error) {
 	q, err := fsm.Read[ProfilesQuery](query)
 	if err != nil {
 		return dst, fsm.ErrRead()
 	}
 	for _, u := range q.Users {
-		data, found, err := get(r, userKey(group, u, kindProfileData, ""))
+		data, found, err := get(r, userKey(group, u, kind, name))
 		if err != nil {
 			return dst, err
 		}

@@ -13,12 +13,21 @@ import (
 
 // ProfileData reads the custom data of the given users' profiles, with one request to each node. Users without data are left out.
 func (s *Directory) ProfileData(ctx context.Context, users ...chat.UserID) (map[chat.UserID]chat.Data, error) {
-	all := make(map[chat.UserID]chat.Data)
+	request := func(some []chat.UserID) ([]byte, error) { return user.ProfileDataQuery{Users: some}.Request() }
+	return readLevel4Rows(ctx, s, users, request, user.ProfileDataQuery{}.Decode)
+}
+
+// readLevel4Rows reads one row of each user, with one request to each node. Below feature level 4, no user has such a row.
+func readLevel4Rows[T any](
+	ctx context.Context, s *Directory, users []chat.UserID,
+	request func([]chat.UserID) ([]byte, error), decode func([]byte) (map[chat.UserID]T, error),
+) (map[chat.UserID]T, error) {
+	all := make(map[chat.UserID]T)
 	if s.deps.Store.Level() < fsm.Level4 {
 		return all, nil
 	}
-	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]chat.Data, error) {
-		parts, _, err := batchByGroup(m, users, user.ProfilesMax, func(some []chat.UserID) ([]byte, error) { return user.ProfileDataQuery{Users: some}.Request() })
+	return router.WithStableMap(s.deps.Store, func(m *shard.Map) (map[chat.UserID]T, error) {
+		parts, _, err := batchByGroup(m, users, user.ProfilesMax, request)
 		if err != nil {
 			return nil, err
 		}
@@ -27,7 +36,7 @@ func (s *Directory) ProfileData(ctx context.Context, users ...chat.UserID) (map[
 		}
 		clear(all) // this may be a second attempt after a slot move
 		for _, part := range parts {
-			some, err := user.ProfileDataQuery{}.Decode(part.Answer)
+			some, err := decode(part.Answer)
 			if err != nil {
 				return nil, err
 			}

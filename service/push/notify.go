@@ -29,6 +29,7 @@ type state struct {
 	hooks   []chat.DeviceID
 	revoked []user.Target // subscriptions and webhooks that must be deleted
 	groups  chat.Notify   // default preference for group conversations
+	paused  bool          // do not disturb is active
 	later   time.Duration // delay before checking for messages sent since the subscription was registered; 0 for no check
 }
 
@@ -141,6 +142,9 @@ func (w *Worker) read(g shard.GroupID, u chat.UserID) (s state, err error) {
 		return s, err
 	}
 	s.groups = GroupRule(rule)
+	if s.paused, err = isPaused(v, g, u); err != nil {
+		return s, err
+	}
 	items, err := user.ReadDue(v, uint32(g), u)
 	s.told = make(map[chat.ConvID]chat.MsgNo)
 	for _, i := range items {

@@ -5,8 +5,11 @@ import (
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/fsm/user"
+	"github.com/chatnode/chatnode/shard"
 )
 
 const badgeMax = 999
@@ -43,9 +46,21 @@ func (s *state) wanted(r *reads.FeedRow) uint64 {
 	return 0
 }
 
-// isNews reports whether the user should be notified about a conversation.
+// isPaused reports whether a user's do-not-disturb settings apply now.
+func isPaused(r fsm.Reader, g shard.GroupID, u chat.UserID) (bool, error) {
+	stored, err := user.ReadDoNotDisturb(r, uint32(g), u)
+	if err != nil || stored == nil {
+		return false, err
+	}
+	var pause chat.DoNotDisturb
+	err = json.Unmarshal(stored, &pause)
+	return pause.Active(time.Now()), err
+}
+
+// isNews reports whether the user should be notified about a conversation. If not, the pending notification is marked as handled, so the
+// end of a pause causes no burst of notifications.
 func (s *state) isNews(r *reads.FeedRow) bool {
-	return s.wanted(r) > 0 && time.Since(time.UnixMilli(r.TimeMS)) < MaxAge
+	return !s.paused && s.wanted(r) > 0 && time.Since(time.UnixMilli(r.TimeMS)) < MaxAge
 }
 
 // badge returns the number to show on the app's icon.

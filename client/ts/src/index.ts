@@ -28,6 +28,8 @@ export { followThread, markThread, threadState } from "./threads.js";
 export { directID, isPrivate, privateID, structureOf, threadOf, type Message, type Outgoing, type Revision, type Structure } from "./message.js";
 export { Nodes } from "./nodes.js";
 export type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
+export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
+export type { CustomStatus, DoNotDisturb, QuietHours } from "./availability.js";
 export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
 export type { Common, FoundMembers, FoundPeople, Offer, Profile } from "./people.js";
 export type { PresenceState, Typing } from "./presence.js";

@@ -1,4 +1,5 @@
 /** User profiles, user search and invitation previews. All of these require the server feature `people`. */
+import type { CustomStatus } from "./availability.js";
 import { Nodes } from "./nodes.js";
 import type { Data, Kind, Policy, Role } from "./protocol.js";
 import type { Session } from "./session.js";
@@ -21,6 +22,8 @@ export interface Profile {
   avatar?: string;
   /** The application's custom data, which every user can read. */
   data?: Data;
+  /** The user's custom status, unless it has expired. */
+  status?: CustomStatus;
   /** The email address from the identity provider. Set only if the user ID is opaque and all users may find this user. */
   address?: string;
   /** No one has signed in with this ID yet. The server reveals this only a few times per hour. */

@@ -36,6 +36,7 @@ func TestContent(t *testing.T) {
 	}{
 		{"paste", pastedRichText},
 		{"formatting", formattedMessages},
+		{"status", statusAndDoNotDisturb},
 		{"replies", draftsFollowTheirMessage},
 		{"media", unmeasuredMedia},
 		{"news", announcementChannel},

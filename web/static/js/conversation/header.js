@@ -32,6 +32,7 @@ function about(model, room) {
   if (room.saved) return "Only you see them";
   if (room.direct) {
     if (model.people.disabled(room.other)) return "Account disabled";
+    if (model.people.status(room.other)) return html`<bdi>${model.people.status(room.other)}</bdi>`; // the avatar shows the presence
     const state = model.presence(room.other);
     if (state) return state === "on" ? "Online" : "Away";
     const { seen } = model.client.presenceOf(room.other);

@@ -1,6 +1,7 @@
 // Notifies of messages while the page is open but not in front, by the rules of push and without any push service.
 // It also closes notifications, pushed ones too, once their messages have been read on any device.
 import { notifyOf, threadOf, wantedOf } from "../../sdk/index.js";
+import { doNotDisturb } from "../../sdk/availability.js";
 import { inOneLine } from "../messages/markdown.js";
 import { workers } from "./push.js";
 import { optionsOf } from "./shared.js";
@@ -150,6 +151,7 @@ export class InPageNotifications {
     const message = choices.tab && (await claimRow(row)) && (await this.#message(row, after));
     // A tab that looks later has a newer row, and may find the same mention in it.
     if (!message || !(await claim(`${conv} seq ${message.seq}`))) return;
+    if (this.#model.has("availability") && (await doNotDisturb(this.#model.session)).active) return;
     const room = this.#model.room(conv);
     const { seq, time, sender } = message;
     const profile = await this.#model.session.http("GET", `/v1/users/${encodeURIComponent(sender)}`).catch(() => ({}));

@@ -15,7 +15,9 @@ import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { appearance, setAppearance } from "./appearance.js";
 import { BlockedUsers } from "./blocked.js";
+import { Availability } from "./availability.js";
 import { Discoverability } from "./discoverability.js";
+import { Form } from "./form.js";
 import { NotificationSettings } from "./notifications.js";
 
 /** @type {Record<string, [icon: string, title: string, Page: Function]>} */
@@ -26,6 +28,7 @@ const pages = {
   devices: ["laptop", "Devices", Devices],
   password: ["lock", "Password", Password],
   look: ["theme", "Appearance", Look],
+  status: ["clock", "Status and do not disturb", Availability],
 };
 
 export function Settings({ model, at, go, onSignOut }) {
@@ -75,23 +78,6 @@ function SignOut({ model, onSignOut, onClose }) {
   return html`<${FormDialog} title="Sign out?" button="Sign out" danger=${unsent > 0} run=${run} onClose=${onClose}><p>${text}</p>
     ${prepared && !model.privacy?.sealed && !model.privacy?.obstacle && html`<p>Private ones then need another device or your recovery code.</p>`}
     ${prepared && html`<${Encryption} part="SignOutAdvice" model=${model} stay=${stay} onStay=${setStay} />`}<//>`;
-}
-
-// A form of one page: it says what became of it.
-function Form({ button, run, children }) {
-  const [said, setSaid] = useState(null);
-  const submit = async (event) => {
-    event.preventDefault();
-    setSaid(null); // so that the same answer is seen, and read out, again
-    try {
-      setSaid([await run(), "ok"]);
-    } catch (error) {
-      setSaid([error.message, "bad"]);
-    }
-  };
-  return html`<form class="cards form" onSubmit=${submit}>${children}
-    ${said && html`<p class="note ${said[1]}" role="status">${said[0]}</p>`}
-    <div class="row"><button class="btn main">${button}</button></div></form>`;
 }
 
 function Profile({ model }) {

@@ -57,6 +57,12 @@ export class People extends Observable {
     return this.#profiles.get(user)?.about;
   }
 
+  /** Returns the user's custom status as one line, or "" if there is none. @param {string} user */
+  status(user) {
+    const { emoji = "", text = "", expires_ms: expires } = this.#profiles.get(user)?.status ?? {};
+    return expires < Date.now() ? "" : `${emoji} ${text}`.trim();
+  }
+
   /** Returns whether the user's account is disabled or deleted, as far as is known. @param {string} user */
   disabled(user) {
     return !!this.#profiles.get(user)?.disabled;
@@ -111,7 +117,7 @@ export class People extends Observable {
 
   set(user, profile) {
     const old = this.#profiles.get(user);
-    if (["name", "about", "avatar", "address", "disabled"].every((field) => old?.[field] === profile[field])) return;
+    if (["name", "about", "avatar", "address", "disabled", "status"].every((field) => JSON.stringify(old?.[field]) === JSON.stringify(profile[field]))) return;
     this.#take(user, profile);
     this.#model.storage.set(`person/${user}`, profile).catch(() => {});
     this.redraw();
@@ -148,12 +154,12 @@ export class People extends Observable {
     const before = new Map(users.map((user) => [user, this.#profiles.get(user)]));
     try {
       const read = await (users[1] ? profiles(session, users) : Promise.all(users.map(alone)));
-      for (const { user, name = "", about = "", avatar, address, disabled, unknown } of read) {
+      for (const { user, name = "", about = "", avatar, address, disabled, status, unknown } of read) {
         if (unknown) {
           this.#unknown.set(user, (this.#unknown.get(user) ?? 0) + 1);
           this.redraw();
         } else if (this.#unknown.delete(user)) this.redraw();
-        if (before.get(user) === this.#profiles.get(user)) this.set(user, { name, about, avatar, address, disabled });
+        if (before.get(user) === this.#profiles.get(user)) this.set(user, { name, about, avatar, address, disabled, status });
         else this.doubt(user); // what was saved meanwhile may be newer
       }
     } catch (error) {

@@ -1,0 +1,43 @@
+//go:build e2e
+
+package web
+
+import (
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+)
+
+// statusAndDoNotDisturb sets both in the web client and with the Go SDK, and reads them on the other side.
+func statusAndDoNotDisturb(w writer) {
+	ctx := w.t.Context()
+	pause := chat.DoNotDisturb{UntilMS: time.Now().Add(time.Hour).UnixMilli()}
+	w.must(nil, w.bob.SetDoNotDisturb(ctx, pause))
+	if got, err := w.bob.DoNotDisturb(ctx); err != nil || got != pause {
+		w.t.Errorf("DoNotDisturb = %v, %v; want %v", got, err, pause)
+	}
+	if err := w.bob.SetStatus(ctx, chat.CustomStatus{Emoji: ":tea:"}); chat.CodeOf(err) != chat.Invalid {
+		w.t.Errorf("a shortcode as the emoji: got %v, want invalid", err)
+	}
+	w.must(nil, w.bob.SetStatus(ctx, chat.CustomStatus{Emoji: "🌴", Text: "<b>Away</b>"}))
+	w.load("")
+	call[bool](w.person, "press", ".msg .name", "")
+	w.expects(".custom-status", "e.textContent", "🌴 <b>Away</b>")
+
+	w.visit(run[string](w.person, "location.origin") + "/#settings/status")
+	w.expects(".do-not-disturb p", "e.textContent", "Pause notifications on all your devices.")
+	call[bool](w.person, "fill", "#text", "In a meeting")
+	run[any](w.person, `document.querySelector("#text").form.requestSubmit(); 0`)
+	w.expects(".note.ok", "e.textContent", "Your status is saved.")
+	if all, err := w.bob.Profiles(ctx, "ann"); err != nil || all[0].Status.Text != "In a meeting" {
+		w.t.Errorf("ann's profile is %+v, %v", all, err)
+	}
+	run[any](w.person, `document.querySelector(".do-not-disturb button").click(); 0`)
+	w.expects(".do-not-disturb button", "e.textContent", "Resume notifications")
+	run[any](w.person, `document.querySelector(".switch").click(); 0`)
+	w.expects("#start", "e.value", "22:00")
+	accessible(w.person)
+	run[any](w.person, `document.querySelector("#end").scrollIntoView(); 0`)
+	w.shots("status")
+	w.visit(run[string](w.person, "location.origin") + "/")
+}
