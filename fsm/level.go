@@ -39,7 +39,7 @@ func (l Level) Brings() string {
 	case l == Level4:
 		return "image dimensions from the server; tus upload metadata; " +
 			"the application role and restricted tokens; message reports; erasing a user's messages; " +
-			"the before-send webhook; Slack-compatible incoming webhooks; " +
+			"the before-send webhook; Slack-compatible incoming webhooks; history import; " +
 			"the change stream and cluster webhooks; " +
 			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
 			"custom data on messages and profiles; streamed messages; edits that change the content type; " +

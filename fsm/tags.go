@@ -66,6 +66,8 @@ const (
 	TagCreateWebhook Tag = 73
 	TagRevokeWebhook Tag = 74
 	TagPostWebhook   Tag = 75
+	TagImport        Tag = 78
+	TagImportAccount Tag = 385
 
 	TagProbe Tag = 99 // used only by upgrade tests and never part of a release; see conv.Probe
 
@@ -207,6 +209,8 @@ var commands = [...]struct {
 	TagCreateWebhook: {Level4, keyed},
 	TagRevokeWebhook: {Level4, keyed},
 	TagPostWebhook:   {Level4, keyed},
+	TagImport:        {Level4, keyed},
+	TagImportAccount: {Level4, keyed},
 
 	TagBootstrap:    {Level1, wholeGroup},
 	TagJoinNode:     {Level1, wholeGroup},
@@ -297,6 +301,9 @@ func LevelOf(tag Tag) Level {
 	}
 	return commands[tag].since
 }
+
+// Keyed reports whether field 1 of the command is the conversation or user ID that routes it.
+func (t Tag) Keyed() bool { return LevelOf(t) != 0 && commands[t].about == keyed }
 
 // KeyOf returns the routing key of an encoded command: the conversation or user ID that determines the command's Raft group. A
 // command that applies to a whole Raft group has no routing key, and isKeyed is then false.

@@ -32,6 +32,9 @@ func (m *Machine) append(v *AppendView) (fsm.Result, error) {
 		}
 		return m.openDirect(v)
 	}
+	if h.Importing && m.importedMS == 0 {
+		return m.importInProgress(h, v.Sender), nil
+	}
 	seq, err := m.seen(h, &v.ClientID, v.Sender)
 	if err != nil {
 		return fsm.Result{}, err

@@ -246,6 +246,9 @@ func (m *Machine) tellFollowers(h *hot, thread chat.Seq, sender chat.UserID, v *
 	if m.tx.Level < fsm.Level3 {
 		return nil
 	}
+	if m.importedMS != 0 { // an imported reply is not unread for anyone
+		return m.addFollower(h, thread, sender)
+	}
 	err := m.listFirstFollowers(h, thread)
 	for _, user := range v.Mentions {
 		err = cmp.Or(err, m.addFollower(h, thread, chat.UserID(user)))

@@ -19,6 +19,8 @@ type Machine struct {
 
 	files FileWatcher // may be nil
 
+	importedMS int64 // the original time of the entry that is being imported; 0 for other commands
+
 	capitals chat.Capitals // of the client id of the present command
 
 	rights Rights        // the caller's rights in the current command; see [WithRights]
@@ -74,6 +76,8 @@ func (m *Machine) End(tx *fsm.Tx) error {
 
 // rules has the method that applies each command. Messages are not in it: they are read without a copy.
 var rules = map[fsm.Tag]rule{
+	fsm.TagImport: ruleOf((*Machine).importBatch),
+
 	fsm.TagCreate:        ruleOf((*Machine).create),
 	fsm.TagChangeMembers: ruleOf((*Machine).changeMembers),
 	fsm.TagKey:           ruleOf((*Machine).makeKey),
@@ -153,6 +157,9 @@ func (m *Machine) Apply(tx *fsm.Tx, tag fsm.Tag, body []byte) (fsm.Result, error
 		return m.applyCapitalized(tag, body)
 	}
 	if tag != fsm.TagAppend && rules[tag].apply != nil {
+		if res, err := m.rejectDuringImport(tag, body); err != nil || res.Refused() {
+			return res, err
+		}
 		return rules[tag].apply(m, body)
 	}
 	v, err := readMessage(tag, body)

@@ -23,6 +23,9 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 	if v.Type == chat.Message {
 		v.MsgNo++
 	}
+	if m.importedMS != 0 {
+		v.TimeMS, v.ClientID = m.importedMS, chat.ClientID{}
+	}
 	if !v.ClientID.IsZero() {
 		v.Capitals = m.capitals
 	}
@@ -70,7 +73,7 @@ func (m *Machine) write(h *hot, sender chat.UserID, v *rows.View) (fsm.Result, e
 	}
 	res := fsm.Result{Ack: chat.Ack{Seq: seq, MsgNo: v.MsgNo, TimeMS: v.TimeMS}}
 	switch {
-	case !m.tx.Want:
+	case !m.tx.Want, m.importedMS != 0: // an imported entry has no acknowledgment
 	case v.Type == chat.Message:
 		m.awaitRoot(h)
 	default:
@@ -104,7 +107,7 @@ func (m *Machine) advance(h *hot, v *rows.View) error {
 	if err := m.noteKeyEvent(h, v); err != nil {
 		return err
 	}
-	if renewsSummary(h.Seq, pauseMS) {
+	if renewsSummary(h.Seq, pauseMS) && m.importedMS == 0 { // an import writes the summary once per batch
 		return m.writeSummary(h)
 	}
 	return nil

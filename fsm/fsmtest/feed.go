@@ -35,6 +35,9 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 			c.readThreads(ch.User, 0, e.Seq)
 		}
 	}
+	if e.Device == chat.ImportDevice && !c.Standings()[e.Sender].member() {
+		return
+	}
 	if e.ThreadOnly {
 		c.Marks[e.Sender].Flags |= rows.Wrote
 		c.Marks[e.Sender].LiftedMS = e.TimeMS

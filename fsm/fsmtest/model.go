@@ -39,6 +39,9 @@ type Conversation struct {
 	level3  chat.Seq // entries up to here are from below level 4
 	Default bool     // new accounts are added to the channel
 
+	source    string // of the import that created the conversation
+	importing bool
+
 	Seeds []chat.Salt // all that runs of entries have had
 	seed  chat.Salt   // of the newest run
 	level fsm.Level   // of the present command
@@ -197,7 +200,12 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 func refuse(c chat.Code) fsm.Result { return fsm.Result{Code: c} }
 
 func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result) fsm.Result {
+	if m.waitsForImport(cmd) {
+		return refuse(chat.Busy)
+	}
 	switch c := cmd.(type) {
+	case conv.Import:
+		return m.importBatch(ms, salt, c)
 	case fsm.RaiseLevel:
 		if m.level < fsm.Level2 {
 			m.Raise()

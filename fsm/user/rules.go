@@ -8,6 +8,8 @@ import (
 // rules maps each command tag of this package to its implementation. The command's type is inferred from the function
 // that applies it.
 var rules = map[fsm.Tag]rule{
+	fsm.TagImportAccount: ofAnyUser((*change).importAccount),
+
 	fsm.TagRegister:       ofAnyUser((*change).register),
 	fsm.TagRenewSession:   ofAnyUser((*change).renew),
 	fsm.TagEndSession:     ofAnyUser((*change).end),

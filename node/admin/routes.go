@@ -117,6 +117,7 @@ func Routes(d Deps) []api.Route {
 		allow(auth.RoleBackup, route([]string{http.MethodGet}, "backup/:group", a.guard(a.backupGroup))),
 	}
 	routes = append(routes, a.changeRoutes()...)
+	routes = append(routes, a.importRoutes()...)
 	routes = append(routes, a.groupRoutes(post)...)
 	routes = append(routes, a.channelRoutes(read, post)...)
 	if fsm.LevelOf(fsm.TagProbe) != 0 {

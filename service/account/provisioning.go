@@ -36,6 +36,9 @@ func (s *Provisioning) Add(ctx context.Context, name, password string, admin *bo
 		return nil, err
 	}
 	if known.Exists && known.Password == "" && known.Flags == 0 {
+		if err := s.checkNotImported(ctx, u); err != nil {
+			return nil, err
+		}
 		flags, err := s.initialFlags(ctx, u, admin)
 		if err != nil {
 			return nil, err

@@ -172,6 +172,11 @@ func (r *round) scan(payload []byte) {
 			r.Level = max(r.Level, uint32(raise.To))
 		case fsm.TagBeginSlots, fsm.TagAdvanceSlots:
 			r.moves = true
+		case fsm.TagImport:
+			batch, _ := fsm.Read[conv.Import](body)
+			for i := 0; i < len(batch.Entries) && !r.o.WithoutFiles; i++ {
+				r.uploads = append(r.uploads, uploadsOf(filesOf(&conv.Append{Conv: batch.Conv, Attachments: batch.Entries[i].Attachments}))...)
+			}
 		case fsm.TagCompose, fsm.TagAppendLevel4:
 			decoded, _ := conv.Decode(cmd)
 			if message, ok := decoded.(conv.Append); ok && !r.o.WithoutFiles {

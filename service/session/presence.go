@@ -43,7 +43,7 @@ func (s *Session) features() []string {
 		}
 	}
 	if s.deps.Backend.Level() >= fsm.Level4 {
-		all = append(all, "incoming_webhooks")
+		all = append(all, "incoming_webhooks", "import")
 		if s.deps.Sender.beforeSend != nil {
 			all = append(all, "before_send")
 		}

@@ -152,6 +152,7 @@ func TestNoRouteIsForgotten(t *testing.T) {
 	tried["POST /v1/conversations/{conv}/keys"] = true
 	// Access to the admin API depends on the token's scope, not on a role in the conversation.
 	tried["GET /v1/admin/conversations/{conv}"] = true
+	tried["POST /v1/admin/import/{conv}"], tried["PUT /v1/admin/import/{conv}/files/{file}"] = true, true
 	// Revoking and posting need a webhook: see TestIncomingWebhooks in test/e2e/webhooks.
 	tried["DELETE /v1/conversations/{conv}/incoming/{webhook}"], tried["POST /hooks/{conv}/{secret}"] = true, true
 	_, rows := parse(t, groups)

@@ -21,6 +21,8 @@ type Conv struct {
 	Owners     int
 	Refusers   int // number of users who have a row of stored rejections
 
+	Importing bool // an import has begun and not finished, so members cannot write; feature level 4
+
 	Moderated bool // the conversation may have [Restriction] rows; feature level 4
 
 	chat.Settings
@@ -52,10 +54,10 @@ func (v *Conv) walk(c *flat.Codec) {
 	hasOptions := !v.Permissions.IsZero() || v.Listed || len(v.Sharing) > 0 || v.Data != ""
 	hasKeys := hasOptions || v.Keys.Seen != 0
 	trims := hasKeys || v.RetentionMS != 0 || v.Trimmed.Seq != 0
-	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || len(v.Pins) > 0 || trims) { // level 2
+	if c.More(v.Settings != chat.Settings{Title: v.Title} || v.Deleted || v.Moderated || v.Importing || len(v.Pins) > 0 || trims) { // level 2
 		flat.Str(c, &v.Topic, utf8.UTFMax*chat.TopicRunesMax)
 		flat.Str(c, &v.Avatar, utf8.UTFMax*chat.AvatarRunesMax)
-		c.Flags(&v.Open, &v.Deleted, &v.Moderated)
+		c.Flags(&v.Open, &v.Deleted, &v.Moderated, &v.Importing)
 		flat.Uint(c, &v.SlowMS)
 		flat.Uints(c, &v.Pins, PinsMax)
 	}

@@ -35,6 +35,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Conv:
 		row.walk(c)
+	case *Import:
+		row.walk(c)
 	case *Member:
 		row.walk(c)
 	case *Note:

@@ -118,6 +118,7 @@ type verifier struct {
 	dropped     []chat.Seq                 // edits that were dropped to stay within the limit
 	mentioned   map[chat.Seq][]chat.UserID // the mentioned users of each message
 	files       []sentFile
+	imported    chat.Seq // the last of the imported entries with which the conversation begins
 	annotated   rows.Annotated
 	called      rows.Called // considers only messages that are not erased
 	settings    chat.Settings
@@ -168,6 +169,9 @@ func (v *verifier) conversation() error {
 		})
 	}
 	if err := cmp.Or(v.checkRestrictions(), v.checkCases(), v.checkListing(), v.checkWebhooks()); err != nil {
+		return err
+	}
+	if err := v.checkImport(); err != nil {
 		return err
 	}
 	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())
@@ -263,6 +267,7 @@ func (v *verifier) entry(e *rows.Stored) error {
 		return err
 	}
 	v.followFiles(e)
+	v.followImport(e)
 	if !v.row.Deleted {
 		v.annotate(e)
 		v.mentions(e)

@@ -108,7 +108,7 @@ func (s *Service) Status(ctx context.Context, ref Ref) (Progress, error) {
 // content.
 func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) (Progress, error) {
 	if length > s.cfg.MaxBytes {
-		return Progress{}, chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil)
+		return Progress{}, s.errTooLarge()
 	}
 	u, p, err := s.find(ctx, ref)
 	whole := body.Bytes == length
@@ -133,6 +133,10 @@ func (s *Service) Create(ctx context.Context, ref Ref, length int64, body Body) 
 		return p, nil
 	}
 	return s.append(ctx, u, body)
+}
+
+func (s *Service) errTooLarge() error {
+	return chat.E(op, chat.TooLarge, fmt.Sprintf("the file is too large: the limit is %d bytes (files.max_bytes)", s.cfg.MaxBytes), nil)
 }
 
 func checkSameContent(body io.Reader, p Progress) error {

@@ -10,6 +10,7 @@ let listOf; // made when it is first used
 
 // nameOf gives the name of a user; the reader is "You". invited says whether nobody has a name yet.
 export function noticeText(entry, nameOf, invited = (_user) => false) {
+  if (entry.device === "!import") return null; // an import only reconstructs the members and settings
   const name = (user) => isolated(nameOf(user));
   const by = name(entry.sender);
   const object = (user) => name(user).replace(/^You$/, "you");

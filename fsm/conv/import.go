@@ -1,0 +1,234 @@
+package conv
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+// An import applies each of its entries as an ordinary command of the application role, so imported history obeys the same rules and
+// has the same rows as live history. While Machine.importedMS is set, there are these differences:
+//
+//   - The entry has its original time, the device [chat.ImportDevice] and no client ID.
+//   - A reply does not become unread for the thread's followers, and every member has read the whole batch afterwards.
+
+// importBatch applies [Import]. If it rejects an entry, it keeps the entries before it.
+func (m *Machine) importBatch(c *Import) (fsm.Result, error) {
+	if res := c.check(); res.Refused() {
+		return res, nil
+	}
+	h, taken, err := m.find([]byte(c.Conv))
+	if err != nil {
+		return fsm.Result{}, err
+	}
+	row := rows.Import{Source: c.Source}
+	if h != nil {
+		row = rows.Import{}
+		if _, err := rows.Get(m.tx.W, h.Prefix.Numbered(rows.KindImport), &row); err != nil {
+			return fsm.Result{}, err
+		}
+	}
+	switch {
+	case taken, h != nil && row.Head == 0:
+		return fsm.Refuse(chat.Exists, "this conversation ID is in use, and history can only be imported into a new conversation: choose another ID"), nil
+	case row.Source != c.Source, row.Head != c.After, h == nil && len(c.Entries) == 0, h != nil && !h.Importing:
+		return importState(h, row, false), nil
+	case h != nil && h.Seq != row.Head: // the sequence numbers that the importer has computed would be wrong
+		return fsm.Refuse(chat.Conflict, "the conversation was changed during its import: delete it and import it again"), nil
+	}
+	res, err := m.importEntries(c)
+	if h = m.hot.get([]byte(c.Conv)); err != nil || h == nil {
+		return res, err
+	}
+	row.Head, h.Importing = h.Seq, res.Refused() || !c.Last
+	err = cmp.Or(m.put(h.Prefix.Numbered(rows.KindImport), &row), m.setConv(h))
+	if err == nil && (c.Last || slices.ContainsFunc(c.Entries, func(e ImportEntry) bool { return e.Op == ImportMessage })) {
+		err = m.readAll(h)
+	}
+	if res.Refused() {
+		return res, err
+	}
+	return importState(h, row, true), err
+}
+
+func importState(h *hot, row rows.Import, applied bool) fsm.Result {
+	return fsm.Result{Data: fsm.Write(nil, ImportState{Applied: applied, Source: row.Source, Head: row.Head, Done: h != nil && !h.Importing})}
+}
+
+func (c *Import) check() fsm.Result {
+	changes := 0
+	for i := range c.Entries {
+		changes += len(c.Entries[i].Changes)
+	}
+	switch {
+	case c.Source == "" || len(c.Source) > imports.SourceBytesMax:
+		return fsm.Refuse(chat.Invalid, "source must be 1 to 128 bytes that identify the conversation's complete history")
+	case chat.IsPrivate(c.Conv):
+		return fsm.Refuse(chat.Invalid, "history cannot be imported into an end-to-end encrypted conversation")
+	case changes > imports.MembersMax:
+		return fsm.Refuse(chat.TooLarge, "one batch can change at most 1,000 members: split it into several batches")
+	}
+	return fsm.Result{}
+}
+
+// importEntries appends the entries of a batch, up to the first one that is rejected.
+func (m *Machine) importEntries(c *Import) (fsm.Result, error) {
+	defer m.assume(Rights{App: true})()
+	defer func() { m.importedMS = 0 }()
+	m.device = chat.ImportDevice
+	random := sha256.Sum256(m.tx.Salt[:])
+	id := importID(m.tx.TimeMS, random[:])
+	h := m.hot.get([]byte(c.Conv))
+	for i := range c.Entries {
+		e, seq := &c.Entries[i], c.After+chat.Seq(i)+1
+		res := m.checkImported(h, e)
+		if !res.Refused() {
+			var err error
+			m.importedMS = e.TimeMS
+			if res, err = m.withOwnSalt(i, func() (fsm.Result, error) { return m.importEntry(c.Conv, e, id) }); err != nil {
+				return res, err
+			}
+			h = m.hot.get([]byte(c.Conv))
+		}
+		if !res.Refused() && h.Seq != seq {
+			res = fsm.Refuse(chat.Invalid, "it repeats an earlier entry")
+		}
+		if res.Refused() {
+			return fsm.Refuse(res.Code, fmt.Sprintf("cannot import entry %d: %s", seq, cmp.Or(res.Msg, string(res.Code)))), nil
+		}
+	}
+	return fsm.Result{}, nil
+}
+
+// checkImported applies the rules that only imported entries have. h is nil if the conversation does not exist yet.
+func (m *Machine) checkImported(h *hot, e *ImportEntry) fsm.Result {
+	invalid := func(u chat.UserID) bool { return !chat.ValidUserID(string(u)) }
+	switch {
+	case (h == nil) != (e.Op == ImportCreate):
+		return fsm.Refuse(chat.Invalid, "the first entry, and no other, must create the conversation")
+	case e.TimeMS <= 0 || e.TimeMS > m.tx.TimeMS: // a future time would make the client IDs of new messages expire
+		return fsm.Refuse(chat.Invalid, "its time is missing or in the future")
+	case h != nil && e.TimeMS < h.TimeMS:
+		return fsm.Refuse(chat.Invalid, "it is older than the previous entry: sort the entries by time")
+	case invalid(e.Sender) || slices.ContainsFunc(e.Mentions, invalid):
+		return fsm.Refuse(chat.Invalid, "a user ID is malformed")
+	}
+	return fsm.Result{}
+}
+
+// importID returns the client ID with which the entries of a batch pass the checks of ordinary commands. It is never stored in an entry.
+// It is a version 7 UUID, because those can be recognized as new without a read.
+func importID(nowMS int64, random []byte) (id chat.ClientID) {
+	binary.BigEndian.PutUint64(id[:], uint64(nowMS)<<16|0x7000)
+	copy(id[8:], random)
+	return id
+}
+
+// importEntry applies the ordinary command that an entry stands for.
+func (m *Machine) importEntry(conv chat.ConvID, e *ImportEntry, id chat.ClientID) (fsm.Result, error) {
+	const device = "import" // replaced by Machine.device
+	switch e.Op {
+	case ImportMessage:
+		v := AppendView{
+			Conv: []byte(conv), Sender: []byte(e.Sender), Device: []byte(device), ClientID: id, ContentType: []byte(e.ContentType), Text: []byte(e.Text),
+			Target: e.Target, ThreadOnly: e.ThreadOnly, Attachments: e.Attachments,
+		}
+		for _, u := range e.Mentions {
+			v.Mentions = append(v.Mentions, []byte(u))
+		}
+		return m.append(&v)
+	case ImportReact:
+		return m.act(&Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.React, Target: e.Target, Text: e.Text})
+	}
+	if err := m.writeFeeds(); err != nil { // the following commands read the rows that it writes
+		return fsm.Result{}, err
+	}
+	switch e.Op {
+	case ImportCreate:
+		c := Create{Conv: conv, Kind: e.Kind, Title: e.Text, Policy: chat.AllHistory, Creator: e.Sender, Device: device, ClientID: id, Members: e.Changes}
+		if e.Kind == chat.Group {
+			c.MembersMax = chat.GroupMembersMax
+		}
+		return m.create(&c)
+	case ImportMembers:
+		return m.changeMembers(&ChangeMembers{Conv: conv, Actor: e.Sender, Device: device, ClientID: id, Changes: e.Changes})
+	case ImportSettings:
+		c := AlterWithPermissions{Alter: Alter{Conv: conv, Actor: e.Sender, Device: device, ClientID: id}}
+		if e.Text != "" {
+			c.Fields, c.Topic = chat.AlterTopic, e.Text
+		}
+		if e.Public {
+			c.Fields, c.Open, c.Options.Listing = c.Fields|chat.AlterOpen, true, Listed
+		}
+		if e.AdminsOnly {
+			c.Permissions.Post = chat.PermitAdmins
+		}
+		return m.alterWithPermissions(&c)
+	case ImportErase:
+		return m.act(&Act{Conv: conv, Sender: e.Sender, Device: device, ClientID: id, Type: chat.Redact, Target: e.Target})
+	case ImportPin:
+		return m.pin(&Pin{Conv: conv, Actor: e.Sender, Device: device, ClientID: id, Target: e.Target})
+	}
+	return fsm.Refuse(chat.Invalid, "its type is missing"), nil
+}
+
+// readAll advances every member's read position to the latest entry. It runs in the same transaction as the imported messages, so
+// they are never unread and cause no notifications.
+func (m *Machine) readAll(h *hot) error {
+	var members []chat.UserID
+	err := rows.Each(m.tx.W, &h.Prefix, rows.KindMember, func(user []byte, row rows.Member) bool {
+		if row.Role != chat.NoRole {
+			members = append(members, chat.UserID(user))
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	for _, member := range members {
+		k, user, err := m.mark(h, []byte(member))
+		if err != nil {
+			return err
+		}
+		k.ReadTo(h.Seq, h.MsgNo)
+		k.Flags &^= rows.Mentioned
+		m.markChanged(h, user, k)
+	}
+	return nil
+}
+
+// allowedDuringImport lists the commands that append no entry to an existing conversation, and the deletion that abandons an import.
+var allowedDuringImport = []fsm.Tag{
+	fsm.TagImport, fsm.TagDelete, fsm.TagTrim, fsm.TagCreate, fsm.TagCreateWithPermissions,
+	fsm.TagMarks, fsm.TagSetMark, fsm.TagSetNotify, fsm.TagFollow, fsm.TagMarkThread,
+}
+
+// rejectDuringImport rejects a command whose conversation is being imported. Its entry would have the current time, and older entries
+// could not follow it. [Machine.append] checks messages itself.
+func (m *Machine) rejectDuringImport(tag fsm.Tag, body []byte) (fsm.Result, error) {
+	f := fsm.ReadFields(body)
+	if m.tx.Level < fsm.Level4 || !tag.Keyed() || slices.Contains(allowedDuringImport, tag) || !f.Next() {
+		return fsm.Result{}, nil
+	}
+	h, _, err := m.findAny(f.Bytes())
+	if err != nil || h == nil || !h.Importing || h.Deleted {
+		return fsm.Result{}, err
+	}
+	f.Next() // field 2 is the acting user
+	return m.importInProgress(h, f.Bytes()), nil
+}
+
+// importInProgress is the rejection of a write during an import. A third user must not learn that a direct conversation exists.
+func (m *Machine) importInProgress(h *hot, user []byte) fsm.Result {
+	if h.Kind == chat.Direct && !m.rights.App && chat.DirectPeer(h.ID, chat.UserID(user)) == "" {
+		return notFound
+	}
+	return fsm.Refuse(chat.Busy, "this conversation's history is still being imported: try again when the import has finished")
+}

@@ -1,0 +1,73 @@
+package user
+
+import (
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/wire"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+// kindOrigin is the row that holds [ImportAccount.Origin]. It requires feature level 4.
+const kindOrigin byte = 0x24
+
+const aboutOrigin byte = 78
+
+// ImportAccount creates a placeholder account for a person whose history is imported from another chat system. It never changes an
+// existing account, and succeeds for one only if that account has the same origin.
+type ImportAccount struct {
+	User     chat.UserID
+	Origin   string // the importer's identifier of the person
+	Profile  []byte
+	Disabled bool
+}
+
+// Walk implements [fsm.Walker].
+func (c *ImportAccount) Walk(f *fsm.Codec) {
+	fsm.Text(f, 1, &c.User)
+	fsm.Text(f, 2, &c.Origin)
+	fsm.Bytes(f, 3, &c.Profile)
+	fsm.Bool(f, 4, &c.Disabled)
+}
+
+// Tag implements [fsm.Command].
+func (ImportAccount) Tag() fsm.Tag { return fsm.TagImportAccount }
+
+// AppendBody implements [fsm.Command].
+func (c ImportAccount) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
+
+func (c ImportAccount) user() chat.UserID { return c.User }
+
+func (in *change) importAccount(c ImportAccount) (fsm.Result, error) {
+	if c.Origin == "" || len(c.Origin) > imports.SourceBytesMax || len(c.Profile) > ProfileBytesMax {
+		return fsm.Refuse(chat.Invalid, "the origin of the imported account is missing, or its origin or profile is too long"), nil
+	}
+	key := in.key(kindOrigin, "")
+	if in.known {
+		origin, _, err := get(in.W, key)
+		if err != nil || string(origin) == c.Origin {
+			return fsm.Result{}, err
+		}
+		return fsm.Refuse(chat.Exists, "this name is already taken: choose another"), nil
+	}
+	if c.Disabled {
+		in.Flags = Disabled
+	}
+	if err := set(in.W, key, []byte(c.Origin)); err != nil {
+		return fsm.Result{}, err
+	}
+	if len(c.Profile) == 0 {
+		return in.keep()
+	}
+	return in.put(kindProfile, "", c.Profile, nil, 1)
+}
+
+// OriginQuery asks for the origin of an imported account.
+type OriginQuery struct{ User chat.UserID }
+
+// Request encodes the query.
+func (q OriginQuery) Request() ([]byte, error) {
+	return request(aboutOrigin, string(q.User), wire.Linearizable, "")
+}
+
+// Decode decodes the response, which is "" if the account was not imported.
+func (OriginQuery) Decode(b []byte) (string, error) { return string(b), nil }

@@ -1,0 +1,201 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/api"
+	"github.com/chatnode/chatnode/auth"
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/service/files/gateway"
+	"github.com/chatnode/chatnode/shard/router"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+const (
+	opImport = "import"
+
+	importBodyMax     = 8 << 20 // a command of 1 MiB can be six times as large in JSON
+	importTimeout     = 10 * time.Second
+	importStall       = time.Minute // how long an upload may make no progress
+	importConcurrency = 16          // accounts that one request creates concurrently
+)
+
+// importRoutes returns the routes of history imports. They limit their bodies themselves.
+func (a *admin) importRoutes() []api.Route {
+	route := func(method, path string, h func(http.ResponseWriter, *http.Request) (any, error)) api.Route {
+		serve := a.guard(func(w http.ResponseWriter, r *http.Request) error {
+			if a.Router.Level() < fsm.LevelOf(fsm.TagImport) {
+				return chat.E(opImport, chat.Invalid, "importing history requires feature level 4; an operator can enable it with chatnode upgrade --finalize", nil)
+			}
+			return asJSON(http.StatusOK, func(r *http.Request) (any, error) { return h(w, r) })(w, r)
+		})
+		return allow(auth.RoleApp, api.Route{Methods: []string{method}, Path: path, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if method == http.MethodPost {
+				r.Body = http.MaxBytesReader(w, r.Body, importBodyMax)
+			}
+			if err := serve(w, r); err != nil {
+				a.fail(w, r, err)
+			}
+		})})
+	}
+	return []api.Route{
+		route(http.MethodPost, imports.AccountsPath, a.importAccounts),
+		route(http.MethodPost, "/v1/admin/import/:conv", a.importBatch),
+		route(http.MethodPut, "/v1/admin/import/:conv/files/:file", a.importFile),
+	}
+}
+
+func decodeImport(r *http.Request, into any) error {
+	d := json.NewDecoder(r.Body)
+	d.DisallowUnknownFields()
+	err := d.Decode(into)
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return chat.E(opImport, chat.TooLarge, "the request body exceeds 8 MiB: send smaller batches", nil)
+	}
+	if err != nil {
+		return chat.E(opImport, chat.Invalid, fmt.Sprintf("the request body is malformed: %.200s", err.Error()), nil)
+	}
+	return nil
+}
+
+func (a *admin) importAccounts(_ http.ResponseWriter, r *http.Request) (any, error) {
+	var req imports.AccountsRequest
+	if err := decodeImport(r, &req); err != nil {
+		return nil, err
+	}
+	if len(req.Users) > imports.AccountsMax {
+		return nil, chat.E(opImport, chat.TooLarge, "one request can import at most 100 accounts: split it into several requests", nil)
+	}
+	for i, u := range req.Users {
+		if !chat.ValidUserID(string(u.User)) || u.Origin == "" || len(u.Origin) > imports.SourceBytesMax {
+			return nil, chat.E(opImport, chat.Invalid, fmt.Sprintf("users[%d] needs an origin of 1 to 128 bytes, and a user ID of %s", i, chat.UserIDRule), nil)
+		}
+	}
+	states := make([]imports.AccountState, len(req.Users))
+	all, ctx := errgroup.WithContext(r.Context())
+	all.SetLimit(importConcurrency)
+	for i, u := range req.Users {
+		all.Go(func() (err error) {
+			states[i], err = a.Accounts.Import(ctx, u, req.DryRun)
+			return err
+		})
+	}
+	return imports.AccountsResponse{Users: states}, all.Wait()
+}
+
+// importedConv returns the conversation in a request's path, and the rest of the path.
+func (a *admin) importedConv(r *http.Request) (id chat.ConvID, rest string, err error) {
+	name, rest, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, imports.BatchPath("")), "/")
+	if !chat.ValidConvID(name) {
+		return "", "", chat.E(opImport, chat.Invalid, "the conversation ID in the path is malformed", nil)
+	}
+	_, err = a.known(opImport)
+	return chat.ConvID(name), rest, err
+}
+
+func (a *admin) importBatch(_ http.ResponseWriter, r *http.Request) (any, error) {
+	id, _, err := a.importedConv(r)
+	if err != nil {
+		return nil, err
+	}
+	var batch imports.Batch
+	if err := decodeImport(r, &batch); err != nil {
+		return nil, err
+	}
+	c, err := ImportCommand(id, &batch)
+	if err != nil {
+		return nil, err
+	}
+	if c.After == 0 && len(c.Entries) > 0 { // one record per conversation, because a large import has thousands of batches
+		a.record(r.Context(), recordOf(r))
+	}
+	if missing := a.describeFiles(r.Context(), &c); missing != nil {
+		// If the request is a retry, its files are already attached. An empty batch finds that out.
+		state, err := a.proposeImport(r.Context(), conv.Import{Conv: c.Conv, Source: c.Source, After: c.After})
+		if err == nil && state.Source == c.Source && state.Head == c.After && !state.Done {
+			return nil, missing
+		}
+		return state, err
+	}
+	return a.proposeImport(r.Context(), c)
+}
+
+// describeFiles completes the attachments of a batch from their uploads.
+func (a *admin) describeFiles(ctx context.Context, c *conv.Import) error {
+	var all errgroup.Group
+	for _, e := range c.Entries {
+		for i := range e.Attachments {
+			if file, err := chat.ParseClientID(e.Attachments[i].File); err == nil {
+				all.Go(func() error {
+					return a.Files.DescribeImported(ctx, gateway.Ref{User: e.Sender, Conv: c.Conv, ID: file}, &e.Attachments[i])
+				})
+			}
+		}
+	}
+	return all.Wait()
+}
+
+func (a *admin) proposeImport(ctx context.Context, c conv.Import) (conv.ImportState, error) {
+	cmd := fsm.Encode(nil, c)
+	if len(cmd) > fsm.CommandBytesMax {
+		return conv.ImportState{}, chat.E(opImport, chat.TooLarge, "the entries of the batch exceed 1 MiB: send smaller batches", nil)
+	}
+	res, err := router.Await(ctx, func(done func(fsm.Result, error)) {
+		a.Router.Propose(string(c.Conv), cmd, time.Now().Add(importTimeout), done)
+	})
+	if ctx.Err() != nil {
+		return conv.ImportState{}, router.ContextError(ctx, opImport)
+	}
+	if err := cmp.Or(err, res.Err(opImport)); err != nil {
+		return conv.ImportState{}, err
+	}
+	return fsm.Read[conv.ImportState](res.Data)
+}
+
+func (a *admin) importFile(w http.ResponseWriter, r *http.Request) (any, error) {
+	id, rest, err := a.importedConv(r)
+	if err != nil {
+		return nil, err
+	}
+	ref := gateway.Ref{User: chat.UserID(r.URL.Query().Get("user")), Conv: id}
+	ref.ID, err = chat.ParseClientID(strings.TrimPrefix(rest, "files/"))
+	switch {
+	case err != nil || ref.ID.IsZero():
+		return nil, chat.E(opImport, chat.Invalid, "the file ID in the path must be a UUID", nil)
+	case !chat.ValidUserID(string(ref.User)):
+		return nil, chat.E(opImport, chat.Invalid, "the query parameter user must be the ID of the message's sender", nil)
+	case r.ContentLength < 0:
+		return nil, chat.E(opImport, chat.Invalid, "the size of the file is missing: set Content-Length", nil)
+	}
+	body := &uploadBody{body: r.Body, controller: http.NewResponseController(w)}
+	defer func() { _ = body.controller.SetWriteDeadline(time.Now().Add(importStall)) }() // fails only if the client is gone
+	return a.Files.Import(r.Context(), ref, gateway.Body{Reader: body, Bytes: r.ContentLength})
+}
+
+// uploadBody reads a request body that may take any time, but must not stall.
+type uploadBody struct {
+	body       io.Reader
+	controller *http.ResponseController
+}
+
+// Read implements [io.Reader].
+func (u *uploadBody) Read(b []byte) (int, error) {
+	_ = u.controller.SetReadDeadline(time.Now().Add(importStall)) // fails only if the client is gone
+	n, err := u.body.Read(b)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return n, chat.E(opImport, chat.Timeout, "the upload was interrupted or stalled for one minute: send the file again", err)
+	}
+	return n, err
+}

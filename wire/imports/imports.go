@@ -1,0 +1,120 @@
+// Package imports defines the JSON requests and responses of the history import API, with which an application copies conversations
+// from another chat system. See docs/reference/import-api.md.
+package imports
+
+import "github.com/chatnode/chatnode/chat"
+
+// AccountsPath is the route that accepts an [AccountsRequest].
+const AccountsPath = "/v1/admin/users/import"
+
+// BatchPath returns the route that accepts a [Batch] for a conversation. The ID must be valid, so that it needs no escaping.
+func BatchPath(conv chat.ConvID) string { return "/v1/admin/import/" + string(conv) }
+
+// FilePath returns the route that accepts the content of an attachment. The query parameter `user` must name the sender of its message.
+func FilePath(conv chat.ConvID, file chat.ClientID) string {
+	return BatchPath(conv) + "/files/" + file.String()
+}
+
+// Limits of the import API.
+const (
+	EntriesMax     = 512  // entries per batch
+	MembersMax     = 1000 // member changes per batch
+	FilesMax       = 32   // uploaded files per batch
+	AccountsMax    = 100  // accounts per request
+	SourceBytesMax = 128  // length of Batch.Source and of Account.Origin
+)
+
+// Batch is a consecutive part of a conversation's history. The server applies it only if Source and After match the conversation's
+// [State], so a batch can be retried at any time.
+type Batch struct {
+	Source  string   `json:"source"`         // identifies the complete history; the same in all its batches
+	After   chat.Seq `json:"after"`          // the number of entries imported so far; 0 creates the conversation
+	Entries []Entry  `json:"entries"`        // each becomes exactly one entry, starting at the sequence number After+1
+	Last    bool     `json:"last,omitempty"` // completes the import, so that members can write
+}
+
+// Type is the type of an [Entry].
+type Type string
+
+// The types of entries.
+const (
+	Create   Type = "create"   // the first entry; uses Kind, Title and Members
+	Members  Type = "members"  // adds members, removes members or changes roles
+	Settings Type = "settings" // uses Topic, Public and AdminsOnly
+	Message  Type = "message"  // uses Text, ContentType, Target, ThreadOnly, Mentions and Attachments
+	React    Type = "react"    // adds the reaction Text to the message Target
+	Erase    Type = "erase"    // deletes the message Target
+	Pin      Type = "pin"      // pins the message Target
+)
+
+// Entry is one event in an imported history.
+type Entry struct {
+	Type   Type        `json:"type"`
+	TimeMS int64       `json:"time"` // Unix milliseconds; must not decrease or be in the future
+	Sender chat.UserID `json:"sender"`
+	Target chat.Seq    `json:"target,omitempty"` // for a message, the message that it replies to
+
+	Text        string            `json:"text,omitempty"`
+	ContentType string            `json:"content_type,omitempty"`
+	ThreadOnly  bool              `json:"thread_only,omitempty"`
+	Mentions    []chat.UserID     `json:"mentions,omitempty"`
+	Attachments []chat.Attachment `json:"attachments,omitempty"`
+
+	Kind       string   `json:"kind,omitempty"` // direct, group or channel
+	Title      string   `json:"title,omitempty"`
+	Members    []Member `json:"members,omitempty"`
+	Topic      string   `json:"topic,omitempty"`
+	Public     bool     `json:"public,omitempty"`      // everyone can read the channel and find it in the directory
+	AdminsOnly bool     `json:"admins_only,omitempty"` // only admins can post
+}
+
+// Member assigns a role to a user.
+type Member struct {
+	User chat.UserID `json:"user"`
+	Role string      `json:"role"` // reader, writer, admin or owner; none removes the member
+}
+
+// State is the progress of a conversation's import.
+type State struct {
+	Applied bool     `json:"applied"` // this request's batch was appended
+	Source  string   `json:"source"`  // the source with which the import began
+	Head    chat.Seq `json:"head"`    // the number of imported entries
+	Done    bool     `json:"done"`    // the last batch has been applied
+}
+
+// AccountsRequest creates placeholder accounts, which nobody can sign in to until an administrator or an identity provider grants it.
+type AccountsRequest struct {
+	Users  []Account `json:"users"`
+	DryRun bool      `json:"dry_run,omitempty"` // only report the status of each name
+}
+
+// Account describes a placeholder account.
+type Account struct {
+	User     chat.UserID `json:"user"`
+	Origin   string      `json:"origin"` // identifies the person in the other system, so that a later request recognizes the account
+	Name     string      `json:"name,omitempty"`
+	Disabled bool        `json:"disabled,omitempty"`
+}
+
+// AccountsResponse has one element for each account of the request, in the same order.
+type AccountsResponse struct {
+	Users []AccountState `json:"users"`
+}
+
+// Status is the outcome for one [Account].
+type Status string
+
+// The statuses of accounts.
+const (
+	Available Status = "available" // in a dry run: the account would be created
+	Imported  Status = "imported"  // this request or an earlier one with the same origin created the account
+	Taken     Status = "taken"     // the name belongs to another account, which is unchanged
+	Deleted   Status = "deleted"   // the name belonged to a deleted account and cannot be used again
+)
+
+// AccountState is the response to an [Account].
+type AccountState struct {
+	User      chat.UserID `json:"user"`
+	Status    Status      `json:"status"`
+	Claimable bool        `json:"claimable,omitempty"` // the account is imported and enabled, and is waiting for its first password
+}
