@@ -6,6 +6,7 @@ import { Changes } from "./changes.js";
 import type { Requester, RequestOptions } from "./request.js";
 import { Signer, type TokenOptions } from "./token.js";
 import { Moderation } from "./moderation.js";
+import { Imports } from "./imports.js";
 import { Users } from "./users.js";
 import { Webhooks } from "./webhooks.js";
 
@@ -38,6 +39,9 @@ export interface BackendOptions {
  * ```
  */
 export class Backend implements Requester {
+  /** History imports from other chat systems. */
+  readonly imports = new Imports(this);
+
   /** Accounts, profiles and sessions. */
   readonly users = new Users(this);
   /** The change stream: every entry of every conversation. */

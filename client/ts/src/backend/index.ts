@@ -12,6 +12,7 @@ export type { ChangePage, Changes, ChangesOptions, ChangeType } from "./changes.
 export { Backend, type BackendOptions } from "./client.js";
 export type { InviteLink, Restriction } from "../moderation.js";
 export type { Moderation, ReportAction, ReportCase } from "./moderation.js";
+export type { ImportAccount, ImportAccountState, ImportBatch, ImportEntry, Imports, ImportState } from "./imports.js";
 export { path, type Requester, type RequestOptions } from "./request.js";
 export type { Permission, TokenOptions } from "./token.js";
 export type { User, Users, UserSession } from "./users.js";
