@@ -20,11 +20,11 @@ func ClusterCommands(shared *cli.App) []*cobra.Command {
 	}
 }
 
-// BackupCommands returns the commands for backups and disaster recovery.
+// BackupCommands returns the commands for backups, disaster recovery and imports.
 func BackupCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
-		a.backupCommand(), a.restoreCommand(), a.recoverCommand(),
+		a.backupCommand(), a.restoreCommand(), a.recoverCommand(), a.importCommand(),
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/chatnode/chatnode/internal/stall"
 )
 
-// Timeout limits every request except those of [Client.Open] and [Client.Download].
+// Timeout limits every request except those of [Client.Open], [Client.Download] and [Client.Upload].
 const Timeout = 20 * time.Second
 
 // UsersPath is the admin route for user accounts.
@@ -97,6 +97,37 @@ func (c *Client) Download(ctx context.Context, path string, idleTimeout time.Dur
 	}
 }
 
+// Upload sends size bytes from r with a PUT request. It has no deadline, but fails if the request makes no progress for idleTimeout.
+// Errors from r are wrapped.
+func (c *Client) Upload(ctx context.Context, path string, size int64, idleTimeout time.Duration, r io.Reader) error {
+	ctx, watchdog := stall.Watch(ctx, idleTimeout, fmt.Errorf("the node accepted no data for %v", idleTimeout))
+	defer watchdog.Stop()
+	req, err := c.newRequest(ctx, http.MethodPut, path, nil)
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Content-Type", "application/octet-stream")
+	if size > 0 {
+		req.Body, req.ContentLength, req.GetBody = io.NopCloser(io.TeeReader(r, progress{watchdog})), size, nil
+		req.Header.Set("Expect", "100-continue") // so that the rejection of a large file is not lost when the node closes the connection
+	}
+	response, err := c.exchange(req)
+	if err != nil {
+		return err
+	}
+	defer response.Close()
+	_, _ = io.Copy(io.Discard, response) // only to reuse the connection
+	return nil
+}
+
+// progress is a writer that reports each write to a watchdog.
+type progress struct{ *stall.Watchdog }
+
+func (p progress) Write(b []byte) (int, error) {
+	p.Progress()
+	return len(b), nil
+}
+
 // Command posts an admin request and checks that the response echoes it. A node always echoes these requests, so any other response comes
 // from a different kind of server, and nothing was done.
 func Command[T comparable](ctx context.Context, c *Client, path string, request T) error {
@@ -118,17 +149,25 @@ func (c *Client) interrupted(err error) error {
 }
 
 // send returns the body of a successful response, and converts any other response into an error.
-func (c *Client) send(ctx context.Context, method, path string, body any) (_ io.ReadCloser, err error) {
+func (c *Client) send(ctx context.Context, method, path string, body any) (io.ReadCloser, error) {
+	req, err := c.newRequest(ctx, method, path, body)
+	if err != nil {
+		return nil, err
+	}
+	return c.exchange(req)
+}
+
+func (c *Client) newRequest(ctx context.Context, method, path string, body any) (_ *http.Request, err error) {
 	var token string
 	if c.Token != nil {
 		if token, err = c.Token(ctx); err != nil {
 			return nil, err
 		}
 	}
-	req, err := jsonapi.NewRequest(ctx, method, c.Base+path, token, body)
-	if err != nil {
-		return nil, err
-	}
+	return jsonapi.NewRequest(ctx, method, c.Base+path, token, body)
+}
+
+func (c *Client) exchange(req *http.Request) (io.ReadCloser, error) {
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return nil, unreachable(c.Base, err)

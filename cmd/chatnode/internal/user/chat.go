@@ -213,7 +213,7 @@ func (s *lineChat) line(line string) error {
 	defer cancel()
 	if movesFiles(line) {
 		ctx = s.cmd.Context()
-		defer s.app.showProgress(&s.meter)()
+		defer s.app.ShowProgress(&s.meter)()
 	}
 	switch {
 	case line == "":

@@ -192,7 +192,7 @@ func (l *fileLister) save(files []sharedFile) error {
 	failed := 0
 	for i := range files {
 		f := &files[i]
-		stop := l.app.showProgress(&progress)
+		stop := l.app.ShowProgress(&progress)
 		path, err := saveFile(l.cmd.Context(), l.c, &progress, l.dir, l.conv, f.Attachment)
 		stop()
 		switch code := chat.CodeOf(err); {

@@ -3,7 +3,6 @@ package user
 import (
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -11,12 +10,8 @@ import (
 	"github.com/chatnode/chatnode/internal/humanize"
 )
 
-// Progress display. On a terminal, one line is redrawn; otherwise each update is a new line.
-const (
-	meterTerminalEvery = 200 * time.Millisecond
-	meterLogEvery      = 5 * time.Second
-	meterNameCells     = 32 // maximum width of a file name, so that the line does not wrap
-)
+// meterNameCells is the maximum width of a file name, so that the line does not wrap.
+const meterNameCells = 32
 
 // meter tracks the progress of the current file transfer.
 type meter struct {
@@ -49,38 +44,4 @@ func (m *meter) String() string {
 		return ""
 	}
 	return fmt.Sprintf("%s: %d%%, %s of %s", m.what, 100*m.done/max(m.total, 1), humanize.Bytes(m.done), humanize.Bytes(m.total))
-}
-
-// showProgress periodically writes the meter's progress to standard error until the returned function `stop` is called.
-func (a *app) showProgress(m *meter) (stop func()) {
-	stderr := cli.Raw(a.Stderr) // the meter sanitizes the file name
-	every, format := meterLogEvery, "chatnode: %s\n"
-	terminal := cli.IsTerminal(a.Stderr)
-	if terminal {
-		every, format = meterTerminalEvery, "%s"+ansi.EraseLineRight+"\r"
-	}
-	stopped := make(chan struct{})
-	var showing sync.WaitGroup
-	showing.Go(func() {
-		tick := time.NewTicker(every)
-		defer tick.Stop()
-		for shown := false; ; {
-			select {
-			case <-tick.C:
-				if line := m.String(); line != "" {
-					fmt.Fprintf(stderr, format, line)
-					shown = true
-				}
-			case <-stopped:
-				if terminal && shown {
-					fmt.Fprint(stderr, ansi.EraseLineRight)
-				}
-				return
-			}
-		}
-	})
-	return func() {
-		close(stopped)
-		showing.Wait()
-	}
 }

@@ -233,7 +233,7 @@ func (s *fileSender) prepareMedia(u *client.Upload) (media chat.Attachment, err 
 func (s *sender) withFiles(ctx context.Context, args []string) error {
 	s.m.Text = strings.Join(args, "")
 	s.files.app, s.files.c, s.files.meter = s.app, s.c, new(meter)
-	stop := s.app.showProgress(s.files.meter)
+	stop := s.app.ShowProgress(s.files.meter)
 	ack, err := s.files.send(ctx, s.mention.fill(ctx, s.m))
 	stop()
 	if err != nil {

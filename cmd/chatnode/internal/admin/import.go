@@ -1,0 +1,162 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+
+	"github.com/spf13/cobra"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/mattermost"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/slack"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/humanize"
+)
+
+const importHelp = `
+
+The command imports users, channels, direct conversations, threads, reactions,
+pins and attachments, with their original authors and times. It notifies no one.
+If it is interrupted, run it again: it continues without duplicates.
+
+Each user gets a new account without a password, unless --users or --sso-prefix
+names another account. Messages cannot be assigned to other accounts later, so
+check the result with --dry-run first.`
+
+// importFlags are the flags of the import commands.
+type importFlags struct {
+	importer.Options
+	users, ssoPrefix, links string
+	download, asJSON        bool
+	downloadAllow           []string
+}
+
+// exportFormat validates an export and describes its content.
+type exportFormat func(context.Context, *archive.Archive, *source.Tally) (*source.Export, error)
+
+func (a *app) importCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "import",
+		Short: "Import the history of a Slack workspace or a Mattermost server",
+		Example: `  chatnode import slack export.zip --dry-run
+  chatnode import mattermost export.zip --links links.csv`,
+		Args: cobra.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			return cli.UsageError("missing subcommand: use slack or mattermost")
+		},
+	}
+	var forSlack, forMattermost importFlags
+	slackCommand := a.importFrom(slack.Open, &forSlack, &cobra.Command{
+		Use:   "slack FILE",
+		Short: "Import a Slack export",
+		Long:  "Import a Slack export. FILE is the zip file, an unpacked folder or a tar file." + importHelp,
+		Example: `  chatnode import slack export.zip --dry-run
+  chatnode import slack export.zip --users users.csv --download-files --links links.csv`,
+	})
+	slackCommand.Flags().BoolVar(&forSlack.download, "download-files", false, "download the attachments, which a Slack export only links to")
+	slackCommand.Flags().StringSliceVar(&forSlack.downloadAllow, "download-allow", nil,
+		"with --download-files: private networks or IP addresses from which files may be downloaded, comma-separated")
+	cmd.AddCommand(slackCommand, a.importFrom(mattermost.Open, &forMattermost, &cobra.Command{
+		Use:   "mattermost FILE",
+		Short: "Import a Mattermost bulk export",
+		Long:  "Import a Mattermost bulk export. FILE is the zip file, an unpacked folder, a tar\nfile, or the JSON Lines file itself." + importHelp,
+		Example: `  chatnode import mattermost export.zip --dry-run
+  chatnode import mattermost export.zip --sso-prefix staff:`,
+	}))
+	return cmd
+}
+
+var importPrefix = regexp.MustCompile(fmt.Sprintf(`^[\w.:-]{0,%d}$`, importer.PrefixBytesMax))
+
+func (a *app) importFrom(format exportFormat, f *importFlags, cmd *cobra.Command) *cobra.Command {
+	fs := cmd.Flags()
+	cli.ConnectionFlags(fs)
+	fs.BoolVar(&f.DryRun, "dry-run", false, "report what would be imported and omitted, and change nothing")
+	fs.StringVar(&f.users, "users", "", "CSV file that maps users (ID, username or email address) to chatnode user IDs")
+	fs.StringVar(&f.ssoPrefix, "sso-prefix", "", "map each user to the SSO account that consists of this prefix and the user's email address")
+	fs.BoolVar(&f.RenameTaken, "rename-taken", false, "add a number to a username that belongs to an existing account, instead of stopping")
+	fs.StringVar(&f.links, "links", "", "write a CSV file with links that let the users choose their passwords; the links are valid for one day")
+	fs.StringVar(&f.Prefix, "prefix", "", "start the IDs of channels and group conversations with this text")
+	fs.BoolVar(&f.asJSON, "json", false, "print the result as JSON, including every user and conversation")
+	cmd.Args = cli.ShowUsage(cobra.ExactArgs(1))
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		switch {
+		case !importPrefix.MatchString(f.Prefix):
+			return cli.UsageError("--prefix must be at most 16 letters, digits or characters from . _ : -")
+		case f.ssoPrefix != "" && (!chat.ValidUserID(f.ssoPrefix) || f.ssoPrefix[len(f.ssoPrefix)-1] != ':'):
+			return cli.UsageError("--sso-prefix must be the prefix of an issuer in auth.issuers, including its colon, such as staff:")
+		case f.DryRun && f.links != "":
+			return cli.UsageError("--links cannot be used with --dry-run, which creates no accounts")
+		case len(f.downloadAllow) > 0 && !f.download:
+			return cli.UsageError("--download-allow requires --download-files")
+		case f.download:
+			if f.Downloads, err = importer.NewDownloader(f.downloadAllow); err != nil {
+				return cli.UsageError(err.Error())
+			}
+			defer f.Downloads.CloseIdleConnections()
+		}
+		if f.Client, err = a.Connect(cmd); err != nil {
+			if !f.DryRun {
+				return err
+			}
+			fmt.Fprintf(a.Stderr, "chatnode: this dry run does not check for existing accounts: %s\n", humanize.Of(err))
+		}
+		return a.importExport(cmd.Context(), format, args[0], f)
+	}
+	return cmd
+}
+
+func (a *app) importExport(ctx context.Context, format exportFormat, name string, f *importFlags) (err error) {
+	var links *os.File
+	if f.links != "" { // a wrong path must fail before the import
+		if links, err = os.OpenFile(f.links, os.O_WRONLY|os.O_CREATE, 0o600); err != nil {
+			return fmt.Errorf("--links: %w", err)
+		}
+		defer func() { err = errors.Join(err, links.Close()) }()
+	}
+	f.Progress = new(importer.Progress)
+	stop := a.ShowProgress(f.Progress)
+	report, err := runImport(ctx, format, name, f)
+	stop()
+	if err != nil {
+		return err
+	}
+	if f.asJSON {
+		err = cli.WriteJSON(a.Stdout, report)
+	} else {
+		err = a.printImport(report)
+	}
+	if err == nil && links != nil {
+		err = a.writeLinks(ctx, f.Client, links, report.Users)
+	}
+	return errors.Join(err, importFailures(report))
+}
+
+func runImport(ctx context.Context, format exportFormat, name string, f *importFlags) (*importer.Report, error) {
+	files, err := archive.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer files.Close()
+	var tally source.Tally
+	export, err := format(ctx, files, &tally)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	defer export.Close()
+	if f.users != "" {
+		if err := importer.MapUsers(export.Users, f.users); err != nil {
+			return nil, fmt.Errorf("--users %s: %w", f.users, err)
+		}
+	}
+	if f.ssoPrefix != "" {
+		importer.MapToSSO(export.Users, f.ssoPrefix, &tally)
+	}
+	return importer.Run(ctx, export, &tally, f.Options)
+}

@@ -1,0 +1,131 @@
+package admin
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/node/admin"
+)
+
+// printImport prints the summary of an import.
+func (a *app) printImport(r *importer.Report) error {
+	kinds, unchanged, existing := map[string]int{}, 0, 0
+	for _, c := range r.Conversations {
+		switch {
+		case c.Error != "":
+		case c.Public:
+			kinds["public"]++
+		default:
+			kinds[c.Kind]++
+		}
+		if c.Unchanged {
+			unchanged++
+		}
+	}
+	for _, u := range r.Users {
+		if u.Existing {
+			existing++
+		}
+	}
+	var out strings.Builder
+	heading := "Imported"
+	if r.DryRun {
+		heading = "Would import"
+	}
+	line := func(n int, format string, args ...any) {
+		fmt.Fprintf(&out, "%10s  %s\n", strconv.Itoa(n), cli.OneLine(fmt.Sprintf(format, args...)))
+	}
+	fmt.Fprintf(&out, "%s:\n", heading)
+	line(len(r.Users), "users (%d with existing accounts)", existing)
+	line(kinds["public"], "public channels")
+	line(kinds[chat.Channel.String()], "private channels")
+	line(kinds[chat.Group.String()], "group conversations")
+	line(kinds[chat.Direct.String()], "direct conversations")
+	line(r.Messages, "messages (including %d replies in threads)", r.Replies)
+	line(r.Reactions, "reactions")
+	line(r.Pins, "pins")
+	line(r.Attachments, "attachments")
+	section := func(heading string, counts []source.Count) {
+		if len(counts) > 0 {
+			fmt.Fprintf(&out, "%s:\n", heading)
+		}
+		for _, c := range counts {
+			if c.Example == "" {
+				line(c.Count, "%s: %s", c.What, c.Why)
+			} else {
+				line(c.Count, "%s: %s (see %.80s)", c.What, c.Why, c.Example)
+			}
+		}
+	}
+	section("Changed", r.Changed)
+	section("Omitted", r.Omitted)
+	if unchanged > 0 {
+		fmt.Fprintf(&out, "An earlier run had already imported %d of the %d conversations.\n", unchanged, len(r.Conversations))
+	}
+	return a.Printf("%s", out.String())
+}
+
+// importFailures returns an error that lists the conversations which were not imported completely.
+func importFailures(r *importer.Report) error {
+	const listedMax = 20
+	var all []error
+	for _, c := range r.Conversations {
+		if c.Error != "" {
+			all = append(all, fmt.Errorf("%s was not imported: %s", c.Conv, c.Error))
+		}
+	}
+	if len(all) > listedMax {
+		all = append(all[:listedMax], fmt.Errorf("%d more conversations were not imported: --json lists them all", len(all)-listedMax))
+	}
+	return errors.Join(all...)
+}
+
+// writeLinks writes a password link for each imported account that has no password yet.
+func (a *app) writeLinks(ctx context.Context, c *adminclient.Client, file *os.File, users []importer.UserReport) error {
+	users = slices.DeleteFunc(slices.Clone(users), func(u importer.UserReport) bool { return !u.Claimable })
+	rows := make([][]string, len(users))
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(8)
+	for i, u := range users {
+		all.Go(func() error {
+			var got admin.UserAnswer
+			err := c.Post(ctx, adminclient.UsersPath+"/reset", admin.UserRequest{User: u.Account, Ticket: true}, &got)
+			rows[i] = []string{string(u.Account), spreadsheetText(u.Name), spreadsheetText(u.Email), cli.Link(c.Base, cli.LinkReset, got.Ticket)}
+			return err
+		})
+	}
+	if err := all.Wait(); err != nil {
+		return fmt.Errorf("the history was imported, but the password links could not be created: %w", err)
+	}
+	if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
+		if err := errors.Join(file.Chmod(0o600), file.Truncate(0)); err != nil {
+			return fmt.Errorf("--links: %w", err)
+		}
+	}
+	if err := csv.NewWriter(file).WriteAll(slices.Insert(rows, 0, []string{"user", "name", "email", "link"})); err != nil {
+		return fmt.Errorf("--links: %w", err)
+	}
+	fmt.Fprintf(a.Stderr, "chatnode: wrote %d password links to %s; anyone who has a link can take over its account\n", len(rows), file.Name())
+	return nil
+}
+
+// spreadsheetText keeps a spreadsheet from running a user's text as a formula.
+func spreadsheetText(text string) string {
+	if text = cli.OneLine(strings.TrimSpace(text)); strings.IndexAny(text, "=+-@") == 0 {
+		return "'" + text
+	}
+	return text
+}

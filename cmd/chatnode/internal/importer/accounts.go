@@ -1,0 +1,169 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+var (
+	renamedUser  = source.Changed("users", "the name is in use; given a number")
+	guestUser    = source.Changed("users", "guests; their accounts are disabled")
+	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
+)
+
+// reservedNames have a meaning of their own in mentions and in the CLI's tokens.
+var reservedNames = []chat.UserID{"all", "here", "operator"}
+
+// naming is the search for one user's account.
+type naming struct {
+	*source.User
+	mapped  bool // the operator chose the account, so it may be an existing one
+	attempt int
+}
+
+// chooseAccounts gives each user an account, without changing anything on the server. A user gets an existing account only if the operator
+// has mapped the user to it, or if an earlier run created it for the same person.
+func (r *run) chooseAccounts(ctx context.Context) ([]*naming, error) {
+	used := map[chat.UserID]bool{}
+	var all []*naming
+	for _, u := range r.export.Users {
+		used[u.Account], all = true, append(all, &naming{User: u, mapped: u.Account != ""})
+	}
+	for _, name := range reservedNames {
+		used[name] = true
+	}
+	disabled := func(n *naming) int {
+		if n.Disabled() {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(all, func(a, b *naming) int { return disabled(a) - disabled(b) }) // people have the first choice
+	for open := all; len(open) > 0; {
+		proposeNames(open, used)
+		states, err := r.postAccounts(ctx, open, true)
+		if err != nil {
+			return nil, err
+		}
+		var again []*naming
+		var ambiguous []string
+		for i, n := range open {
+			status := states[i].Status
+			switch {
+			case status == imports.Available, status == imports.Imported, status == imports.Taken && n.mapped:
+			case n.mapped:
+				return nil, fmt.Errorf("%s is mapped to the account %s, which has been deleted: map the user to another account", label(n.User), n.Account)
+			case status == imports.Taken && n.attempt == 0 && !n.Disabled() && !r.RenameTaken:
+				ambiguous = append(ambiguous, label(n.User)+","+string(n.Account))
+			default:
+				n.Account, again = "", append(again, n)
+			}
+		}
+		if len(ambiguous) > 0 {
+			return nil, fmt.Errorf(ambiguousFormat, r.export.System, strings.Join(ambiguous, "\n  "))
+		}
+		open = again
+	}
+	return all, nil
+}
+
+const ambiguousFormat = `nothing was imported, because existing accounts have the same names as %s users and could belong to other people.
+If they are the same people, save these lines in a file and pass it with --users:
+  %s
+For other people, change the name after the comma, or pass --rename-taken to add a number to it`
+
+// proposeNames gives each user without an account a name that no other user of the export has. Everyone's first choice has priority over
+// the numbered names.
+func proposeNames(list []*naming, used map[chat.UserID]bool) {
+	for _, numbered := range []bool{false, true} {
+		for _, n := range list {
+			for n.Account == "" {
+				name := accountName(n.User, n.attempt)
+				if !used[name] {
+					n.Account, used[name] = name, true
+				} else if !numbered {
+					break
+				} else {
+					n.attempt++
+				}
+			}
+		}
+	}
+}
+
+// label returns the name by which a user map can refer to a user.
+func label(u *source.User) string { return cmp.Or(u.Email, u.ID, u.Username) }
+
+// postAccounts sends accounts to the server, or only checks their names. Without a server, it assumes that all names are available.
+func (r *run) postAccounts(ctx context.Context, list []*naming, onlyCheck bool) (states []imports.AccountState, err error) {
+	if r.Client == nil {
+		return slices.Repeat([]imports.AccountState{{Status: imports.Available}}, len(list)), nil
+	}
+	for some := range slices.Chunk(list, imports.AccountsMax) {
+		req := imports.AccountsRequest{DryRun: onlyCheck}
+		for _, n := range some {
+			req.Users = append(req.Users, imports.Account{
+				User: n.Account, Origin: hashOf(n.Origin), Name: prefix(n.Name, 2*chat.NameRunesMax), Disabled: n.Disabled(),
+			})
+		}
+		var got imports.AccountsResponse
+		err := retry(ctx, func() error { return r.Client.Post(ctx, imports.AccountsPath, req, &got) })
+		switch {
+		case chat.CodeOf(err) == chat.NotFound:
+			return nil, fmt.Errorf("the node at %s runs a version that cannot import history: upgrade the cluster first", r.Client.Base)
+		case err != nil:
+			return nil, err
+		case len(got.Users) != len(some):
+			return nil, r.Client.NotANode()
+		}
+		states = append(states, got.Users...)
+	}
+	return states, nil
+}
+
+// createAccounts creates the accounts that do not exist yet, and adds all users to the report.
+func (r *run) createAccounts(ctx context.Context, all []*naming) error {
+	// Several users can be mapped to one account. Only the first is sent, so that the account does not depend on the order of requests.
+	seen := map[chat.UserID]bool{}
+	distinct := slices.DeleteFunc(slices.Clone(all), func(n *naming) bool {
+		defer func() { seen[n.Account] = true }()
+		return seen[n.Account]
+	})
+	list, err := r.postAccounts(ctx, distinct, r.DryRun)
+	if err != nil {
+		return err
+	}
+	states := map[chat.UserID]imports.AccountState{}
+	for i, n := range distinct {
+		states[n.Account] = list[i]
+	}
+	for _, n := range all {
+		state := states[n.Account]
+		existing := state.Status != imports.Available && state.Status != imports.Imported
+		switch {
+		case existing && !n.mapped:
+			return fmt.Errorf("someone registered the name %s during the import: run the command again", n.Account)
+		case !existing && n.Guest && !n.Inactive:
+			r.tally.Add(guestUser, 1, string(n.Account))
+		case !existing && n.Disabled():
+			r.tally.Add(inactiveUser, 1, string(n.Account))
+		}
+		if n.attempt > 0 {
+			r.tally.Add(renamedUser, 1, string(n.Account))
+		}
+		r.report.Users = append(r.report.Users, UserReport{
+			Account: n.Account, ID: n.ID, Username: n.Username, Email: n.Email, Name: n.Name,
+			Existing: existing, Disabled: !existing && n.Disabled(), Claimable: state.Claimable,
+		})
+		state.Claimable = false // one link for each account
+		states[n.Account] = state
+	}
+	return nil
+}

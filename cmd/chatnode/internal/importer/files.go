@@ -1,0 +1,166 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"path"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+const (
+	fileNameBytesMax = 255
+	uploadsMax       = 4 // concurrent uploads per conversation; the server allows as many per user
+	transferStall    = time.Minute
+)
+
+var (
+	lostFile     = source.Omitted("attachments", "their messages were omitted or deleted")
+	linkedFile   = source.Omitted("attachments", "only linked in the export; --download-files downloads them")
+	damagedFile  = source.Omitted("attachments", "unreadable in the export")
+	oversizeFile = source.Omitted("attachments", "larger than the server accepts (files.max_bytes, files.user_bytes)")
+	changedFile  = source.Omitted("attachments", "changed since an interrupted import uploaded them")
+)
+
+// errUnreadable marks a failure to read a file from the export.
+var errUnreadable = errors.New("cannot read the file")
+
+// unavailable returns the reason why a file cannot be imported, as far as that is known without trying.
+func (s *sender) unavailable(f *source.File) (_ source.Reason, omit bool) {
+	if f.Content != nil || f.URL != "" && s.Downloads != nil {
+		return source.Reason{}, false
+	}
+	return cmp.Or(f.Missing, linkedFile), true
+}
+
+// countFiles counts files that this run does not upload, and returns how many of them are available.
+func (s *sender) countFiles(files []source.File) (available int) {
+	for i := range files {
+		if reason, omit := s.unavailable(&files[i]); omit {
+			s.count(reason, 1)
+		} else {
+			available++
+		}
+	}
+	return available
+}
+
+// attachFiles uploads the files of entries and attaches them. For each file that it omits, it adds a note to the message.
+func (s *sender) attachFiles(ctx context.Context, entries []entry) (attached int, err error) {
+	type outcome struct {
+		entry *entry
+		chat.Attachment
+		omitted source.Reason
+	}
+	var outcomes []*outcome
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(uploadsMax)
+	for i := range entries {
+		e := &entries[i]
+		for j := range e.files {
+			f, id := &e.files[j], s.fileID(e.seq, j)
+			o := &outcome{entry: e, Attachment: chat.Attachment{Name: fileName(f.Name), Type: f.Type, File: id.String()}}
+			if code, _ := o.Check(); code != chat.OK {
+				o.Type = ""
+			}
+			outcomes = append(outcomes, o)
+			var omit bool
+			if o.omitted, omit = s.unavailable(f); !omit && !s.DryRun {
+				all.Go(func() (err error) {
+					o.omitted, err = s.transfer(ctx, f, imports.FilePath(s.id, id)+"?user="+url.QueryEscape(string(e.Sender)))
+					return err
+				})
+			}
+		}
+	}
+	if err := all.Wait(); err != nil {
+		return 0, err
+	}
+	for _, o := range outcomes {
+		if o.omitted == (source.Reason{}) {
+			o.entry.Attachments = append(o.entry.Attachments, o.Attachment)
+			attached++
+			continue
+		}
+		s.count(o.omitted, 1)
+		o.entry.Text = strings.TrimPrefix(o.entry.Text+"\n[Attachment not imported: "+o.Name+"]", "\n")
+	}
+	return attached, nil
+}
+
+// fileID returns the same UUID in every run, so that a repeated upload is recognized.
+func (s *sender) fileID(seq chat.Seq, index int) chat.ClientID {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d", s.source, seq, index))
+	sum[6], sum[8] = sum[6]&0x0f|0x80, sum[8]&0x3f|0x80 // version 8
+	return chat.ClientID(sum[:])
+}
+
+// fileName returns a valid name for an attachment. It keeps the extension of a name that is too long.
+func fileName(name string) string {
+	const extensionBytesMax = 16
+	name = chat.CleanName(strings.NewReplacer("/", "_", `\`, "_").Replace(name))
+	if len(name) <= fileNameBytesMax {
+		return cmp.Or(name, "file")
+	}
+	extension := path.Ext(name)
+	if len(extension) > extensionBytesMax {
+		extension = ""
+	}
+	return strings.ToValidUTF8(name[:fileNameBytesMax-len(extension)], "") + extension
+}
+
+// transfer uploads a file from the export or from its link. If the file itself is the problem, it returns the reason to omit it.
+func (s *sender) transfer(ctx context.Context, f *source.File, route string) (omitted source.Reason, err error) {
+	var open func() (io.ReadCloser, error)
+	var size int64
+	if f.Content != nil {
+		open, size = f.Content.Open, f.Content.Size
+	} else {
+		d, omitted, err := download(ctx, s.Downloads, f)
+		if d == nil {
+			return omitted, err
+		}
+		defer d.Close() //nolint:errcheck // the temporary file is no longer needed
+		open, size = func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(d, 0, d.Size())), nil }, d.Size()
+	}
+	err = retry(ctx, func() error {
+		r, err := open()
+		if err != nil {
+			return errUnreadable
+		}
+		defer r.Close()
+		return s.Client.Upload(ctx, route, size, transferStall, exportReader{r})
+	})
+	switch code := chat.CodeOf(err); {
+	case errors.Is(err, errUnreadable):
+		return damagedFile, nil
+	case code == chat.TooLarge:
+		return oversizeFile, nil
+	case code == chat.Conflict, code == chat.Exists:
+		return changedFile, nil
+	}
+	return omitted, err
+}
+
+// exportReader marks its errors, so that they are not mistaken for a failure of the connection.
+type exportReader struct{ io.Reader }
+
+// Read implements [io.Reader].
+func (r exportReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return 0, errUnreadable
+	}
+	return n, err
+}

@@ -1,0 +1,205 @@
+// Package importer copies an export of another chat system into a cluster, through the import API.
+//
+// The importer keeps no state of its own. The same export and options always produce the same accounts, conversation IDs and entries, and
+// the server reports how many entries of each conversation it has. Running an import again therefore completes it without duplicates.
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/adminclient"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/mono"
+	"github.com/chatnode/chatnode/wire/imports"
+)
+
+// Options configure an import.
+type Options struct {
+	Client      *adminclient.Client // may be nil in a dry run
+	DryRun      bool
+	RenameTaken bool         // a user whose name belongs to an existing account gets another name
+	Prefix      string       // precedes the IDs of channels and group conversations
+	Downloads   *http.Client // downloads linked files; nil omits them
+	Progress    *Progress
+}
+
+const (
+	// workersMax is the number of conversations that are imported concurrently. It keeps the default number of Raft groups busy.
+	workersMax = 8
+
+	// bytesInMemory limits the combined size, in the export, of the conversations that are in memory. A larger conversation is imported alone.
+	bytesInMemory = 64 << 20
+)
+
+var (
+	emptyConversation = source.Omitted("conversations", "direct and group conversations without messages")
+	renamedChannel    = source.Changed("conversations", "the ID is in use; given a suffix")
+	directAsGroup     = source.Changed("conversations", "the direct conversation already exists; imported as a group conversation")
+)
+
+// errDiffers means that a conversation was imported before, with other messages or accounts.
+var errDiffers = errors.New("an earlier import of it used a different export or different accounts, and history cannot be added to an existing " +
+	"conversation: use the same export and options again, or pass --prefix to import a separate copy")
+
+// run is one execution of an import.
+type run struct {
+	Options
+	export *source.Export
+	tally  *source.Tally
+	now    time.Time
+
+	mu     sync.Mutex // guards report while conversations are imported
+	report Report
+}
+
+// Run imports an export. If the server rejects a conversation, Run records that in the report and continues with the others. It returns an
+// error if it cannot continue at all. The tally already counts what was omitted when the export was opened.
+func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Options) (*Report, error) {
+	r := &run{Options: o, export: export, tally: tally, now: time.Now()}
+	r.report = Report{DryRun: o.DryRun, Users: []UserReport{}, Conversations: []ConversationReport{}}
+	r.Progress.setStage("checking accounts")
+	users, err := r.chooseAccounts(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.Progress.setStage("creating accounts")
+	if err := r.createAccounts(ctx, users); err != nil {
+		return nil, err
+	}
+	if err := r.importAll(ctx); err != nil {
+		return nil, fmt.Errorf("the import stopped, and the same command continues it: %w", err)
+	}
+	slices.SortFunc(r.report.Conversations, func(a, b ConversationReport) int { return cmp.Compare(a.Conv, b.Conv) })
+	r.report.Omitted, r.report.Changed = tally.Counts()
+	return &r.report, nil
+}
+
+// job is a conversation that waits to be imported.
+type job struct {
+	*source.Conversation
+	attempt int // the first attempt for [conversationID]; 1 if an earlier conversation of the export has the same ID
+}
+
+func (r *run) importAll(ctx context.Context) error {
+	var jobs []job
+	var total int64
+	used := map[chat.ConvID]bool{}
+	for _, c := range r.export.Conversations {
+		describe(c, r.tally)
+		j := job{Conversation: c}
+		id, _ := conversationID(c, r.Prefix, 0)
+		if used[id] {
+			j.attempt = 1
+		}
+		used[id], jobs, total = used[id] || c.Records > 0 || c.Kind == chat.Channel, append(jobs, j), total+work(c)
+	}
+	slices.SortStableFunc(jobs, func(a, b job) int { return cmp.Compare(b.Bytes, a.Bytes) }) // so that no large conversation is left for the end
+	r.Progress.start(total)
+	memory := semaphore.NewWeighted(bytesInMemory)
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(workersMax)
+	for _, j := range jobs {
+		weight := min(j.Bytes, bytesInMemory)
+		if err := memory.Acquire(ctx, weight); err != nil {
+			return cmp.Or(all.Wait(), err)
+		}
+		all.Go(func() error {
+			defer memory.Release(weight)
+			return r.importOne(ctx, j)
+		})
+	}
+	return all.Wait()
+}
+
+// work estimates the effort of importing a conversation, for the progress display.
+func work(c *source.Conversation) int64 { return int64(c.Records) + 50 }
+
+func (r *run) importOne(ctx context.Context, j job) error {
+	messages, err := j.Read(r.tally)
+	if err != nil {
+		return err
+	}
+	h := newHistory(j.Conversation, messages, r.now, r.tally)
+	s := &sender{run: r, history: h}
+	defer func() { r.Progress.skip(work(j.Conversation) - s.progress) }()
+	if len(h.messages) == 0 && h.Kind != chat.Channel {
+		h.count(emptyConversation, 1)
+		return nil
+	}
+	state, err := s.begin(ctx, j.attempt)
+	out := ConversationReport{Conv: s.id, Kind: s.kind.String(), Name: h.Name, Public: h.Public, Members: len(h.members), Unchanged: state.Done}
+	if err == nil {
+		out.Counts, err = s.send(ctx, state)
+	}
+	switch code := chat.CodeOf(err); {
+	case err == nil:
+	case ctx.Err() != nil:
+		return err
+	case errors.Is(err, errDiffers), errors.Is(err, errDownload), slices.Contains([]chat.Code{chat.Invalid, chat.TooLarge, chat.Exists, chat.Conflict}, code):
+		out.Error, out.Unchanged, out.Counts = humanize.Of(err), false, Counts{}
+	default:
+		return fmt.Errorf("%s: %w", s.id, err)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.report.Conversations = append(r.report.Conversations, out)
+	r.report.Counts.add(out.Counts)
+	return nil
+}
+
+// begin finds the conversation's ID, creates the conversation if necessary, and returns the progress of its import.
+func (s *sender) begin(ctx context.Context, first int) (state imports.State, err error) {
+	origin := hashOf(s.Prefix+" "+s.Origin) + ":"
+	for attempt := first; attempt < idAttemptsMax; attempt++ {
+		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
+		s.source, s.total = s.digest(s.kind)
+		s.source = origin + s.source
+		for e := range s.entries(s.kind) {
+			state, err = s.post(ctx, imports.Batch{Entries: []imports.Entry{e.Entry}})
+			break
+		}
+		switch {
+		case chat.CodeOf(err) == chat.Exists, err == nil && !strings.HasPrefix(state.Source, origin):
+			continue
+		case err != nil:
+		case state.Source != s.source:
+			err = errDiffers
+		case s.kind != s.Kind:
+			s.count(directAsGroup, 1)
+		case attempt > 0:
+			s.count(renamedChannel, 1)
+		}
+		return state, err
+	}
+	return state, chat.E("import", chat.Exists, "all IDs that were tried for it are in use: pass another --prefix", nil)
+}
+
+// patience is how long a request is retried. It covers an election and the restart of a node.
+const patience = time.Minute
+
+// retry calls fn until it succeeds or fails for a reason that waiting cannot change. All requests of the import API are idempotent.
+func retry(ctx context.Context, fn func() error) error {
+	policy, deadline := backoff.Policy{Min: 50 * time.Millisecond, Max: 2 * time.Second, Jitter: true}, time.Now().Add(patience)
+	for failures := 1; ; failures++ {
+		err := fn()
+		code := chat.CodeOf(err) // a response from a proxy has the code internal
+		temporary := slices.Contains([]chat.Code{chat.Unavailable, chat.Busy, chat.Timeout, chat.RateLimited, chat.Internal}, code)
+		if !temporary || errors.Is(err, errUnreadable) || time.Now().After(deadline) || !mono.Sleep(ctx, policy.Delay(failures)) {
+			return err
+		}
+	}
+}

@@ -1,0 +1,306 @@
+// Package mattermost reads Mattermost bulk exports, which consist of a JSON Lines file and a folder with the attachments.
+package mattermost
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/textfile"
+)
+
+// lineBytesMax limits one line, which holds a whole thread.
+const lineBytesMax = 64 << 20
+
+var (
+	badLine         = source.Omitted("lines", "not valid JSON")
+	unknownLine     = source.Omitted("lines", "of an unknown type, or without their required fields")
+	customEmoji     = source.Omitted("custom emoji", "not supported")
+	unlistedChannel = source.Changed("conversations", "not listed in the export; imported as private channels")
+	teamOnly        = source.Changed("conversations", "public only within an invite-only team; imported as private channels")
+)
+
+// line is one line of the export. Exactly one of the pointers is set.
+type line struct {
+	Type          string   `json:"type"`
+	Team          *team    `json:"team"`
+	Channel       *channel `json:"channel"`
+	User          *user    `json:"user"`
+	Bot           *user    `json:"bot"`
+	Post          *post    `json:"post"`
+	DirectPost    *post    `json:"direct_post"`
+	DirectChannel *struct {
+		Members      []string `json:"members"` // until version 9
+		Participants []struct{ Username string }
+	} `json:"direct_channel"`
+}
+
+type team struct {
+	Name        string `json:"name"`
+	DisplayName string `json:"display_name"`
+	OpenInvite  bool   `json:"allow_open_invite"`
+}
+
+type channel struct {
+	Team        string         `json:"team"`
+	Name        string         `json:"name"`
+	DisplayName string         `json:"display_name"`
+	Type        string         `json:"type"`
+	Header      string         `json:"header"`
+	Purpose     string         `json:"purpose"`
+	DeletedAt   source.Decimal `json:"deleted_at"`
+}
+
+// conversation is a conversation with the position of its posts.
+type conversation struct {
+	source.Conversation
+	channel channel
+	listed  bool
+	last    position
+}
+
+// export holds what is needed to convert posts. It does not change after [Open] returns.
+type export struct {
+	archive       *archive.Archive
+	file          *archive.File
+	posts         *spill
+	teams         map[string]team
+	users         map[string]*source.User
+	conversations map[string]*conversation
+	memberships   []member
+	firstMS       int64 // the time of the earliest post
+	out           source.Export
+}
+
+// Open validates an export, and finds its users and conversations. The posts are in no particular order, so Open copies them to a
+// temporary file from which each conversation can be read separately.
+func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
+	x := &export{archive: a, teams: map[string]team{}, users: map[string]*source.User{}, conversations: map[string]*conversation{}}
+	var err error
+	if x.file, err = findLines(a); err != nil {
+		return nil, err
+	}
+	if x.posts, err = newSpill(); err != nil {
+		return nil, err
+	}
+	if err := x.scan(ctx, t); err != nil {
+		x.posts.close()
+		return nil, err
+	}
+	x.addMembers()
+	for _, c := range x.out.Conversations {
+		x.describe(x.conversations[c.Origin], t)
+	}
+	x.out.System, x.out.Close = "Mattermost", x.posts.close
+	return &x.out, nil
+}
+
+var errNotAnExport = errors.New("this is not a Mattermost export, which contains a file such as import.jsonl that starts with a version line")
+
+// findLines returns the JSON Lines file. It is the one closest to the top, because attachments can have any name.
+func findLines(a *archive.Archive) (*archive.File, error) {
+	files := a.Files()
+	if a.Single {
+		return files[0], nil
+	}
+	depth := func(f *archive.File) int { return strings.Count(f.Name, "/") }
+	files = slices.DeleteFunc(files, func(f *archive.File) bool { return path.Ext(f.Name) != ".jsonl" && path.Base(f.Name) != "export.json" })
+	slices.SortStableFunc(files, func(f, g *archive.File) int { return depth(f) - depth(g) })
+	switch {
+	case len(files) == 0:
+		return nil, errNotAnExport
+	case len(files) > 1 && depth(files[0]) == depth(files[1]):
+		return nil, fmt.Errorf("both %s and %s could be the export: unpack it if necessary, and give the path of one of them", files[0].Name, files[1].Name)
+	}
+	return files[0], nil
+}
+
+func (x *export) scan(ctx context.Context, t *source.Tally) error {
+	r, err := x.file.Open()
+	if err != nil {
+		return fmt.Errorf("cannot read %s: %w", x.file.Name, err)
+	}
+	defer r.Close()
+	lines := bufio.NewScanner(textfile.NewReader(r))
+	lines.Buffer(make([]byte, 0, 256<<10), lineBytesMax)
+	lines.Split(splitLines)
+	number, broken := 0, 0
+	for lines.Scan() && ctx.Err() == nil {
+		number++
+		text := bytes.Trim(lines.Bytes(), " \t\x1a\ufeff") // concatenated files can have several byte order marks
+		if len(text) == 0 {
+			continue
+		}
+		var l line
+		if source.Lenient(json.Unmarshal(text, &l)) != nil {
+			t.Add(badLine, 1, fmt.Sprintf("line %d", number))
+			broken = number
+			continue
+		}
+		broken = 0
+		known, err := x.add(&l, text, t)
+		if err != nil {
+			return fmt.Errorf("%s, line %d: %w", x.file.Name, number, err)
+		}
+		if !known {
+			t.Add(unknownLine, 1, fmt.Sprintf("line %d", number))
+		}
+	}
+	switch err := lines.Err(); {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case errors.Is(err, bufio.ErrTooLong):
+		return fmt.Errorf("line %d of %s is too large: the limit is %s", number+1, x.file.Name, humanize.Bytes(lineBytesMax))
+	case err != nil:
+		return fmt.Errorf("cannot read %s, which is truncated or damaged: %w", x.file.Name, err)
+	case len(x.users) == 0 && len(x.conversations) == 0:
+		return fmt.Errorf("%s: %w", x.file.Name, errNotAnExport)
+	case broken != 0:
+		return fmt.Errorf("%s is truncated in line %d: create or copy the export again", x.file.Name, broken)
+	}
+	return x.posts.flush()
+}
+
+// splitLines is like [bufio.ScanLines], but also ends a line at a single carriage return.
+func splitLines(data []byte, atEOF bool) (advance int, token []byte, err error) {
+	i := bytes.IndexAny(data, "\r\n")
+	if i >= 0 && i+1 < len(data) && data[i] == '\r' && data[i+1] != '\n' {
+		return i + 1, data[:i], nil
+	}
+	return bufio.ScanLines(data, atEOF)
+}
+
+// add records one line, and reports whether it is of a known type.
+func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err error) {
+	switch {
+	case l.Type == "version", l.Type == "role", l.Type == "scheme": // settings of the server
+	case l.Type == "emoji":
+		t.Add(customEmoji, 1, "")
+	case l.Team != nil:
+		x.teams[l.Team.Name] = *l.Team
+	case l.Channel != nil && l.Channel.Name != "":
+		c := x.channel(l.Channel.Team, l.Channel.Name)
+		c.channel, c.listed = *l.Channel, true
+	case l.User != nil && l.User.Username != "":
+		x.addUser(l.User)
+	case l.Bot != nil && l.Bot.Username != "":
+		x.addUser(l.Bot).Bot = true
+	case l.DirectChannel != nil:
+		members := l.DirectChannel.Members
+		for _, p := range l.DirectChannel.Participants {
+			members = append(members, p.Username)
+		}
+		return x.direct(members) != nil, nil
+	case l.Post != nil && l.Post.Channel != "":
+		return true, x.addPost(x.channel(l.Post.Team, l.Post.Channel), l.Post, text)
+	case l.DirectPost != nil && x.direct(l.DirectPost.Members) != nil:
+		return true, x.addPost(x.direct(l.DirectPost.Members), l.DirectPost, text)
+	default:
+		return false, nil
+	}
+	return true, nil
+}
+
+func (x *export) conversation(origin string) (c *conversation, added bool) {
+	if c = x.conversations[origin]; c != nil {
+		return c, false
+	}
+	c = &conversation{Conversation: source.Conversation{Origin: origin}}
+	x.conversations[origin], x.out.Conversations = c, append(x.out.Conversations, &c.Conversation)
+	return c, true
+}
+
+func channelOrigin(teamName, name string) string {
+	return "mattermost:channel:" + teamName + "/" + name
+}
+
+// channel returns a channel, which may be referenced before or without its own line.
+func (x *export) channel(teamName, name string) *conversation {
+	c, added := x.conversation(channelOrigin(teamName, name))
+	if added {
+		c.Kind, c.channel = chat.Channel, channel{Team: teamName, Name: name}
+		x.teams[teamName] = cmp.Or(x.teams[teamName], team{Name: teamName})
+	}
+	return c
+}
+
+// direct returns the direct or group conversation of the named users, or nil if there are none.
+func (x *export) direct(usernames []string) *conversation {
+	var names []string
+	for _, name := range usernames {
+		if name != "" {
+			names = append(names, strings.ToLower(name))
+		}
+	}
+	slices.Sort(names)
+	if names = slices.Compact(names); len(names) == 0 {
+		return nil
+	}
+	c, added := x.conversation("mattermost:direct:" + strings.Join(names, ","))
+	if added {
+		c.Kind, c.Name = chat.Direct, strings.Join(names, ", ")
+		if len(names) > chat.DirectMembers {
+			c.Kind = chat.Group
+		}
+		for _, name := range names {
+			c.Members = append(c.Members, x.user(name))
+		}
+	}
+	return c
+}
+
+func (x *export) addPost(c *conversation, p *post, text []byte) (err error) {
+	for _, p := range p.thread() {
+		c.Records++
+		x.author(p)
+		for _, r := range p.Reactions {
+			x.user(r.User)
+		}
+		for _, a := range p.Attachments {
+			if _, err := archive.Clean(a.Path); err != nil {
+				return err
+			}
+		}
+	}
+	if ms := int64(p.CreateAt) / 1e6; ms > 0 {
+		x.firstMS = min(cmp.Or(x.firstMS, ms), ms)
+	}
+	c.Bytes += int64(len(text))
+	c.last, err = x.posts.append(c.last, text)
+	return err
+}
+
+// describe completes the description of a conversation. Channel names are unique only within a team.
+func (x *export) describe(c *conversation, t *source.Tally) {
+	c.Read = func(*source.Tally) ([]source.Message, error) { return x.read(c) }
+	if c.Kind != chat.Channel {
+		return
+	}
+	ch, in := &c.channel, x.teams[c.channel.Team]
+	c.Name, c.Title, c.Topic = ch.Name, cmp.Or(ch.DisplayName, ch.Name), source.Join("\n", ch.Header, ch.Purpose)
+	c.Public, c.Archived = ch.Type == "O", ch.DeletedAt != 0
+	if c.Records == 0 { // exports do not say when a channel was created
+		c.CreatedMS = x.firstMS
+	}
+	if len(x.teams) > 1 {
+		c.Name, c.Title = in.Name+"-"+c.Name, fmt.Sprintf("%s (%s)", c.Title, cmp.Or(in.DisplayName, in.Name))
+		if c.Public && !in.OpenInvite {
+			c.Public = false
+			t.Add(teamOnly, 1, c.Name)
+		}
+	}
+	if !c.listed {
+		t.Add(unlistedChannel, 1, c.Name)
+	}
+}

@@ -1,0 +1,154 @@
+package mattermost
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/client"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/emoji"
+)
+
+var missingFile = source.Omitted("attachments", "not in the export")
+
+// post is a post or a reply.
+type post struct {
+	Team     string         `json:"team"`
+	Channel  string         `json:"channel"`
+	Members  []string       `json:"channel_members"`
+	User     string         `json:"user"`
+	Type     string         `json:"type"`
+	Message  string         `json:"message"`
+	CreateAt source.Decimal `json:"create_at"`
+	Pinned   bool           `json:"is_pinned"`
+	Replies  []*post        `json:"replies"`
+	Props    struct {
+		FromWebhook      any    `json:"from_webhook"`
+		OverrideUsername string `json:"override_username"`
+		WebhookName      string `json:"webhook_display_name"`
+		Cards            []card `json:"attachments"`
+	}
+	Reactions []struct {
+		User string `json:"user"`
+		Name string `json:"emoji_name"`
+	}
+	Attachments []struct{ Path string }
+}
+
+// card is a message attachment of an integration. It has the fields of Slack's attachments, but contains Markdown.
+type card struct {
+	Fallback  string `json:"fallback"`
+	Pretext   string `json:"pretext"`
+	Author    string `json:"author_name"`
+	Title     string `json:"title"`
+	TitleLink string `json:"title_link"`
+	Text      string `json:"text"`
+	Image     string `json:"image_url"`
+	Footer    string `json:"footer"`
+	Fields    []struct {
+		Title string
+		Value any
+	}
+}
+
+func (c *card) markdown() string {
+	title := c.Title
+	if title != "" && c.TitleLink != "" {
+		title = "[" + title + "](" + c.TitleLink + ")"
+	}
+	lines := []string{c.Pretext, c.Author, title, c.Text}
+	for _, f := range c.Fields {
+		if f.Value == nil {
+			f.Value = ""
+		}
+		lines = append(lines, source.Join(": ", f.Title, fmt.Sprint(f.Value)))
+	}
+	return cmp.Or(source.Join("\n", append(lines, c.Image, c.Footer)...), c.Fallback)
+}
+
+// thread returns the post and its replies.
+func (p *post) thread() []*post {
+	return slices.DeleteFunc(append([]*post{p}, p.Replies...), func(p *post) bool { return p == nil })
+}
+
+// read converts the posts of a conversation.
+func (x *export) read(c *conversation) ([]source.Message, error) {
+	list := make([]source.Message, 0, c.Records)
+	err := x.posts.backward(c.last, func(text []byte) {
+		var l line
+		_ = json.Unmarshal(text, &l) // Open has validated the line
+		if c.Kind != chat.Channel {
+			l.Post = l.DirectPost
+		}
+		root := int64(len(list) + 1) // posts have no IDs
+		for i, p := range slices.Backward(l.Post.thread()) {
+			m := x.convert(p)
+			if i == 0 {
+				m.ID = root
+			} else {
+				m.Parent = root
+			}
+			list = append(list, m)
+		}
+	})
+	slices.Reverse(list)
+	return list, err
+}
+
+func (x *export) convert(p *post) source.Message {
+	m := source.Message{
+		TimeUS: int64(p.CreateAt) / 1000, Author: x.author(p), Text: p.Message, ContentType: "text/markdown",
+		Pinned: p.Pinned, Notice: strings.HasPrefix(p.Type, "system_"),
+	}
+	for i := range p.Props.Cards {
+		m.Text = source.Join("\n\n", m.Text, p.Props.Cards[i].markdown())
+	}
+	if strings.Count(m.Text, ":") > 1 {
+		m.Text = emoji.Expand(m.Text)
+	}
+	if strings.Contains(m.Text, "@") {
+		m.Text, m.Mentions = x.mentions(m.Text)
+	}
+	for _, r := range p.Reactions {
+		m.Reactions = append(m.Reactions, source.Reaction{User: x.user(r.User), Name: skinTones.Replace(r.Name)})
+	}
+	dir := path.Dir(x.file.Name)
+	for _, a := range p.Attachments {
+		name, _ := archive.Clean(a.Path) // Open has validated the path
+		f := source.File{Name: path.Base(name), Missing: missingFile}
+		f.Content = cmp.Or(x.archive.Find(path.Join(dir, "data", name)), x.archive.Find(path.Join(dir, name)))
+		m.Files = append(m.Files, f)
+	}
+	return m
+}
+
+// skinTones converts the suffixes of emoji names to Slack's spelling.
+var skinTones = strings.NewReplacer(
+	"_medium_light_skin_tone", "::skin-tone-3", "_medium_dark_skin_tone", "::skin-tone-5",
+	"_light_skin_tone", "::skin-tone-2", "_medium_skin_tone", "::skin-tone-4", "_dark_skin_tone", "::skin-tone-6",
+)
+
+// mentions replaces each mentioned username with the user's account, and returns the mentioned accounts.
+func (x *export) mentions(text string) (string, []chat.UserID) {
+	var out strings.Builder
+	var users []chat.UserID
+	end := 0
+	for _, m := range client.FindMentions(text) {
+		u := x.users[strings.ToLower(text[m.From+1:m.To])]
+		if u == nil {
+			continue
+		}
+		out.WriteString(text[end:m.From] + "@" + string(u.Account))
+		end = m.To
+		if len(users) < chat.MentionsMax && !slices.Contains(users, u.Account) {
+			users = append(users, u.Account)
+		}
+	}
+	return out.String() + text[end:], users
+}

@@ -1,0 +1,165 @@
+package slack
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/slackmsg"
+)
+
+var (
+	duplicate     = source.Omitted("messages", "duplicates")
+	revision      = source.Omitted("messages", "records of edits and deletions")
+	changedExport = source.Omitted("messages", "added to the export during the import")
+	truncated     = source.Changed("messages", "too long; shortened")
+	restoredRoot  = source.Changed("messages", "older than the export; restored from the copy in a reply")
+	unlistedReact = source.Omitted("reactions", "their users are not listed in the export")
+	lostPin       = source.Omitted("pins", "their messages are not in the export")
+	deletedFile   = source.Omitted("attachments", "deleted in Slack")
+	hiddenFile    = source.Omitted("attachments", "hidden by the limits of Slack's free plan")
+	noFileLink    = source.Omitted("attachments", "the export has no link to them")
+	externalFile  = source.Changed("attachments", "stored by other services; imported as links")
+)
+
+// noticeSubtypes lists the subtypes that Slack itself writes, besides those that start with "channel_" or "group_". Messages of all
+// other subtypes are imported, including subtypes that Slack adds later.
+var noticeSubtypes = []string{"bot_add", "bot_remove", "bot_enable", "bot_disable", "pinned_item", "unpinned_item", "joiner_notification"}
+
+// message is an element of a daily file.
+type message struct {
+	authorship
+	slackmsg.Message
+	Subtype   string         `json:"subtype"`
+	TS        source.Decimal `json:"ts"`
+	ThreadTS  source.Decimal `json:"thread_ts"`
+	Reactions []reaction     `json:"reactions"`
+	Files     []file         `json:"files"`
+	File      *file          `json:"file"` // until 2018
+	PinnedTo  []string       `json:"pinned_to"`
+	Root      *message       `json:"root"` // in a reply that also appears in the channel
+}
+
+type file struct {
+	ID       string `json:"id"`
+	Name     string `json:"name"`
+	Title    string `json:"title"`
+	Type     string `json:"mimetype"`
+	Mode     string `json:"mode"`
+	External bool   `json:"is_external"`
+	URL      string `json:"url_private"`
+	Download string `json:"url_private_download"`
+}
+
+// read converts the messages of a conversation.
+func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error) {
+	list := make([]source.Message, 0, c.Records)
+	index := make(map[int64]int, c.Records)
+	var roots []*message
+	add := func(m *message, file string) {
+		out, ok := x.convert(m, file, t)
+		if i, seen := index[out.ID]; ok && seen && out.ID != 0 {
+			if list[i].Author == out.Author && list[i].Text == out.Text {
+				t.Add(duplicate, 1, file)
+				return
+			}
+			out.ID = 0
+		}
+		if ok {
+			index[out.ID], list = len(list), append(list, out)
+		}
+	}
+	for _, f := range c.days {
+		if f.Size == 0 {
+			continue
+		}
+		err := each(f, func(m *message) {
+			add(m, f.Name)
+			if _, seen := index[int64(m.ThreadTS)]; m.Root != nil && m.Root.TS != 0 && !seen {
+				roots = append(roots, m.Root)
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, root := range roots { // the thread began before the period of the export
+		if _, seen := index[int64(root.TS)]; !seen {
+			add(root, c.Name)
+			t.Add(restoredRoot, 1, c.Name)
+		}
+	}
+	for _, pin := range c.listing.Pins {
+		if i, ok := index[int64(pin.ID)]; ok && pin.ID != 0 {
+			list[i].Pinned = true
+		} else {
+			t.Add(lostPin, 1, c.Name)
+		}
+	}
+	return list, nil
+}
+
+// convert converts a message of the named file, or counts it as omitted and returns false.
+func (x *export) convert(m *message, file string, t *source.Tally) (source.Message, bool) {
+	out := source.Message{
+		ID: int64(m.TS), TimeUS: int64(m.TS), Author: x.users.byKey[m.key()], Pinned: len(m.PinnedTo) > 0,
+		Broadcast: m.Subtype == "thread_broadcast" || m.Subtype == "reply_broadcast", Deleted: m.Subtype == "tombstone",
+		Notice: strings.HasPrefix(m.Subtype, "channel_") || strings.HasPrefix(m.Subtype, "group_") || slices.Contains(noticeSubtypes, m.Subtype),
+	}
+	switch {
+	case m.Subtype == "message_changed", m.Subtype == "message_deleted":
+		t.Add(revision, 1, file)
+		return out, false
+	case out.Author == nil:
+		t.Add(changedExport, 1, file)
+		return out, false
+	}
+	if m.ThreadTS != m.TS {
+		out.Parent = int64(m.ThreadTS)
+	}
+	if m.File != nil && len(m.Files) == 0 && m.Subtype != "file_comment" && m.Subtype != "file_mention" { // those only refer to the file
+		m.Files = append(m.Files, *m.File)
+	}
+	for i := range m.Files {
+		if f := &m.Files[i]; f.External && f.URL != "" {
+			cards, _ := m.Attachments.([]any)
+			m.Attachments = append(cards, map[string]any{"title": cmp.Or(f.Title, f.Name, f.URL), "title_link": f.URL})
+			t.Add(externalFile, 1, file)
+		} else {
+			out.Files = append(out.Files, x.attachment(f))
+		}
+	}
+	text := x.converter.Convert(m.Message)
+	out.Text, out.ContentType, out.Mentions = text.Text, text.ContentType, text.Mentions
+	if text.Truncated {
+		t.Add(truncated, 1, file)
+	}
+	for _, r := range m.Reactions {
+		before := len(out.Reactions)
+		for _, id := range r.Users {
+			if u := x.users.byKey[id]; u != nil {
+				out.Reactions = append(out.Reactions, source.Reaction{User: u, Name: r.Name})
+			}
+		}
+		t.Add(unlistedReact, max(r.Count, len(r.Users))-(len(out.Reactions)-before), file)
+	}
+	return out, true
+}
+
+func (x *export) attachment(f *file) source.File {
+	out := source.File{Name: cmp.Or(f.Name, f.Title), Type: f.Type, Content: x.uploads[f.ID]}
+	url := cmp.Or(f.Download, f.URL)
+	switch {
+	case out.Content != nil:
+	case f.Mode == "tombstone":
+		out.Missing = deletedFile
+	case f.Mode == "hidden_by_limit":
+		out.Missing = hiddenFile
+	case strings.HasPrefix(url, "https://"), strings.HasPrefix(url, "http://"):
+		out.URL = url
+	default:
+		out.Missing = noFileLink
+	}
+	return out
+}

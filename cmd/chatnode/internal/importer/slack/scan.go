@@ -1,0 +1,149 @@
+package slack
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/humanize"
+	"github.com/chatnode/chatnode/internal/textfile"
+)
+
+// fileBytesMax limits one JSON file. It is enough for the messages of a very busy day, or for a list of 100,000 users.
+const fileBytesMax = 256 << 20
+
+// each calls fn for each element of the JSON array in a file. It holds only one element in memory.
+func each[T any](f *archive.File, fn func(*T)) error {
+	if f.Size > fileBytesMax {
+		return fmt.Errorf("%s is too large: it has %s, and the limit for one JSON file is %s", f.Name, humanize.Bytes(f.Size), humanize.Bytes(fileBytesMax))
+	}
+	r, err := f.Open()
+	if err == nil {
+		defer r.Close()
+		err = eachElement(json.NewDecoder(textfile.NewReader(r)), fn)
+	}
+	switch {
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return fmt.Errorf("%s is truncated: download or copy the export again", f.Name)
+	case err != nil:
+		return fmt.Errorf("cannot read %s as part of a Slack export: %w", f.Name, err)
+	}
+	return nil
+}
+
+func eachElement[T any](d *json.Decoder, fn func(*T)) error {
+	first, err := d.Token()
+	if err != nil || first == nil { // slackdump writes null for an empty list
+		return err
+	}
+	if first != json.Delim('[') {
+		return errors.New("it does not contain a JSON array")
+	}
+	for d.More() {
+		var element T
+		if err := source.Lenient(d.Decode(&element)); err != nil {
+			return err
+		}
+		fn(&element)
+	}
+	if _, err := d.Token(); err != nil {
+		return err
+	}
+	_, err = d.Token() // reading to the end also verifies the checksum of a zip entry
+	switch {
+	case errors.Is(err, io.EOF):
+		return nil
+	case err == nil:
+		return errors.New("more data follows the JSON array")
+	}
+	return err
+}
+
+type reaction struct {
+	Name  string   `json:"name"`
+	Users []string `json:"users"`
+	Count int      `json:"count"`
+}
+
+// participants has the fields of a message that name users.
+type participants struct {
+	authorship
+	Subtype   string        `json:"subtype"`
+	Reactions []reaction    `json:"reactions"`
+	Root      *participants `json:"root"`
+}
+
+// scan validates all daily files, counts their messages, and finds the users that users.json does not list.
+func (x *export) scan(ctx context.Context, t *source.Tally) error {
+	found := make([]directory, len(x.conversations))
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(runtime.GOMAXPROCS(0))
+	for i, c := range x.conversations {
+		all.Go(func() (err error) {
+			found[i], err = x.scanConversation(ctx, c, t)
+			return err
+		})
+	}
+	if err := all.Wait(); err != nil {
+		return err
+	}
+	for _, d := range found { // in order, so that each run chooses the same account names
+		for _, u := range d.all {
+			x.users.add(strings.TrimPrefix(u.Origin, "slack:"), *u)
+		}
+	}
+	return nil
+}
+
+func (x *export) scanConversation(ctx context.Context, c *conversation, t *source.Tally) (directory, error) {
+	found := directory{byKey: map[string]*source.User{}}
+	note := func(m *participants) {
+		if key := m.key(); x.users.byKey[key] == nil {
+			found.add(key, m.author())
+		}
+		for _, r := range m.Reactions {
+			for _, id := range r.Users {
+				if id != "" && x.users.byKey[id] == nil {
+					found.add(id, unknownUser(id))
+				}
+			}
+		}
+	}
+	var authors []string
+	present := map[string]bool{}
+	for _, f := range c.days {
+		if f.Size == 0 {
+			t.Add(emptyFile, 1, f.Name)
+			continue
+		}
+		c.Bytes += f.Size
+		err := each(f, func(m *participants) {
+			c.Records++
+			note(m)
+			if m.Root != nil {
+				note(m.Root)
+			}
+			if _, seen := present[m.User]; !seen {
+				authors = append(authors, m.User)
+			}
+			present[m.User] = !strings.HasSuffix(m.Subtype, "_leave")
+		})
+		if err = errors.Join(err, ctx.Err()); err != nil {
+			return found, err
+		}
+	}
+	for _, id := range authors {
+		if c.unlisted && present[id] {
+			c.listing.Members = append(c.listing.Members, id)
+		}
+	}
+	return found, nil
+}

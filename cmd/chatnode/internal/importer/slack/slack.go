@@ -1,0 +1,221 @@
+// Package slack reads Slack exports: workspace exports, Enterprise Grid exports, and the compatible output of slackdump.
+package slack
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/slackmsg"
+)
+
+var (
+	unlistedFolder = source.Changed("conversations", "not listed in the export; imported as private channels of their authors")
+	workspaceOnly  = source.Changed("conversations", "public only within one of several workspaces; imported as private channels")
+	otherFile      = source.Omitted("files", "not daily message files")
+	emptyFile      = source.Omitted("files", "empty")
+	badListing     = source.Omitted("list items", "without an ID or a name")
+)
+
+// notImported lists the files that describe content which chatnode has no equivalent for.
+var notImported = map[string]source.Reason{
+	"canvases.json":           source.Omitted("canvases", "not supported"),
+	"lists.json":              source.Omitted("lists", "not supported"),
+	"huddle_transcripts.json": source.Omitted("huddle transcripts", "not supported"),
+}
+
+// listings has the files that list conversations. The private kinds come first, so that they win if two names share a folder.
+var listings = []struct {
+	file   string
+	kind   chat.Kind
+	public bool
+}{
+	{"dms.json", chat.Direct, false}, {"mpims.json", chat.Group, false}, {"groups.json", chat.Channel, false},
+	{"file_conversations.json", chat.Channel, false}, {"channels.json", chat.Channel, true},
+}
+
+var dailyFile = regexp.MustCompile(`(?i)^\d{4}-\d\d-\d\d.*\.json$`)
+
+// listing is an element of one of the files that list conversations.
+type listing struct {
+	ID       string         `json:"id"`
+	Name     string         `json:"name"`
+	Created  source.Decimal `json:"created"`
+	Creator  string         `json:"creator"`
+	Archived bool           `json:"is_archived"`
+	Private  bool           `json:"is_private"`
+	IM       bool           `json:"is_im"`
+	MPIM     bool           `json:"is_mpim"`
+	Members  []string       `json:"members"`
+	Topic    struct{ Value string }
+	Purpose  struct{ Value string }
+	Pins     []struct{ ID source.Decimal }
+}
+
+// conversation is a conversation with the files of its messages.
+type conversation struct {
+	source.Conversation
+	listing  listing
+	dirs     []string // the folders of the files that list it; several workspaces can share a channel
+	days     []*archive.File
+	unlisted bool
+}
+
+// export holds what is needed to convert messages. It does not change after [Open] returns.
+type export struct {
+	users         directory
+	conversations []*conversation
+	byID          map[string]*conversation
+	uploads       map[string]*archive.File // by file ID
+	converter     slackmsg.Converter
+}
+
+// Open validates all files of an export, and finds its users and conversations.
+func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Export, error) {
+	x := &export{users: directory{byKey: map[string]*source.User{}}, byID: map[string]*conversation{}, uploads: map[string]*archive.File{}}
+	x.converter = slackmsg.Converter{User: x.users.mention, Channel: x.channelName}
+	files := a.Files()
+	if a.Single {
+		name := strings.TrimSuffix(files[0].Name, path.Ext(files[0].Name))
+		x.addUnlisted(name, files, t)
+	} else if err := x.readLists(files, t); err != nil {
+		return nil, err
+	}
+	if err := x.scan(ctx, t); err != nil {
+		return nil, err
+	}
+	if len(x.conversations) == 0 || a.Single && len(x.users.all) == 0 {
+		return nil, errors.New("this is not a Slack export, which contains channels.json and a folder of daily files for each channel")
+	}
+	out := &source.Export{System: "Slack", Close: func() {}}
+	for _, c := range x.conversations {
+		out.Conversations = append(out.Conversations, x.describe(c))
+	}
+	out.Users = x.users.all
+	return out, nil
+}
+
+// readLists reads the lists of users and conversations, wherever they are, and assigns the daily files to the conversations.
+func (x *export) readLists(files []*archive.File, t *source.Tally) (err error) {
+	byName, folders := map[string][]*archive.File{}, newFolders()
+	for _, f := range files {
+		dir, name := path.Dir(f.Name), path.Base(f.Name)
+		byName[name] = append(byName[name], f)
+		switch {
+		case path.Base(path.Dir(dir)) == "__uploads": // added by slackdump and slack-advanced-exporter
+			x.uploads[path.Base(dir)] = f
+		case path.Base(dir) == "attachments" && !dailyFile.MatchString(name): // added by slackdump
+			id, _, _ := strings.Cut(name, "-")
+			x.uploads[id] = f
+		default:
+			folders.add(f)
+		}
+	}
+	for _, f := range append(byName["org_users.json"], byName["users.json"]...) {
+		err = cmp.Or(err, each(f, func(u *account) {
+			if u.ID == "" {
+				t.Add(badListing, 1, f.Name)
+				return
+			}
+			x.users.add(u.ID, u.user())
+		}))
+	}
+	for name, reason := range notImported {
+		for _, f := range byName[name] {
+			_ = each(f, func(*struct{}) { t.Add(reason, 1, f.Name) }) // nothing depends on these files
+		}
+	}
+	workspaces := 0
+	for _, f := range byName["channels.json"] {
+		if inWorkspace(f) {
+			workspaces++
+		}
+	}
+	for _, l := range listings {
+		for _, f := range byName[l.file] {
+			err = cmp.Or(err, each(f, func(item *listing) {
+				c := x.addListed(f, item, l.kind, l.public, t)
+				if c != nil && c.Public && workspaces > 1 && inWorkspace(f) {
+					c.Public = false
+					t.Add(workspaceOnly, 1, c.listing.Name)
+				}
+			}))
+		}
+	}
+	for _, rest := range folders.assign(x.conversations, t) {
+		x.addUnlisted(path.Base(rest.path), rest.days, t)
+	}
+	return err
+}
+
+// inWorkspace reports whether a list belongs to one of the workspaces of an Enterprise Grid export.
+func inWorkspace(f *archive.File) bool { return path.Base(path.Dir(path.Dir(f.Name))) == "teams" }
+
+// addListed adds a conversation, and returns nil if it is malformed or was listed before.
+func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, public bool, t *source.Tally) *conversation {
+	id := cmp.Or(l.ID, l.Name)
+	if id == "" {
+		t.Add(badListing, 1, list.Name)
+		return nil
+	}
+	if first := x.byID[id]; first != nil {
+		first.dirs = append(first.dirs, path.Dir(list.Name))
+		return nil
+	}
+	c := &conversation{listing: *l, dirs: []string{path.Dir(list.Name)}}
+	c.Origin, c.Kind, c.Public = "slack:"+id, kind, public && !l.Private && !l.IM && !l.MPIM
+	switch {
+	case l.IM:
+		c.Kind = chat.Direct
+	case l.MPIM, kind == chat.Channel && !public && strings.HasPrefix(l.Name, "mpdm-"):
+		c.Kind = chat.Group
+	}
+	x.byID[id], x.conversations = c, append(x.conversations, c)
+	return c
+}
+
+func (x *export) addUnlisted(name string, days []*archive.File, t *source.Tally) {
+	c := &conversation{listing: listing{Name: name}, days: days, unlisted: true}
+	c.Origin, c.Kind = "slack:folder:"+name, chat.Channel
+	x.conversations = append(x.conversations, c)
+	t.Add(unlistedFolder, 1, name)
+}
+
+func (x *export) channelName(id string) string {
+	if c := x.byID[id]; c != nil && c.Public {
+		return c.listing.Name
+	}
+	return "" // a message must not reveal the name of a private channel
+}
+
+// describe completes the description of a conversation.
+func (x *export) describe(c *conversation) *source.Conversation {
+	out, l := &c.Conversation, &c.listing
+	out.Name, out.Archived, out.CreatedMS, out.Creator = cmp.Or(l.Name, l.ID), l.Archived, int64(l.Created)/1000, x.users.byKey[l.Creator]
+	if c.Kind == chat.Channel {
+		out.Title = out.Name
+		out.Topic = source.Join("\n", x.plain(l.Topic.Value), x.plain(l.Purpose.Value))
+	}
+	for _, id := range l.Members {
+		if id != "" {
+			out.Members = append(out.Members, x.users.add(id, unknownUser(id)))
+		}
+	}
+	out.Read = func(t *source.Tally) ([]source.Message, error) { return x.read(c, t) }
+	return out
+}
+
+// plain converts a topic, which cannot have formatting.
+func (x *export) plain(text string) string {
+	names := slackmsg.Converter{Channel: x.channelName, User: func(id string) (chat.UserID, string) {
+		_, name := x.users.mention(id)
+		return "", name
+	}}
+	return names.Convert(slackmsg.Message{Text: text, Mrkdwn: false}).Text
+}

@@ -1,0 +1,105 @@
+package slack
+
+import (
+	"cmp"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+)
+
+const slackbot = "USLACKBOT"
+
+type profile struct {
+	Name        string `json:"name"` // only in the copy that a message contains
+	RealName    string `json:"real_name"`
+	DisplayName string `json:"display_name"`
+	Email       string `json:"email"`
+}
+
+// account is an element of users.json.
+type account struct {
+	ID         string  `json:"id"`
+	Name       string  `json:"name"`
+	RealName   string  `json:"real_name"`
+	Profile    profile `json:"profile"`
+	Deleted    bool    `json:"deleted"`
+	Admin      bool    `json:"is_admin"`
+	Bot        bool    `json:"is_bot"`
+	Restricted bool    `json:"is_restricted"`
+	OneChannel bool    `json:"is_ultra_restricted"`
+	External   bool    `json:"is_stranger"`
+}
+
+func (a *account) user() source.User {
+	return source.User{
+		Origin: "slack:" + a.ID, ID: a.ID, Username: a.Name, Email: a.Profile.Email,
+		Name:  cmp.Or(a.Profile.RealName, a.RealName, a.Profile.DisplayName, a.Name),
+		Admin: a.Admin, Bot: a.Bot || a.ID == slackbot, Guest: a.Restricted || a.OneChannel || a.External, Inactive: a.Deleted,
+	}
+}
+
+// unknownUser describes a user who is not in users.json, such as a member of another organization in a shared channel.
+func unknownUser(id string) source.User {
+	if id == slackbot {
+		return source.User{Origin: "slack:" + id, ID: id, Username: "slackbot", Name: "Slackbot", Bot: true}
+	}
+	return source.User{Origin: "slack:" + id, ID: id, Inactive: true}
+}
+
+// directory holds the users in the order in which they were found.
+type directory struct {
+	all   []*source.User
+	byKey map[string]*source.User
+}
+
+// add returns the user with the given key, and adds u if there is none. It fills in names that were unknown so far.
+func (d *directory) add(key string, u source.User) *source.User {
+	known := d.byKey[key]
+	if known == nil {
+		known = new(u)
+		d.byKey[key], d.all = known, append(d.all, known)
+	}
+	known.Username, known.Name = cmp.Or(known.Username, u.Username), cmp.Or(known.Name, u.Name)
+	return known
+}
+
+// mention resolves a user ID in a text.
+func (d *directory) mention(id string) (chat.UserID, string) {
+	if u := d.byKey[id]; u != nil {
+		return u.Account, cmp.Or(u.Name, u.Username)
+	}
+	return "", ""
+}
+
+// authorship has the fields of a message that identify its author.
+type authorship struct {
+	User       string  `json:"user"`
+	BotID      string  `json:"bot_id"`
+	Username   string  `json:"username"`
+	Profile    profile `json:"user_profile"`
+	BotProfile profile `json:"bot_profile"`
+	Comment    struct{ User string }
+}
+
+// key returns the author's key in the [directory]. An integration can choose a name for each message, as bridges to other chat systems do,
+// so each name is an author of its own.
+func (a *authorship) key() string {
+	if id := cmp.Or(a.User, a.Comment.User); id != "" {
+		return id
+	}
+	return "bot:" + a.BotID + ":" + cmp.Or(a.Username, a.BotProfile.Name)
+}
+
+// author describes the author, in case users.json does not.
+func (a *authorship) author() source.User {
+	if a.User == "" && a.Comment.User == "" {
+		name := cmp.Or(a.Username, a.BotProfile.Name, "Unknown sender")
+		if a.BotID != "" {
+			name = cmp.Or(a.Username, a.BotProfile.Name, "Bot "+a.BotID)
+		}
+		return source.User{Origin: "slack:" + a.key(), ID: a.BotID, Name: name, Bot: true}
+	}
+	u := unknownUser(a.key())
+	u.Username, u.Name = cmp.Or(u.Username, a.Profile.Name), cmp.Or(u.Name, a.Profile.RealName, a.Profile.DisplayName, a.BotProfile.Name)
+	return u
+}

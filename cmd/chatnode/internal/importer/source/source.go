@@ -1,0 +1,104 @@
+// Package source describes an export independently of the chat system that wrote it. The packages slack and mattermost produce this
+// description, and package importer imports it.
+package source
+
+import (
+	"strings"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
+)
+
+// Export is an export whose files have all been validated. It keeps no messages in memory.
+type Export struct {
+	System        string // "Slack" or "Mattermost"
+	Users         []*User
+	Conversations []*Conversation
+	Close         func() // releases temporary files
+}
+
+// User is a person or a bot.
+type User struct {
+	Origin   string // identifies the user among all users of all installations of the system
+	ID       string // the system's user ID, if exports contain one
+	Username string
+	Email    string
+	Name     string // the display name
+
+	Admin    bool // administers the workspace
+	Bot      bool
+	Guest    bool
+	Inactive bool // deactivated, or not in the export's list of users
+
+	Account chat.UserID // set by the importer before it reads any messages
+}
+
+// Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
+// read all public channels.
+func (u *User) Disabled() bool { return u.Bot || u.Guest || u.Inactive }
+
+// Conversation is a channel, a group conversation or a direct conversation.
+type Conversation struct {
+	Origin    string // identifies the conversation in its system
+	Name      string // for a channel, the basis of its ID
+	Title     string
+	Topic     string
+	Kind      chat.Kind
+	Public    bool
+	Archived  bool
+	CreatedMS int64
+	Creator   *User // may be nil
+	Members   []*User
+	Admins    []*User
+
+	Records int   // the number of messages and notices in the export
+	Bytes   int64 // their size in the export
+
+	// Read returns the messages in the order of the export, and counts what it cannot convert.
+	Read func(*Tally) ([]Message, error)
+}
+
+// Message is a message in chatnode's markup.
+type Message struct {
+	ID     int64 // unique within the conversation; 0 if the message cannot have replies
+	Parent int64 // the ID of the thread's first message; 0 if the message is not a reply
+	TimeUS int64 // Unix microseconds; 0 if unknown
+	Author *User
+
+	Text        string
+	ContentType string
+	Mentions    []chat.UserID
+	Reactions   []Reaction
+	Files       []File
+
+	Broadcast bool // a reply that also appears in the conversation
+	Pinned    bool
+	Deleted   bool // only its replies remain
+	Notice    bool // written by the system, such as "ann joined the channel"
+}
+
+// Reaction is one user's reaction to a message.
+type Reaction struct {
+	User *User
+	Name string // a shortcode in Slack's spelling, without its outer colons
+}
+
+// File is an attachment. Its content is in Content or at URL. If it has neither, Missing is the reason.
+type File struct {
+	Name    string
+	Type    string
+	Content *archive.File
+	URL     string // may contain an access token, so it is never stored or printed
+	Missing Reason
+}
+
+// Join joins the parts that are not blank with the separator, and skips repetitions.
+func Join(separator string, parts ...string) string {
+	var kept []string
+	for _, part := range parts {
+		if part = strings.TrimSpace(part); part != "" && (len(kept) == 0 || kept[len(kept)-1] != part) {
+			kept = append(kept, part)
+		}
+	}
+	return strings.Join(kept, separator)
+}

@@ -1,0 +1,128 @@
+package importer
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/internal/textfile"
+)
+
+// heading matches a column heading of a user map, such as "Slack user ID".
+var heading = regexp.MustCompile(`^(?:(?:slack|mattermost|chatnode|source|export|old|new|from|to|target|user|name|account|id|e-?mail|address)[ _-]*)+$`)
+
+// MapUsers sets the accounts of the users that a user map lists. Each line of the map has two columns: a user's ID, username or email
+// address in the export, and a chatnode user ID. An import cannot be undone, so a line that matches no user is an error.
+func MapUsers(users []*source.User, path string) error {
+	file, err := os.ReadFile(path) // may exceed textfile.FileBytesMax
+	if err != nil {
+		return err
+	}
+	return mapUsers(users, file)
+}
+
+func mapUsers(users []*source.User, file []byte) error {
+	text, err := textfile.Plain(file)
+	if err != nil {
+		return err
+	}
+	byName := map[string][]*source.User{}
+	for _, u := range users {
+		for _, name := range []string{u.ID, u.Username, u.Email} {
+			if name = strings.ToLower(name); name != "" && !slices.Contains(byName[name], u) {
+				byName[name] = append(byName[name], u)
+			}
+		}
+	}
+	var faults []error
+	first, number := true, 0
+	for line := range strings.Lines(string(textfile.Lines(text))) {
+		number++
+		cells := cellsOf(line)
+		if len(cells) == 0 || strings.HasPrefix(cells[0], "#") || strings.HasPrefix(line, "sep=") { // Excel's hint at the delimiter
+			continue
+		}
+		name := strings.ToLower(strings.TrimPrefix(cells[0], "@"))
+		isHeading := first && len(cells) == 2 && heading.MatchString(name) && (byName[name] == nil || heading.MatchString(strings.ToLower(cells[1])))
+		first = false
+		if isHeading {
+			continue
+		}
+		if err := mapUser(byName[name], cells); err != nil {
+			faults = append(faults, fmt.Errorf("line %d: %w", number, err))
+		}
+	}
+	if len(faults) == 0 && !slices.ContainsFunc(users, func(u *source.User) bool { return u.Account != "" }) {
+		return errors.New("the file maps no users: write one line for each user, with the user in the export, a comma and the chatnode user ID")
+	}
+	const shownMax = 20
+	if len(faults) > shownMax {
+		faults = append(faults[:shownMax], fmt.Errorf("%d more lines have errors", len(faults)-shownMax))
+	}
+	return errors.Join(faults...)
+}
+
+func mapUser(matches []*source.User, cells []string) error {
+	if len(cells) != 2 {
+		return fmt.Errorf("found %d columns instead of 2: write the user in the export, a comma and the chatnode user ID, or start the line with #", len(cells))
+	}
+	account := chat.UserID(cells[1])
+	other := func(u *source.User) bool { return u.Email == "" || !strings.EqualFold(u.Email, cells[0]) }
+	switch {
+	case len(matches) == 0:
+		return fmt.Errorf("no user in the export has the ID, username or email address %.200q", cells[0])
+	case len(matches) > 1 && slices.ContainsFunc(matches, other):
+		return fmt.Errorf("%.200q matches %d users in the export: use the user's ID or email address", cells[0], len(matches))
+	case !chat.ValidUserID(cells[1]):
+		return fmt.Errorf("%.200q is not a valid user ID (%s)", cells[1], chat.UserIDRule)
+	}
+	for _, u := range matches {
+		if u.Account != "" && u.Account != account {
+			return fmt.Errorf("an earlier line maps %s to %s", cells[0], u.Account)
+		}
+		u.Account = account
+	}
+	return nil
+}
+
+// cellsOf returns the cells of a line that are not empty. They are separated by commas, semicolons, tabs or spaces, and may be quoted.
+func cellsOf(line string) (cells []string) {
+	row := strings.Fields(line)
+	for _, delimiter := range ",;\t" {
+		if strings.ContainsRune(line, delimiter) {
+			r := csv.NewReader(strings.NewReader(line))
+			r.Comma, r.LazyQuotes = delimiter, true
+			row, _ = r.Read() // with lazy quotes, every line is valid
+			break
+		}
+	}
+	for _, cell := range row {
+		cell = strings.TrimFunc(cell, func(r rune) bool { return r == '"' || unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
+		if cell != "" {
+			cells = append(cells, cell)
+		}
+	}
+	return cells
+}
+
+var noEmail = source.Changed("users", "no usable email address for --sso-prefix; given accounts with passwords")
+
+// MapToSSO sets the account of each remaining person to the ID that an identity provider gives the person's email address.
+func MapToSSO(users []*source.User, issuerPrefix string, t *source.Tally) {
+	for _, u := range users {
+		switch id := issuerPrefix + strings.ToLower(u.Email); {
+		case u.Account != "" || u.Bot:
+		case u.Email != "" && chat.ValidUserID(id):
+			u.Account = chat.UserID(id)
+		case !u.Disabled():
+			t.Add(noEmail, 1, label(u))
+		}
+	}
+}
