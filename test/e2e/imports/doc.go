@@ -1,0 +1,2 @@
+// Package imports runs chatnode import against real nodes. It contains only tests.
+package imports
