@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 	"github.com/chatnode/chatnode/fsm/fsmtest"
@@ -84,5 +85,44 @@ func TestLaterDeletions(t *testing.T) {
 			}
 			s.content(state)
 		})
+	}
+}
+
+// TestLaterDeletionsByTheApplication uses conversations in which no member could repeat the deletions.
+func TestLaterDeletionsByTheApplication(t *testing.T) {
+	s := newScene(t, 1, t.TempDir(), Options{Note: func(text string) { t.Errorf("note: %s", text) }})
+	asApp := func(in chat.ConvID, c fsm.Command) chat.Seq { return s.accept(conv.AsApp(in, c)) }
+	for _, in := range []chat.ConvID{"order", "deleted"} {
+		asApp(in, fsmtest.Group(in, "backend", newID(), chat.Change{User: "bob", Role: chat.Writer}))
+	}
+	notice := asApp("order", fsmtest.Send("order", "backend", newID(), "a notice"))
+	erased := s.accept(fsmtest.Send("order", "bob", newID(), "by bob"))
+	s.full()
+	moment := s.Now()
+
+	s.pass(time.Hour)
+	asApp("order", redact("order", "backend", notice))
+	asApp("deleted", conv.Delete{Conv: "deleted", Actor: "backend", Device: "http", ClientID: newID()})
+	s.accept(user.EraseAccount{User: "bob"})
+	s.accept(conv.EraseUser{Conv: "order", User: "bob"})
+	s.accept(conv.EraseBatch{Conv: "order", User: "bob", Through: erased, Seqs: []chat.Seq{erased}})
+	s.increment()
+
+	pt, state := s.restore(moment)
+	group := must(state.Group(1))
+	later := must(pt.LaterDeletions(t.Context()))
+	if err := later.Repeat(t.Context(), []*store.GroupState{group}, t.TempDir()); err != nil || later.Messages != 2 || later.Conversations != 1 {
+		t.Fatalf("Repeat = %v with %+v, want two messages and one conversation", err, later)
+	}
+	v := must(group.View())
+	defer v.Close()
+	p := rows.PrefixOf(1, "order")
+	for _, seq := range []chat.Seq{notice, erased} {
+		if e := must(rows.ReadEntry(v, &p, seq)); !e.Erased() {
+			t.Errorf("message %d has reappeared: %q", seq, e.Text)
+		}
+	}
+	if pending := must(user.PendingErasures(v, 1, "", 10)); len(pending) != 1 || pending[0].User != "bob" {
+		t.Errorf("pending erasures = %+v, want that of bob", pending)
 	}
 }
