@@ -42,6 +42,7 @@ func (l Level) Brings() string {
 			"the before-send webhook; Slack-compatible incoming webhooks; history import; " +
 			"the change stream and cluster webhooks; " +
 			"bans, timed restrictions, the list of invite links and the report queue; succession of disabled owners; " +
+			"SCIM groups; searching users in the console; " +
 			"custom data on messages and profiles; streamed messages; edits that change the content type; " +
 			"the channel directory and default channels; changing history visibility; permissions to post, invite and mention everyone; " +
 			"custom statuses and do not disturb; " +

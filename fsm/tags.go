@@ -138,6 +138,10 @@ const (
 	TagSetActive      Tag = 362
 
 	TagEraseAccount Tag = 363
+	TagSyncMembers  Tag = 83
+	TagChangeGroup  Tag = 370
+	TagMapGroup     Tag = 371
+	TagEndSync      Tag = 372
 
 	TagSetIdentity      Tag = 350
 	TagMakeLinkedTicket Tag = 351
@@ -277,6 +281,11 @@ var commands = [...]struct {
 	TagSetRecord:      {Level3, keyed},
 	TagEndOrder:       {Level3, keyed},
 	TagSetActive:      {Level3, keyed},
+
+	TagSyncMembers: {Level4, keyed},
+	TagChangeGroup: {Level4, keyed},
+	TagMapGroup:    {Level4, keyed},
+	TagEndSync:     {Level4, keyed},
 
 	TagSetIdentity:      {Level3, keyed},
 	TagMakeLinkedTicket: {Level3, keyed},

@@ -156,6 +156,7 @@ func (n *base) handler(
 	operators.Past, operators.Recall, operators.Files = n.past, n.pool.Recall, n.uploads.service
 	operators.Verifier, operators.Accounts, operators.Logger = n.verifier, n.accounts, n.log
 	operators.Signer, operators.ReportsConv = n.secrets.Signer, chat.ConvID(n.cfg.Reports.Conv)
+	operators.IssuerPrefixes = n.cfg.Auth.issuerPrefixes()
 	operators.OwnCertificates, operators.UsesSSO = n.certs.Keyring == nil, n.cfg.Auth.usesSSO
 	operators.Changes = n.changes.stream
 	routes := append(admin.Routes(operators), api.Route{Methods: []string{http.MethodGet}, Path: "/v1/ws", Handler: socket})

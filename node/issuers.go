@@ -78,6 +78,14 @@ func (a Auth) usesSSO(u chat.UserID) (enabled bool) {
 	return enabled
 }
 
+// issuerPrefixes returns the prefix of the user IDs of each issuer.
+func (a Auth) issuerPrefixes() (all []string) {
+	for _, i := range a.Issuers {
+		all = append(all, i.Prefix)
+	}
+	return all
+}
+
 // issuers contains the components that are built from auth.issuers.
 type issuers struct {
 	verifiers []*auth.Issuer
@@ -146,11 +154,12 @@ func (n *base) scimRoute() api.Route {
 	return api.Route{Methods: methods, Path: scim.Path + "*", Handler: scim.New(n.accounts, n.issuers.scim, n.log)}
 }
 
-// startIssuerJobs starts the jobs that revalidate SSO sessions and complete interrupted SCIM changes. The SCIM job runs for every issuer,
-// because the SCIM tokens may be configured only on front-ends.
+// startIssuerJobs starts the jobs that revalidate SSO sessions, complete interrupted SCIM changes and apply SCIM groups. The SCIM jobs
+// run for every issuer, because the SCIM tokens may be configured only on front-ends.
 func (n *Node) startIssuerJobs() {
 	n.background("SSO session checks", func(ctx context.Context) { n.sso.RunChecks(ctx, n.leaderJobs()) })
 	for _, i := range n.cfg.Auth.Issuers {
 		n.background("SCIM provisioning", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.Roster(i.Prefix).Job()) })
+		n.background("SCIM groups", func(ctx context.Context) { n.leaderJobs().Run(ctx, n.accounts.Roster(i.Prefix).SyncJob()) })
 	}
 }

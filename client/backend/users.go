@@ -18,6 +18,8 @@ type User struct {
 	// Kind is "account" for a user with a password, "bot" for a user with API keys, and "token" for a user who authenticates with
 	// tokens from an application or an identity provider.
 	Kind      string   `json:"kind"`
+	Name      string   `json:"name"`       // the display name; set only by [Client.Users]
+	Email     string   `json:"email"`      // an email address; set only by [Client.Users]
 	Admin     bool     `json:"admin"`      // the user is a full administrator
 	Roles     []string `json:"roles"`      // the user's operator roles
 	Disabled  bool     `json:"disabled"`   // the user cannot connect
@@ -51,9 +53,7 @@ func (c *Client) CreateUser(ctx context.Context, user chat.UserID, password stri
 // CreateBot creates a bot, or another API key for an existing bot, and returns the key. The scopes are "read", "send" and "manage".
 // Without scopes, the key has all three.
 func (c *Client) CreateBot(ctx context.Context, user chat.UserID, scopes ...string) (key string, err error) {
-	var created struct{ Key string }
-	err = c.Do(ctx, Request{Method: http.MethodPost, Path: usersPath, Body: map[string]any{"user": user, "bot": true, "scopes": scopes}}, &created)
-	return created.Key, err
+	return c.CreateAPIKey(ctx, user, "", scopes...)
 }
 
 // ResetPassword sets a new password and signs the user out everywhere.

@@ -207,5 +207,10 @@ func (m *Machine) setMember(h *hot, user chat.UserID, row *rows.Member) error {
 	if h.place([]byte(user)) >= 0 { // members take no room before they do something
 		h.setRole(user, row.Role)
 	}
+	if row.Role == chat.NoRole {
+		if err := m.endGrant(h, user); err != nil {
+			return err
+		}
+	}
 	return m.put(rows.Named(&h.Prefix, rows.KindMember, user), row)
 }

@@ -97,6 +97,7 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagInvite:        ruleOf((*Machine).invite),
 	fsm.TagAccept:        ruleOf((*Machine).accept),
 	fsm.TagVacate:        ruleOf((*Machine).vacate),
+	fsm.TagSyncMembers:   ruleOf((*Machine).syncMembers),
 	fsm.TagTrim:          ruleOf((*Machine).trim),
 	fsm.TagMoveFile:      ruleOf((*Machine).moveFile),
 	fsm.TagForgetObject:  ruleOf((*Machine).forgetObject),

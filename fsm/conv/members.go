@@ -30,6 +30,12 @@ func (m *Machine) changeMembers(c *ChangeMembers) (fsm.Result, error) {
 	if c.needsKey() {
 		return fsm.Refuse(chat.Forbidden, "adding members or changing roles in a private conversation requires a new key: send a `key` request instead"), nil
 	}
+	if res, err = a.checkNotSynced(c.Changes); err != nil {
+		return res, err
+	}
+	if res.Refused() {
+		return a.keep(res)
+	}
 	return a.changeMembers(c.Changes, a.role)
 }
 

@@ -48,6 +48,9 @@ func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 	if m.level >= fsm.Level4 && g.r.IntN(16) == 0 {
 		return g.webhookCommand(m, cmd)
 	}
+	if m.level >= fsm.Level4 {
+		cmd = g.syncing(cmd)
+	}
 	from := origin(cmd)
 	if m.level < fsm.Level3 || from.Conv == "" {
 		return cmd

@@ -47,6 +47,8 @@ type Conversation struct {
 	level fsm.Level   // of the present command
 
 	webhooks map[string]*webhook
+	synced   synced
+
 	attached []chat.Attachment // of all messages, erased ones too
 
 	Invitations map[chat.Hash]*Invitation
@@ -184,6 +186,9 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	got.Msg = ""
 	if got.Ack.Seq != 0 {
 		c := cmp.Or(m.Convs[origin(cmd).Conv], m.Deleted[origin(cmd).Conv])
+		if sync, ok := cmd.(conv.SyncMembers); ok { // it has no client ID, and therefore no origin
+			c = m.Convs[sync.Conv]
+		}
 		r := rooted{c, got.Ack, got.Ack.Seq}
 		if got.Ack.Dup && m.level >= fsm.Level3 && c.Standings()[origin(cmd).Sender].member() {
 			r.known = chat.Seq(len(c.Entries))
@@ -217,6 +222,8 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.create(ms, salt, c, got)
 	case conv.ChangeMembers:
 		return m.changeMembers(ms, salt, c, got)
+	case conv.SyncMembers:
+		return m.syncMembers(ms, salt, c)
 	case conv.Marks:
 		return m.marks(c)
 	case conv.SetMark:
@@ -395,6 +402,9 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 	if !actor.member() {
 		return m.refuse(c, conv.membersOnly())
 	}
+	if conv.removesSynced(c, actor.Role) {
+		return m.refuse(c, chat.Forbidden)
+	}
 	if conv.Entries[0].Body.Kind == chat.Direct {
 		return refuse(chat.FixedMembers)
 	}
@@ -433,14 +443,19 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 		slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
 		return m.refuse(c, chat.Forbidden)
 	}
-	for _, ch := range c.Changes {
+	m.endInvitations(conv, all, c.Changes)
+	return conv.add(ms, salt, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
+}
+
+// endInvitations revokes the invitations of the users whose right to invite changes.
+func (m *Model) endInvitations(conv *Conversation, all map[chat.UserID]*Standing, changes []chat.Change) {
+	for _, ch := range changes {
 		for _, i := range conv.Invitations {
 			if m.level >= fsm.Level3 && i.Actor == ch.User && !(conv.mayInvite(ch.Role) && conv.mayInvite(all[ch.User].Role)) {
 				i.Left = 0
 			}
 		}
 	}
-	return conv.add(ms, salt, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
 }
 
 func count(members, owners int, r chat.Role) (int, int) {

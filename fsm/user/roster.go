@@ -176,13 +176,14 @@ func (c EndOrder) AppendBody(b []byte) []byte { return fsm.Write(b, c) }
 
 // rosterCounts is the row with the totals of a roster, the set of users that one identity provider has provisioned through
 // SCIM.
-type rosterCounts struct{ records, number, stamp uint64 }
+type rosterCounts struct{ records, number, stamp, groups uint64 }
 
 // Walk implements [fsm.Walker].
 func (h *rosterCounts) Walk(f *fsm.Codec) {
 	fsm.Uint(f, 1, &h.records, RecordsMax)
 	fsm.Uint(f, 2, &h.number, math.MaxUint64)
 	fsm.Uint(f, 3, &h.stamp, math.MaxInt64)
+	fsm.Uint(f, 4, &h.groups, GroupsMax)
 }
 
 // roster reads the rows of one roster, the set of users that one identity provider has provisioned through SCIM.
@@ -284,6 +285,12 @@ func setRecord(tx *fsm.Tx, c SetRecord) (fsm.Result, error) {
 		tx.Erase(row, row)
 	} else {
 		err = cmp.Or(err, ro.add(tx.W, &l, &counts))
+	}
+	if err == nil && done.Former != "" && counts.groups > 0 {
+		if c.Remove {
+			l.User = ""
+		}
+		err = groupEditor{ro, tx.W, &counts}.followRecord(l.ID, l.User)
 	}
 	for _, o := range done.Orders(&c) {
 		err = cmp.Or(err, set(tx.W, ro.key(rosterOrder, []byte(o.User)...), fsm.Write(nil, o)))

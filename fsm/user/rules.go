@@ -38,6 +38,9 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagPushCursor:      ofGroup(pushCursor),
 	fsm.TagDue:             ofGroup(due),
 	fsm.TagPushed:          ofGroup(pushed),
+	fsm.TagChangeGroup:     ofGroup(changeGroup),
+	fsm.TagMapGroup:        ofGroup(mapGroup),
+	fsm.TagEndSync:         ofGroup(endSync),
 
 	fsm.TagEraseAccount: ofAnyUser((*change).erase),
 

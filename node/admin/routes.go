@@ -54,6 +54,8 @@ type Deps struct {
 	Signer      func() *auth.HS256 // returns the current auth secret
 	ReportsConv chat.ConvID        // the setting reports.conv
 
+	IssuerPrefixes []string // the prefixes of the user IDs of the identity providers in auth.issuers
+
 	OwnCertificates bool  // the peer ports use operator-supplied certificates
 	ReserveBytes    int64 // the setting storage.reserve_bytes
 
@@ -118,6 +120,7 @@ func Routes(d Deps) []api.Route {
 	}
 	routes = append(routes, a.changeRoutes()...)
 	routes = append(routes, a.importRoutes()...)
+	routes = append(routes, a.scimRoutes(read, post)...)
 	routes = append(routes, a.groupRoutes(post)...)
 	routes = append(routes, a.channelRoutes(read, post)...)
 	if fsm.LevelOf(fsm.TagProbe) != 0 {

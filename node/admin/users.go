@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/service/account"
+	"github.com/chatnode/chatnode/service/account/usersearch"
 )
 
 // UserRequest is the request body of the endpoints that change an account. Each endpoint uses some of the fields.
@@ -29,8 +30,10 @@ type UserRequest struct {
 // UserAnswer describes an account.
 type UserAnswer struct {
 	User      chat.UserID `json:"user"`
-	Kind      string      `json:"kind"`          // "account", "bot", or "token" (a user without a password)
-	SSO       bool        `json:"sso,omitempty"` // in lists: the user has no password and can sign in with single sign-on
+	Kind      string      `json:"kind"`            // "account", "bot", or "token" (a user without a password)
+	Name      string      `json:"name,omitempty"`  // in pages: the display name
+	Email     string      `json:"email,omitempty"` // in pages: an email address
+	SSO       bool        `json:"sso,omitempty"`   // in lists: the user has no password and can sign in with single sign-on
 	Admin     bool        `json:"admin,omitempty"`
 	Roles     []string    `json:"roles,omitempty"`
 	Disabled  bool        `json:"disabled,omitempty"`
@@ -48,6 +51,8 @@ type UserAnswer struct {
 // UsersAnswer lists accounts.
 type UsersAnswer struct {
 	Users []UserAnswer `json:"users"`
+	Next  string       `json:"next,omitempty"`  // in pages: the cursor of the next page
+	Total *int         `json:"total,omitempty"` // in pages: the number of all accounts, whether they match or not
 }
 
 // InvitationRequest asks for an invitation to register.
@@ -66,24 +71,29 @@ const (
 	ticketTTL     = 24 * time.Hour
 )
 
-func answerOf(u *user.Account) UserAnswer {
+func answerOf(u *user.Account) UserAnswer { return describeUser(u.User, usersearch.StateOf(u)) }
+
+func describeUser(u chat.UserID, s usersearch.State) UserAnswer {
 	kind := "account"
 	switch {
-	case u.Flags&user.Bot != 0:
+	case s.Flags&user.Bot != 0:
 		kind = "bot"
-	case u.Password == "" && u.Flags&user.Deleted == 0:
+	case !s.HasPassword && s.Flags&user.Deleted == 0:
 		kind = "token"
 	}
 	return UserAnswer{
-		User: u.User, Kind: kind, CreatedMS: u.CreatedMS, Roles: account.RolesOf(u).Names(),
-		Admin: u.Flags&user.Admin != 0, Disabled: u.Flags&user.Disabled != 0, Deleted: u.Flags&user.Deleted != 0,
-		Erasure: erasureNames[u.Erasure],
+		User: u, Kind: kind, CreatedMS: s.CreatedMS, Roles: account.RolesOf(&user.Account{Flags: s.Flags}).Names(),
+		Admin: s.Flags&user.Admin != 0, Disabled: s.Flags&user.Disabled != 0, Deleted: s.Flags&user.Deleted != 0,
+		Erasure: erasureNames[s.Erasure],
 	}
 }
 
 func (a *admin) users(r *http.Request) (any, error) {
 	if r.URL.Query().Has("user") {
 		return a.oneUser(r)
+	}
+	if wantsUserPage(r.URL.Query()) {
+		return a.userPage(r)
 	}
 	all, err := a.Accounts.Accounts(r.Context())
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/verify"
 	"github.com/chatnode/chatnode/fsm/meta"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/fsm/webhook"
 	"github.com/chatnode/chatnode/node/fdbudget"
 	"github.com/chatnode/chatnode/shard"
@@ -183,6 +184,9 @@ func (c *checker) look(g *GroupReport) error {
 		}
 		if _, bad := webhook.All(v, uint32(g.Group)); bad != nil {
 			return bad
+		}
+		if err := user.VerifyGroups(v, uint32(g.Group)); err != nil {
+			return err
 		}
 		g.Conversations, g.Entries = verified.Conversations, int(verified.Entries)
 		hash, err = fsm.Fingerprint(v, uint32(g.Group))

@@ -9,6 +9,7 @@ import (
 	"github.com/chatnode/chatnode/fsm/conv/reads"
 	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/internal/lru"
+	"github.com/chatnode/chatnode/service/account/usersearch"
 	"github.com/chatnode/chatnode/shard"
 	"github.com/chatnode/chatnode/shard/router"
 )
@@ -38,6 +39,17 @@ func (s *Directory) Known(ctx context.Context, u chat.UserID) (user.Known, error
 // Accounts returns all accounts, in no particular order.
 func (s *Directory) Accounts(ctx context.Context) ([]user.Account, error) {
 	return router.WithStableMap(s.deps.Store, func(m *shard.Map) ([]user.Account, error) { return s.accountsIn(ctx, m.Holders()) })
+}
+
+// SearchAccounts returns a page of accounts for an administrator, and the query for the next page. It fails unless every Raft group
+// responds, because later pages would skip the missing accounts.
+func (s *Directory) SearchAccounts(ctx context.Context, q usersearch.AccountsQuery) (page usersearch.AccountsPage, next usersearch.AccountsQuery, err error) {
+	if err := s.needLevel4("listing users in pages"); err != nil {
+		return page, next, err
+	}
+	parts, err := router.AskAll(ctx, s.deps.Store, q, proposeWait)
+	page, next = q.Merge(parts...)
+	return page, next, err
 }
 
 func (s *Directory) accountsIn(ctx context.Context, groups []shard.GroupID) (all []user.Account, err error) {

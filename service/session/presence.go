@@ -49,6 +49,7 @@ func (s *Session) features() []string {
 		}
 		all = append(all, "data", "streaming", "edit_content_type", "availability")
 		all = append(all, "permissions", "channels")
+		all = append(all, "admin_user_search", "scim_groups")
 		all = append(all, "moderation")
 		all = append(all, "changes")
 	}

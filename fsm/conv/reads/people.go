@@ -70,9 +70,15 @@ func answerMembers(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 	if in.see.Role == chat.NoRole {
 		return dst, notFound(opMembers)
 	}
+	page, err := in.memberPage(q.After)
+	return flat.Encode(dst, page.walk), err
+}
+
+// memberPage returns the page of members that follows the given user.
+func (in *reading) memberPage(after chat.UserID) (Members, error) {
 	page, seen := Members{Count: in.row.Members}, 0
-	lower, upper := append(rows.Named(&in.prefix, rows.KindMember, q.After), 0), in.prefix.Key(nil, rows.KindMember+1)
-	err = rows.Scan(r, lower, upper, func(key []byte, row rows.Member) bool {
+	lower, upper := append(rows.Named(&in.prefix, rows.KindMember, after), 0), in.prefix.Key(nil, rows.KindMember+1)
+	err := rows.Scan(in.r, lower, upper, func(key []byte, row rows.Member) bool {
 		user := chat.UserID(key[rows.PrefixBytes+1:])
 		if row.Role != chat.NoRole {
 			page.List = append(page.List, chat.Change{User: user, Role: row.Role})
@@ -82,7 +88,7 @@ func answerMembers(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, req
 		}
 		return page.Next == ""
 	})
-	return flat.Encode(dst, page.walk), err
+	return page, err
 }
 
 // CommonQuery asks a Raft group for the group conversations and channels that two given users are both members of.

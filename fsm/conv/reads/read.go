@@ -43,6 +43,7 @@ const (
 	readErasure       = 48
 
 	readChannel = 59
+	readGrants  = 83
 )
 
 // since maps each kind of read to the minimum peer protocol version that the read requires, so that the read is not sent to
@@ -53,6 +54,7 @@ var since = [...]uint8{
 	readFeed: 2, readMarks: 2, readMessages: 2, readAccesses: 2, readSharing: 2, readThread: 2, readPins: 2,
 	readWebhook: 4, readWebhooks: 4,
 	readInvitation: 3, readMembers: 3, readCommon: 3, readCircle: 3, readHeld: 3,
+	readGrants:   4,
 	readTimeline: 3, readUnread: 3, readFollowing: 3,
 	readFile: 3, readGallery: 3, readFileUsage: 3, readFates: 3,
 	readPicture: 3, readSource: 3, readReactors: 3, readKeys: 3,
@@ -147,6 +149,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerMembers(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readChannel:
 		return answerChannel(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == readGrants:
+		return answerGrants(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readCommon:
 		return answerCommon(dst, r, group, rest)
 	case h.Kind == readCircle:

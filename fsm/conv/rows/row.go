@@ -55,6 +55,8 @@ func walk(c *flat.Codec, row Row) {
 		row.walk(c)
 	case *Case:
 		row.walk(c)
+	case *Grant:
+		row.walk(c)
 	case *File:
 		row.walk(c)
 	case *Usage:

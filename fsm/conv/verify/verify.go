@@ -174,7 +174,8 @@ func (v *verifier) conversation() error {
 	if err := v.checkImport(); err != nil {
 		return err
 	}
-	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())
+	return cmp.Or(v.wantDeleted(), v.checkRows(), v.checkMembers(), v.checkGrants(),
+		v.checkAltered(), v.checkErased(), v.checkMentions(), v.checkFollowers(), v.checkKeys())
 }
 
 func (v *verifier) broken(rule string, details ...any) error {

@@ -74,12 +74,14 @@ func (s *Store) Lose(tag fsm.Tag) {
 	s.lost = tag
 }
 
-// Verify checks the rows of the conversations against their entries.
+// Verify checks the rows of the conversations against their entries, and the rows of SCIM groups against each other.
 func (s *Store) Verify() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, err := verify.Group(s.rows, group)
-	return err
+	if _, err := verify.Group(s.rows, group); err != nil {
+		return err
+	}
+	return user.VerifyGroups(s.rows, group)
 }
 
 func errDown() error { return chat.E("store", chat.Unavailable, "no quorum", nil) }

@@ -3,6 +3,9 @@ package scim
 import (
 	"net/http"
 	"strings"
+	"time"
+
+	"github.com/elimity-com/scim/schema"
 )
 
 const urnCore = "urn:ietf:params:scim:schemas:core:2.0:"
@@ -20,8 +23,18 @@ func (c *call) describe(kind, id string) (object, error) {
 			"schemas": []string{urnCore + "ResourceType"}, "id": "User", "name": "User", "endpoint": "/Users", "schema": urnUser,
 			"schemaExtensions": []object{{"schema": urnEnterprise, "required": false}}, "meta": c.meta("ResourceType", "/ResourceTypes/User"),
 		})
+		if c.hasGroups {
+			all = append(all, object{
+				"schemas": []string{urnCore + "ResourceType"}, "id": "Group", "name": "Group", "endpoint": "/Groups", "schema": urnGroup,
+				"meta": c.meta("ResourceType", "/ResourceTypes/Group"),
+			})
+		}
 	case "schemas":
-		for _, s := range userSchemas() {
+		schemas := userSchemas(c.hasGroups)
+		if c.hasGroups {
+			schemas = append(schemas, schema.CoreGroupSchema())
+		}
+		for _, s := range schemas {
 			one := s.ToMap()
 			one["meta"] = c.meta("Schema", "/Schemas/"+s.ID)
 			all = append(all, one)
@@ -52,4 +65,12 @@ func (c *call) config() object {
 
 func (c *call) meta(kind, path string) object {
 	return object{"resourceType": kind, "location": c.location(path)}
+}
+
+// datedMeta returns the meta attribute of a stored resource.
+func (c *call) datedMeta(kind, path string, createdMS int64, stamp uint64) object {
+	const layout = "2006-01-02T15:04:05.000Z"
+	meta := c.meta(kind, path)
+	meta["created"], meta["lastModified"] = time.UnixMilli(createdMS).UTC().Format(layout), time.UnixMilli(int64(stamp)).UTC().Format(layout)
+	return meta
 }

@@ -31,8 +31,16 @@ var escape = regexp.MustCompile(`\\(?:u[0-9a-fA-F]{4}|.)`)
 
 // parseFilter parses the filter of a user query.
 func parseFilter(root *attribute, text string) (condition, error) {
+	e, err := parseExpression(text)
+	if err != nil {
+		return condition{}, err
+	}
+	return compile(root, e)
+}
+
+func parseExpression(text string) (filter.Expression, error) {
 	if len(text) > filterBytesMax {
-		return condition{}, invalid(invalidFilter, "the filter exceeds the limit of %d bytes", filterBytesMax)
+		return nil, invalid(invalidFilter, "the filter exceeds the limit of %d bytes", filterBytesMax)
 	}
 	text = escape.ReplaceAllStringFunc(text, func(e string) string { return e[:2] + strings.ToUpper(e[2:]) })
 	e, err := filter.ParseFilter([]byte(text))
@@ -40,9 +48,9 @@ func parseFilter(root *attribute, text string) (condition, error) {
 		e, err = filter.ParseFilter([]byte(entraFilter.ReplaceAllString(text, " and $1]")))
 	}
 	if err != nil {
-		return condition{}, invalid(invalidFilter, `cannot parse the filter %.200q; expected a filter such as userName eq "ann@example.org"`, text)
+		return nil, invalid(invalidFilter, `cannot parse the filter %.200q; expected a filter such as userName eq "ann@example.org"`, text)
 	}
-	return compile(root, e)
+	return e, nil
 }
 
 // compile converts a filter expression to a condition on objects of the type given by the attribute `of`.
@@ -173,12 +181,15 @@ func ordered(op filter.CompareOperator, sign int) bool {
 	}
 }
 
-// The SCIM attributes by which provisioned users are indexed.
+// The SCIM attributes by which provisioned users and groups are indexed.
 const (
 	indexID       = "User.id"
 	indexUserName = "User.userName"
 	indexExternal = "User.externalId"
 	indexEmail    = "emails.value"
+
+	indexGroupID   = "Group.id"
+	indexGroupName = "Group.displayName"
 )
 
 // termOf returns the index term that finds the records in which an attribute has the given value. It returns "" if the
@@ -194,6 +205,8 @@ func termOf(index, value string) string {
 		return "x" + value
 	case indexEmail:
 		return user.EmailTerm(value)
+	case indexGroupID, indexGroupName:
+		return index + value
 	}
 	return ""
 }

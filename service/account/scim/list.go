@@ -35,7 +35,7 @@ func (c *call) search() (object, error) {
 	return c.query(asked)
 }
 
-// query lists the provisioned users in the order in which they were added.
+// query lists the provisioned users or groups in the order in which they were added.
 func (c *call) query(asked object) (object, error) {
 	start, err := number(asked, "startIndex", 1)
 	count, errCount := number(asked, "count", pageUsual)
@@ -43,21 +43,29 @@ func (c *call) query(asked object) (object, error) {
 		return nil, err
 	}
 	start, count = max(start, 1), min(max(count, 0), pageMax)
-	var found []object
-	var total int
-	if text := field(asked, "filter"); text == nil {
-		found, total, err = c.page(start-1, count)
-	} else {
-		found, total, err = c.filtered(strings.TrimSpace(textOf(text)), start-1, count)
+	query := c.queryUsers
+	if c.schema == c.groupRoot {
+		query = c.queryGroups
 	}
+	wanted := c.selection(commas(field(asked, "attributes")), commas(field(asked, "excludedAttributes")))
+	found, total, err := query(field(asked, "filter"), start-1, count, wanted)
 	if err != nil {
 		return nil, err
 	}
-	wanted := c.selection(commas(field(asked, "attributes")), commas(field(asked, "excludedAttributes")))
+	return listOf(found, total, start), nil
+}
+
+// queryUsers returns a page of the users that match a filter. text is nil if there is no filter.
+func (c *call) queryUsers(text any, skip, count int, wanted selection) (found []object, total int, err error) {
+	if text == nil {
+		found, total, err = c.page(skip, count)
+	} else {
+		found, total, err = c.filtered(strings.TrimSpace(textOf(text)), skip, count)
+	}
 	for i := range found {
 		found[i] = wanted.of(found[i])
 	}
-	return listOf(found, total, start), nil
+	return found, total, err
 }
 
 func (c *call) page(skip, count int) (found []object, total int, err error) {
@@ -93,10 +101,13 @@ func (c *call) each(q user.RosterQuery, fn func(object) (more bool)) (total int,
 		if err != nil {
 			return 0, err
 		}
-		for i := range page.Records {
-			resource, err := c.whole(&page.Records[i])
-			if err != nil || !fn(resource) {
-				return int(page.Total), err
+		resources, err := c.resourcesOf(page.Records)
+		if err != nil {
+			return 0, err
+		}
+		for i, resource := range resources {
+			if !fn(resource) {
+				return int(page.Total), nil
 			}
 			q.After, q.Skip = page.Records[i].Number, 0
 		}
@@ -141,6 +152,7 @@ func commas(v any) string {
 
 // selection lists the attributes to include in a response, or to exclude from it (RFC 7644, section 3.9).
 type selection struct {
+	urn   string // the resource's core schema
 	named tree
 	only  bool
 }
@@ -149,11 +161,11 @@ type selection struct {
 type tree map[string]tree
 
 func (c *call) selection(only, without string) selection {
-	s := selection{named: tree{}, only: only != ""}
+	s := selection{urn: urnCore + c.schema.name, named: tree{}, only: only != ""}
 	names := cmp.Or(only, without)
 	for name := range strings.SplitSeq(names[:min(len(names), filterBytesMax)], ",") {
 		if path, err := filter.ParseAttrPath([]byte(strings.TrimSpace(name))); err == nil {
-			s.named.add(c.root.resolve(path))
+			s.named.add(c.schema.resolve(path))
 		}
 	}
 	return s
@@ -175,11 +187,20 @@ func (t tree) add(way []*attribute) {
 	}
 }
 
+// includes reports whether the selection keeps a sub-attribute of an attribute.
+func (s selection) includes(name, subName string) bool {
+	sub, named := s.named[name]
+	if sub != nil {
+		_, named = sub[subName]
+	}
+	return named == s.only
+}
+
 // of applies the selection to a resource, and sets the resource's schemas.
 func (s selection) of(resource object) object {
 	id := resource["id"]
 	s.cut(resource, s.named)
-	schemas := []string{urnUser}
+	schemas := []string{s.urn}
 	if resource[urnEnterprise] != nil {
 		schemas = append(schemas, urnEnterprise)
 	}

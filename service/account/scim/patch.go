@@ -18,28 +18,33 @@ const (
 
 // patch applies the operations of a request to a normalized resource. The caller must normalize the result again.
 func patch(root *attribute, resource, request object) error {
+	return eachOperation(request, operationsMax, func(op, path string, value any) error {
+		if path == "" {
+			return patchEach(root, resource, op, value)
+		}
+		return patchPath(root, resource, op, path, value)
+	})
+}
+
+// eachOperation validates the operations of a PATCH request, and calls apply for each of them in order.
+func eachOperation(request object, most int, apply func(op, path string, value any) error) error {
 	operations, _ := field(request, "Operations").([]any)
-	if len(operations) == 0 || len(operations) > operationsMax {
-		return invalid(invalidSyntax, "the Operations field must be a list of 1 to %d operations", operationsMax)
+	if len(operations) == 0 || len(operations) > most {
+		return invalid(invalidSyntax, "the Operations field must be a list of 1 to %d operations", most)
 	}
 	for _, one := range operations {
 		o, _ := one.(object)
-		op, value := strings.ToLower(textOf(field(o, "op"))), field(o, "value")
+		op := strings.ToLower(textOf(field(o, "op")))
 		path, isText := field(o, "path").(string)
-		var err error
 		switch {
 		case op != opAdd && op != opReplace && op != opRemove:
-			err = invalid(invalidSyntax, "the op field must be add, replace or remove")
+			return invalid(invalidSyntax, "the op field must be add, replace or remove")
 		case !isText && field(o, "path") != nil:
-			err = invalid(invalidPath, "the path of a PATCH operation must be a string")
-		case path != "":
-			err = patchPath(root, resource, op, path, value)
-		case op == opRemove:
-			err = invalid(noTarget, "a remove operation requires a path")
-		default:
-			err = patchEach(root, resource, op, value)
+			return invalid(invalidPath, "the path of a PATCH operation must be a string")
+		case path == "" && op == opRemove:
+			return invalid(noTarget, "a remove operation requires a path")
 		}
-		if err != nil {
+		if err := apply(op, path, field(o, "value")); err != nil {
 			return err
 		}
 	}
@@ -60,17 +65,26 @@ func patchEach(root *attribute, resource object, op string, value any) error {
 	return nil
 }
 
-func patchPath(root *attribute, resource object, op, text string, value any) error {
+// parsePath parses the path of a PATCH operation on a resource with the schema `urn`. known is false if the path should be ignored.
+func parsePath(text, urn string) (path filter.Path, known bool, err error) {
 	if len(text) > filterBytesMax {
-		return invalid(invalidPath, "the path of a PATCH operation is longer than %d bytes", filterBytesMax)
+		return path, false, invalid(invalidPath, "the path of a PATCH operation is longer than %d bytes", filterBytesMax)
 	}
-	path, err := filter.ParsePath([]byte(text))
+	path, err = filter.ParsePath([]byte(text))
 	switch {
 	// Ignore custom schema extensions, whose names may not follow SCIM's path grammar.
-	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urnUser):
-		return nil
+	case err != nil && strings.HasPrefix(text, "urn:") && !strings.HasPrefix(text, urn):
+		return path, false, nil
 	case err != nil:
-		return invalid(invalidPath, "cannot parse the path %.200q of a PATCH operation", text)
+		return path, false, invalid(invalidPath, "cannot parse the path %.200q of a PATCH operation", text)
+	}
+	return path, true, nil
+}
+
+func patchPath(root *attribute, resource object, op, text string, value any) error {
+	path, known, err := parsePath(text, urnUser)
+	if err != nil || !known {
+		return err
 	}
 	way := root.resolve(path.AttributePath)
 	if way == nil || way[0].readOnly {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm/user"
@@ -228,19 +227,45 @@ func (c *call) whole(l *user.Record) (object, error) {
 	if err != nil {
 		return nil, err
 	}
-	const layout = "2006-01-02T15:04:05.000Z"
-	meta := c.meta("User", "/Users/"+l.ID.String())
-	meta["created"], meta["lastModified"] = time.UnixMilli(l.CreatedMS).UTC().Format(layout), time.UnixMilli(int64(l.Stamp)).UTC().Format(layout)
-	resource["id"], resource["meta"] = l.ID.String(), meta
+	resource["id"], resource["meta"] = l.ID.String(), c.datedMeta("User", "/Users/"+l.ID.String(), l.CreatedMS, l.Stamp)
 	return resource, nil
+}
+
+// resourcesOf returns the resources of provisioned users, including the read-only attribute `groups`.
+func (c *call) resourcesOf(records []user.Record) (resources []object, err error) {
+	var memberships map[chat.ClientID][]user.Membership
+	if c.hasGroups && c.status != http.StatusCreated { // a new user is in no group
+		ids := make([]chat.ClientID, len(records))
+		for i := range records {
+			ids[i] = records[i].ID
+		}
+		if memberships, err = c.roster.Memberships(c.r.Context(), ids); err != nil {
+			return nil, err
+		}
+	}
+	for i := range records {
+		resource, err := c.whole(&records[i])
+		if err != nil {
+			return nil, err
+		}
+		var groups []any
+		for _, m := range memberships[records[i].ID] {
+			groups = append(groups, object{"value": m.Group.String(), "display": m.Name, "type": "direct", "$ref": c.location("/Groups/" + m.Group.String())})
+		}
+		if groups != nil {
+			resource["groups"] = groups
+		}
+		resources = append(resources, resource)
+	}
+	return resources, nil
 }
 
 // shown returns the resource of a record, limited to the attributes that the request selects.
 func (c *call) shown(l *user.Record) (object, error) {
-	resource, err := c.whole(l)
+	resources, err := c.resourcesOf([]user.Record{*l})
 	if err != nil {
 		return nil, err
 	}
 	query := c.r.URL.Query()
-	return c.selection(query.Get("attributes"), query.Get("excludedAttributes")).of(resource), nil
+	return c.selection(query.Get("attributes"), query.Get("excludedAttributes")).of(resources[0]), nil
 }

@@ -12,6 +12,7 @@ import (
 
 const (
 	urnUser       = "urn:ietf:params:scim:schemas:core:2.0:User"
+	urnGroup      = "urn:ietf:params:scim:schemas:core:2.0:Group"
 	urnEnterprise = "urn:ietf:params:scim:schemas:extension:enterprise:2.0:User"
 )
 
@@ -19,7 +20,7 @@ const (
 // objects.
 type object = map[string]any
 
-// attribute describes the type of a value. The User resource and its enterprise extension are also represented as attributes.
+// attribute describes the type of a value. The resources and the enterprise extension are also represented as attributes.
 type attribute struct {
 	name     string
 	kind     string // the name of the type in RFC 7643
@@ -29,26 +30,30 @@ type attribute struct {
 	sub      []*attribute
 }
 
-// userSchemas returns the user schemas of RFC 7643, without the attributes that chatnode does not store.
-func userSchemas() []schema.Schema {
+// userSchemas returns the user schemas of RFC 7643, without the attributes that chatnode does not support.
+func userSchemas(hasGroups bool) []schema.Schema {
 	core := schema.CoreUserSchema()
 	core.Attributes = slices.DeleteFunc(core.Attributes, func(a schema.CoreAttribute) bool {
-		return slices.Contains([]string{"password", "groups", "x509Certificates"}, a.Name())
+		return a.Name() == "password" || a.Name() == "x509Certificates" || a.Name() == "groups" && !hasGroups
 	})
 	return []schema.Schema{core, schema.ExtensionEnterpriseUser()}
 }
 
 func userAttribute() *attribute {
-	all := userSchemas()
+	all := userSchemas(true)
 	extension := &attribute{name: urnEnterprise, kind: "complex", sub: attributesOf(all[1].Attributes)}
 	return &attribute{name: "User", kind: "complex", sub: append(attributesOf(append(schema.CommonAttributes(), all[0].Attributes...)), extension)}
+}
+
+func groupAttribute() *attribute {
+	return &attribute{name: "Group", kind: "complex", sub: attributesOf(append(schema.CommonAttributes(), schema.CoreGroupSchema().Attributes...))}
 }
 
 func attributesOf(list []schema.CoreAttribute) (all []*attribute) {
 	for _, a := range list {
 		all = append(all, &attribute{
 			name: a.Name(), kind: a.AttributeType(), multi: a.MultiValued(), exact: a.CaseExact(),
-			readOnly: a.Name() == "id" || a.Name() == "meta", sub: attributesOf(a.SubAttributes()),
+			readOnly: slices.Contains([]string{"id", "meta", "groups"}, a.Name()), sub: attributesOf(a.SubAttributes()),
 		})
 	}
 	return all
@@ -70,7 +75,7 @@ func (a *attribute) resolve(p filter.AttributePath) (way []*attribute) {
 		names = []string{urnEnterprise}
 	case strings.EqualFold(uri, urnEnterprise), uri == "" && a.child(p.AttributeName) == nil: // Entra sends "manager" without the URN of its extension
 		names = []string{urnEnterprise, p.AttributeName}
-	case uri != "" && !strings.EqualFold(uri, urnUser):
+	case uri != "" && !strings.EqualFold(uri, urnUser) && !strings.EqualFold(uri, urnCore+a.name):
 		return nil
 	}
 	if p.SubAttribute != nil {

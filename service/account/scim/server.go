@@ -75,14 +75,20 @@ type Server struct {
 	providers []*Provider
 	log       *slog.Logger
 	root      *attribute
-	places    chan struct{} // limits the number of concurrent requests
+	groupRoot *attribute
 	refusals  obs.Rarely
+
+	places       chan struct{} // limits the number of concurrent requests
+	groupChanges chan struct{} // limits the number of concurrent requests that change a group
 }
 
 // New returns a Server. If there are no providers, it responds to every request with an error that explains how to configure
 // one.
 func New(accounts *account.Service, providers []*Provider, log *slog.Logger) *Server {
-	return &Server{accounts: accounts, providers: providers, log: log, root: userAttribute(), places: make(chan struct{}, requestsMax)}
+	return &Server{
+		accounts: accounts, providers: providers, log: log, root: userAttribute(), groupRoot: groupAttribute(),
+		places: make(chan struct{}, requestsMax), groupChanges: make(chan struct{}, groupChangesMax),
+	}
 }
 
 // call holds the state of one SCIM request.
@@ -91,14 +97,18 @@ type call struct {
 	r        *http.Request
 	provider *Provider
 	roster   *account.Roster
+	w        http.ResponseWriter
 	header   http.Header // the response headers
 	status   int
+
+	schema    *attribute // the type of the resources that the request is about
+	bodyLimit int64      // in bytes
+	hasGroups bool       // the cluster's feature level supports groups
 }
 
 // ServeHTTP implements [http.Handler].
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c := &call{Server: s, r: r, header: w.Header(), status: http.StatusOK}
-	r.Body = http.MaxBytesReader(w, r.Body, bodyBytesMax)
+	c := &call{Server: s, r: r, w: w, header: w.Header(), status: http.StatusOK, schema: s.root, bodyLimit: bodyBytesMax}
 	answer, err := c.serve()
 	if err != nil {
 		answer = c.fail(err)
@@ -141,6 +151,7 @@ func (c *call) serve() (object, error) {
 	default:
 		return nil, refuse(http.StatusTooManyRequests, "this node has reached its limit of %d concurrent SCIM requests; try again shortly", requestsMax)
 	}
+	c.hasGroups = c.accounts.AllowsGroups() == nil
 	// The provider's base URL may end with a slash.
 	kind, id, _ := strings.Cut(strings.Trim(strings.TrimPrefix(c.r.URL.Path, Path), "/"), "/")
 	var methods map[string]func() (object, error)
@@ -154,10 +165,14 @@ func (c *call) serve() (object, error) {
 		methods = map[string]func() (object, error){
 			http.MethodGet: person.get, http.MethodPut: person.replace, http.MethodPatch: person.patch, http.MethodDelete: person.remove,
 		}
+	case kind == "groups" && c.hasGroups:
+		methods = c.serveGroups(id)
 	case kind == "groups" && id == "" && c.r.Method == http.MethodGet: // providers list groups when they test the connection
 		return listOf(nil, 0, 1), nil
-	case kind == "groups", kind == "bulk", kind == "me":
-		return nil, refuse(http.StatusNotImplemented, "the Groups, Bulk and Me endpoints are not supported; turn off group provisioning and bulk requests")
+	case kind == "groups":
+		return nil, refuse(http.StatusNotImplemented, "SCIM groups require feature level 4; an operator can enable it with chatnode upgrade --finalize")
+	case kind == "bulk", kind == "me":
+		return nil, refuse(http.StatusNotImplemented, "the Bulk and Me endpoints are not supported; turn off bulk requests")
 	default:
 		methods = map[string]func() (object, error){http.MethodGet: func() (object, error) { return c.describe(kind, id) }}
 	}
@@ -193,9 +208,9 @@ func (c *call) authenticate() error {
 
 // body decodes the request body as a JSON object.
 func (c *call) body() (o object, err error) {
-	b, err := io.ReadAll(c.r.Body)
+	b, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, c.bodyLimit))
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return nil, refuse(http.StatusRequestEntityTooLarge, "the request body exceeds the limit of %d bytes", bodyBytesMax)
+		return nil, refuse(http.StatusRequestEntityTooLarge, "the request body exceeds the limit of %d bytes", c.bodyLimit)
 	}
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
 	d := json.NewDecoder(bytes.NewReader(b))

@@ -323,10 +323,12 @@ func TestTokens(t *testing.T) {
 func TestDescriptions(t *testing.T) {
 	s := start(t, scim.ByExternalID)
 	same(t, "patch", s.must(200, "GET", "//ServiceProviderConfig/", "")["patch"], `{"supported":true}`)
-	same(t, "schemas", s.must(200, "GET", "/Schemas", "")["totalResults"], "2")
+	same(t, "schemas", s.must(200, "GET", "/Schemas", "")["totalResults"], "3")
 	same(t, "a schema", s.must(200, "GET", "/Schemas/"+enterprise, "")["id"], `"`+enterprise+`"`)
 	same(t, "the type", s.must(200, "GET", "/ResourceTypes/User", "")["endpoint"], `"/Users"`)
 	s.must(404, "GET", "/Schemas/none", "")
 	s.must(405, "POST", "/Schemas", "{}")
-	s.must(501, "POST", "/Groups", "{}")
+	same(t, "the group type", s.must(200, "GET", "/ResourceTypes/Group", "")["endpoint"], `"/Groups"`)
+	same(t, "the group schema", s.must(200, "GET", "/Schemas/"+groupSchema, "")["name"], `"Group"`)
+	s.must(501, "POST", "/Bulk", "{}")
 }

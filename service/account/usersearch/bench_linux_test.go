@@ -63,3 +63,43 @@ func BenchmarkFind(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkAccounts reads one page of the console's list of users, with all users in one Raft group.
+func BenchmarkAccounts(b *testing.B) {
+	for _, n := range []int{500, 50_000} {
+		b.Run(fmt.Sprintf("users=%d", n), func(b *testing.B) { benchmarkAccounts(b, n) })
+	}
+}
+
+func benchmarkAccounts(b *testing.B, n int) {
+	b.Helper()
+	rng, o := rand.New(rand.NewPCG(1, 1)), newOffice(b)
+	all := make([]Account, n)
+	for i := range all {
+		a := Account{User: chat.UserID(fmt.Sprintf("staff:%016x%016x", rng.Uint64(), rng.Uint64())), Name: drawName(rng)}
+		a.Address = strings.ReplaceAll(a.Name, " ", ".") + "@example.org"
+		o.name(a.User, a.Name)
+		o.apply(user.SetIdentity{User: a.User, Identity: user.Identity{Known: true, Address: a.Address}})
+		all[i] = a
+	}
+	run := func(name string, query func(Account) AccountsQuery) {
+		b.Run(name, func(b *testing.B) {
+			measure(b, func() {
+				q := query(all[rng.IntN(n)])
+				q.Limit, q.Addresses = 50, true
+				o.page(q)
+			})
+		})
+	}
+	run("first", func(Account) AccountsQuery {
+		o.log.Machine.Reset()
+		return AccountsQuery{}
+	})
+	run("page", func(a Account) AccountsQuery { return AccountsQuery{Continues: true, After: a.User} })
+	run("name", func(a Account) AccountsQuery {
+		name := []rune(a.Name)
+		return AccountsQuery{Text: string(name[:1+rng.IntN(len(name))])}
+	})
+	run("email", func(a Account) AccountsQuery { return AccountsQuery{Text: a.Address} })
+	run("filter", func(Account) AccountsQuery { return AccountsQuery{Filter: Disabled} })
+}

@@ -19,7 +19,25 @@ const changedMax = 8192
 // Directory indexes the users of a node's Raft groups. The zero value is ready to use, and it is safe for concurrent use.
 type Directory struct {
 	mu     sync.Mutex // guards groups
-	groups map[shard.GroupID]*group
+	groups map[shard.GroupID]indexes
+}
+
+// indexes holds the two indexes of a Raft group. Each is built when it is first used.
+type indexes struct {
+	people   *group // for users
+	accounts *group // for administrators
+}
+
+// Changed implements [user.Watcher].
+func (x indexes) Changed(at user.Place, index uint64) {
+	x.people.Changed(at, index)
+	x.accounts.Changed(at, index)
+}
+
+// Replaced implements [user.Watcher].
+func (x indexes) Replaced() {
+	x.people.Replaced()
+	x.accounts.Replaced()
 }
 
 // Watcher returns the watcher to which a Raft group's state machine reports its changes. It discards the group's previous
@@ -28,29 +46,39 @@ func (d *Directory) Watcher(id shard.GroupID) user.Watcher {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.groups == nil {
-		d.groups = make(map[shard.GroupID]*group)
+		d.groups = make(map[shard.GroupID]indexes)
 	}
-	d.groups[id] = &group{id: uint32(id), changed: make(map[user.Place]uint64)}
+	d.groups[id] = indexes{people: newGroup(id, entryOf), accounts: newGroup(id, accountEntryOf)}
 	return d.groups[id]
 }
 
-// Answer executes an encoded [Query], and appends the result to dst.
+// Answer executes an encoded [Query] or [AccountsQuery], and appends the result to dst.
 func (d *Directory) Answer(dst []byte, r fsm.Reader, id shard.GroupID, req []byte) ([]byte, error) {
 	d.mu.Lock()
-	g := d.groups[id]
+	x, known := d.groups[id]
 	d.mu.Unlock()
-	var q Query
 	view, ok := r.(reads.FeedView)
-	if _, rest, err := fsm.CutReadHeader(req); err != nil || !ok || g == nil || !flat.Decode(rest, q.walk) {
-		return dst, fsm.ErrRead()
+	h, rest, err := fsm.CutReadHeader(req)
+	var people Query
+	var accounts AccountsQuery
+	switch {
+	case err != nil || !ok || !known:
+	case h.Kind == readKind && flat.Decode(rest, people.walk):
+		var found []Person
+		err := x.people.search(view, func(x *index) { found = x.find(&people) })
+		return flat.Encode(dst, func(c *flat.Codec) { walkFound(&found, c) }), err
+	case h.Kind == accountsKind && flat.Decode(rest, accounts.walk):
+		var page AccountsPage
+		err := x.accounts.search(view, func(x *index) { page = x.listAccounts(&accounts) })
+		return flat.Encode(dst, page.walk), err
 	}
-	found, err := g.find(view, &q)
-	return flat.Encode(dst, func(c *flat.Codec) { walkFound(&found, c) }), err
+	return dst, fsm.ErrRead()
 }
 
-// group is the directory of one Raft group.
+// group keeps one index of a Raft group up to date.
 type group struct {
-	id uint32
+	id      uint32
+	entryOf func(*user.Listing) *entry // returns nil for a user who does not belong in the index
 
 	searching sync.Mutex // guards the next three fields; acquired before mu
 	index     *index     // nil until the first search
@@ -62,6 +90,10 @@ type group struct {
 	lost     uint64                // changes up to this log index may be missing from the `changed` field
 	replaced bool                  // the group's rows were replaced since the last search
 	resumes  bool                  // the rows were replaced, and no change has been reported since
+}
+
+func newGroup(id shard.GroupID, entryOf func(*user.Listing) *entry) *group {
+	return &group{id: uint32(id), entryOf: entryOf, changed: make(map[user.Place]uint64)}
 }
 
 // Changed implements [user.Watcher].
@@ -81,14 +113,16 @@ func (g *group) Replaced() {
 	g.replaced, g.resumes = true, true
 }
 
-func (g *group) find(v reads.FeedView, q *Query) ([]Person, error) {
+// search updates the index, and then passes it to read.
+func (g *group) search(v reads.FeedView, read func(*index)) error {
 	g.searching.Lock()
 	defer g.searching.Unlock()
 	if err := g.update(v); err != nil {
 		g.index = nil
-		return nil, err
+		return err
 	}
-	return g.index.find(q), nil
+	read(g.index)
+	return nil
 }
 
 // update applies the changes that are visible in a read view to the index.
@@ -107,7 +141,7 @@ func (g *group) update(v reads.FeedView) (err error) {
 		}
 		var e *entry
 		if ok {
-			e = entryOf(&l)
+			e = g.entryOf(&l)
 		}
 		g.index.put(fsm.KeyAt(at), e)
 	}

@@ -3,6 +3,8 @@
 // It defines the matching and visibility rules, and keeps an in-memory directory of each Raft group's users on the node
 // that serves the search. The directory is built from the stored rows at the first search, and is not persisted.
 //
+// Administrators search a second index, which has every account ([AccountsQuery]). P2 and P3 do not apply to that index.
+//
 // Invariants:
 //
 //	P1  A result reflects the state in the caller's read view, or a later state.

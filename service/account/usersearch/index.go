@@ -2,45 +2,24 @@ package usersearch
 
 import (
 	"cmp"
-	"iter"
 	"maps"
 	"slices"
 
 	"github.com/chatnode/chatnode/fsm"
+	"github.com/chatnode/chatnode/internal/textindex"
 )
 
-const (
-	gramBytes = 3 // the size of one Chinese character in UTF-8
-
-	// recentMax is the number of user changes after which the index is rebuilt. Until then, every search scans the changed entries.
-	recentMax = 128
-
-	listsMax = 3 // the number of posting lists that one search intersects
-)
-
-// gram is a trigram of bytes, or a space followed by the first byte of a word.
-type gram uint32
-
-func eachGram(text string, fn func(gram)) {
-	for i := 0; i+1 < len(text); i++ {
-		two := gram(text[i])<<16 | gram(text[i+1])<<8
-		if text[i] == ' ' {
-			fn(two)
-		}
-		if i+2 < len(text) {
-			fn(two | gram(text[i+2]))
-		}
-	}
-}
+// recentMax is the number of user changes after which the index is rebuilt. Until then, every search scans the changed entries.
+const recentMax = 128
 
 // index is a trigram index of one Raft group's users. Its posting lists are in result order, so a search can stop as soon as it
 // has enough matches.
 type index struct {
 	current  map[fsm.UserKey]*entry
-	sorted   []*entry          // may include outdated entries
-	postings map[gram][]uint32 // ascending indexes into the `sorted` field
-	recent   []*entry          // the entries that are not in the `sorted` field yet
-	changes  int               // the number of changes since `sorted` was built
+	sorted   []*entry        // may include outdated entries
+	trigrams textindex.Index // the texts of the `sorted` field
+	recent   []*entry        // the entries that are not in the `sorted` field yet
+	changes  int             // the number of changes since `sorted` was built
 }
 
 // put replaces the entry of a user, or removes it if e is nil.
@@ -66,46 +45,9 @@ func (x *index) settle() {
 	x.sorted = slices.SortedFunc(maps.Values(x.current), func(a, b *entry) int {
 		return cmp.Or(cmp.Compare(a.order, b.order), cmp.Compare(a.User, b.User))
 	})
-	x.postings, x.recent, x.changes = make(map[gram][]uint32), nil, 0
-	for i, e := range x.sorted {
-		eachGram(e.text, func(g gram) {
-			if list := x.postings[g]; len(list) == 0 || list[len(list)-1] != uint32(i) {
-				x.postings[g] = append(list, uint32(i))
-			}
-		})
-	}
-}
-
-// rarest returns the shortest of the trigram posting lists for a search pattern, shortest first. Every matching user is in all of those
-// lists. A pattern that matches all users has no lists.
-func (x *index) rarest(p *pattern) (lists [][]uint32) {
-	for _, needle := range p.needles {
-		eachGram(needle, func(g gram) { lists = append(lists, x.postings[g]) })
-	}
-	slices.SortFunc(lists, func(a, b []uint32) int { return cmp.Compare(len(a), len(b)) })
-	return lists[:min(len(lists), listsMax)]
-}
-
-// candidates yields the entries that are in all of the posting lists. Intersecting the lists is much cheaper than matching each
-// entry's text.
-func (x *index) candidates(lists [][]uint32) iter.Seq[*entry] {
-	if len(lists) == 0 {
-		return slices.Values(x.sorted)
-	}
-	return func(yield func(*entry) bool) {
-		for _, place := range lists[0] {
-			inAll := true
-			for i := 1; i < len(lists) && inAll; i++ {
-				list := lists[i]
-				for len(list) > 0 && list[0] < place {
-					list = list[1:]
-				}
-				lists[i], inAll = list, len(list) > 0 && list[0] == place
-			}
-			if inAll && !yield(x.sorted[place]) {
-				return
-			}
-		}
+	x.trigrams, x.recent, x.changes = textindex.Index{}, nil, 0
+	for _, e := range x.sorted {
+		x.trigrams.Add(e.text)
 	}
 }
 
@@ -142,17 +84,14 @@ func (s *finder) add(p *pattern, shared bool) {
 			more = append(more, person)
 		}
 	}
-	lists, most := s.rarest(p), len(s.sorted)
-	if len(lists) > 0 {
-		most = len(lists[0])
-	}
+	candidates, most := s.trigrams.Candidates(p.needles, 0)
 	if shared && len(s.q.Circle) < most+len(s.recent) {
 		for _, key := range s.q.Circle {
 			try(s.current[key])
 		}
 	} else {
-		for e := range s.candidates(lists) {
-			try(e)
+		for i := range candidates {
+			try(s.sorted[i])
 			if len(more) == room {
 				break
 			}

@@ -3,15 +3,13 @@ package usersearch
 import (
 	"encoding/json"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/user"
-	"github.com/chatnode/chatnode/internal/searchtext"
+	"github.com/chatnode/chatnode/internal/textindex"
 )
 
 // The text of a directory entry contains everything that a query can match, so that every kind of match is a substring search. It consists
@@ -27,7 +25,8 @@ type entry struct {
 	Person
 	key      fsm.UserKey
 	text     string
-	wordsEnd int // the offset in text at which the words end
+	wordsEnd int   // the offset in text at which the words end
+	state    State // set only in the administrators' index
 }
 
 // entryOf builds a user's directory entry. It returns nil for a disabled or deleted user.
@@ -35,9 +34,7 @@ func entryOf(l *user.Listing) *entry {
 	if l.Flags&(user.Disabled|user.Deleted) != 0 {
 		return nil
 	}
-	var profile struct{ Name string }
-	_ = json.Unmarshal(l.Profile, &profile) // a user without a profile is listed by ID
-	e := &entry{Person: Person{User: l.User, Name: chat.CleanName(profile.Name), Bot: l.Flags&user.Bot != 0}, key: fsm.KeyOfUser(l.User)}
+	e := &entry{Person: Person{User: l.User, Name: displayName(l), Bot: l.Flags&user.Bot != 0}, key: fsm.KeyOfUser(l.User)}
 	e.Reach = ParseSetting(l.Findable)
 	id := string(l.User)
 	local := id[strings.IndexByte(id, ':')+1:] // drop the issuer's prefix, which would match all of that issuer's users
@@ -61,76 +58,35 @@ func entryOf(l *user.Listing) *entry {
 	return e
 }
 
+func displayName(l *user.Listing) string {
+	var profile struct{ Name string }
+	_ = json.Unmarshal(l.Profile, &profile) // a user without a profile is listed by ID
+	return chat.CleanName(profile.Name)
+}
+
 // identifier normalizes a user ID or email address for comparison.
 func identifier(text string) string {
-	if isPlain(text) && !strings.Contains(text, " ") {
+	if textindex.IsPlain(text) && !strings.Contains(text, " ") {
 		return strings.ToLower(text)
 	}
-	return fold(chat.CleanName(text))
-}
-
-// isPlain reports whether text is printable ASCII, which allows a fast path without Unicode tables.
-func isPlain(text string) bool {
-	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
-}
-
-func fold(text string) string {
-	if isPlain(text) {
-		return strings.ToLower(text)
-	}
-	return searchtext.Fold(text)
+	return textindex.Fold(chat.CleanName(text))
 }
 
 // addressWords returns the words of an email address without the domain, because all users in an organization share the domain.
 func addressWords(address string) string {
 	local, _, _ := strings.Cut(address, "@")
-	return joinWords(split(local))
+	return textindex.Words(local)
 }
 
 var withoutUmlauts = strings.NewReplacer("ä", "ae", "ö", "oe", "ü", "ue")
 
 // nameWords returns the words of a display name. It adds the German spellings ae, oe and ue for umlauts.
 func nameWords(name string) string {
-	words := joinWords(split(name))
+	words := textindex.Words(name)
 	if name = strings.ToLower(norm.NFC.String(name)); strings.ContainsAny(name, "äöü") {
-		words += joinWords(split(withoutUmlauts.Replace(name)))
+		words += textindex.Words(withoutUmlauts.Replace(name))
 	}
 	return words
-}
-
-// joinWords puts a space before each word, except within Chinese, Japanese and Korean names, which users type with or without
-// spaces.
-func joinWords(words []string) string {
-	var b strings.Builder
-	for _, word := range words {
-		last, _ := utf8.DecodeLastRuneInString(b.String())
-		if first, _ := utf8.DecodeRuneInString(word); !unspaced(last) || !unspaced(first) {
-			b.WriteByte(' ')
-		}
-		b.WriteString(word)
-	}
-	return b.String()
-}
-
-func unspaced(r rune) bool {
-	return r >= utf8.RuneSelf && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Hangul)
-}
-
-// split returns the words of text. It folds case, accents and character width, removes apostrophes, and converts katakana to
-// hiragana.
-func split(text string) []string {
-	const katakanaFirst, katakanaLast, toHiragana = 'ァ', 'ヶ', 'ぁ' - 'ァ'
-	return strings.Fields(strings.Map(func(r rune) rune {
-		switch {
-		case strings.ContainsRune("'’ʼ`", r):
-			return -1
-		case katakanaFirst <= r && r <= katakanaLast:
-			return r + toHiragana
-		case unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark, unicode.So):
-			return r
-		}
-		return ' '
-	}, fold(text)))
 }
 
 // rank is the quality of a match. Lower values are better.
@@ -155,12 +111,7 @@ func (p *pattern) matches(e *entry) bool {
 	if p.rank == beginsWords || p.rank == withinWords {
 		text = text[:e.wordsEnd]
 	}
-	for _, needle := range p.needles {
-		if !strings.Contains(text, needle) {
-			return false
-		}
-	}
-	return true
+	return textindex.ContainsAll(text, p.needles)
 }
 
 // patternsOf returns the patterns for a query, best rank first. An empty query matches all users.
@@ -171,9 +122,9 @@ func patternsOf(text string) []pattern {
 	}
 	all := []pattern{{isID, []string{idMark + id + idMark}}, {isAddress, []string{wholeMark + id + wholeMark}}}
 	begins, within := pattern{rank: beginsWords}, pattern{rank: withinWords}
-	for _, word := range split(text) {
+	for _, word := range textindex.Split(text) {
 		begins.needles = append(begins.needles, " "+word)
-		if len(word) < gramBytes { // match a short word only as a prefix; as a substring it would match almost everyone
+		if len(word) < textindex.GramBytes { // match a short word only as a prefix; as a substring it would match almost everyone
 			word = " " + word
 		}
 		within.needles = append(within.needles, word)
@@ -181,7 +132,7 @@ func patternsOf(text string) []pattern {
 	if len(begins.needles) > 0 {
 		all = append(all, begins)
 	}
-	if len(id) >= gramBytes && strings.ContainsAny(id, ":@0123456789") {
+	if len(id) >= textindex.GramBytes && strings.ContainsAny(id, ":@0123456789") {
 		all = append(all, pattern{beginsID, []string{idMark + id}})
 	}
 	if len(within.needles) > 0 {

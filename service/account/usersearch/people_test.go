@@ -164,7 +164,7 @@ func TestViewsLagBehindTheMachine(t *testing.T) {
 			}
 		},
 		"a snapshot": func(o *office) {
-			clear(o.groups[testGroup].changed)
+			clear(o.groups[testGroup].people.changed)
 			o.log.Machine.Reset()
 		},
 	} {

@@ -137,4 +137,4 @@ func (Query) Decode(b []byte) (found []Person, err error) {
 }
 
 // IsRead reports whether an encoded request should be passed to [Directory.Answer].
-func IsRead(req []byte) bool { return len(req) > 1 && req[1] == readKind }
+func IsRead(req []byte) bool { return len(req) > 1 && (req[1] == readKind || req[1] == accountsKind) }

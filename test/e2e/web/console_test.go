@@ -29,27 +29,30 @@ func TestConsole(t *testing.T) {
 	call[bool](ops, "press", ".btn", "Use a token")
 	call[bool](ops, "fill", "#token", c.AdminToken(t))
 	call[bool](ops, "press", ".btn.main", "Open the console")
-	call[string](ops, "says", ".verdict", "Every group has its copies.")
-	for _, path := range []string{"", "/nodes/n1", "/groups", "/traffic", "/conversations", "/files", "/events", "/people"} {
+	call[string](ops, "says", ".verdict", "Every Raft group has all its replicas.")
+	for _, path := range []string{"", "/nodes/n1", "/groups", "/traffic", "/conversations", "/files", "/events", "/channels", "/scim", "/people"} {
 		call[bool](ops, "press", `a[href="/console`+path+`"]`, "")
 		accessible(ops)
 	}
-	call[bool](ops, "press", ".acts button", "New password…")
-	call[bool](ops, "press", "dialog button", "Make a link")
+	call[bool](ops, "press", ".acts button", "Manage…")
+	call[bool](ops, "press", ".steps button", "Reset password…")
+	call[bool](ops, "press", "dialog button", "Create link")
 	if link := call[string](ops, "filled", "dialog textarea"); !strings.HasPrefix(link, n.URL()+"/#reset=cnt_") {
 		t.Errorf("the link for a new password is %q", link)
 	}
 	call[bool](ops, "press", "dialog button", "Done")
 	call[bool](ops, "gone", "dialog")
-	call[bool](ops, "press", ".acts button", "Sessions…")
-	call[string](ops, "says", "dialog td", "End")
+	call[bool](ops, "press", ".acts button", "Manage…")
+	call[bool](ops, "press", ".steps button", "Sessions…")
+	call[string](ops, "says", "dialog td", "Revoke")
 	accessible(ops)
-	call[bool](ops, "press", "dialog td button", "End")
-	call[string](ops, "says", "dialog", "Nowhere.")
+	call[bool](ops, "press", "dialog td button", "Revoke")
+	call[string](ops, "says", "dialog", "This user has no sessions.")
 	call[string](ann, "says", ".note", "Your sign-in has ended")
 	call[bool](ops, "press", "dialog button", "Done")
 	call[bool](ops, "gone", "dialog")
-	call[bool](ops, "press", ".acts button", "Disable…")
+	call[bool](ops, "press", ".acts button", "Manage…")
+	call[bool](ops, "press", ".steps button", "Disable…")
 	call[bool](ops, "press", "dialog button", "Disable")
 	call[string](ops, "says", "tbody", "Disabled")
 
@@ -61,7 +64,11 @@ func TestConsole(t *testing.T) {
 	call[string](ops, "says", ".foot", "Role: read")
 	call[string](ops, "says", "tbody", "Disabled")
 	ops.shot("console of a reader")
-	if got := run[string](ops, `[...document.querySelectorAll("main button")].map((b) => b.textContent).join()`); got != "Sessions…" {
+	if got := run[string](ops, `[...document.querySelectorAll("main button")].map((b) => b.textContent).join()`); got != "View…" {
 		t.Errorf("a reader has the buttons %q", got)
+	}
+	call[bool](ops, "press", ".acts button", "View…")
+	if got := call[string](ops, "says", ".steps", ""); got != "Sessions…" {
+		t.Errorf("a reader has the actions %q", got)
 	}
 }

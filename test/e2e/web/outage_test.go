@@ -78,10 +78,10 @@ func TestConsoleInAnOutage(t *testing.T) {
 
 	second.Start(t)
 	last.Start(t)
-	call[string](ops, "says", ".verdict", "Every group has its copies.")
+	call[string](ops, "says", ".verdict", "Every Raft group has all its replicas.")
 	call[bool](ops, "gone", ".note")
 	call[bool](woken, "press", ".note button", "Sign in")
 	signInToConsole(woken, "correct horse")
-	call[bool](woken, "press", "nav a", "People")
+	call[bool](woken, "press", "nav a", "Users")
 	call[string](woken, "says", "tbody", "ann")
 }

@@ -3,7 +3,9 @@ import { ChatError } from "../errors.js";
 import { http } from "../http.js";
 import { pauseAfter } from "../retry.js";
 import { Changes } from "./changes.js";
+import { Channels } from "./channels.js";
 import type { Requester, RequestOptions } from "./request.js";
+import { SCIM } from "./scim.js";
 import { Signer, type TokenOptions } from "./token.js";
 import { Moderation } from "./moderation.js";
 import { Imports } from "./imports.js";
@@ -42,6 +44,10 @@ export class Backend implements Requester {
   /** History imports from other chat systems. */
   readonly imports = new Imports(this);
 
+  /** Public channels and default channels. */
+  readonly channels = new Channels(this);
+  /** SCIM groups and their mappings to conversations. */
+  readonly scim = new SCIM(this);
   /** Accounts, profiles and sessions. */
   readonly users = new Users(this);
   /** The change stream: every entry of every conversation. */

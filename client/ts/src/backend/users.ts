@@ -1,3 +1,4 @@
+import { ChatError } from "../errors.js";
 import type { Profile } from "../people.js";
 import type { Data } from "../protocol.js";
 import { path, type Requester } from "./request.js";
@@ -8,6 +9,10 @@ export interface User {
   user: string;
   /** `account` has a password, `bot` has API keys, and `token` authenticates with tokens from an application or an identity provider. */
   kind: "account" | "bot" | "token";
+  /** The display name. Only {@link Users.list} returns it. */
+  name?: string;
+  /** An email address. Only {@link Users.list} returns it. */
+  email?: string;
   /** The user is a full administrator. */
   admin?: boolean;
   /** The user's operator roles. */
@@ -36,6 +41,14 @@ export interface UserSession {
   scopes?: string[];
 }
 
+/** Selects the users that {@link Users.list} yields. */
+export interface UserSearch {
+  /** Words that must occur in the user ID, the display name or an email address. */
+  text?: string;
+  /** Restricts the list to one status or type of account. */
+  filter?: "active" | "disabled" | "deleted" | "admins" | "bots";
+}
+
 const users = "/v1/admin/users";
 
 /** Manages accounts, profiles and sessions. Use it as `backend.users`. */
@@ -48,14 +61,42 @@ export class Users {
     return found.find((one) => one.user === user);
   }
 
+  /** Yields the matching users in the order of their IDs, after the user whose ID equals the text. It requires feature level 4. */
+  async *list({ text, filter }: UserSearch = {}): AsyncGenerator<User> {
+    let page: string | undefined;
+    do {
+      const query = { q: text, filter, limit: 200, page };
+      const found: { users: User[]; next?: string; total?: number } = await this.api.request("GET", users, { query });
+      // An older node ignores the parameters.
+      if (found.total === undefined) throw new ChatError("invalid", "the server cannot search users: upgrade it, and run chatnode upgrade --finalize");
+      yield* found.users;
+      page = found.next;
+    } while (page);
+  }
+
+  /** Makes a user a full administrator. */
+  async makeAdmin(user: string): Promise<void> {
+    await this.api.request("POST", `${users}/admin`, { body: { user, admin: true }, idempotent: true });
+  }
+
+  /** Replaces a user's administrative rights with operator roles. An empty list revokes all of them. A user who loses a right is signed out. */
+  async setRoles(user: string, roles: ("read" | "operate" | "backup")[]): Promise<void> {
+    await this.api.request("POST", `${users}/admin`, { body: { user, roles }, idempotent: true });
+  }
+
   /** Creates an account with a password. It is never an administrator. Users who get their tokens from the application need no account. */
   create(user: string, password: string): Promise<User> {
     return this.api.request("POST", users, { body: { user, password, admin: false } });
   }
 
   /** Creates a bot, or another API key for an existing bot, and returns the key. `scopes` may list `read`, `send` and `manage`; the default is all. */
-  async createBot(user: string, scopes?: string[]): Promise<string> {
-    return (await this.api.request<{ key: string }>("POST", users, { body: { user, bot: true, scopes } })).key;
+  createBot(user: string, scopes?: string[]): Promise<string> {
+    return this.createAPIKey(user, "", scopes);
+  }
+
+  /** Like {@link createBot}, but gives the key a name. {@link sessions} lists a bot's keys, and {@link revokeSession} revokes one. */
+  async createAPIKey(bot: string, name: string, scopes?: string[]): Promise<string> {
+    return (await this.api.request<{ key: string }>("POST", users, { body: { user: bot, bot: true, key_name: name, scopes } })).key;
   }
 
   /** Sets a new password and signs the user out everywhere. */

@@ -17,15 +17,16 @@ import (
 func (a *app) channelCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "channel",
-		Short: "Manage public and default channels (administrators only)",
+		Short: "Manage channels and their members (administrators only)",
 		Example: `  chatnode channel list
   chatnode channel default general`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return cli.UsageError("missing subcommand: use list, default or publish")
+			return cli.UsageError("missing subcommand: use list, default, publish, members, set-member or remove-member")
 		},
 	}
 	cmd.AddCommand(a.channelListCommand(), a.channelDefaultCommand(), a.channelPublishCommand())
+	cmd.AddCommand(a.channelMembersCommand(), a.channelSetMemberCommand(), a.channelRemoveMemberCommand())
 	return cmd
 }
 

@@ -33,7 +33,7 @@ func UserCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return []*cobra.Command{
 		a.userCommand(), a.tokenCommand(), a.conversationsCommand(),
-		a.channelCommand(),
 		a.reportsCommand(),
+		a.channelCommand(), a.scimCommand(),
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,6 +20,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/cli"
 	"github.com/chatnode/chatnode/internal/textfile"
 	"github.com/chatnode/chatnode/node/admin"
+	"github.com/chatnode/chatnode/service/account/usersearch"
 )
 
 func (a *app) userCommand() *cobra.Command {
@@ -151,23 +154,31 @@ func (a *app) changeUser(cmd *cobra.Command, route string, req *admin.UserReques
 
 func (a *app) userListCommand() *cobra.Command {
 	var asJSON bool
+	var search userSearch
 	cmd := &cobra.Command{
-		Use:     "list",
-		Short:   "List all users and bots",
-		Example: "  chatnode user list",
-		Args:    cobra.NoArgs,
+		Use:   "list [WORDS…]",
+		Short: "List or search users and bots",
+		Long: `List all users and bots. With WORDS, list only those whose username, display name
+or email address contains every word. A search, --filter and --limit also show
+display names and email addresses.`,
+		Example: `  chatnode user list
+  chatnode user list ann berg
+  chatnode user list --filter disabled --limit 20`,
+		Args: cobra.ArbitraryArgs,
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
-	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, _ []string) error {
-		var all admin.UsersAnswer
-		if err := c.Get(ctx, adminclient.UsersPath, &all); err != nil {
+	cmd.Flags().StringVar(&search.filter, "filter", "", "list only these accounts: active, disabled, deleted, admins or bots")
+	cmd.Flags().UintVar(&search.limit, "limit", 0, "maximum number of users to list (0 = unlimited)")
+	return a.WithClient(cmd, func(ctx context.Context, c *adminclient.Client, args []string) error {
+		search.text = strings.Join(args, " ")
+		all, err := search.run(ctx, c)
+		if err != nil {
 			return err
 		}
-		slices.SortFunc(all.Users, func(a, b admin.UserAnswer) int { return strings.Compare(string(a.User), string(b.User)) })
 		if asJSON {
 			return cli.WriteJSON(a.Stdout, all)
 		}
-		rows := [][]string{{"USER", "KIND", "STATE", "SINCE"}}
+		rows := [][]string{{"USER", "KIND", "STATE", "SINCE", "EMAIL", "NAME"}}
 		for _, u := range all.Users {
 			state := "-"
 			switch {
@@ -187,10 +198,50 @@ func (a *app) userListCommand() *cobra.Command {
 			if u.SSO {
 				u.Kind = "sso"
 			}
-			rows = append(rows, []string{string(u.User), u.Kind, state, time.UnixMilli(u.CreatedMS).Format(time.DateOnly)})
+			since := time.UnixMilli(u.CreatedMS).Format(time.DateOnly)
+			rows = append(rows, []string{string(u.User), u.Kind, state, since, cli.OrDash(cli.OneLine(u.Email)), cli.OrDash(cli.OneLine(u.Name))})
+		}
+		if search == (userSearch{}) { // the complete list has no email addresses and names
+			for i := range rows {
+				rows[i] = rows[i][:len(rows[i])-2]
+			}
 		}
 		return cli.Table(a.Stdout, rows...)
 	})
+}
+
+// userSearch selects the users to list. The zero value selects all users, and works with every release of the server.
+type userSearch struct {
+	text, filter string
+	limit        uint
+}
+
+func (s userSearch) run(ctx context.Context, c *adminclient.Client) (all admin.UsersAnswer, err error) {
+	if s == (userSearch{}) {
+		err := c.Get(ctx, adminclient.UsersPath, &all)
+		slices.SortFunc(all.Users, func(a, b admin.UserAnswer) int { return strings.Compare(string(a.User), string(b.User)) })
+		return all, err
+	}
+	all.Users = []admin.UserAnswer{}
+	query := url.Values{"q": {s.text}, "filter": {s.filter}, "limit": {strconv.Itoa(usersearch.AccountsMax)}}
+	for {
+		var page admin.UsersAnswer
+		if err := c.Get(ctx, adminclient.UsersPath+"?"+query.Encode(), &page); err != nil {
+			return all, err
+		}
+		if page.Total == nil {
+			return all, errors.New("the node runs an older version that cannot search users: upgrade the cluster first")
+		}
+		all.Users, all.Total = append(all.Users, page.Users...), page.Total
+		if s.limit > 0 && uint(len(all.Users)) >= s.limit {
+			all.Users = all.Users[:s.limit]
+			return all, nil
+		}
+		if page.Next == "" {
+			return all, nil
+		}
+		query.Set("page", page.Next)
+	}
 }
 
 func (a *app) userResetCommand() *cobra.Command {

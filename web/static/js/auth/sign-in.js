@@ -132,6 +132,7 @@ function Account({ nodes, storage, onSession, reason, link, offer }) {
     <${Field} ...${field("user")} value=${user} label="User name" autocomplete="username" autocapitalize="none" spellcheck="false" required
       autofocus=${!fresh && signInMethods.providers.length === 0} hint=${fresh && "2 to 30 of a-z, 0-9 and . - _ It can’t be changed later."} />
     <${Field} ...${field("password")} label="Password" ...${fresh ? newPassword : oldPassword} />
+    ${!fresh && html`<p class="soft">Forgot your password? Ask an administrator for a reset link.</p>`}
     ${fresh && registration === "invite" && !invited && !offer?.registers && html`<${Field} ...${bind("invitation")} label="Invitation"
       autocomplete="off" spellcheck="false" required hint="Ask an administrator for one." />`}
     ${error && !error.field && html`<p class="note bad" role="alert"><${Icon} name="alert" />${error.text}</p>`}

@@ -8,6 +8,7 @@ import "../ui/extra-icons.js";
 import { Field } from "../ui/field.js";
 import { Icon } from "../ui/icons.js";
 import { leave, nodes, savedAccess, signIn, useTicket, useToken } from "./auth.js";
+import { Channels } from "./channels.js";
 import { Cluster } from "./cluster.js";
 import { action, secondOf } from "./components.js";
 import { Conversations } from "./conversations.js";
@@ -18,6 +19,7 @@ import { recommendations, verdict } from "./health.js";
 import { Node } from "./node.js";
 import { Overview } from "./overview.js";
 import { Reports } from "./reports.js";
+import { SCIMGroups } from "./scim-groups.js";
 import { Traffic } from "./traffic.js";
 import { Users } from "./users.js";
 
@@ -25,9 +27,11 @@ const icon = new URL("../../icon.svg", import.meta.url).href;
 const filesLevel = 3;
 const pages = {
   "": ["grid", "Overview", Overview],
-  groups: ["nodes", "Groups", Groups],
+  groups: ["nodes", "Raft groups", Groups],
   traffic: ["chart", "Traffic", Traffic],
-  people: ["users", "People", Users],
+  people: ["users", "Users", Users],
+  channels: ["hash", "Channels", Channels],
+  scim: ["link", "SCIM groups", SCIMGroups],
   conversations: ["thread", "Conversations", Conversations],
   reports: ["flag", "Reports", Reports],
   files: ["file", "Files", Files],
@@ -70,7 +74,7 @@ function Elsewhere({ cluster: { status, answered, failed } }) {
 
 function ViewOnly({ cluster: { status, access }, onLeave }) {
   const back = status.health !== "down" && !access.session;
-  const text = back ? "The majority is back. Sign in again for everything else." : "People, events and changes need a majority, or a token.";
+  const text = back ? "The majority is back. Sign in again for everything else." : "Users, events and changes need a majority, or a token.";
   return html`<section class="note warn" role="status"><p><b>View only.</b> ${text} ${back && action("Sign in", () => onLeave(), "")}</p></section>`;
 }
 
@@ -81,7 +85,7 @@ function Console({ cluster, onLeave }) {
   useLayoutEffect(() => followLinks(go), []); // before a link can be clicked
   const { status, silent, failed, call } = cluster;
   const ended = failed?.code === "unauthenticated" || failed?.code === "forbidden";
-  useEffect(() => void (ended && onLeave("Your sign-in has ended.")), [ended]);
+  useEffect(() => void (ended && onLeave("Your session has expired.")), [ended]);
   const [, , page = "", id = ""] = address.split("/");
   const things = status ? recommendations(cluster, Date.now()).length : 0;
   const [, title, Page] = page === "nodes" ? ["", decodeURIComponent(id), Node] : (pages[page] ?? pages[""]);
@@ -97,7 +101,7 @@ function Console({ cluster, onLeave }) {
   const content = status
     ? html`${silent && html`<${Elsewhere} cluster=${cluster} />`}
       ${cluster.access.viewOnly && html`<${ViewOnly} cluster=${cluster} onLeave=${onLeave} />`}
-      <${Page} cluster=${cluster} id=${title} ask=${ask} />`
+      <${Page} cluster=${cluster} id=${decodeURIComponent(id)} ask=${ask} />`
     : html`<p class="soft" role="status">${failed ? `The cluster does not answer: ${failed.message}.` : "Asking the nodes…"}</p>`;
   return html`<div class="con"><nav aria-label="Console"><a class="brand" href="/console"><img src=${icon} alt="" width="28" height="28" />
       <span><b>Console</b><small class="soft">${new URL(nodes.current).host}</small></span></a><ul>${entries}</ul>
@@ -105,14 +109,15 @@ function Console({ cluster, onLeave }) {
         ${cluster.access.roles && html`<p class="live soft">Role: ${cluster.access.roles.join(", ")}</p>`}
         ${action("Leave the console", () => onLeave())}</div></nav>
     <main class=${silent && "old"}>${content}</main>
-    ${dialog && html`<${dialog.Dialog} ...${dialog.props} status=${status} call=${call} may=${cluster.access.may} onClose=${() => setDialog(null)} />`}</div>`;
+    ${dialog && html`<${dialog.Dialog} ...${dialog.props} status=${status} call=${call} may=${cluster.access.may} ask=${ask}
+      onClose=${() => setDialog(null)} />`}</div>`;
 }
 
 const refusals = {
   timeout: "No node that knows this account answers. Use a token.",
-  unauthenticated: "User name or password is wrong.",
-  forbidden: "This user is no administrator.",
-  rate_limited: "Too many tries. Wait a minute.",
+  unauthenticated: "Incorrect username or password.",
+  forbidden: "This user is not an administrator.",
+  rate_limited: "Too many attempts. Wait a minute.",
 };
 
 const arrived = takeLink();
@@ -131,14 +136,15 @@ function Door({ onOpen, reason }) {
     } catch (failure) {
       setBusy(false);
       const wrongToken = byToken && failure.code === "unauthenticated";
-      setError(wrongToken ? "The token does not hold." : (refusals[failure.code] ?? `${sentence(failure.message)}.`));
+      setError(wrongToken ? "Invalid token." : (refusals[failure.code] ?? `${sentence(failure.message)}.`));
     }
   };
   const field = byToken
     ? html`<${Field} key="token" id="token" label="Token" autocomplete="off" spellcheck="false" required autofocus error=${error}
         hint="chatnode token USER --admin prints one." />`
-    : html`<${Field} key="user" id="user" label="User name" autocomplete="username" autocapitalize="none" spellcheck="false" required autofocus />
-      <${Field} key="password" id="password" label="Password" type="password" autocomplete="current-password" required error=${error} />`;
+    : html`<${Field} key="user" id="user" label="Username" autocomplete="username" autocapitalize="none" spellcheck="false" required autofocus />
+      <${Field} key="password" id="password" label="Password" type="password" autocomplete="current-password" required error=${error}
+        hint="Forgot your password? Ask another administrator for a reset link, or run chatnode user reset on a node." />`;
   return html`<main class="enter"><form class="card" onSubmit=${submit}><img src=${icon} alt="" width="40" height="40" /><h1>Console</h1>
     <p class="soft">For administrators of ${location.host}. You stay signed in as long as this tab is open.</p>
     ${arrived?.kind === "refused" && html`<${SignInError} value=${arrived.value} />`}${!byToken && html`<${Providers} />`}

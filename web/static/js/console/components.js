@@ -32,12 +32,34 @@ export const newest = (line) => line?.slice(-4).findLast((v) => v !== null);
 
 export const nodeURL = (node) => `/console/nodes/${encodeURIComponent(node)}`;
 
+export const channelURL = (conv) => `/console/channels/${encodeURIComponent(conv)}`;
+
 export const groupName = (g) => g.group || "meta";
 
 export const Card = ({ title, children }) => html`<section class="card">${title && html`<h2>${title}</h2>`}${children}</section>`;
 export const Command = ({ children }) => html`<p class="cmd soft">Same as <code class="mono">chatnode ${children}</code></p>`;
 export const SearchField = (input) => html`<label class="seek"><${Icon} name="search" s /><input type="search" ...${input} /></label>`;
-export const action = (text, run, look = "bare") => html`<button type="button" class="btn s ${look}" onClick=${run}>${text}</button>`;
+/** @param {string} [label] the accessible name, if the text alone does not say which row the button belongs to */
+export const action = (text, run, look = "bare", label) =>
+  html`<button type="button" class="btn s ${look}" aria-label=${label} onClick=${run}>${text}</button>`;
+export const named = (name, detail) => (name ? html`<bdi>${name}</bdi><small class="soft detail">${detail}</small>` : detail);
+export const ErrorNote = ({ text }) => text && html`<p class="note bad" role="alert">${text}</p>`;
+export const Secret = ({ label, value }) =>
+  html`<textarea class="input mono" rows="4" readonly aria-label=${label} value=${value} onFocus=${(event) => event.target.select()} autofocus />`;
+export const Checkbox = ({ label, checked, onToggle }) =>
+  html`<label class="check"><input type="checkbox" checked=${checked} onChange=${(event) => onToggle(event.target.checked)} />${label}</label>`;
+
+/** A drop-down list. `options` maps each value to its text. */
+export function Choice({ label, options, onChoose, children: _, ...select }) {
+  const list = html`<select class="input" ...${select} onChange=${(event) => onChoose(event.target.value)}>
+    ${Object.entries(options).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select>`;
+  return label ? html`<div class="field"><label for=${select.id}>${label}</label>${list}</div>` : list;
+}
+
+/** Returns a promise that never settles, so that a FormDialog does not close and its component can show a result instead. */
+export const staysOpen = () => new Promise(() => {});
+
+export const hasLevel4 = (status) => status.level >= 4;
 export const styled = (look, text) => html`<span class=${look}>${text}</span>`;
 export const facts = (all) => html`<dl class="facts">${Object.entries(all).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 
@@ -53,7 +75,7 @@ export function table(rows, columns, dimmed = (_row) => false) {
 }
 
 export function stateOf({ reachable = true, state, draining, disk_full: full }) {
-  if (!reachable) return styled("state bad", "Silent");
+  if (!reachable) return styled("state bad", "Unreachable");
   const warning = (full && "Disk full") || (state === "leaving" && "Leaving") || (draining && "Draining");
   return styled(warning ? "state warn" : "state ok", warning || "Up");
 }
@@ -76,7 +98,7 @@ export function Placement({ status: { nodes, groups } }) {
     const text = `${kind === "copy" && !group.leader ? "has no leader" : kinds[kind]}${replica.lag ? `, ${count(replica.lag)} behind` : ""}`;
     return html`<a class="cell ${kind}" href=${nodeURL(node)} aria-label="Group ${groupName(group)} on ${node}: ${text}" title=${text}></a>`;
   };
-  return html`<${Card} title="Where the copies are"><div class="wide"><table class="map"><caption class="sr">Copies of each group by node</caption>
+  return html`<${Card} title="Replica placement"><div class="wide"><table class="map"><caption class="sr">Replicas of each Raft group by node</caption>
     <thead>${zones.length > 1 && html`<tr><td></td>${zones.map((z) => html`<th scope="colgroup" colspan=${z.nodes.length}>Zone ${z.zone || "–"}</th>`)}</tr>`}
       <tr><td></td>${all.map((n) => html`<th scope="col"><a class=${n.reachable ? "" : "lost"} href=${nodeURL(n.node)}>${n.node}</a></th>`)}</tr></thead>
     <tbody>${groups.map((g) => html`<tr><th scope="row" class=${g.leader ? "" : "badt"}>${groupName(g)}</th>

@@ -20,11 +20,11 @@ function nodes({ status, series }) {
   };
   return table(status.nodes, [
     ["Node", (n) => html`<a href=${nodeURL(n.node)}>${n.node}</a>`],
-    ["Files of its groups", (n) => size(groupsOn(n.node, status).reduce((sum, g) => sum + (g.file_bytes ?? 0), 0)), "r"],
+    ["Files of its Raft groups", (n) => size(groupsOn(n.node, status).reduce((sum, g) => sum + (g.file_bytes ?? 0), 0)), "r"],
     ["To fetch", ifUp((n) => styled(n.files_missing > 0 && "warnt", count(n.files_missing ?? 0))), "r"],
     ["Lost", ifUp((n) => styled(n.files_lost > 0 && "badt", count(n.files_lost ?? 0))), "r"],
     ["Free", ifUp((n) => styled(n.disk_full && "warnt", size(n.free_bytes))), "r lo"],
-    ["Days of room", ifUp(room), "r lo"],
+    ["Days until full", ifUp(room), "r lo"],
   ], (n) => !n.reachable);
 }
 
@@ -39,9 +39,9 @@ export function Files({ cluster }) {
   }, []);
   return html`<h1>Files</h1><p class="soft about">What uploaded files take. Operators never see here what a file is called.</p>
     ${error && html`<p class="note bad" role="alert">${error.message}</p>`}
-    ${usage?.partial && html`<p class="note warn" role="status">Some groups did not answer, so their files are not counted.</p>`}
+    ${usage?.partial && html`<p class="note warn" role="status">Some Raft groups did not respond, so their files are not counted.</p>`}
     <div class="pair"><${Card} title="Nodes">${nodes(cluster)}</>
-      ${usage && html`<${Card} title="In messages">${facts({ Files: count(usage.files), "Size of one copy": size(usage.bytes) })}</>`}</div>
-    ${usage?.files > 0 && html`<div class="pair">${largest("Who takes most", "User", usage.users)}
-      ${largest("What takes most", "Conversation", usage.conversations)}</div>`}`;
+      ${usage && html`<${Card} title="In messages">${facts({ Files: count(usage.files), "Size of one replica": size(usage.bytes) })}</>`}</div>
+    ${usage?.files > 0 && html`<div class="pair">${largest("Top users by storage", "User", usage.users)}
+      ${largest("Top conversations by storage", "Conversation", usage.conversations)}</div>`}`;
 }

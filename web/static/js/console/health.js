@@ -43,10 +43,10 @@ export function verdict({ health, groups, nodes, reasons }) {
     const text = lost.length === groups.length ? "No group has a leader." : `${groups.length - lost.length} of ${groups.length} groups serve as usual.`;
     return { level: "bad", short: "Down", title: stopped(lost, groups), text };
   }
-  if (health === "healthy") return { level: "ok", short: "Healthy", title: "Healthy", text: "Every group has its copies." };
+  if (health === "healthy") return { level: "ok", short: "Healthy", title: "Healthy", text: "Every Raft group has all its replicas." };
   const thin = groups.filter((g) => !g.replicas.every(answers)).length;
   const text = thin
-    ? `Every group has a leader. ${thin} of ${groups.length} ${thin === 1 ? "lacks" : "lack"} a copy.`
+    ? `Every group has a leader. ${thin} of ${groups.length} ${thin === 1 ? "lacks" : "lack"} a replica.`
     : `Every group has a leader, but ${nodes.some((n) => n.disk_full) ? "a disk is full" : reasons[0]}.`;
   return { level: "warn", short: "Degraded", title: "Degraded, and serving", text };
 }
@@ -55,7 +55,7 @@ export function verdict({ health, groups, nodes, reasons }) {
 export function copyTrouble({ groups }) {
   const copies = groups.flatMap((g) => g.replicas.map((r) => ({ ...r, group: g.group || "meta" })));
   const gone = copies.filter((r) => !answers(r));
-  if (gone.length) return `${plural(gone.length, "copy", "copies")} missing on ${list(new Set(gone.map((r) => r.node)))}`;
+  if (gone.length) return `${plural(gone.length, "replica")} missing on ${list(new Set(gone.map((r) => r.node)))}`;
   const [last] = copies.sort((a, b) => b.lag - a.lag);
   return last?.lag > farBehind ? `Group ${last.group} on ${last.node} is ${count(last.lag)} behind` : "";
 }
@@ -102,8 +102,8 @@ function lostGroups(groups) {
     const least = needed(all[0]);
     const start = least === 1 ? list(silent, "disjunction") : `${least} of ${list(silent)}`;
     const text = least > 0
-      ? `${silent.length} of ${all[0].replicas.length} copies don’t answer. Start ${start}: then all goes on, and nothing is lost. ${lostForGood}`
-      : "The copies are choosing a leader. That takes a moment; if it stays so, the events say why.";
+      ? `${silent.length} of ${all[0].replicas.length} replicas don’t answer. Start ${start}: then all goes on, and nothing is lost. ${lostForGood}`
+      : "The replicas are electing a leader. That takes a moment; if it stays so, the events say why.";
     return { level: "bad", title: stopped(all, groups), text, open: silent[0] };
   });
 }
@@ -118,8 +118,8 @@ function silentNode(node, status, events, now) {
   const here = groupsOn(node, status);
   const title = `${node} ${silence(since, now)}`;
   const text = here.length
-    ? `${numbers(here)} ${here.length === 1 ? "lacks" : "lack"} its copy.`
-    : "No group has a copy there.";
+    ? `${numbers(here)} ${here.length === 1 ? "lacks" : "lack"} its replica.`
+    : "No Raft group has a replica there.";
   if (majorityLost(status)) return { title, text: `${text} Start ${node}.`, open: node }; // joining and removing need a quorum
   const remove = replaceable(node, status) && node;
   const otherwise = `If it is gone for good: ${remove ? "" : "add another node, then "}remove ${node}.`;
@@ -156,7 +156,7 @@ export function recommendations({ status, series, events, since }, now) {
     const [group, node] = replica.split(" ");
     if (now - first > catchesUpWithin)
       out.push({
-        title: `The copy of group ${group} on ${node} does not catch up`,
+        title: `The replica of group ${group} on ${node} does not catch up`,
         text: "The events of that node say why.",
         open: node,
       });

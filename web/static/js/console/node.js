@@ -15,8 +15,8 @@ function goneForGood({ node, state }, { status, access }, ask) {
   if (state === "leaving") return html`<p>It is being removed.</p>`;
   const { peer } = status.nodes.find((n) => n.reachable) ?? {};
   const first = replaceable(node, status)
-    ? html`<p>Remove it. Other nodes have room for its copies.</p>`
-    : html`<p>First add a node under a new name, to take its copies. Then remove ${node}.</p>${command(`join --peer ${peer} …`)}`;
+    ? html`<p>Remove it. Other nodes have room for its replicas.</p>`
+    : html`<p>First add a node under a new name, to take its replicas. Then remove ${node}.</p>${command(`join --peer ${peer} …`)}`;
   return [first, command(`remove ${node}`), access.may("operate") && action("Remove…", () => ask(Remove, { node }))];
 }
 
@@ -29,7 +29,7 @@ function Trouble({ node: n, cluster, ask }) {
   }
   if (n.disk_full) {
     return html`<section class="note warn"><p><b>Only ${size(n.free_bytes)} are free.</b> The groups that it leads take no
-      messages; reading goes on. Make room, or hand its groups over.</p></section>`;
+      messages; reading goes on. Free some space, or transfer their leadership.</p></section>`;
   }
   return null;
 }
@@ -47,7 +47,7 @@ export function Node({ cluster, id, ask }) {
     ["Role", (g) => (g.leader === id ? "Leads" : !answers(g.own) ? "Unknown" : g.leader ? "Follows" : "Has no leader")],
     ["Behind", (g) => (answers(g.own) ? count(g.own.lag) : "–"), "r"],
     ["Size", (g) => size(g.own.bytes || g.bytes), "r"],
-    ["", (g) => operates && g.leader === id && g.replicas.length > 1 && action("Hand over…", () => ask(Transfer, { group: g })), "r"],
+    ["", (g) => operates && g.leader === id && g.replicas.length > 1 && action("Transfer leadership…", () => ask(Transfer, { group: g })), "r"],
   ]);
   const about = facts({
     Zone: n.zone || "–",
@@ -59,9 +59,9 @@ export function Node({ cluster, id, ask }) {
     "Raft logs": n.reachable ? size(n.log_bytes) : "–",
   });
   return html`<header class="titled"><h1>${id}</h1>${stateOf(n)}<span class="grow"></span>
-      ${others && id === status.from && action(n.draining ? "Serve again…" : "Drain…", () => ask(Drain, { node: id, off: !!n.draining }), "")}
+      ${others && id === status.from && action(n.draining ? "Undrain…" : "Drain…", () => ask(Drain, { node: id, off: !!n.draining }), "")}
       ${others && n.reachable && n.state !== "leaving" && action("Remove…", () => ask(Remove, { node: id }), "bad")}</header>
     <${Trouble} node=${n} cluster=${cluster} ask=${ask} />
-    <div class="pair"><${Card} title="${plural(here.length, "group")} here">${groups}</><${Card} title="Facts">${about}</></div>
+    <div class="pair"><${Card} title="${plural(here.length, "group")} here">${groups}</><${Card} title="Details">${about}</></div>
     <${Card} title="What its log says"><${Events} hidden=${cluster.access.viewOnly} events=${events.filter((e) => e.node === id).slice(0, 20)} /></>`;
 }

@@ -48,7 +48,7 @@ function Figures({ cluster: { status, series } }) {
   const [free, unit] = fullest ? size(fullest.free_bytes).split(" ") : ["–"];
   return html`<section class="figs" aria-label="The last hour">
     ${traffic("Appends", "appends", "/s")}${traffic("Commit, p99", "commit_ms", " ms")}${traffic("Clients", "clients", "")}
-    <${Figure} label="Leader changes" value=${short(changes)} note=${trouble || "No copy is far behind"} warn=${trouble}
+    <${Figure} label="Leader changes" value=${short(changes)} note=${trouble || "No replica is far behind"} warn=${trouble}
       line=${hour?.all.elections} href="/console/groups" />
     <${Figure} label="Least free disk" value=${free} unit=${unit} note=${[fullest?.node, days < 14 && `, about ${Math.round(days)} days left`]}
       warn=${fullest?.disk_full || days < 14} line=${hour?.all.free_bytes} href=${fullest && nodeURL(fullest.node)} />
@@ -85,7 +85,7 @@ export function Overview({ cluster, ask }) {
   const item = (t) => html`<li class=${t.level}><${Icon} name=${t.level === "new" ? "up" : "alert"} />
     <div class="grow"><b>${t.title}</b><p class="soft">${t.text}</p></div>
     <span class="doit">${t.open && html`<a class="btn s" href=${nodeURL(t.open)}>Open ${t.open}</a>`}
-      ${t.groups && html`<a class="btn s" href="/console/groups">Open groups</a>`}
+      ${t.groups && html`<a class="btn s" href="/console/groups">Open Raft groups</a>`}
       ${operates && t.remove && action("Remove…", () => ask(Remove, { node: t.remove }))}
       ${operates && t.upgrade && action("Finish…", () => ask(Upgrade, { level: t.upgrade }), "")}</span></li>`;
   return html`<section class="verdict ${level}"><h1>${title}</h1>

@@ -1,41 +1,48 @@
-import { html, useEffect, useState } from "../ui/view.js";
-import { count, plural } from "../lib/format.js";
-import { Invite, Reset, Switch } from "./action-dialogs.js";
-import { action, Card, dateOf, SearchField, table } from "./components.js";
-import { Sessions } from "./sessions.js";
+import { html, useState } from "../ui/view.js";
+import { plural } from "../lib/format.js";
+import { CreateKey } from "./api-keys.js";
+import { action, Card, Choice, dateOf, ErrorNote, hasLevel4, named, SearchField, table } from "./components.js";
+import { Pager, pageSize, usePages, withQuery } from "./paging.js";
+import { Invite, roleOf, signInMethodOf, statusOf, UserDetails } from "./user-dialogs.js";
 
-const shownMax = 200;
-const kinds = { account: "Password", bot: "Key", token: "Token" };
+const filters = { all: "All users", active: "Active", disabled: "Disabled", deleted: "Deleted", admins: "Administrators and operators", bots: "Bots" };
 
-export function Users({ cluster, ask }) {
-  const [users, setUsers] = useState(null);
-  const [error, setError] = useState(null);
+/** @type {[string, (row: any) => unknown, string]} */
+const emailColumn = ["Email", (u) => u.email ?? "–", "lo wrap"];
+
+// Below feature level 4, the server can only return all users.
+async function searchLocally(call, text, cursor) {
+  const { users } = await call("GET", "users");
+  const found = users.filter((u) => u.user.toLowerCase().includes(text.toLowerCase())).sort((a, b) => (a.user < b.user ? -1 : 1));
+  const end = Number(cursor) + pageSize;
+  return { users: found.slice(Number(cursor), end), total: users.length, next: end < found.length ? String(end) : undefined };
+}
+
+export function Users({ cluster: { call, status, access }, ask }) {
   const [text, setText] = useState("");
-  const read = () =>
-    cluster.call("GET", "users").then(
-      (answer) => setUsers(answer.users.sort((a, b) => (a.user < b.user ? -1 : 1))),
-      (failure) => setError(failure.message),
-    );
-  useEffect(() => void read(), []);
-  const shown = (users ?? []).filter((u) => u.user.includes(text.trim().toLowerCase()));
-  const full = cluster.access.may();
-  const actions = (u) => !u.deleted && [
-    (u.kind !== "token" || u.sso) && action(u.kind === "bot" ? "Keys…" : "Sessions…", () => ask(Sessions, u)),
-    full && u.kind === "account" && action("New password…", () => ask(Reset, u)),
-    full && action(u.disabled ? "Enable…" : "Disable…", () => ask(Switch, { ...u, own: u.user === cluster.access.session?.user, onDone: read })),
-  ];
-  const list = table(shown.slice(0, shownMax), [
-    ["User", (u) => [u.user, (u.admin ? ["administrator"] : (u.roles ?? [])).map((role) => html` <small class="tag">${role}</small>`)]],
-    ["Signs in by", (u) => (u.sso ? "SSO" : kinds[u.kind]), "lo"],
-    ["Since", (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
-    ["State", (u) => (u.deleted ? "Deleted" : u.disabled ? "Disabled" : "Active")],
-    ["", actions, "r acts"],
-  ], (u) => !!u.disabled);
-  const none = users?.length ? "No user has that in the name." : "Nobody has an account yet. People who come with tokens need none.";
-  return html`<header class="titled"><h1>People</h1><span class="grow"></span>${full && action("Invite…", () => ask(Invite), "")}</header>
-    <div class="lookup"><${SearchField} placeholder="User name" aria-label="Find a user" value=${text} onInput=${(event) => setText(event.target.value)} />
-      ${users && html`<span class="soft">${plural(users.length, "account")}</span>`}</div>
-    ${error && html`<p class="note bad" role="alert">${error}</p>`}
-    ${users && html`<${Card}>${shown.length ? list : html`<p class="soft">${none}</p>`}</>`}
-    ${shown.length > shownMax && html`<p class="soft">${count(shown.length - shownMax)} more: type a part of the name.</p>`}`;
+  const [filter, setFilter] = useState("all");
+  const [q, indexed, full] = [text.trim(), hasLevel4(status), access.may()];
+  const read = (page) => (indexed ? call("GET", withQuery("users", { q, filter, page, limit: pageSize })) : searchLocally(call, q, page));
+  const pages = usePages(read, `${filter} ${q}`);
+  const { page, reload } = pages;
+  const open = (account) => ask(UserDetails, { account, own: account.user === access.session?.user, onDone: reload });
+  const list = table(page?.users ?? [], [
+    ["User", (u) => named(u.name, u.user), "wrap"],
+    ...(full && indexed ? [emailColumn] : []),
+    ["Role", roleOf, "lo"],
+    ["Sign-in method", signInMethodOf, "lo"],
+    ["Created", (u) => (u.created_ms ? dateOf(u.created_ms) : "–"), "lo"],
+    ["Status", statusOf],
+    ["", (u) => action(full ? "Manage…" : "View…", () => open(u), "bare", full ? `Manage ${u.user}` : `View ${u.user}`), "r acts"],
+  ], (u) => !!(u.disabled || u.deleted));
+  const none = page?.total ? "No results." : "There are no accounts yet. Users who connect with tokens do not need one.";
+  return html`<header class="titled"><h1>Users</h1><span class="grow"></span>
+      ${full && [action("Create bot…", () => ask(CreateKey, { onDone: reload }), ""), action("Invite…", () => ask(Invite), "")]}</header>
+    <div class="lookup"><${SearchField} placeholder=${indexed ? (full ? "Name, username or email" : "Name or username") : "Username"}
+        aria-label="Search users" maxlength="200" value=${text} onInput=${(event) => setText(event.target.value)} />
+      ${indexed && html`<${Choice} aria-label="Filter users" options=${filters} value=${filter} onChoose=${setFilter} />`}
+      ${page && html`<span class="soft">${plural(page.total, "account")}</span>`}</div>
+    <${ErrorNote} text=${pages.error} />
+    ${page && html`<${Card}>${page.users.length ? list : html`<p class="soft" role="status">${none}</p>`}</>`}
+    <${Pager} pages=${pages} />`;
 }

@@ -12,8 +12,8 @@ let listOf; // made when it is first used
 export function noticeText(entry, nameOf, invited = (_user) => false) {
   if (entry.device === "!import") return null; // an import only reconstructs the members and settings
   const name = (user) => isolated(nameOf(user));
-  const by = name(entry.sender);
   const object = (user) => name(user).replace(/^You$/, "you");
+  const by = entry.device === "!scim" ? "Your organization" : name(entry.sender);
   const users = (entry.changes ?? []).map(({ user }) => user);
   const others = users.filter((user) => user !== entry.sender);
   listOf ??= new Intl.ListFormat("en-GB", { type: "conjunction" });

@@ -1,0 +1,2 @@
+// Package admin tests user administration and SCIM groups on a cluster of real processes.
+package admin
