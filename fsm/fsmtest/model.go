@@ -447,27 +447,6 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 	return conv.add(ms, salt, entry(c, typ, 0, chat.Body{Changes: c.Changes}))
 }
 
-// endInvitations revokes the invitations of the users whose right to invite changes.
-func (m *Model) endInvitations(conv *Conversation, all map[chat.UserID]*Standing, changes []chat.Change) {
-	for _, ch := range changes {
-		for _, i := range conv.Invitations {
-			if m.level >= fsm.Level3 && i.Actor == ch.User && !(conv.mayInvite(ch.Role) && conv.mayInvite(all[ch.User].Role)) {
-				i.Left = 0
-			}
-		}
-	}
-}
-
-func count(members, owners int, r chat.Role) (int, int) {
-	if r != chat.NoRole {
-		members++
-	}
-	if r == chat.Owner {
-		owners++
-	}
-	return members, owners
-}
-
 // judge walks the changes in order and stops at the first that is refused.
 func (m *Model) judge(all map[chat.UserID]*Standing, c conv.ChangeMembers) (typ chat.EntryType, code chat.Code) {
 	actor := all[c.Actor].Role

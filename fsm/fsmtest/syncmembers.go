@@ -73,6 +73,27 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 	return res
 }
 
+// endInvitations revokes the invitations of the users whose right to invite changes.
+func (m *Model) endInvitations(conv *Conversation, all map[chat.UserID]*Standing, changes []chat.Change) {
+	for _, ch := range changes {
+		for _, i := range conv.Invitations {
+			if m.level >= fsm.Level3 && i.Actor == ch.User && !(conv.mayInvite(ch.Role) && conv.mayInvite(all[ch.User].Role)) {
+				i.Left = 0
+			}
+		}
+	}
+}
+
+func count(members, owners int, r chat.Role) (int, int) {
+	if r != chat.NoRole {
+		members++
+	}
+	if r == chat.Owner {
+		owners++
+	}
+	return members, owners
+}
+
 // syncing sometimes replaces a change of members with a change that a SCIM group causes.
 func (g *Generator) syncing(cmd fsm.Command) fsm.Command {
 	change, ok := cmd.(conv.ChangeMembers)

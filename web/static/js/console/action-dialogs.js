@@ -45,5 +45,6 @@ export const Drain = ({ call, node, off, onClose }) =>
 
 export const Upgrade = ({ status, call, level, onClose }) =>
   html`<${FormDialog} title="Finish the upgrade?" button="Finish the upgrade" onClose=${onClose} run=${() => call("POST", "upgrade", { level })}>
-    <ul class="brings">${status.upgrade.brings.map((text) => html`<li>${text}</li>`)}</ul><p>This can’t be undone: the nodes can no longer run the older version.</p>
+    <ul class="brings">${status.upgrade.brings.map((text) => html`<li>${text}</li>`)}</ul>
+    <p>This can’t be undone: the nodes can no longer run the older version.</p>
     <${Command}>upgrade --finalize</></>`;

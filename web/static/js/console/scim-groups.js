@@ -31,7 +31,7 @@ export function SCIMGroups({ cluster: { call, access }, ask }) {
     ${full && action("Unmap…", () => ask(Unmap, { group, conv: m.conv, onDone: reload }), "bare", `Unmap ${group.name} from ${m.conv}`)}</li>`;
   const list = table(page?.groups ?? [], [
     ["Group", (g) => named(g.name, g.provider), "wrap"],
-    ["Members", (g) => count(g.members), "r lo"],
+    ["Members", (g) => count(g.members), "lo"],
     ["Channels", (g) => (g.mappings.length ? html`<ul class="mappings">${g.mappings.map(mapping(g))}</ul>` : "–"), "wrap"],
     ["", (group) => full && action("Map…", () => ask(MapGroup, { group, onDone: reload }), "bare", `Map ${group.name} to a channel`), "r"],
   ]);
