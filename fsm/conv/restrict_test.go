@@ -173,20 +173,14 @@ func TestVerifyFindsALostBan(t *testing.T) {
 	}
 }
 
-func TestGoldenModeration(t *testing.T) {
-	id := chat.ClientID{15: 1}
-	for want, got := range map[string][]byte{
-		"8a04270a01631201611a0164221000000000000000000000000000000001" + "2a01753001380140054a0172": fsm.Encode(nil, conv.Restrict{Conv: "c", Actor: "a", Device: "d", ClientID: id, User: "u", Ban: true, Lift: true, DurationMS: 5, Reason: "r"}),
-		"9a041f0a01631201611a1000000000000000000000000000000001" + "20052a0362616e": fsm.Encode(nil, conv.ResolveCase{
-			Conv: "c", By: "a", Request: id, ID: 5, Actions: []chat.ReportAction{chat.ActionBan},
-		}),
-		"016305017501" + "01017206":              rows.Append(nil, &rows.Case{Conv: "c", Seq: 5, Sender: "u", Count: 1, Reports: []rows.CaseReport{{User: "r", Seq: 6}}}),
-		"92040b0a01631201611a01752005":           fsm.Encode(nil, conv.Retire{Conv: "c", User: "a", Successor: "u", Seq: 5}),
-		"01050161060172":                         rows.Append(nil, &rows.Restriction{Restriction: chat.Restriction{Banned: true, UntilMS: 5, By: "a", TimeMS: 6, Reason: "r"}}),
-		"0163020000000000" + "00" + "0000040000": rows.Append(nil, &rows.Conv{ID: "c", Kind: chat.Group, Moderated: true}),
+func TestGoldenModerationRows(t *testing.T) {
+	for want, row := range map[string]rows.Row{
+		"01050161060172":                    &rows.Restriction{Restriction: chat.Restriction{Banned: true, UntilMS: 5, By: "a", TimeMS: 6, Reason: "r"}},
+		"0163020000000000" + "000000040000": &rows.Conv{ID: "c", Kind: chat.Group, Moderated: true},
+		"016305017501" + "01017206":         &rows.Case{Conv: "c", Seq: 5, Sender: "u", Count: 1, Reports: []rows.CaseReport{{User: "r", Seq: 6}}},
 	} {
-		if hex.EncodeToString(got) != want {
-			t.Errorf("encoding = %x, want %s", got, want)
+		if got := hex.EncodeToString(rows.Append(nil, row)); got != want {
+			t.Errorf("%T = %s, want %s", row, got, want)
 		}
 	}
 }

@@ -1,0 +1,35 @@
+package account_test
+
+import (
+	"testing"
+
+	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/service/account"
+)
+
+func TestRetirementJobRevokesLinksOfDisabledUsers(t *testing.T) {
+	h := open(t, account.Invite)
+	for _, name := range []string{"root", "ann", "bob"} {
+		if _, err := h.Add(t.Context(), name, "", nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	links := map[chat.UserID]account.Link{"ann": h.invite("tea", "ann", 1, 0), "bob": h.invite("coffee", "bob", 1, 0)}
+	if err := h.Disable(t.Context(), "ann", true); err != nil {
+		t.Fatal(err)
+	}
+	job := h.RetirementJob()
+	for _, stepped := range []bool{false, true} {
+		if stepped {
+			if more, err := job.Step(t.Context(), 1); err != nil || more {
+				t.Fatalf("Step = %v, %v, want false, nil", more, err)
+			}
+		}
+		for by, link := range links {
+			offer, err := h.Offer(t.Context(), link, "a")
+			if works := err == nil && !offer.Ended; works == (stepped && by == "ann") {
+				t.Errorf("job has run: %v; Offer for the link of %s = %+v, %v", stepped, by, offer, err)
+			}
+		}
+	}
+}
