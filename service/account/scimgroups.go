@@ -44,7 +44,8 @@ func (r *Roster) Group(ctx context.Context, id chat.ClientID) (user.Group, error
 func (r *Roster) GroupMembers(ctx context.Context, id chat.ClientID) (all []user.GroupMember, err error) {
 	for q := (user.GroupMembersQuery{Roster: r.name, Group: id}); ; q.After = all[len(all)-1].Record {
 		page, err := ask(ctx, r.s.backend, q)
-		if all = append(all, page.Members...); err != nil || !page.More {
+		all = append(all, page.Members...)
+		if err != nil || !page.More {
 			return all, err
 		}
 	}
@@ -115,10 +116,12 @@ func (r *Roster) editGroup(ctx context.Context, id chat.ClientID, edit GroupEdit
 		}
 		batch, err := fsm.Read[user.GroupChange](res.Data)
 		done.Unknown, done.OverLimit = append(done.Unknown, batch.Unknown...), append(done.OverLimit, batch.OverLimit...)
-		if done.Stamp = batch.Stamp; err != nil || len(add)+len(remove) == 0 {
+		done.Stamp = batch.Stamp
+		if err != nil || len(add)+len(remove) == 0 {
 			return done, err
 		}
-		if c = (user.ChangeGroup{Roster: r.name, ID: id}); replaces {
+		c = user.ChangeGroup{Roster: r.name, ID: id}
+		if replaces {
 			c.Stamp = done.Stamp
 		}
 	}

@@ -78,7 +78,8 @@ func (c *company) wantGroup(name, want string) {
 			}
 		}
 	}
-	if slices.Sort(got); strings.Join(got, " ") != want {
+	slices.Sort(got)
+	if strings.Join(got, " ") != want {
 		c.t.Errorf("the group %s has the members %v, want %s", name, got, want)
 	}
 }

@@ -26,7 +26,8 @@ func (c *call) queryGroups(text any, skip, count int, wanted selection) (found [
 			return nil, 0, err
 		}
 		for _, g := range page.Groups {
-			if q.After = g.ID; !matches(&g) {
+			q.After = g.ID
+			if !matches(&g) {
 				continue
 			}
 			if total++; total <= skip || len(found) == count || members >= pageMembersSoft {
