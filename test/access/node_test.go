@@ -43,6 +43,8 @@ type cluster struct {
 	url    string
 	scheme *auth.HS256
 	http   *http.Client
+
+	can *auth.Scopes // if set, tokens are restricted to these permissions
 }
 
 func start(t *testing.T, settings ...func(*node.Config)) *cluster {
@@ -75,7 +77,14 @@ func start(t *testing.T, settings ...func(*node.Config)) *cluster {
 
 func (c *cluster) token(t *testing.T, user string) string {
 	t.Helper()
-	token, err := c.scheme.Mint(auth.Principal{User: chat.UserID(user)}, time.Now(), time.Hour)
+	p := auth.Principal{User: chat.UserID(user)}
+	if user == appUser {
+		p.Roles = auth.RoleApp
+	}
+	if c.can != nil {
+		p.Restricted, p.Scopes = true, *c.can
+	}
+	token, err := c.scheme.Mint(p, time.Now(), time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,18 +56,22 @@ func TestRolesOfRoutes(t *testing.T) {
 	c := start(t)
 	open := map[string]auth.Roles{
 		"GET audit": auth.RoleRead, "GET certs": auth.RoleRead, "GET join-tokens": auth.RoleRead,
-		"GET status": auth.RoleRead, "GET series": auth.RoleRead, "GET events": auth.RoleRead, "GET conversations/:conv": auth.RoleRead,
-		"GET users": auth.RoleRead, "GET users/sessions": auth.RoleRead, "GET files": auth.RoleRead,
+		"GET status": auth.RoleRead, "GET series": auth.RoleRead, "GET events": auth.RoleRead,
+		"GET users/sessions": auth.RoleRead, "GET files": auth.RoleRead,
 		"POST transfer": auth.RoleOperate, "POST remove": auth.RoleOperate, "POST upgrade": auth.RoleOperate, "POST drain": auth.RoleOperate,
 		"GET channels": auth.RoleRead,
 
 		"GET debug":   auth.RoleOperate,
-		"GET changes": auth.RoleRead, "GET webhooks": auth.RoleRead,
+		"GET changes": auth.RoleRead | auth.RoleApp, "GET webhooks": auth.RoleRead,
 		"GET backup": auth.RoleBackup, "GET backup/file": auth.RoleBackup, "GET backup/:group": auth.RoleBackup,
 		"GET backup/log/:group": auth.RoleBackup, "POST backup/progress": auth.RoleBackup,
 
 		"GET reports": auth.RoleApp, "POST reports/resolve": auth.RoleApp,
 	}
+	for _, route := range []string{"GET conversations", "POST users/disable", "POST users/delete"} {
+		open[route] = auth.RoleApp
+	}
+	open["GET users"], open["GET conversations/:conv"] = auth.RoleRead|auth.RoleApp, auth.RoleRead|auth.RoleApp
 	for _, verb := range []string{"add", "balance", "cancel", "isolate", "move", "pause", "release", "resume"} {
 		open["POST groups/"+verb] = auth.RoleOperate
 	}
@@ -82,6 +86,7 @@ func TestRolesOfRoutes(t *testing.T) {
 		"admin:root":                 0,
 		"openid admin:read":          0,
 		"admin admin:read":           0,
+		"admin:app":                  auth.RoleApp,
 		"admin:read":                 auth.RoleRead,
 		"admin:operate":              auth.RoleRead | auth.RoleOperate,
 		"admin:backup":               auth.RoleRead | auth.RoleBackup,

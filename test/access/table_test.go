@@ -35,6 +35,8 @@ thread of 6      6-6            6-6            6-6            6-6            6-6
 pins             nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
 pin for all      ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 unpin            invalid        invalid        forbidden      forbidden      forbidden      not_found not_found forbidden
+report           ok             ok             ok             ok             ok             not_found not_found ok
+erase all        ok             ok             forbidden      forbidden      forbidden      not_found not_found forbidden
 
 timeline         1-6            1-6            1-6            1-6            1-3,5-6        1-3       not_found 1-6
 answers          nothing        nothing        nothing        nothing        nothing        nothing   not_found nothing
@@ -143,6 +145,8 @@ react            ok            ok            forbidden     not_found
 thread of 6      6-6           6-6           6-6           not_found
 pins             nothing       nothing       nothing       not_found
 pin for all      ok            ok            forbidden     not_found
+report           ok            ok            ok            not_found
+erase all        forbidden     forbidden     forbidden     not_found
 read to 6        ok            ok            ok            ok
 see who read     ok            ok            ok            not_found
 pin              ok            ok            ok            not_found

@@ -40,6 +40,9 @@ var verbs = map[string]verb{
 	"react":    {"PUT", "/v1/conversations/{conv}/messages/{seq}/reaction", "react", `{"target":6,"text":"👍"}`, `"head":7`},
 	"erase":    {"DELETE", "/v1/conversations/{conv}/messages/{seq}", "erase", `{"target":6}`, `"head":7`},
 
+	"report":    {"POST", "/v1/conversations/{conv}/messages/{seq}/report", "", `{"reason":"spam"}`, ""},
+	"erase all": {"POST", "/v1/conversations/{conv}/erase", "", `{"user":"tom"}`, `"head":7`},
+
 	"list members": {"GET", "/v1/conversations/{conv}/members", "", `{}`, ""},
 	"who reacted":  {"GET", "/v1/conversations/{conv}/messages/{seq}/reactions", "reactions", `{"target":6}`, ""},
 	"no preview":   {"DELETE", "/v1/conversations/{conv}/messages/{seq}/preview", "drop_preview", `{"target":6}`, `"head":7`},
