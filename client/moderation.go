@@ -49,7 +49,8 @@ func (c *Client) Restrictions(ctx context.Context, conv chat.ConvID) (all []chat
 		if err := c.moderate(ctx, "restrictions", conv, request{method: http.MethodGet, path: "/restrictions" + query}, &page); err != nil {
 			return nil, err
 		}
-		if all = append(all, page.Restrictions...); page.Next == "" {
+		all = append(all, page.Restrictions...)
+		if page.Next == "" {
 			return all, nil
 		}
 		query = "?after=" + url.QueryEscape(page.Next)

@@ -48,7 +48,8 @@ func (c *Client) Restrictions(ctx context.Context, conv chat.ConvID) (all []chat
 		if err := c.Do(ctx, Request{Path: Path("/v1/conversations", conv, "restrictions"), Query: query}, &page); err != nil {
 			return nil, err
 		}
-		if all = append(all, page.Restrictions...); page.Next == "" {
+		all = append(all, page.Restrictions...)
+		if page.Next == "" {
 			return all, nil
 		}
 		query.Set("after", page.Next)

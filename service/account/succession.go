@@ -63,7 +63,8 @@ func (s *Provisioning) duties(ctx context.Context, groups []shard.GroupID, u cha
 			if err != nil {
 				return nil, err
 			}
-			if all, q.After = append(all, page.List...), page.Next; page.Next == "" {
+			all, q.After = append(all, page.List...), page.Next
+			if page.Next == "" {
 				break
 			}
 		}
@@ -125,7 +126,8 @@ func (j *retirementJob) step(ctx context.Context, g shard.GroupID) (more bool, e
 		if err != nil {
 			return false, err
 		}
-		if all = append(all, page...); len(page) < user.ListMax {
+		all = append(all, page...)
+		if len(page) < user.ListMax {
 			break
 		}
 	}

@@ -178,7 +178,8 @@ func (m moderating) reportQueue() {
 	}
 	first := cases(backend.ReportsQuery{Limit: 1})
 	newer, older := first.Reports[0], cases(backend.ReportsQuery{Before: first.Next}).Reports[0]
-	m.equal("the grouped reports", []any{older.Count, older.Message.Text, older.EditedText, older.Reports[0].Reason}, []any{2, "spam 0", "harmless", "second thought"})
+	m.equal("the grouped reports", []any{older.Count, older.Message.Text, older.EditedText, older.Reports[0].Reason},
+		[]any{2, "spam 0", "harmless", "second thought"})
 
 	var codes [4]chat.Code
 	var wg sync.WaitGroup

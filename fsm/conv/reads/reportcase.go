@@ -142,7 +142,8 @@ func (in *reading) reportCase(s *storedCase) (c chat.ReportCase, bytes int, err 
 			c.Reports = append(c.Reports, chat.CaseReport{User: chat.UserID(e.Sender), TimeMS: e.TimeMS, Reason: report.Reason})
 			bytes += len(report.Reason)
 		}
-		if report.Reason, c.EditedText = "", ""; c.Message == nil {
+		report.Reason, c.EditedText = "", ""
+		if c.Message == nil {
 			c.Message, bytes = &report, bytes+len(e.Text)
 		} else if report.Text != c.Message.Text {
 			c.EditedText = report.Text

@@ -29,7 +29,8 @@ func (v *verifier) checkCases() error {
 	}
 	indexed := 0
 	err = rows.Scan(v.r, v.prefix.Key(nil, rows.KindOpenCase), v.prefix.Key(nil, rows.KindOpenCase+1), func(key []byte, id rows.Number) bool {
-		if indexed++; open[string(key)] != id {
+		indexed++
+		if open[string(key)] != id {
 			indexed = -1
 		}
 		return indexed > 0

@@ -32,7 +32,8 @@ func (v *verifier) checkRestrictions() error {
 	var broken error
 	err := rows.Each(v.r, &v.prefix, rows.KindRestriction, func(name []byte, row rows.Restriction) bool {
 		user := chat.UserID(name)
-		switch row.Reason = ""; {
+		row.Reason = ""
+		switch {
 		case !v.row.Moderated || row.Restriction != v.restrictions[user]:
 			broken = v.broken("a stored ban or restriction does not match the conversation's entries", "user", user)
 		case row.Banned && v.users[user] != nil && v.users[user].Role != chat.NoRole:

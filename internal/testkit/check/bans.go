@@ -52,7 +52,8 @@ func Bans(rep *Report, run BanRun) {
 		}
 		if e.Ban != "" {
 			rep.Bans++
-			if since[e.Ban] = e.Seq; member[e.Ban] {
+			since[e.Ban] = e.Seq
+			if member[e.Ban] {
 				bad("seq %d bans %s, who remains a member", e.Seq, e.Ban)
 			}
 		}

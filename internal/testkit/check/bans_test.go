@@ -27,7 +27,8 @@ func TestBans(t *testing.T) {
 			tt.run.Log[i].Seq = uint64(i + 1)
 		}
 		rep := new(Report)
-		if Bans(rep, tt.run); rep.Has(Banned) != tt.bad {
+		Bans(rep, tt.run)
+		if rep.Has(Banned) != tt.bad {
 			t.Errorf("%s: %s", name, rep)
 		}
 	}

@@ -107,7 +107,8 @@ resolved. The command fails if another moderator has already resolved the case.`
 	cmd.Flags().StringVar(&req.Reason, "reason", "", "reason for the ban, which the banned user can see")
 	cmd.PreRunE = func(_ *cobra.Command, args []string) error {
 		id, err := strconv.ParseUint(args[0], 10, 64)
-		if req.ID = chat.Seq(id); err != nil || id == 0 {
+		req.ID = chat.Seq(id)
+		if err != nil || id == 0 {
 			return cli.UsageError(`ID must be the number of a case: run "chatnode reports" to list the cases`)
 		}
 		req.Actions = slices.DeleteFunc(chat.ReportActions(), func(action chat.ReportAction) bool { return !*selected[action] })

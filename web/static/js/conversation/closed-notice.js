@@ -19,7 +19,9 @@ export function ClosedNotice({ model, room, onFailure }) {
   const { info, row, draft } = room;
   const restriction = useRestriction(model, room);
   const unblock = () => room.set({ blocked: false }).catch((error) => onFailure(error.message));
-  if (row.blocked) return html`<p class="closed">You have blocked <bdi>${model.title(room)}</bdi>. <button class="btn s" onClick=${unblock}>Unblock</button></p>`;
+  if (row.blocked) {
+    return html`<p class="closed">You have blocked <bdi>${model.title(room)}</bdi>. <button class="btn s" onClick=${unblock}>Unblock</button></p>`;
+  }
   const outside = row.role ? row.role === "none" : info?.non_member;
   const mayJoin = info?.listed && outside && !row.deleted && !restriction?.banned;
   const notice = html`<p class="closed">${whyClosed(room, restriction)}${restriction?.reason && html`<br />Reason: <bdi>${restriction.reason}</bdi>`}</p>`;
