@@ -127,6 +127,7 @@ func againstNodes(t *testing.T, dir string) {
 		"CHATNODE_SEARCH_VECTORS=" + filepath.Join(root, "client/testdata/search.json"),
 		"CHATNODE_URLS=" + strings.Join(c.Addrs(), ","),
 		"CHATNODE_CONTROL=" + control(t, c),
+		"CHATNODE_AUTH_SECRET=" + clustertest.Secret,
 	}
 	scripts := []string{"test", "test-sealed"}
 	if os.Getenv("CHATNODE_SLOW") != "" {
