@@ -98,13 +98,19 @@ func wrap(st style, before rune, inner, after string) string {
 		return joinerIf(inWord(before) || strings.ContainsRune(`*/)]\`, before)) + "**" + padded + "**" +
 			joinerIf(inWord(next) || strings.ContainsRune("*/(", next))
 	case st == bold, !startsWord(before), !afterItalic.MatchString(after):
-		return inner
 	case !strings.Contains(inner, "_") && strings.ContainsFunc(inner, inWord):
 		return "_" + padded + joinerIf(last == '.' && !inWord(first)) + "_"
 	case !strings.Contains(inner, "*"):
 		return "*" + padded + "*"
 	}
-	return inner
+	// The text and its neighbors were written separately, and now have no sign between them.
+	return joinerIf(!startsWord(before) && touches(before, first)) + inner + joinerIf(touches(last, next))
+}
+
+// touches reports whether two adjacent characters could form or break markup.
+func touches(a, b rune) bool {
+	const signs = "*`~]"
+	return !unicode.IsSpace(a) && !unicode.IsSpace(b) && (strings.ContainsRune(signs, a) || strings.ContainsRune(signs, b))
 }
 
 // startsWord reports whether italics can start after the character.

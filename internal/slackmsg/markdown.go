@@ -125,7 +125,8 @@ func (b block) markdown(room int) (text string, cut bool) {
 	if b.marker == "" && blockStart.MatchString(text) || b.quoted && b.marker == "" && unicode.IsDigit(firstRune(text)) { // "> 5" is a comparison
 		text = joiner + text
 	}
-	if text = b.marker + text; b.quoted {
+	text = b.marker + text
+	if b.quoted {
 		text = strings.TrimSuffix("> "+text, " ")
 	}
 	return text, false

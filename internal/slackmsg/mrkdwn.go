@@ -177,7 +177,8 @@ func flatten(spans []span) span {
 	var text strings.Builder
 	shared := italic | strike | bold | code
 	for _, s := range spans {
-		if text.WriteString(s.text); s.text != "" {
+		text.WriteString(s.text)
+		if s.text != "" {
 			shared &= s.style
 		}
 	}

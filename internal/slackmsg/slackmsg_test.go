@@ -122,6 +122,11 @@ var payloads = []struct{ name, payload, want string }{
 		"un\u2060**bold** \n**next** &amp; @ann👋🏽:custom:\n2. https://example.com\n    - `x`\n> q\n> r\n````\n```\n````",
 	},
 	{
+		"bold next to italics that cannot be shown", `{"blocks":[{"type":"rich_text","elements":[{"elements":[
+		{"type":"text","text":"a","style":{"italic":true}},{"type":"text","text":"b","style":{"bold":true}}]}]}]}`,
+		"a\u2060**b**",
+	},
+	{
 		"table", `{"blocks":[{"type":"table","rows":[[{"type":"raw_text","text":"a|b"}],[{"type":"raw_number","value":5},
 		{"type":"rich_text","elements":[{"elements":[{"type":"text","text":"c\nd","style":{"bold":true}}]}]}]]}]}`,
 		"| a\\|b |  |\n| --- | --- |\n| 5 | **c** **d** |",
