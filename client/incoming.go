@@ -51,6 +51,11 @@ func (c *Client) callIncoming(ctx context.Context, op string, conv chat.ConvID, 
 	}
 	r.path = "/v1/conversations/" + url.PathEscape(string(conv)) + "/incoming" + r.path
 	return c.transfer(ctx, op, func(ctx context.Context, t *transfer) error {
-		return t.persist(ctx, func() error { return t.call(ctx, r, into) })
+		return t.persist(ctx, func() error {
+			if r.body != nil {
+				r.body = io.NewSectionReader(r.body.Outer()) // rewind, because an earlier attempt may have read the body
+			}
+			return t.call(ctx, r, into)
+		})
 	})
 }

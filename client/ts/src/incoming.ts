@@ -2,13 +2,11 @@
  * Slack-compatible incoming webhooks. Only admins of a conversation can manage them. All functions require the server feature
  * `incoming_webhooks`, and reject without it.
  */
+import type { Client } from "./client.js";
 import { ChatError } from "./errors.js";
-
-/** An object that makes authenticated HTTP requests with a body, such as a `Session`. */
-export interface WebhookCaller {
-  /** Calls an HTTP route and returns the parsed JSON response. */
-  http<T>(method: string, path: string, body?: unknown): Promise<T>;
-}
+import type { HttpRequest } from "./http.js";
+import { newID } from "./ids.js";
+import { callRoute } from "./routes.js";
 
 /** A URL through which tools that support Slack post to a conversation. */
 export interface IncomingWebhook {
@@ -26,21 +24,22 @@ export interface IncomingWebhook {
   state: "active" | "creator_removed" | "restored";
 }
 
-const route = (conv: string): string => `/v1/conversations/${encodeURIComponent(conv)}/incoming`;
+const call = <T>(client: Client, method: string, conv: string, path = "", request?: HttpRequest): Promise<T> =>
+  callRoute(client, "incoming_webhooks", method, `/v1/conversations/${encodeURIComponent(conv)}/incoming${path}`, request);
 
 /** Creates an incoming webhook. Its URL is the server's public address followed by `path`, which is secret and cannot be retrieved again. */
-export function createIncomingWebhook(caller: WebhookCaller, conv: string, name: string): Promise<IncomingWebhook & { path: string }> {
-  return caller.http("POST", route(conv), { name });
+export function createIncomingWebhook(client: Client, conv: string, name: string): Promise<IncomingWebhook & { path: string }> {
+  return call(client, "POST", conv, "", { key: newID(), body: { name } });
 }
 
 /** Returns the incoming webhooks of a conversation, oldest first. */
-export async function incomingWebhooks(caller: WebhookCaller, conv: string): Promise<IncomingWebhook[]> {
-  return (await caller.http<{ webhooks: IncomingWebhook[] }>("GET", route(conv))).webhooks;
+export async function incomingWebhooks(client: Client, conv: string): Promise<IncomingWebhook[]> {
+  return (await call<{ webhooks: IncomingWebhook[] }>(client, "GET", conv)).webhooks;
 }
 
 /** Permanently revokes an incoming webhook. Its messages remain. */
-export async function revokeIncomingWebhook(caller: WebhookCaller, conv: string, id: string): Promise<void> {
+export async function revokeIncomingWebhook(client: Client, conv: string, id: string): Promise<void> {
   // A URL parser would resolve the ID "..", and the request would then delete the conversation.
   if (!/^\w+$/.test(id)) throw new ChatError("invalid", "the webhook ID is malformed");
-  await caller.http("DELETE", `${route(conv)}/${id}`);
+  await call(client, "DELETE", conv, `/${id}`);
 }

@@ -18,7 +18,7 @@ export { Feed, type FeedOptions } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export type { History, Root } from "./history.js";
 export { isOtherCluster, newID } from "./ids.js";
-export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, type IncomingWebhook, type WebhookCaller } from "./incoming.js";
+export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook, type IncomingWebhook } from "./incoming.js";
 export type { State } from "./link.js";
 export { findMentions, mayAddressEveryone, mentionedEveryone, mentionedUsers, type Mention, type Person } from "./mention.js";
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser, type Restriction } from "./moderation.js";

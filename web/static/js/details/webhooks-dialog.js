@@ -23,7 +23,7 @@ export function WebhooksDialog({ model, room, onClose }) {
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState(null);
   const fail = (error) => setFailure(error.message);
-  const load = () => incomingWebhooks(model.session, room.id).then(setWebhooks, fail);
+  const load = () => incomingWebhooks(model.client, room.id).then(setWebhooks, fail);
   useEffect(() => void load(), []);
 
   const create = async (event) => {
@@ -31,7 +31,7 @@ export function WebhooksDialog({ model, room, onClose }) {
     setBusy(true);
     setFailure(null);
     try {
-      setCreated(await createIncomingWebhook(model.session, room.id, name));
+      setCreated(await createIncomingWebhook(model.client, room.id, name));
       setName("");
       await load();
     } catch (error) {
@@ -40,7 +40,7 @@ export function WebhooksDialog({ model, room, onClose }) {
     setBusy(false);
   };
   const revoke = async () => {
-    await revokeIncomingWebhook(model.session, room.id, revoking.id);
+    await revokeIncomingWebhook(model.client, room.id, revoking.id);
     if (created?.id === revoking.id) setCreated(null);
     await load();
   };
