@@ -1,9 +1,8 @@
 package chat
 
 import (
+	"encoding/hex"
 	"fmt"
-	"io"
-	"mime/quotedprintable"
 	"strings"
 )
 
@@ -82,9 +81,14 @@ func WebhookDisplayName(sender UserID) string {
 	if !ok || end < 1 || rest[end] != ':' || strings.Trim(rest[end+1:], "0123456789abcdef") != "" {
 		return ""
 	}
-	name, err := io.ReadAll(quotedprintable.NewReader(strings.NewReader(strings.ReplaceAll(rest[:end], "_", " "))))
-	if err != nil {
-		return ""
+	parts := strings.Split(strings.ReplaceAll(rest[:end], "_", " "), "=")
+	name := parts[0]
+	for _, part := range parts[1:] {
+		b, err := hex.DecodeString(part[:min(len(part), 2)])
+		if err != nil || len(b) == 0 {
+			return ""
+		}
+		name += string(b) + part[2:]
 	}
-	return CleanName(string(name)) + " (bot)"
+	return CleanName(name) + " (bot)"
 }

@@ -21,7 +21,8 @@ func (r *ClusterReport) compareBeforeSend() {
 		processes[f.BeforeSend] = append(processes[f.BeforeSend], string(f.ID))
 	}
 	without := processes[""]
-	if delete(processes, ""); len(processes) == 0 {
+	delete(processes, "")
+	if len(processes) == 0 {
 		return
 	}
 	if r.Level < uint32(fsm.LevelOf(fsm.TagReject)) {

@@ -21,7 +21,8 @@ var (
 	ErrRevoked = chat.E(op, chat.NotFound, "this webhook has been revoked: ask an admin of the conversation for a new URL", nil)
 )
 
-var errPayload = chat.E(op, chat.Invalid, `the request body must be a JSON object such as {"text":"Hello"}, or a form with such an object in the field payload`, nil)
+var errPayload = chat.E(op, chat.Invalid,
+	`the request body must be a JSON object such as {"text":"Hello"}, or a form with such an object in the field payload`, nil)
 
 // payload is a request to a Slack incoming webhook. Other fields, such as channel and icon_url, are ignored.
 type payload struct {

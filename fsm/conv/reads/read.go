@@ -141,10 +141,8 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerSharing(dst, r, group, rest)
 	case h.Kind == readInvitation:
 		return answerInvitation(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readWebhook:
-		return answerWebhook(dst, r, group, chat.ConvID(h.Key), rest)
-	case h.Kind == readWebhooks:
-		return answerWebhooks(dst, r, group, chat.ConvID(h.Key), rest)
+	case h.Kind == readWebhook || h.Kind == readWebhooks:
+		return answerWebhooks(dst, r, group, h, rest)
 	case h.Kind == readMembers:
 		return answerMembers(dst, r, group, chat.ConvID(h.Key), rest)
 	case h.Kind == readChannel:

@@ -54,7 +54,14 @@ func walkWebhooks(list *[]rows.Webhook, c *flat.Codec) {
 	}
 }
 
-func answerWebhook(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest []byte) ([]byte, error) {
+func answerWebhooks(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest []byte) ([]byte, error) {
+	if h.Kind == readWebhook {
+		return findWebhook(dst, r, group, chat.ConvID(h.Key), rest)
+	}
+	return listWebhooks(dst, r, group, chat.ConvID(h.Key), rest)
+}
+
+func findWebhook(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest []byte) ([]byte, error) {
 	if len(rest) != len(chat.Hash{}) {
 		return dst, fsm.ErrRead()
 	}
@@ -74,7 +81,7 @@ func answerWebhook(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, res
 	return flat.Encode(dst, w.Walk), nil
 }
 
-func answerWebhooks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest []byte) ([]byte, error) {
+func listWebhooks(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID, rest []byte) ([]byte, error) {
 	var user chat.UserID
 	if !flat.Decode(rest, func(c *flat.Codec) { flat.Str8(c, &user) }) {
 		return dst, fsm.ErrRead()

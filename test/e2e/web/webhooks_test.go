@@ -103,7 +103,8 @@ func TestWebhooks(t *testing.T) {
 	ann, cas := open(browser, t, front.URL()+"/", laptop()), program(t, c, "cas")
 	call[bool](ann, "register", "ann")
 	_, err := cas.Create(t.Context(), client.Conversation{Conv: "ops", Title: "Operations", Members: []chat.Change{{User: "ann", Role: chat.Admin}}})
-	if _ = cas.Close(); err != nil {
+	_ = cas.Close()
+	if err != nil {
 		t.Fatal(err)
 	}
 

@@ -219,7 +219,8 @@ func randomEndpoint(t *testing.T, c *clustertest.Cluster, front *clustertest.Nod
 			t.Errorf("%v was acknowledged as %d, but is stored as %d", id, seq, stored[id])
 		}
 	}
-	if t.Logf("%d stored, %d rejected", len(stored), len(seen.rejected)); len(stored) < messages/2 || len(seen.rejected) < messages/4 {
+	t.Logf("%d stored, %d rejected", len(stored), len(seen.rejected))
+	if len(stored) < messages/2 || len(seen.rejected) < messages/4 {
 		t.Error("too few messages were stored or rejected")
 	}
 }
