@@ -7,8 +7,7 @@ export const pageSize = 50;
 
 /**
  * Reads one page of a list at a time. When `search` changes, the list returns to its first page.
- * @template {{next?: string}} Page
- * @param {(cursor: string) => Promise<Page>} read gets "" for the first page
+ * @param {(cursor: string) => Promise<any>} read gets "" for the first page; its result has the next cursor in `next`
  * @param {string} search everything that selects the list's rows
  */
 export function usePages(read, search) {
@@ -31,7 +30,6 @@ export function usePages(read, search) {
   const settled = result.search === search && result.cursor === cursor;
   const go = (to) => () => settled && setPosition({ search, cursors: to });
   return {
-    /** @type {Page | undefined} */
     page: result.page,
     /** @type {string | undefined} */
     error: result.error,

@@ -7,7 +7,7 @@ const limit = 8;
 
 /** `suggest` resolves to pairs of an ID and a name. Suggestions are optional, so its errors are ignored. */
 function SuggestingField({ id, suggest, value, onType, ...field }) {
-  const { page } = usePages(async () => ({ found: await suggest(value.trim()), next: undefined }), value.trim());
+  const { page } = usePages(async () => ({ found: await suggest(value.trim()) }), value.trim());
   return html`<${Field} id=${id} list="${id}-list" required autocomplete="off" autocapitalize="none" spellcheck="false" ...${field}
       value=${value} onInput=${(event) => onType(event.target.value)} />
     <datalist id="${id}-list">${page?.found.map(([key, name]) => html`<option value=${key}>${name}</option>`)}</datalist>`;
