@@ -1,0 +1,89 @@
+// The backend of a marketplace in which a buyer chats with the seller of a listing. See README.md for how to run it.
+import { readFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { buffer } from "node:stream/consumers";
+import { Backend, ChatError, newID, verifyWebhook } from "@chatnode/client/backend";
+import { trackInquiries } from "./inquiries.js";
+
+const { CHATNODE_URL = "http://127.0.0.1:7400", CHATNODE_AUTH_SECRET, BEFORE_SEND_SECRET, STATE_FILE = "state.json", PORT = "3000" } = process.env;
+if (!CHATNODE_AUTH_SECRET || !BEFORE_SEND_SECRET) throw new Error("Set CHATNODE_AUTH_SECRET and BEFORE_SEND_SECRET as README.md describes.");
+
+// A real marketplace has these in its database.
+const listing = { id: 17, title: "Cast iron teapot", price: "€45", seller: "sam" };
+const names = new Map([["ann", "Ann"], ["bob", "Bob"], ["sam", "Sam"]]);
+
+const backend = new Backend(CHATNODE_URL, { secret: CHATNODE_AUTH_SECRET });
+const inquiries = await trackInquiries(backend, STATE_FILE, `listing-${listing.id}-`);
+
+/**
+ * Returns the signed-in user. This stand-in believes the URL, so replace it with your application's own session check.
+ * @param {URL} url
+ */
+function signedIn(url) {
+  const user = url.searchParams.get("as") ?? "";
+  if (!names.has(user)) throw new ChatError("unauthenticated", "Sign in first.");
+  return user;
+}
+
+/**
+ * Returns the conversation between a buyer and the seller, and creates it if necessary. Users cannot create conversations themselves.
+ * @param {string} user
+ * @param {string} buyer
+ */
+async function openConversation(user, buyer) {
+  if (!names.has(buyer) || buyer === listing.seller || ![buyer, listing.seller].includes(user)) throw new ChatError("forbidden", "This is not your chat.");
+  const conv = `listing-${listing.id}-${buyer}`;
+  const members = [buyer, listing.seller].map((member) => ({ user: member, role: "writer" }));
+  try {
+    await backend.request("POST", "/v1/conversations", { key: newID(), body: { conv, kind: "group", title: listing.title, members, data: { listing } } });
+  } catch (error) {
+    if (error.code !== "exists") throw error;
+  }
+  return { server: CHATNODE_URL, conv, names: Object.fromEntries(members.map((member) => [member.user, names.get(member.user)])) };
+}
+
+/**
+ * The before-send webhook. chatnode calls it for every message and every edit, and stores only what it allows.
+ * @param {import("node:http").IncomingMessage} request
+ */
+async function beforeSend(request) {
+  const { text = "" } = await verifyWebhook(await buffer(request), request.headers, BEFORE_SEND_SECRET);
+  const hasPhoneNumber = /(\d[\s()./-]{0,2}){9}/.test(text);
+  return hasPhoneNumber ? { allow: false, reason: "Please do not share phone numbers. Keep the conversation here." } : { allow: true };
+}
+
+/** @type {Record<string, (url: URL, request: import("node:http").IncomingMessage) => unknown>} */
+const routes = {
+  // The token allows reading and writing in the user's conversations, and nothing else.
+  "POST /api/token": async (url) => ({ token: await backend.token(signedIn(url), { can: ["read", "send"], ttl: 600 }) }),
+  "POST /api/conversation": (url) => openConversation(signedIn(url), url.searchParams.get("buyer") ?? signedIn(url)),
+  "GET /api/inquiries": () => inquiries(),
+  "POST /webhooks/before-send": (_, request) => beforeSend(request),
+};
+
+const types = { html: "text/html; charset=utf-8", css: "text/css", js: "text/javascript" };
+
+/**
+ * Reads a file of the page or of the SDK. An application with a bundler imports the SDK instead.
+ * @param {string} path
+ */
+async function staticFile(path) {
+  const [, sdk, name, type] = /^\/(sdk\/)?([\w-]+\.(html|css|js))$/.exec(path === "/" ? "/index.html" : path) ?? [];
+  const folder = sdk ? import.meta.resolve("@chatnode/client") : new URL("public/", import.meta.url);
+  const content = name && (await readFile(new URL(name, folder)).catch(() => null));
+  if (!content) throw new ChatError("not_found", "There is no such page.");
+  return { type: types[type], content };
+}
+
+createServer(async (request, response) => {
+  try {
+    const url = new URL(request.url, "http://localhost");
+    const route = routes[`${request.method} ${url.pathname}`];
+    const { type, content } = route ? { type: "application/json", content: JSON.stringify(await route(url, request)) } : await staticFile(url.pathname);
+    response.writeHead(200, { "Content-Type": type }).end(content);
+  } catch (error) {
+    const status = { unauthenticated: 401, forbidden: 403, not_found: 404 }[error.code] ?? 500;
+    if (status === 500) console.error(error);
+    response.writeHead(status, { "Content-Type": "text/plain; charset=utf-8" }).end(status === 500 ? "Something went wrong." : error.message);
+  }
+}).listen(Number(PORT), "127.0.0.1", () => console.log(`Open http://127.0.0.1:${PORT}/?as=ann`));
