@@ -133,7 +133,8 @@ func TestConversationPages(t *testing.T) {
 	for i := range 20 {
 		id, in := chat.ConvID(fmt.Sprint("c", i)), []*scene{s, other, other}[i%3]
 		in.ok(fsmtest.Group(id, "ann", in.id()))
-		if want[id] = 1; i%5 == 0 {
+		want[id] = 1
+		if i%5 == 0 {
 			in.ok(conv.Delete{Conv: id, Actor: "ann", Device: "phone", ClientID: in.id()})
 			delete(want, id)
 		}

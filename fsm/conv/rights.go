@@ -92,7 +92,8 @@ func (m *Machine) applyWithRights(body []byte) (fsm.Result, error) {
 // assume applies the given rights until the returned function is called.
 func (m *Machine) assume(r Rights) (restore func()) {
 	rights, device := m.rights, m.device
-	if m.rights = r; r.App {
+	m.rights = r
+	if r.App {
 		m.device = chat.AppDevice
 	}
 	return func() { m.rights, m.device = rights, device }

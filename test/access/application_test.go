@@ -160,7 +160,8 @@ func consoleToken(t *testing.T, c *cluster) {
 		t.Errorf("reading another user's group returns status %d with the session's token and %d with the exchanged token, want 404 and 200", own, asApp)
 	}
 	var audit json.RawMessage
-	if c.statusOf(t, grant.Token, "GET", "/v1/admin/audit", "", &audit); !strings.Contains(string(audit), `"app-token"`) {
+	c.statusOf(t, grant.Token, "GET", "/v1/admin/audit", "", &audit)
+	if !strings.Contains(string(audit), `"app-token"`) {
 		t.Errorf("the exchange is not in the audit log: %s", audit)
 	}
 	c.statusOf(t, grant.Token, "POST", "/v1/logout", "", nil)

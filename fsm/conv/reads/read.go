@@ -162,6 +162,11 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 	case h.Kind == readReactors:
 		return answerReactors(dst, r, group, chat.ConvID(h.Key), rest)
 	}
+	return answerQuery(dst, r, group, h, rest)
+}
+
+// answerQuery executes the kinds of read whose parameters are a [Query].
+func answerQuery(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, rest []byte) ([]byte, error) {
 	q := Query{Conv: chat.ConvID(h.Key), Freshness: Freshness{Level: h.Level}, Mode: Mode(h.Options[0]), All: h.Options[1] == 1}
 	if !flat.Decode(rest, q.walk) || h.Options[1] > 1 {
 		return dst, fsm.ErrRead()

@@ -48,7 +48,7 @@ export class Labels {
   /** @param {string} user @param {string} chosen the name in the profile @param {string} [address] from an identity provider */
   set(user, chosen = "", address) {
     const name = /[^\s\p{Cc}\p{DI}\u2800]/u.test(chosen) ? printable(chosen) : user;
-    const key = /^hook:/.test(user) ? user : skeleton(name); // incoming webhooks may share a name, which ends with "(bot)"
+    const key = user.startsWith("hook:") ? user : skeleton(name); // incoming webhooks may share a name, which ends with "(bot)"
     const old = this.#users.get(user);
     if (old) this.#counts.set(old.key, this.#count(old.key) - 1);
     this.#counts.set(key, this.#count(key) + 1);
