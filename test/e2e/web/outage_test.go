@@ -25,14 +25,14 @@ func TestConsoleInAnOutage(t *testing.T) {
 	run[any](ops, `fetch("/v1/admin/users", { method: "POST", headers: { Authorization: "Bearer `+c.AdminToken(t)+`" },
 		body: JSON.stringify({ user: "ann", password: "correct horse", admin: true }) }).then((r) => r.ok || Promise.reject(r.status))`)
 	signInToConsole(ops, "correct horse")
-	call[string](ops, "says", ".figs", "No copy is far behind")
+	call[string](ops, "says", ".figs", "No replica is far behind")
 
 	first.Kill(t)
 	call[string](ops, "says", ".verdict", "Degraded, and serving")
 	if todo := call[string](ops, "says", ".todo", "Start n1. If it is gone for good: add another node"); strings.Contains(todo, "Remove…") {
-		t.Errorf("the console offers to remove a node whose copies have nowhere to go: %s", todo)
+		t.Errorf("the console offers to remove a node whose replicas have nowhere to go: %s", todo)
 	}
-	call[string](ops, "says", ".figs", "2 copies missing on n1")
+	call[string](ops, "says", ".figs", "2 replicas missing on n1")
 	accessible(ops)
 	call[string](ops, "says", ".todo", "n1 has ") // since when, from the events
 	ops.shot("console one dead")
@@ -41,7 +41,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 	accessible(ops)
 	ops.shot("console dead node")
 	call[bool](ops, "press", ".card button", "Remove…")
-	call[string](ops, "says", "dialog", "No other node can take its copies")
+	call[string](ops, "says", "dialog", "No other node can take its replicas")
 	call[bool](ops, "press", "dialog button", "Cancel")
 	call[bool](ops, "press", "nav a", "Overview")
 
@@ -51,7 +51,7 @@ func TestConsoleInAnOutage(t *testing.T) {
 	run[any](ops, `sessionStorage["console/session"] = JSON.stringify({ ...JSON.parse(sessionStorage["console/session"]), expires_ms: 1 })`)
 	woken := open(chromium(t), t, last.URL()+"/console", phone())
 	signInToConsole(woken, "wrong horse")
-	call[string](woken, "says", ".error", "password is wrong")
+	call[string](woken, "says", ".error", "Incorrect username or password.")
 	signInToConsole(woken, "correct horse")
 	for _, p := range []*person{ops, woken} {
 		call[string](p, "says", ".note", "View only")

@@ -59,7 +59,7 @@
       await press('[aria-label="New conversation"]', "");
       await press("dialog .seg button", title ? "Group" : "Person");
       if (title) await fill("#title", title);
-      if (title) await press("dialog .choice label", "Everything");
+      if (title) await press("dialog .choice label", "Visible");
       await person.pickPeople(...users);
       return press("#private", "");
     },
