@@ -3,6 +3,9 @@
 package web
 
 import (
+	"bufio"
+	"cmp"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -12,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/client"
@@ -23,11 +27,14 @@ const repository = "../../.."
 
 func runIn(t *testing.T, dir, program string, args ...string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), program, args...)
+	ctx, cancel := context.WithTimeout(t.Context(), clustertest.Patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.Stderr = dir, t.Output()
+	cmd.WaitDelay = 5 * time.Second // a child of npm can keep the pipes open after npm is killed
 	out, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%s %v: %v", program, args, err)
+		t.Fatalf("%s %v: %v\n%s", program, args, cmp.Or(ctx.Err(), err), out)
 	}
 	return strings.TrimSpace(string(out))
 }
@@ -80,6 +87,24 @@ func installMarketplace(t *testing.T, sdk string) string {
 	return dir
 }
 
+// startMarketplace starts the example's server and waits until it listens. If the server exits instead, the test fails immediately.
+func startMarketplace(t *testing.T, dir string, env ...string) (kill func()) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "node", "server.js")
+	cmd.Dir, cmd.Stderr, cmd.Env = dir, t.Output(), append(os.Environ(), env...)
+	stdout, err := cmd.StdoutPipe()
+	noError(t, err)
+	noError(t, cmd.Start())
+	kill = func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
+	t.Cleanup(kill)
+	watchdog := time.AfterFunc(clustertest.Patience, func() { _ = cmd.Process.Kill() })
+	defer watchdog.Stop()
+	if _, err := bufio.NewReader(stdout).ReadString('\n'); err != nil {
+		t.Fatalf("the example's server did not start to listen: %v", cmd.Wait())
+	}
+	return kill
+}
+
 // TestMarketplaceExample runs the example with the SDK from npm pack, kills it, and continues with the SDK from a git URL.
 func TestMarketplaceExample(t *testing.T) {
 	t.Parallel()
@@ -94,14 +119,8 @@ func TestMarketplaceExample(t *testing.T) {
 	}})
 	_, port, _ := net.SplitHostPort(address)
 	start := func(dir string) (kill func()) {
-		cmd := exec.CommandContext(t.Context(), "node", "server.js")
-		cmd.Dir, cmd.Stderr = dir, t.Output()
-		cmd.Env = append(os.Environ(), "CHATNODE_URL="+c.Nodes[0].URL(), "CHATNODE_AUTH_SECRET="+clustertest.Secret, "BEFORE_SEND_SECRET="+secret,
+		return startMarketplace(t, dir, "CHATNODE_URL="+c.Nodes[0].URL(), "CHATNODE_AUTH_SECRET="+clustertest.Secret, "BEFORE_SEND_SECRET="+secret,
 			"STATE_FILE="+filepath.Join(scratch, "state.json"), "PORT="+port)
-		noError(t, cmd.Start())
-		kill = func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
-		t.Cleanup(kill)
-		return kill
 	}
 	counted := func(want string) {
 		clustertest.Until(t, "the change stream has delivered every message once", func() error {
