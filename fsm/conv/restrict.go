@@ -134,7 +134,8 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 	}
 	if c.Ban && member.Role != chat.NoRole {
 		a.unnamed = true // only the last entry carries the client ID, so that a retry finds that entry
-		if res, err := a.changeMembers([]chat.Change{{User: c.User}}, a.role); err != nil || res.Refused() {
+		remove := func() (fsm.Result, error) { return a.changeMembers([]chat.Change{{User: c.User}}, a.role) }
+		if res, err := m.withOwnSalt(0, remove); err != nil || res.Refused() { // the next entry may use the command's salt as a secret seed
 			return res, err
 		}
 		a.unnamed = false

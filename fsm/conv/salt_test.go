@@ -91,6 +91,17 @@ func TestChangeOfMembersGivesNoSeed(t *testing.T) {
 	s.equal("packed", []bool{s.packed(17), s.packed(18), s.packed(33)}, []bool{false, false, true})
 }
 
+// A ban writes two entries. If the second one starts a run, the first one must not reveal the run's seed.
+func TestBanRevealsNoSeed(t *testing.T) {
+	s := newScene(t, fsm.Level4)
+	s.fill(15, 1)
+	seed := fsmtest.Salt(s.log.Salts + 1)
+	s.equal("the ban's last entry", s.ok(s.ban("ann", "bob")), chat.Seq(17))
+	if s.entry(16).Salt == seed {
+		t.Error("readers receive the seed as the salt of the removal")
+	}
+}
+
 // With the seed, or its salt, an erased text could be guessed from its hash.
 func TestErasureLeavesNoSeed(t *testing.T) {
 	erase := func(s *scene) { s.ok(s.redact(20)) }

@@ -1,8 +1,6 @@
 package fsmtest
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -30,8 +28,7 @@ func (m *Model) importBatch(ms int64, salt chat.Salt, c conv.Import) fsm.Result 
 		if e.TimeMS > ms || len(in.Entries) > 0 && in.now(e.TimeMS) != e.TimeMS {
 			return refuse(chat.Invalid)
 		}
-		own := sha256.Sum256(binary.BigEndian.AppendUint32(salt[:], uint32(i)))
-		if res := m.importEntry(chat.Salt(own[:len(salt)]), c.Conv, e); res.Refused() {
+		if res := m.importEntry(ownSalt(salt, i), c.Conv, e); res.Refused() {
 			return res
 		}
 		added := &in.Entries[len(in.Entries)-1]

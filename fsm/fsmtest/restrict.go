@@ -83,7 +83,7 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 	if c.Ban && !c.Lift && role != chat.NoRole {
 		removal := entry(c, chat.MemberRemoved, 0, chat.Body{Changes: []chat.Change{{User: c.User}}})
 		removal.ClientID = chat.ClientID{}
-		in.add(ms, salt, removal)
+		in.add(ms, ownSalt(salt, 0), removal)
 		in.revokeInvitations(c.User)
 	}
 	return in.add(ms, salt, altered(c, text))

@@ -2,6 +2,7 @@ package fsmtest
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"slices"
 
 	"github.com/chatnode/chatnode/chat"
@@ -33,4 +34,10 @@ func (c *Conversation) dropSeed(erased chat.Seq) {
 	if int(erased-1)/runEntries == (len(c.Entries)-1)/runEntries {
 		c.seed = chat.Salt{}
 	}
+}
+
+// ownSalt returns the salt of the i-th of several entries that one command writes.
+func ownSalt(command chat.Salt, i int) chat.Salt {
+	sum := sha256.Sum256(binary.BigEndian.AppendUint32(command[:], uint32(i)))
+	return chat.Salt(sum[:])
 }
