@@ -67,7 +67,7 @@ func (s *Server) fileRoutes() {
 	s.echo.PUT("/v1/files/cookie", s.authenticated(auth.Read, f.setCookie))
 	s.echo.DELETE("/v1/files/cookie", s.public(f.removeCookie))
 	s.get("/v1/account/files", s.authenticated(auth.Read, f.ownUsage))
-	s.get("/v1/admin/files", s.authenticated(0, f.usage))
+	s.get("/v1/admin/files", s.authenticated(auth.Read, f.usage))
 }
 
 // ref returns the file that the URL path identifies.

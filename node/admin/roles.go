@@ -30,6 +30,8 @@ func permitted(r *http.Request, p auth.Principal) error {
 	need, _ := r.Context().Value(roleKey{}).(auth.Roles)
 	var why string
 	switch {
+	case p.Admin && p.Restricted && need == 0 && r.URL.Path != "/v1/admin/app-token": // the exchange keeps the restrictions
+		why = "this operation requires a token without the chatnode_can claim" // it could create an unrestricted administrator
 	case p.Admin || p.Has(need):
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {
 			return session.Authorize(&p, auth.Read, nil)

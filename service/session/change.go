@@ -152,6 +152,9 @@ func command(req wire.Request, user chat.UserID, device chat.DeviceID) fsm.Comma
 	case *wire.UnpinRequest:
 		return conv.Pin{Conv: c, Actor: user, Device: device, ClientID: id, Target: req.Target, Unpin: true}
 	case *wire.MembersRequest:
+		if device == conv.DeletedDevice { // the state machine lets this device remove members whom SCIM added
+			device += "-client"
+		}
 		return conv.ChangeMembers{Conv: c, Actor: user, Device: device, ClientID: id, Changes: req.Changes}
 	case *wire.AlterRequest:
 		alter := conv.Alter{Conv: c, Actor: user, Device: device, ClientID: id, Fields: req.Fields, Settings: req.Settings}

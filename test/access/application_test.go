@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chatnode/chatnode/api"
 	"github.com/chatnode/chatnode/auth"
@@ -232,6 +233,13 @@ func permissionsOfOtherRoutes(t *testing.T, c *cluster) {
 			}
 		}
 	}
+	admin, err := c.scheme.Mint(auth.Principal{User: "op", Admin: true, Restricted: true, Scopes: auth.Read | auth.Manage}, time.Now(), time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if status := c.statusOf(t, admin, "POST", "/v1/admin/users", `{"user":"escaped","admin":true}`, nil); status != http.StatusForbidden {
+		t.Errorf("creating an administrator with a restricted token returns status %d, want 403", status)
+	}
 	most, profile := c.restrictedTo(auth.Read|auth.Send|auth.Manage|auth.Direct), c.restrictedTo(auth.Profile)
 	most.expect(t, "forbidden", "pat", "PUT", "/v1/profile", `{"name":"Pat"}`)
 	profile.expect(t, "ok", "pat", "PUT", "/v1/profile", `{"name":"Pat"}`)
@@ -303,6 +311,9 @@ func reports(t *testing.T, c *cluster) {
 		if v := verbs[name]; c.ask(t, "rae", "chatnode:reports", newID(), &v).outcome != "not_found" {
 			t.Errorf("%s in the reports conversation does not fail with not_found for a reporter", name)
 		}
+	}
+	for seq := range page.Entries {
+		c.expect(t, "not_found", "rae", "DELETE", fmt.Sprint(queue, "/messages/", seq+1), "")
 	}
 	c.expect(t, "forbidden", appUser, "DELETE", queue, "")
 	for n := 0; c.request(t, "flooder", room, newID(), &report).outcome != "rate_limited"; n++ {
