@@ -51,6 +51,9 @@ func (in *change) importAccount(c ImportAccount) (fsm.Result, error) {
 	}
 	if c.Disabled {
 		in.Flags = Disabled
+		if err := in.indexDisabled(); err != nil {
+			return fsm.Result{}, err
+		}
 	}
 	if err := set(in.W, key, []byte(c.Origin)); err != nil {
 		return fsm.Result{}, err
