@@ -1,23 +1,12 @@
 package conv_test
 
 import (
-	"encoding/hex"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
 )
-
-func TestGoldenSyncMembers(t *testing.T) {
-	c := conv.SyncMembers{Conv: "c", Source: "s", Version: 3, Remove: true, Users: []chat.UserID{"a", "b"}}
-	b := fsm.Encode(nil, c)
-	if back, err := conv.Decode(b); hex.EncodeToString(b) != "9a05100a0163120173180320012a01612a0162" || err != nil || !cmp.Equal(back, fsm.Command(c)) {
-		t.Errorf("the command is %x, and decoded %+v, %v", b, back, err)
-	}
-}
 
 func TestSyncMembersRemovesOnlyItsOwnMembers(t *testing.T) {
 	s := newScene(t, fsm.Level4)

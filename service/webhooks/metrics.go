@@ -9,13 +9,13 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	gauge := func(name, help string) *prometheus.GaugeVec {
+	ofWebhook := func(name, help string) *prometheus.GaugeVec {
 		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: name, Help: help}, []string{"webhook"})
 	}
 	m := &metrics{
-		lag:     gauge("chatnode_webhook_lag_seconds", "Age of the oldest entry that a cluster webhook has not delivered."),
-		backlog: gauge("chatnode_webhook_backlog_entries", "Number of entries that a cluster webhook has not delivered or filtered out."),
-		stopped: gauge("chatnode_webhook_stopped_lanes", "Number of lanes of a cluster webhook that have stopped until an operator resumes them."),
+		lag:     ofWebhook("chatnode_webhook_lag_seconds", "Age of the oldest entry that a cluster webhook has not delivered."),
+		backlog: ofWebhook("chatnode_webhook_backlog_entries", "Number of entries that a cluster webhook has not delivered or filtered out."),
+		stopped: ofWebhook("chatnode_webhook_stopped_lanes", "Number of lanes of a cluster webhook that have stopped until an operator resumes them."),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "chatnode_webhook_requests_total", Help: "Number of requests of a cluster webhook, by result: accepted or failed.",
 		}, []string{"webhook", "result"}),

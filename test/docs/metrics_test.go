@@ -16,6 +16,9 @@ import (
 
 var metric = regexp.MustCompile("[\"`](chatnode_[a-z_]+)[\"`]")
 
+// metricSource matches the files that define metrics.
+var metricSource = regexp.MustCompile(`^(node|internal/obs|service/(push|webhooks|beforesend))/.*\.go$`)
+
 // metricDoc is a row of docs/reference/metrics.md.
 type metricDoc struct {
 	kind, help string
@@ -26,8 +29,7 @@ type metricDoc struct {
 // source instead of scraping a node, because a node omits the metrics of disabled features and of events that have not occurred.
 func TestEveryMetricIsDocumented(t *testing.T) {
 	sources := files(t, func(path string) bool {
-		return (strings.HasPrefix(path, "node/") || strings.HasPrefix(path, "internal/obs/")) &&
-			strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go")
+		return metricSource.MatchString(path) && !strings.HasSuffix(path, "_test.go")
 	})
 	metrics := make(map[string]metricDoc)
 	for path, text := range sources {
@@ -75,7 +77,8 @@ func (m metricDoc) row(name string) string {
 
 // metricTypes maps the functions that take a name and a help text to the type of the metric that they define.
 var metricTypes = map[string]string{
-	"counter": "counter", "Counter": "counter", "Sampled": "counter", "gauge": "gauge", "Gauge": "gauge", "ofGroup": "gauge", "NewDesc": "gauge",
+	"counter": "counter", "Counter": "counter", "Sampled": "counter", "gauge": "gauge", "Gauge": "gauge", "NewDesc": "gauge",
+	"ofGroup": "gauge", "ofWebhook": "gauge",
 }
 
 // collectMetrics adds the metrics that a file defines, by a function in metricTypes or by a Prometheus options struct.
@@ -99,8 +102,8 @@ func collectMetrics(file *ast.File, into map[string]metricDoc) {
 		if !strings.HasPrefix(name, "chatnode_") || doc.kind == "" {
 			return true
 		}
-		if lastName(call.Fun) == "ofGroup" {
-			doc.labels = []string{"group"}
+		if label, ok := strings.CutPrefix(lastName(call.Fun), "of"); ok { // the helpers ofGroup and ofWebhook add a label
+			doc.labels = []string{strings.ToLower(label)}
 		}
 		for _, arg := range call.Args[1:] {
 			doc.labels = append(doc.labels, labelNames(arg)...)

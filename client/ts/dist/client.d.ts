@@ -1,7 +1,7 @@
 import { Feed, type FeedOptions } from "./feed.js";
 import { History } from "./history.js";
-import { type State } from "./link.js";
-import { type Message, type Outgoing } from "./message.js";
+import { Link, type State } from "./link.js";
+import { type Message, type Outgoing, type Revision } from "./message.js";
 import type { Nodes } from "./nodes.js";
 import type { CreateOptions, Events, HistoryOptions, Options } from "./options.js";
 import { type PresenceState } from "./presence.js";
@@ -38,7 +38,8 @@ export declare class Client<S extends Sealer = Sealer> {
     private readonly outgoing;
     private readonly marks;
     private readonly presence;
-    private readonly link;
+    /** @internal */
+    readonly link: Link;
     private readonly acked;
     private adopting;
     constructor(urls: string[] | Nodes, options: Options<S>);
@@ -168,12 +169,8 @@ export declare class Client<S extends Sealer = Sealer> {
     deleteConversation(conv: string): Promise<Ack>;
     /** Replaces the text of one of the user's messages, and its mentions if `mentions` is given. Requires the server feature `messages`. */
     edit(conv: string, target: number, text: string, mentions?: string[]): Promise<Ack>;
-    /** Like `edit`, but can also request the link preview of `preview`, a URL in the new text. Private conversations ignore `preview`. */
-    editMessage(conv: string, target: number, content: {
-        text: string;
-        mentions?: string[];
-        preview?: string;
-    }): Promise<Ack>;
+    /** Like `edit`, but can also change the message's link preview, content type and custom data. */
+    editMessage(conv: string, target: number, content: Revision): Promise<Ack>;
     /** Deletes a message for all members. Requires the server feature `messages`. */
     erase(conv: string, target: number): Promise<Ack>;
     /** Sets the user's emoji reaction to a message. An empty string removes it. Requires the server feature `messages`. */

@@ -1,5 +1,4 @@
 import { Calls } from "./calls.js";
-import { resolveDates } from "./dates.js";
 import { ChatError } from "./errors.js";
 import { Feed } from "./feed.js";
 import { History } from "./history.js";
@@ -44,6 +43,7 @@ export class Client {
     outgoing;
     marks;
     presence;
+    /** @internal */
     link;
     acked = [];
     adopting;
@@ -66,7 +66,16 @@ export class Client {
                 throw error;
             });
         };
-        const write = (object, answer) => this.link.write(object, answer);
+        const write = (object, answer) => {
+            // An older server would ignore these fields and report success.
+            const { type, data, more, content_type, post, invite, everyone, listed, policy } = object;
+            const settings = type === "alter" || type === "create";
+            const feature = (listed !== undefined || (settings && (invite || everyone || (type === "alter" && policy))) ? "channels" : "") ||
+                (post ? "permissions" : data ? "data" : more ? "streaming" : type === "edit" && content_type ? "edit_content_type" : "");
+            if (!feature || this.welcome?.features?.includes(feature))
+                return this.link.write(object, answer);
+            queueMicrotask(() => answer({ type: "error", code: "invalid", message: `${feature} requires feature level 4: see chatnode upgrade` }));
+        };
         this.calls = new Calls(write, requestWithin);
         this.outgoing = new Outbox(write, (message) => this.sent(message), storage, sendWithin, this.sealed, () => this.cluster);
         this.marks = new Marks((marks) => this.request({ type: "mark", marks }));
@@ -241,8 +250,9 @@ export class Client {
      * `text` may contain words, "quoted phrases", and the filters `from:USER`, `after:DATE` and `before:DATE`. Dates are in the IANA time zone `zone`, such
      * as "Europe/Berlin"; the default is this device's zone. With `prefix`, words also match as prefixes if the server has the feature `prefix`.
      */
-    search(text, { zone, ...options } = {}) {
-        return this.find({ ...resolveDates(text, zone), ...options });
+    async search(text, { zone, ...options } = {}) {
+        const dated = zone || /(before|after):/i.test(text);
+        return this.find({ text, ...(dated && (await import("./dates.js")).resolveDates(text, zone)), ...options });
     }
     /** Finds the messages that mention the user, most recent first. Requires the server feature `search`. */
     mentions(options = {}) {
@@ -298,10 +308,10 @@ export class Client {
     edit(conv, target, text, mentions) {
         return this.editMessage(conv, target, { text, ...(mentions && { mentions }) });
     }
-    /** Like `edit`, but can also request the link preview of `preview`, a URL in the new text. Private conversations ignore `preview`. */
+    /** Like `edit`, but can also change the message's link preview, content type and custom data. */
     editMessage(conv, target, content) {
-        const { text, mentions, preview } = content;
-        return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: isPrivate(conv) ? undefined : preview });
+        const { text, mentions, preview, content_type, data, more } = content;
+        return this.request({ type: "edit", conv, id: newID(), target, text, mentions, preview: isPrivate(conv) ? undefined : preview, content_type, data, more });
     }
     /** Deletes a message for all members. Requires the server feature `messages`. */
     erase(conv, target) {

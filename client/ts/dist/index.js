@@ -6,24 +6,33 @@
 import { Client } from "./client.js";
 import { socketURL } from "./address.js";
 import { Nodes } from "./nodes.js";
+export { findChannels, joinChannel } from "./channels.js";
 export { Client } from "./client.js";
+export { contentOf } from "./content.js";
 export { ChatError, Rewound } from "./errors.js";
 export { readDrafts, saveDraft } from "./drafts.js";
 export { Feed } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export { isOtherCluster, newID } from "./ids.js";
+export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook } from "./incoming.js";
 export { findMentions, mayAddressEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
+export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser } from "./moderation.js";
+export { inviteLinkOf, listInviteLinks, revokeInviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";
 export { followThread, markThread, threadState } from "./threads.js";
 export { directID, isPrivate, privateID, structureOf, threadOf } from "./message.js";
 export { Nodes } from "./nodes.js";
-export { findMembers, findPeople, inCommon, previewInvitation, profiles } from "./people.js";
+export { doNotDisturb, setDoNotDisturb, setStatus } from "./availability.js";
+export { findMembers, findPeople, inCommon, previewInvitation, profiles, setProfileData } from "./people.js";
+export { deleteAllMessages, reportMessage, reportOf } from "./moderate.js";
 export { dropPreview, firstLink, previewLink, whoReacted } from "./sharing.js";
 export { Push } from "./push.js";
 export { commonSeq } from "./rewind.js";
 export { Session } from "./session.js";
 export { BrowserStorage, MemoryStorage } from "./storage.js";
+export { resumeStream, stream, streamTimeout } from "./stream.js";
 export { Subscription } from "./subscription.js";
+export { timelineOf } from "./timeline.js";
 /**
  * Creates a {@link Client} and starts connecting to one of the given nodes. It returns immediately; messages and requests
  * are queued until the connection is ready. Every node serves every conversation, so additional addresses are used for

@@ -42,7 +42,7 @@ export interface LinkEvents {
  * if only the connection failed. Browsers do not report whether the node or the connection failed.
  */
 export declare class Link {
-    private readonly options;
+    readonly options: LinkOptions;
     private readonly events;
     state: State;
     /** The handshake response of the current or most recent connection. */

@@ -35,9 +35,10 @@ export declare function mentionedUsers(text: string, people?: Person[]): string[
  * lines. These words keep their meaning even if a user has the ID "all" or "here".
  */
 export declare function mentionedEveryone(text: string, people?: Person[]): "all" | "here" | undefined;
-/** Returns whether a member may set `Message.everyone`. The server rejects the message otherwise. */
-export declare function mayAddressEveryone({ kind, role, member_count }: {
+/** Returns whether a member may set `Message.everyone`, given a conversation's `Info`. The server rejects the message otherwise. */
+export declare function mayAddressEveryone({ kind, role, member_count, everyone }: {
     kind?: string;
     role?: string;
     member_count?: number;
+    everyone?: string;
 }): boolean;

@@ -48,9 +48,9 @@ export function mentionedEveryone(text, people = []) {
         .flatMap(({ from, to, user }) => [text.slice(from + 1, to), user]);
     return ["all", "here"].find((word) => words.includes(word));
 }
-/** Returns whether a member may set `Message.everyone`. The server rejects the message otherwise. */
-export function mayAddressEveryone({ kind, role, member_count = 0 }) {
-    return role === "owner" || role === "admin" || (role === "writer" && kind === "group" && member_count <= 50);
+/** Returns whether a member may set `Message.everyone`, given a conversation's `Info`. The server rejects the message otherwise. */
+export function mayAddressEveryone({ kind, role, member_count = 0, everyone }) {
+    return role === "owner" || role === "admin" || (role === "writer" && (everyone ? everyone === "members" : kind === "group" && member_count <= 50));
 }
 /** Returns the user that the text after an at sign refers to, and the length of the match. */
 function resolve(rest, people) {

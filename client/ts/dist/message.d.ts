@@ -1,5 +1,5 @@
 import { ChatError } from "./errors.js";
-import type { Ack, Attachment, Entry, LinkPreview, Source } from "./protocol.js";
+import type { Ack, Attachment, Data, Entry, LinkPreview, Source } from "./protocol.js";
 /** A message to send with `Client.send`. Set exactly one of `conv` and `to`. */
 export interface Message {
     /** The conversation to send to. */
@@ -30,6 +30,10 @@ export interface Message {
      * `previews`.
      */
     preview?: string;
+    /** Custom data: a JSON object of up to 4,096 bytes. Requires the server feature `data`, and is not available in private conversations. */
+    data?: Data;
+    /** Marks the message as unfinished until an edit without `more`. `stream` manages this flag. Requires the server feature `streaming`. */
+    more?: boolean;
     /**
      * The idempotency key, a UUID. Messages with the same ID are stored only once, even from different processes. Generated
      * by default.
@@ -42,6 +46,24 @@ export interface Message {
      * If the server has been restored from a backup since then, the message fails with `conflict`.
      */
     cluster?: string;
+}
+/** The new content of a message, for `Client.editMessage`. */
+export interface Revision {
+    /** The new text. */
+    text: string;
+    /** The new mentions. By default, the message keeps its mentions. */
+    mentions?: string[];
+    /** A link in `text` for which the server should create a link preview. Private conversations ignore it. */
+    preview?: string;
+    /**
+     * The new media type of `text`. By default, the message keeps its current type; in a private conversation, it returns to the type that it was sent with.
+     * Requires the server feature `edit_content_type`.
+     */
+    content_type?: string;
+    /** The new custom data. By default, the message keeps its data. */
+    data?: Data;
+    /** Keeps a streamed message unfinished. */
+    more?: boolean;
 }
 /** A message in the outbox, with its delivery state. */
 export interface Outgoing extends Message {
@@ -59,8 +81,9 @@ export interface Outgoing extends Message {
     /** The server's acknowledgment, once the state is `sent`. */
     ack?: Ack;
 }
+export declare const textRunes = 99999;
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export declare function checkMessage({ conv, to, text, attachments, forward }: Message): void;
+export declare function checkMessage({ conv, to, text, attachments, forward, data }: Message): void;
 /** The metadata of a message, as returned by {@link structureOf}. */
 export interface Structure {
     /** The mentioned users. */
@@ -83,6 +106,19 @@ export interface Structure {
     preview?: LinkPreview;
     /** Set on an edit that changes only the link preview of a message that was never edited. */
     as_sent?: boolean;
+    /** The application's custom data. In an edit, it replaces the message's data. */
+    data?: Data;
+    /** Set while the message is being streamed, so that further edits will follow. */
+    more?: boolean;
+    /** Set on an edit that continues or finishes a streamed message. Do not label the message as edited. */
+    streamed?: boolean;
+    /** Set if the before-send webhook replaced the author's text. */
+    rewritten?: boolean;
+    /** The incoming webhook that posted the message. The request chooses `username` freely, so show it only next to `name`. */
+    webhook?: {
+        name: string;
+        username?: string;
+    };
 }
 /** Parses the metadata of a message or edit from its `title` field. Returns an empty object for other entries. */
 export declare function structureOf({ type, title }: Entry): Structure;

@@ -1,10 +1,10 @@
 import { ChatError } from "./errors.js";
 import { bytesOf, frameBytes } from "./socket.js";
 const textBytes = 400 * 1024;
-const textRunes = 99_999;
+export const textRunes = 99_999;
 const frameSlack = 1024; // maximum size of a send frame, excluding the text
 /** Throws for a message that any node would reject, before it is added to the outbox. */
-export function checkMessage({ conv, to, text, attachments, forward }) {
+export function checkMessage({ conv, to, text, attachments, forward, data }) {
     const refuse = (code, why) => {
         throw new ChatError(code, why);
     };
@@ -18,7 +18,7 @@ export function checkMessage({ conv, to, text, attachments, forward }) {
     if (runes > textRunes || bytesOf(text, textBytes) > textBytes) {
         refuse("too_large", `the message is too long (limit: ${textRunes} characters or ${textBytes} bytes)`);
     }
-    if (bytesOf(JSON.stringify(text), frameBytes) + frameSlack > frameBytes) {
+    if (bytesOf(JSON.stringify([text, data]), frameBytes) + frameSlack > frameBytes) {
         refuse("too_large", "the message is too long: as JSON it exceeds the size limit of 512 KiB");
     }
 }

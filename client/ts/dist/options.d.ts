@@ -2,7 +2,7 @@ import type { Client } from "./client.js";
 import type { State } from "./link.js";
 import type { Outgoing } from "./message.js";
 import type { Typing } from "./presence.js";
-import type { Change, Frame, Kind, Level, Policy } from "./protocol.js";
+import type { Change, Data, Frame, Kind, Level, Policy } from "./protocol.js";
 import type { Rewind } from "./rewind.js";
 import type { Sealer } from "./sealer.js";
 import type { Session } from "./session.js";
@@ -98,6 +98,14 @@ export interface CreateOptions {
     title?: string;
     /** Who can send and edit messages. The default is `members`. Requires the server feature `permissions`. */
     post?: "admins" | "members";
+    /** Who can add members and create invitations. The default is `admins`. Requires the server feature `channels`. */
+    invite?: "admins" | "members";
+    /** Who can use `@all` and `@here`. By default, admins and the members of small groups can. Requires the server feature `channels`. */
+    everyone?: "admins" | "members";
+    /** Creates a public channel that is in the channel directory. Requires the server feature `channels`. */
+    listed?: boolean;
+    /** The application's custom data, up to 4 KiB as JSON. Requires the server feature `channels`. */
+    data?: Data;
     /** Whether new members can read the entries from before they joined. */
     policy?: Policy;
     /** The member limit. The default depends on `kind`. */

@@ -51,10 +51,10 @@ export class Outbox {
         checkMessage(message);
         if (this.waiting().length >= waitingMax)
             throw new ChatError("busy", `too many unsent messages (limit: ${waitingMax})`);
-        const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster } = message;
+        const { conv, to, text, content_type, target, mentions, attachments, only, everyone, after, forward, preview, cluster, data, more } = message;
         const outgoing = { id: message.id ?? newID(), text, time: serviceTime(), state: "waiting", cluster };
         Object.assign(outgoing, conv && { conv }, to && { to }, content_type && { content_type }, after && { after });
-        Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview });
+        Object.assign(outgoing, only && { only }, everyone && { everyone }, forward && { forward }, preview && { preview }, data && { data }, more && { more });
         Object.assign(outgoing, target && { target }, mentions?.length && { mentions }, attachments?.length && { attachments });
         const item = this.item(prefix + newID(), outgoing, message.id === undefined);
         const answer = new Promise((resolve, reject) => Object.assign(item, { resolve, reject }));

@@ -1,6 +1,8 @@
 /** User profiles, user search and invitation previews. All of these require the server feature `people`. */
+import type { CustomStatus } from "./availability.js";
 import { Nodes } from "./nodes.js";
-import type { Kind, Policy, Role } from "./protocol.js";
+import type { Data, Kind, Policy, Role } from "./protocol.js";
+import type { Session } from "./session.js";
 /** An object that makes authenticated HTTP requests, such as a `Session`. */
 export interface Caller {
     /** Calls an HTTP route and returns the parsed JSON response. */
@@ -16,6 +18,10 @@ export interface Profile {
     about?: string;
     /** The avatar image or emoji. */
     avatar?: string;
+    /** The application's custom data, which every user can read. */
+    data?: Data;
+    /** The user's custom status, unless it has expired. */
+    status?: CustomStatus;
     /** The email address from the identity provider. Set only if the user ID is opaque and all users may find this user. */
     address?: string;
     /** No one has signed in with this ID yet. The server reveals this only a few times per hour. */
@@ -104,6 +110,8 @@ export interface Common {
 export declare function previewInvitation(node: string | Nodes, join: string): Promise<Offer>;
 /** Returns the profiles of up to 100 users in one request. */
 export declare function profiles(caller: Caller, users: string[]): Promise<Profile[]>;
+/** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
+export declare function setProfileData(session: Pick<Session, "http">, data: Data): Promise<void>;
 /**
  * Searches users by part of their name, ID or email address. It searches all users who are visible to the caller, or the
  * members of `conv`.

@@ -1,4 +1,3 @@
-/** User profiles, user search and invitation previews. All of these require the server feature `people`. */
 import { Nodes } from "./nodes.js";
 /** Returns the preview of an invitation without signing in. `join` has the form CONVERSATION/CODE. */
 export function previewInvitation(node, join) {
@@ -7,6 +6,10 @@ export function previewInvitation(node, join) {
 /** Returns the profiles of up to 100 users in one request. */
 export async function profiles(caller, users) {
     return (await caller.http("GET", `/v1/users?ids=${users.map(encodeURIComponent).join()}`)).users;
+}
+/** Replaces the custom data of the caller's profile. An empty object removes it. Requires the server feature `data`. */
+export async function setProfileData(session, data) {
+    await session.http("PUT", "/v1/profile/data", { data });
 }
 /**
  * Searches users by part of their name, ID or email address. It searches all users who are visible to the caller, or the

@@ -8,6 +8,8 @@ export interface Frame {
     retry_after_ms?: number;
     [field: string]: unknown;
 }
+/** Custom data: a JSON object of up to 4,096 bytes that the server stores for the application without interpreting it. */
+export type Data = Record<string, unknown>;
 export type Role = "none" | "reader" | "writer" | "admin" | "owner";
 export type Kind = "direct" | "group" | "channel";
 export type Policy = "from_join" | "all";
@@ -212,17 +214,31 @@ export interface Info {
     slow_ms?: number;
     /** Who can send and edit messages. The default is members. Requires the feature permissions. */
     post?: "admins" | "members";
+    /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+    invite?: "admins" | "members";
+    /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+    everyone?: "admins" | "members";
     /** The sequence numbers of the pinned messages, in the order in which they were pinned. */
     pinned?: number[];
     policy?: Policy;
+    /** The first entry that new members can read. Present if the policy was changed to all without share_history. */
+    history_from?: number;
+    /** True if the channel is in the channel directory, so that any user can join it. */
+    listed?: boolean;
+    /** The application's custom data. */
+    data?: Data;
     /** The latest sequence number of the conversation. */
     head: number;
     /** The message number, which counts only the entries that are messages. */
     msg_no: number;
     time: number;
     root: string;
-    /** The caller's role. Omitted if the caller reads a public channel without being a member. */
+    /** The caller's role. It is reader if the caller reads a public channel without being a member. */
     role: Role;
+    /** True if the caller reads a public channel without being a member. Requires the feature channels. */
+    non_member?: boolean;
+    /** If an admin has restricted the caller from posting: when the restriction expires, in Unix milliseconds. */
+    restricted_until?: number;
     member_count: number;
     members: {
         user: string;
@@ -299,6 +315,14 @@ export interface Note {
     own?: string;
     /** The current link preview, which replaces the one in the message. */
     preview?: LinkPreview;
+    /** The current media type, if an edit has changed it. */
+    content_type?: string;
+    /** The current custom data as a JSON string, if an edit has changed it. */
+    data_json?: string;
+    /** True if the latest edit left a streamed message unfinished. */
+    more?: boolean;
+    /** True if the latest edit continued or finished a streamed message. Do not label the message as edited. */
+    streamed?: boolean;
 }
 /** Page contains a page of entries. It is the response to history. */
 export interface Page {
@@ -361,7 +385,7 @@ export interface SavedDraft {
     version: number;
     time: number;
 }
-/** Settings are the properties of a conversation that its admins can change. */
+/** Settings are the properties of a conversation that admins can change. */
 export interface Settings {
     /** The display name of the conversation. */
     title?: string;
@@ -377,6 +401,18 @@ export interface Settings {
     slow_ms?: number;
     /** Who can send and edit messages. The default is members. Requires the feature permissions. */
     post?: "admins" | "members";
+    /** Who can add members and create invitations. The default is admins. Requires the feature channels. */
+    invite?: "admins" | "members";
+    /** Who can use @all and @here. By default, admins and the members of small groups can. Requires the feature channels. */
+    everyone?: "admins" | "members";
+    /** Whether the public channel is in the channel directory, so that any user can join it. Requires the feature channels. */
+    listed?: boolean;
+    /** Whether new members can read the entries between this change and their joining. Requires the feature channels. */
+    policy?: Policy;
+    /** With the policy all: also share the entries before this change. Only owners can set it. */
+    share_history?: boolean;
+    /** Replaces the application's custom data. An empty object removes it. Requires the feature channels. */
+    data?: Data;
 }
 /** Source identifies a message to forward. */
 export interface Source {

@@ -261,8 +261,11 @@ func TestWebhookAfterRestore(t *testing.T) {
 	wantError(t, err, chat.WrongClust, "request a new cursor")
 	c.awaitWebhook(t, "archive", "failing", "set push.resume")
 	clustertest.Until(t, "the metrics show the backlog", func() error {
-		if metrics := must(c.Get(n.URL()+"/metrics", "")); !bytes.Contains(metrics, []byte(`chatnode_webhook_backlog_entries{webhook="archive"} 2`)) {
-			return fmt.Errorf("%d bytes of other metrics", len(metrics))
+		metrics := must(c.Get(n.URL()+"/metrics", ""))
+		for _, want := range []string{`backlog_entries{webhook="archive"} 2`, `lag_seconds{webhook="archive"}`, `stopped_lanes{webhook="archive"} 0`} {
+			if !bytes.Contains(metrics, []byte("chatnode_webhook_"+want)) {
+				return fmt.Errorf("the metrics do not contain chatnode_webhook_%s", want)
+			}
 		}
 		return nil
 	})

@@ -192,7 +192,7 @@ export class Reader {
         const text = typeof read === "object" ? read : undefined;
         const opened = { ...entry, stored, ...(typeof read === "string" && { unreadable: read }) };
         const { text: clear = "", content_type, mentions, everyone, attachments } = text?.content ?? {};
-        const { thread, mentions: named } = structureOf({ ...stored, type: "message" });
+        const { thread, mentions: named, more, streamed } = structureOf({ ...stored, type: "message" });
         const withTitle = (fields) => (Object.keys(fields).length ? { title: JSON.stringify(fields) } : {});
         if (type === "react") {
             if (text)
@@ -201,16 +201,18 @@ export class Reader {
         }
         if (type === "edit" && !text)
             return { ...opened, type: "ignored" };
-        if (type === "edit")
-            return { ...opened, text: clear, ...withTitle(mentions || named ? { mentions: mentions ?? [] } : {}) };
+        if (type === "edit") {
+            const replaced = mentions || named ? { mentions: mentions ?? [] } : {};
+            return { ...opened, text: clear, ...present({ content_type }), ...withTitle({ ...replaced, ...present({ more, streamed }) }) };
+        }
         if (type !== "message")
             return { ...opened, ...withTitle(present({ thread })) };
         const missed = text?.seen ? seq - 1 - text.seen : 0;
         const late = missed >= lateEntries || (missed && time - (this.met.get(text.seen + 1)?.time ?? time) >= lateTime) ? missed : 0;
-        return { ...opened, text: clear, ...present({ content_type, late }), ...withTitle(present({ mentions, attachments, thread, everyone })) };
+        return { ...opened, text: clear, ...present({ content_type, late }), ...withTitle(present({ mentions, attachments, thread, everyone, more })) };
     }
     async note(note, message, withReactions) {
-        const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, ...rest } = note;
+        const { text, edit, edited, preview: _preview, reactions: _reactions, own: _own, content_type: _type, data_json: _data, ...rest } = note;
         const reactions = withReactions ? await this.reactions.ofNote(note) : {};
         if (!edit || !message || message.unreadable === "invalid")
             return present({ ...rest, ...reactions });
@@ -218,6 +220,8 @@ export class Reader {
         if (text === undefined)
             return present({ ...rest, ...reactions, edit, edited });
         const read = await this.read({ seq: edit, type: "edit", target: note.seq, sender: message.sender, text });
-        return { ...present({ ...rest, ...reactions }), ...(typeof read === "object" && { text: read.content.text, edit, edited }) };
+        if (typeof read !== "object")
+            return present({ ...rest, ...reactions });
+        return { ...present({ ...rest, ...reactions, content_type: read.content.content_type }), text: read.content.text, edit, edited };
     }
 }

@@ -63,6 +63,7 @@ export class Room {
             case "reactions":
                 return this.reactors(request, target);
             case "edit":
+                return this.writer.change(type, target, id, text, mentions, request);
             case "erase":
             case "react":
                 return this.writer.change(type, target, id, text, mentions);

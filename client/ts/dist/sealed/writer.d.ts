@@ -1,5 +1,5 @@
 import type { Client, CreateOptions } from "../client.js";
-import type { Outgoing } from "../message.js";
+import type { Outgoing, Revision } from "../message.js";
 import type { Ack, Change } from "../protocol.js";
 import { type Account } from "./account.js";
 import type { Audit } from "./audit.js";
@@ -22,7 +22,7 @@ export declare class Writer {
      */
     private membersAmong;
     /** Encrypts and sends an `edit`, `erase` or `react` request. */
-    change(type: "edit" | "erase" | "react", target: number, id: string, text?: string, mentions?: string[]): Promise<Ack>;
+    change(type: "edit" | "erase" | "react", target: number, id: string, text?: string, mentions?: string[], edit?: Partial<Revision>): Promise<Ack>;
     create(options: Partial<CreateOptions>): Promise<Ack>;
     members(changes: Change[], id: string): Promise<Ack>;
     key(plan: Plan): Promise<Ack>;

@@ -32,7 +32,9 @@ export class Writer {
     }
     /** Encrypts a message and returns the fields of its `send` request. */
     async message(message, stale) {
-        const { conv, id, target, only, forward, content_type, text, mentions, everyone } = message;
+        const { conv, id, target, only, forward, content_type, text, mentions, everyone, data, more } = message;
+        if (data)
+            throw dataRefusal();
         if (forward)
             throw new Refusal("invalid", "messages cannot be forwarded to a private conversation: send the text as a new message");
         let attachments = message.attachments ?? [];
@@ -45,7 +47,7 @@ export class Writer {
         const content = { content_type, text, mentions, everyone, attachments };
         const sealed = await this.seal("message", target ?? 0, id, content, stale);
         const uploads = uploadsOf().map((file) => ({ file, name: "sealed" }));
-        const frame = { conv, id, text: sealed, ...present({ target, only, mentions: this.membersAmong(mentions), everyone, attachments: uploads }) };
+        const frame = { conv, id, text: sealed, ...present({ target, only, mentions: this.membersAmong(mentions), everyone, attachments: uploads, more }) };
         return frame;
     }
     /**
@@ -56,16 +58,19 @@ export class Writer {
         return mentions?.filter((user) => this.of.log.role(user));
     }
     /** Encrypts and sends an `edit`, `erase` or `react` request. */
-    async change(type, target, id, text = "", mentions) {
+    async change(type, target, id, text = "", mentions, edit = {}) {
+        const { content_type, data, more } = edit;
+        if (data)
+            throw dataRefusal();
         const takesBack = type !== "edit" && !text;
         for (let tries = 1;; tries++) {
-            const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions }, tries > 1).catch((error) => {
+            const sealed = await this.seal(type === "erase" ? "redact" : type, target, id, { text, mentions, content_type }, tries > 1).catch((error) => {
                 if (!takesBack || !cannotWrite(error))
                     throw error;
                 return type === "react" ? "" : undefined;
             });
             try {
-                return await this.client.ask({ type, conv: this.of.conv, id, target, text: sealed, mentions: this.membersAmong(mentions) });
+                return await this.client.ask({ type, conv: this.of.conv, id, target, text: sealed, mentions: this.membersAmong(mentions), more });
             }
             catch (error) {
                 if (error.code !== "stale_key" || tries >= triesMax)
@@ -178,4 +183,7 @@ export class Writer {
             throw new Refusal("not_found", "the conversation does not exist, or you are not a member");
         await this.found({}).catch((error) => (error.code === "exists" ? this.of.sync() : Promise.reject(error)));
     }
+}
+function dataRefusal() {
+    return new Refusal("forbidden", "messages in a private conversation cannot have custom data, because it would not be encrypted");
 }

@@ -47,7 +47,7 @@ func (a *app) changesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "changes", Short: "Print every new entry of every conversation (the change stream)", Long: changesHelp, Args: cobra.NoArgs,
 		Example: `  chatnode changes --follow
-  chatnode changes --follow --types message,edit,redact --cursor-file changes.cursor >> changes.jsonl`,
+  chatnode changes --follow --types message,edit,redact --cursor-file changes.cursor`,
 	}
 	p := changePrinter{app: a}
 	follow := cmd.Flags().BoolP("follow", "f", false, "keep running and print new entries as they arrive")

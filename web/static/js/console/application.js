@@ -9,8 +9,11 @@ const renewSoon = 60_000; // ms before the token expires
 const tokens = new WeakMap();
 
 async function appToken(call) {
-  if (!(tokens.get(call)?.expires_ms - serviceTime() > renewSoon)) tokens.set(call, await call("POST", "app-token"));
-  return tokens.get(call).token;
+  const cached = tokens.get(call);
+  if (cached && cached.expires_ms - serviceTime() > renewSoon) return cached.token;
+  const grant = await call("POST", "app-token");
+  tokens.set(call, grant);
+  return grant.token;
 }
 
 /** @param {string} conv */

@@ -50,7 +50,7 @@ export const Checkbox = ({ label, checked, onToggle }) =>
   html`<label class="check"><input type="checkbox" checked=${checked} onChange=${(event) => onToggle(event.target.checked)} />${label}</label>`;
 
 /** A drop-down list. `options` maps each value to its text. */
-export function Choice({ label, options, onChoose, children: _, ...select }) {
+export function Choice({ label, options, onChoose, children: _children, ...select }) {
   const list = html`<select class="input" ...${select} onChange=${(event) => onChoose(event.target.value)}>
     ${Object.entries(options).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select>`;
   return label ? html`<div class="field"><label for=${select.id}>${label}</label>${list}</div>` : list;

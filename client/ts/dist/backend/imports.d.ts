@@ -1,0 +1,91 @@
+import type { Attachment } from "../protocol.js";
+import { type Requester } from "./request.js";
+/** A placeholder account for a person whose history is imported. */
+export interface ImportAccount {
+    /** The user's ID. */
+    user: string;
+    /** Identifies the person in the other system, so that a later request recognizes the account. */
+    origin: string;
+    /** The display name. */
+    name?: string;
+    /** Creates the account disabled. */
+    disabled?: boolean;
+}
+/** The outcome for one {@link ImportAccount}. */
+export interface ImportAccountState {
+    /** The user's ID. */
+    user: string;
+    /** `taken` means that the name belongs to another account, which may be someone else's. */
+    status: "available" | "imported" | "taken" | "deleted";
+    /** The account is waiting for its first password. */
+    claimable?: boolean;
+}
+/** One event in an imported history. docs/reference/import-api.md lists the fields of each type. */
+export interface ImportEntry {
+    /** The kind of event. */
+    type: "create" | "members" | "settings" | "message" | "react" | "erase" | "pin";
+    /** The original time in Unix milliseconds. It must not decrease or be in the future. */
+    time: number;
+    /** The original author. */
+    sender: string;
+    /** The sequence number of the message that the entry replies to, reacts to, deletes or pins. */
+    target?: number;
+    /** The text of a message, or a reaction. */
+    text?: string;
+    /** The media type of the text. */
+    content_type?: string;
+    /** The reply appears only in its thread. */
+    thread_only?: boolean;
+    /** The mentioned users, who are not notified. */
+    mentions?: string[];
+    /** The attachments of a message. */
+    attachments?: Attachment[];
+    /** The kind of the new conversation. */
+    kind?: "direct" | "group" | "channel";
+    /** The title of the new conversation. */
+    title?: string;
+    /** The initial members, or the changes to the members. */
+    members?: {
+        user: string;
+        role: "none" | "reader" | "writer" | "admin" | "owner";
+    }[];
+    /** The conversation's topic. */
+    topic?: string;
+    /** Everyone can read the channel and find it in the directory. */
+    public?: boolean;
+    /** Only admins can post. */
+    admins_only?: boolean;
+}
+/** A consecutive part of a conversation's history. */
+export interface ImportBatch {
+    /** Identifies the complete history, and is the same in all its batches. */
+    source: string;
+    /** The number of entries imported so far. 0 creates the conversation. */
+    after: number;
+    /** At most 512 entries. */
+    entries: ImportEntry[];
+    /** Completes the import, so that members can write. */
+    last?: boolean;
+}
+/** The progress of a conversation's import. */
+export interface ImportState {
+    /** This request's batch was appended. */
+    applied: boolean;
+    /** The source with which the import began. */
+    source: string;
+    /** The number of imported entries. */
+    head: number;
+    /** The last batch has been applied. */
+    done: boolean;
+}
+/** Imports history from another chat system. Use it as `backend.imports`. A node without the import API rejects with `not_found`. */
+export declare class Imports {
+    private readonly api;
+    constructor(api: Requester);
+    /** Creates up to 100 placeholder accounts, or with `dryRun` only checks their names. It never changes an existing account. */
+    accounts(users: ImportAccount[], { dryRun }?: {
+        dryRun?: boolean | undefined;
+    }): Promise<ImportAccountState[]>;
+    /** Appends a batch of history. If the returned source is the batch's, continue after the returned head. */
+    append(conv: string, batch: ImportBatch): Promise<ImportState>;
+}

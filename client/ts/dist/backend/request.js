@@ -1,0 +1,11 @@
+import { ChatError } from "../errors.js";
+/** A template tag that escapes each value as one segment of a URL path, as in path`/v1/conversations/${conv}`. */
+export function path(parts, ...values) {
+    const segments = values.map((value) => {
+        // URL parsers resolve these segments even if they are escaped, so the request would go to another route.
+        if (["", ".", ".."].includes(String(value)))
+            throw new ChatError("invalid", `${JSON.stringify(value)} cannot be used as an ID in a URL`);
+        return encodeURIComponent(value);
+    });
+    return String.raw({ raw: parts }, ...segments);
+}

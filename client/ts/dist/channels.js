@@ -1,0 +1,12 @@
+import { newID } from "./ids.js";
+/**
+ * Lists the channels whose title or topic contains every word of `text`, ignoring case and accents. To preview a channel, read it like
+ * any other conversation.
+ */
+export function findChannels(caller, text = "", { page = "", limit = 30 } = {}) {
+    return caller.http("GET", `/v1/channels?${new URLSearchParams({ q: text, page, limit: String(limit) })}`);
+}
+/** Joins a channel of the directory. Fails with `already_member` if the user is a member. */
+export function joinChannel(client, conv) {
+    return client.request({ type: "accept", conv, id: newID(), listed: true });
+}

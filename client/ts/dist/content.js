@@ -1,0 +1,45 @@
+// The current state of a message. chat/note.go and chat/content.go have the same rules for Go.
+import { structureOf } from "./message.js";
+/** Returns the current content of a message. `note` is the message's note from a page of history, if it has one. */
+export function contentOf(message, note) {
+    if (message.type === "erased" || note?.erased)
+        return { text: "", updated: message.time, edited: false, more: false, deleted: true };
+    const sent = structureOf(message);
+    const preview = note?.preview ?? sent.preview;
+    return {
+        text: note?.text ?? message.text ?? "",
+        content_type: note?.content_type ?? message.content_type,
+        data: note?.data_json ? JSON.parse(note.data_json) : sent.data,
+        preview: preview?.url ? preview : undefined,
+        updated: note?.edited ?? message.time,
+        edited: !!note?.edit && !note.streamed,
+        more: !!(note?.edit ? note.more : sent.more),
+        deleted: false,
+    };
+}
+/** Returns a message's note after a later entry: an edit of the message, its deletion, a reaction to it, or a reply in its thread. */
+export function applyToNote(note, entry, self) {
+    switch (entry.type) {
+        case "message":
+            return { ...note, replies: (note.replies ?? 0) + 1 };
+        case "edit": {
+            const { preview = note.preview, as_sent, data, more, streamed } = structureOf(entry);
+            if (as_sent)
+                return { ...note, preview };
+            const { seq: edit, time: edited, text, content_type } = entry;
+            return { ...note, preview, edit, edited, text, content_type, data_json: data && JSON.stringify(data), more, streamed };
+        }
+        case "redact":
+            return { seq: note.seq, erased: true, replies: note.replies };
+        case "react":
+            return { ...note, reactions: count(count(note.reactions ?? [], entry.title, -1), entry.text, 1), own: entry.sender === self ? entry.text : note.own };
+        default:
+            return note;
+    }
+}
+function count(reactions, emoji, change) {
+    if (!emoji)
+        return reactions;
+    const all = reactions.some(({ text }) => text === emoji) ? reactions : [...reactions, { text: emoji, count: 0 }];
+    return all.map((one) => (one.text === emoji ? { ...one, count: one.count + change } : one)).filter((one) => one.count > 0);
+}

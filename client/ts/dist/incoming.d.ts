@@ -1,0 +1,28 @@
+/**
+ * Slack-compatible incoming webhooks. Only admins of a conversation can manage them. All functions require the server feature
+ * `incoming_webhooks`, and reject without it.
+ */
+import type { Client } from "./client.js";
+/** A URL through which tools that support Slack post to a conversation. */
+export interface IncomingWebhook {
+    /** Identifies the webhook within its conversation. */
+    id: string;
+    /** The name that its messages show as their author. */
+    name: string;
+    /** The `sender` of its messages. */
+    sender: string;
+    /** The creator. */
+    by: string;
+    /** When it was created, in Unix milliseconds. */
+    time: number;
+    /** A webhook permanently stops working when its creator is no longer an admin, or when the cluster is restored from a backup. */
+    state: "active" | "creator_removed" | "restored";
+}
+/** Creates an incoming webhook. Its URL is the server's public address followed by `path`, which is secret and cannot be retrieved again. */
+export declare function createIncomingWebhook(client: Client, conv: string, name: string): Promise<IncomingWebhook & {
+    path: string;
+}>;
+/** Returns the incoming webhooks of a conversation, oldest first. */
+export declare function incomingWebhooks(client: Client, conv: string): Promise<IncomingWebhook[]>;
+/** Permanently revokes an incoming webhook. Its messages remain. */
+export declare function revokeIncomingWebhook(client: Client, conv: string, id: string): Promise<void>;

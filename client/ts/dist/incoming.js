@@ -1,0 +1,19 @@
+import { ChatError } from "./errors.js";
+import { newID } from "./ids.js";
+import { callRoute } from "./routes.js";
+const call = (client, method, conv, path = "", request) => callRoute(client, "incoming_webhooks", method, `/v1/conversations/${encodeURIComponent(conv)}/incoming${path}`, request);
+/** Creates an incoming webhook. Its URL is the server's public address followed by `path`, which is secret and cannot be retrieved again. */
+export function createIncomingWebhook(client, conv, name) {
+    return call(client, "POST", conv, "", { key: newID(), body: { name } });
+}
+/** Returns the incoming webhooks of a conversation, oldest first. */
+export async function incomingWebhooks(client, conv) {
+    return (await call(client, "GET", conv)).webhooks;
+}
+/** Permanently revokes an incoming webhook. Its messages remain. */
+export async function revokeIncomingWebhook(client, conv, id) {
+    // A URL parser would resolve the ID "..", and the request would then delete the conversation.
+    if (!/^\w+$/.test(id))
+        throw new ChatError("invalid", "the webhook ID is malformed");
+    await call(client, "DELETE", conv, `/${id}`);
+}
