@@ -94,6 +94,9 @@ func membershipChanges(t *testing.T, seed uint64, level fsm.Level) {
 			v := view{d: d, conv: id, from: 1 + chat.Seq(rnd.Uint64N(uint64(l.head)+1))}
 			d.Send(fmt.Sprintf(`{"type":"subscribe","ref":1,"conv":%q,"from":%d}`, id, v.from))
 			views = append(views, v)
+			if i%30 == 0 { // on a busy machine, all subscriptions could otherwise open after bob has left for the last time
+				d.Answer(1)
+			}
 		case i%7 == 0 && len(views) > 0:
 			views[rnd.IntN(len(views))].d.Stall(rnd.IntN(2) == 0)
 		case i%113 == 0:
