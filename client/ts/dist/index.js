@@ -15,7 +15,7 @@ export { Feed } from "./feed.js";
 export { filePath, Files } from "./files.js";
 export { isOtherCluster, newID } from "./ids.js";
 export { createIncomingWebhook, incomingWebhooks, revokeIncomingWebhook } from "./incoming.js";
-export { findMentions, mayAddressEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
+export { findMentions, mayAddressEveryone, mayMentionEveryone, mentionedEveryone, mentionedUsers } from "./mention.js";
 export { banUser, listRestrictions, restrictionOf, restrictUser, unbanUser, unrestrictUser } from "./moderation.js";
 export { inviteLinkOf, listInviteLinks, revokeInviteLink } from "./moderation.js";
 export { notifyOf, wantedOf } from "./notify.js";

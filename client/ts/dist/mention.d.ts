@@ -36,9 +36,15 @@ export declare function mentionedUsers(text: string, people?: Person[]): string[
  */
 export declare function mentionedEveryone(text: string, people?: Person[]): "all" | "here" | undefined;
 /** Returns whether a member may set `Message.everyone`, given a conversation's `Info`. The server rejects the message otherwise. */
-export declare function mayAddressEveryone({ kind, role, member_count, everyone }: {
+export declare function mayMentionEveryone({ kind, role, member_count, everyone }: {
     kind?: string;
     role?: string;
     member_count?: number;
     everyone?: string;
+}): boolean;
+/** @deprecated Use {@link mayMentionEveryone}, which also considers the conversation's `everyone` permission. */
+export declare function mayAddressEveryone({ kind, role, member_count }: {
+    kind?: string;
+    role?: string;
+    member_count?: number;
 }): boolean;

@@ -71,10 +71,15 @@ export function mentionedEveryone(text: string, people: Person[] = []): "all" | 
 }
 
 /** Returns whether a member may set `Message.everyone`, given a conversation's `Info`. The server rejects the message otherwise. */
-export function mayAddressEveryone(
+export function mayMentionEveryone(
   { kind, role, member_count = 0, everyone }: { kind?: string; role?: string; member_count?: number; everyone?: string },
 ): boolean {
   return role === "owner" || role === "admin" || (role === "writer" && (everyone ? everyone === "members" : kind === "group" && member_count <= 50));
+}
+
+/** @deprecated Use {@link mayMentionEveryone}, which also considers the conversation's `everyone` permission. */
+export function mayAddressEveryone({ kind, role, member_count = 0 }: { kind?: string; role?: string; member_count?: number }): boolean {
+  return mayMentionEveryone({ kind, role, member_count });
 }
 
 /** Returns the user that the text after an at sign refers to, and the length of the match. */

@@ -1,5 +1,5 @@
 // Who can be mentioned in a conversation. The rule for mentions is the SDK's.
-import { mayAddressEveryone, mentionedEveryone, mentionedUsers } from "../../sdk/index.js";
+import { mayMentionEveryone, mentionedEveryone, mentionedUsers } from "../../sdk/index.js";
 
 /**
  * The members that the page knows of. `info` lists at most 500, so beyond that those who have written stand in.
@@ -30,7 +30,7 @@ export function mentionsOf(text, room, people) {
 }
 
 /** @param {import("../state/room.js").Room} room */
-export const mayCall = (room) => room.threaded && !room.direct && mayAddressEveryone({ ...room.info, ...room.row });
+export const mayCall = (room) => room.threaded && !room.direct && mayMentionEveryone({ ...room.info, ...room.row });
 
 /** The `everyone` of a message, as far as the text goes. @param {string} text @param {import("../state/room.js").Room} room */
 export const everyoneOf = (text, room, people) => mentionedEveryone(text, [...rosterOf(room).members].map((user) => people.person(user)));
