@@ -11,8 +11,8 @@ import (
 const (
 	RestrictionsMax           = 10_000 // bans and unexpired restrictions per conversation
 	RestrictionReasonRunesMax = 500
-	RestrictionDurationMin    = time.Second
-	RestrictionDurationMax    = 366 * 24 * time.Hour
+	MinRestrictionDuration    = time.Second
+	MaxRestrictionDuration    = 366 * 24 * time.Hour
 )
 
 // Restriction is a ban or a timed restriction of one user in a group conversation or channel. A banned user is not a member, and can

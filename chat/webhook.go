@@ -82,13 +82,13 @@ func WebhookDisplayName(sender UserID) string {
 		return ""
 	}
 	parts := strings.Split(strings.ReplaceAll(rest[:end], "_", " "), "=")
-	name := parts[0]
+	name := []byte(parts[0])
 	for _, part := range parts[1:] {
 		b, err := hex.DecodeString(part[:min(len(part), 2)])
 		if err != nil || len(b) == 0 {
 			return ""
 		}
-		name += string(b) + part[2:]
+		name = append(append(name, b...), part[2:]...)
 	}
-	return CleanName(name) + " (bot)"
+	return CleanName(string(name)) + " (bot)"
 }

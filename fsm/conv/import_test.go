@@ -154,9 +154,10 @@ func TestImportEqualsModel(t *testing.T) {
 			}
 		}
 		check(fsm.RaiseLevel{To: fsm.Level4})
-		for at, end := 0, 0; at < len(history); at = end {
-			end = min(at+4+g.Intn(12), len(history))
+		for at := 0; at < len(history); {
+			end := min(at+4+g.Intn(12), len(history))
 			batch := conv.Import{Conv: "old", Source: "a", After: chat.Seq(at), Entries: history[at:end], Last: end == len(history)}
+			at = end
 			check(batch)
 			check(batch)
 			check(fsmtest.Send("old", "bob", id(n), "live"))

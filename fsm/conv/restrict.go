@@ -66,7 +66,7 @@ func (c *Restrict) Check() fsm.Result {
 		return fsm.Refuse(chat.Invalid, "the user ID must be "+chat.UserIDRule)
 	case c.User == c.Actor:
 		return fsm.Refuse(chat.Invalid, "you cannot change your own ban or restriction")
-	case timed && (c.DurationMS < chat.RestrictionDurationMin.Milliseconds() || c.DurationMS > chat.RestrictionDurationMax.Milliseconds()):
+	case timed && (c.DurationMS < chat.MinRestrictionDuration.Milliseconds() || c.DurationMS > chat.MaxRestrictionDuration.Milliseconds()):
 		return fsm.Refuse(chat.Invalid, "duration_ms must be from 1000 (one second) to 31622400000 (366 days)")
 	case !timed && c.DurationMS != 0, c.Lift && c.Reason != "":
 		return fsm.Refuse(chat.Invalid, "only a new restriction has a duration, and only a new ban or restriction has a reason")

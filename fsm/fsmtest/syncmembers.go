@@ -77,7 +77,7 @@ func (m *Model) syncMembers(ms int64, salt chat.Salt, c conv.SyncMembers) fsm.Re
 func (m *Model) endInvitations(conv *Conversation, all map[chat.UserID]*Standing, changes []chat.Change) {
 	for _, ch := range changes {
 		for _, i := range conv.Invitations {
-			if m.level >= fsm.Level3 && i.Actor == ch.User && !(conv.mayInvite(ch.Role) && conv.mayInvite(all[ch.User].Role)) {
+			if m.level >= fsm.Level3 && i.Actor == ch.User && (!conv.mayInvite(ch.Role) || !conv.mayInvite(all[ch.User].Role)) {
 				i.Left = 0
 			}
 		}

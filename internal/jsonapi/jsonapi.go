@@ -45,7 +45,7 @@ func Problem(body []byte) (*chat.Error, bool) {
 		RetryAfterMS int64     `json:"retry_after_ms"`
 	}
 	if json.Unmarshal(body, &p) != nil || p.Code == "" {
-		return nil, false
+		return nil, false //nolint:nilerr // the first result is the decoded problem, not a failure of this function
 	}
 	err := humanize.New("request", p.Code, p.Detail, nil)
 	err.RetryAfter = time.Duration(p.RetryAfterMS) * time.Millisecond

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	keepMin         = time.Second
-	keepMax         = 365 * 24 * time.Hour
+	minKeep         = time.Second
+	maxKeep         = 365 * 24 * time.Hour
 	trimIntervalMax = 5 * time.Minute
 )
 
@@ -27,8 +27,8 @@ func DefaultConfig() Config { return Config{Keep: 72 * time.Hour} }
 
 // Validate returns an error if a setting is invalid.
 func (c Config) Validate() error {
-	if c.Keep < keepMin || c.Keep > keepMax {
-		return fmt.Errorf("changes.keep: %v is out of range: must be between %v and %v", c.Keep, keepMin, keepMax)
+	if c.Keep < minKeep || c.Keep > maxKeep {
+		return fmt.Errorf("changes.keep: %v is out of range: must be between %v and %v", c.Keep, minKeep, maxKeep)
 	}
 	return nil
 }

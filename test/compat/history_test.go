@@ -18,6 +18,7 @@ import (
 func TestOldClientsVerifyChangedChannels(t *testing.T) {
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, old release) {
+		t.Helper()
 		if old.level < fsm.Level3 {
 			t.Skip("SKIPPED: this release cannot export")
 		}

@@ -14,6 +14,7 @@ import (
 
 func TestStreamedReplyCostsEachReaderLessThan150KB(t *testing.T) {
 	run(t, fsm.Level4, func(t *testing.T, s *server) {
+		t.Helper()
 		const tokens, duration = 1500, 30 * time.Second // of 5 bytes each
 		bot, readers := s.connect("ann"), []*user{s.connect("bob"), s.connect("cy")}
 		var timelines []*client.Timeline
@@ -53,6 +54,7 @@ func TestStreamedReplyCostsEachReaderLessThan150KB(t *testing.T) {
 func TestStream(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *user, *client.Stream, func() client.TimelineMessage){
 		"a short text is one ordinary message": func(t *testing.T, _ *user, stream *client.Stream, latest func() client.TimelineMessage) {
+			t.Helper()
 			must(stream.WriteString("Yes."))(t)
 			must(stream.Finish())(t)
 			if m := latest(); m.Text != "Yes." || m.More || m.Note.Edit != 0 {
@@ -60,6 +62,7 @@ func TestStream(t *testing.T) {
 			}
 		},
 		"characters may be split or invalid": func(t *testing.T, _ *user, stream *client.Stream, latest func() client.TimelineMessage) {
+			t.Helper()
 			for _, b := range []byte("a🍵\xffé") {
 				must(stream.Write([]byte{b}))(t)
 				time.Sleep(2 * time.Second)
@@ -70,6 +73,7 @@ func TestStream(t *testing.T) {
 			}
 		},
 		"an idle stream is kept alive": func(t *testing.T, _ *user, stream *client.Stream, latest func() client.TimelineMessage) {
+			t.Helper()
 			must(stream.WriteString("Let me think."))(t)
 			time.Sleep(2 * time.Second)
 			before := latest().Note.Edit
@@ -79,6 +83,7 @@ func TestStream(t *testing.T) {
 			}
 		},
 		"an aborted stream can be resumed once": func(t *testing.T, bot *user, stream *client.Stream, latest func() client.TimelineMessage) {
+			t.Helper()
 			must(stream.WriteString("One, "))(t)
 			time.Sleep(time.Second)
 			stream.Abort()
@@ -100,6 +105,7 @@ func TestStream(t *testing.T) {
 			}
 		},
 		"deleting the message stops the stream": func(t *testing.T, bot *user, stream *client.Stream, latest func() client.TimelineMessage) {
+			t.Helper()
 			must(stream.WriteString("Spam"))(t)
 			must(bot.Erase(t.Context(), room, latest().Entry.Seq))(t)
 			must(stream.WriteString(" and"))(t)
@@ -108,6 +114,7 @@ func TestStream(t *testing.T) {
 			wantCode(t, "Write", err, chat.Invalid, "deleted")
 		},
 		"text beyond the limit loses nothing": func(t *testing.T, _ *user, stream *client.Stream, latest func() client.TimelineMessage) {
+			t.Helper()
 			text := strings.Repeat("é", chat.TextRunesMax)
 			must(stream.WriteString(text))(t)
 			_, err := stream.WriteString("!")
@@ -120,6 +127,7 @@ func TestStream(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			run(t, fsm.Level4, func(t *testing.T, s *server) {
+				t.Helper()
 				bot, timeline := s.connect("ann"), must(s.connect("bob").Timeline(t.Context(), room))(t)
 				stream := must(bot.Stream(t.Context(), client.Message{Conv: room}))(t)
 				test(t, bot, stream, func() client.TimelineMessage { return settled(timeline).Messages[0] })
@@ -130,6 +138,7 @@ func TestStream(t *testing.T) {
 
 func TestLevel4FeaturesAreNotSilentlyIgnored(t *testing.T) {
 	run(t, fsm.Level3, func(t *testing.T, s *server) {
+		t.Helper()
 		ann := s.connect("ann")
 		seq := must(ann.Send(t.Context(), client.Message{Conv: room, Text: "hi"}))(t).Seq
 		_, err := ann.Stream(t.Context(), client.Message{Conv: room})

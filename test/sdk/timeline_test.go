@@ -64,6 +64,7 @@ func act(t *testing.T, r *rand.Rand, u *user, sent *[]chat.Seq) {
 func TestTimelineMatchesHistory(t *testing.T) {
 	for seed := range uint64(3) {
 		run(t, fsm.Level4, func(t *testing.T, s *server) {
+			t.Helper()
 			r, users := rand.New(rand.NewPCG(seed, 0)), []*user{s.connect("ann"), s.connect("bob"), s.connect("cy")}
 			sent := []chat.Seq{must(users[0].Send(t.Context(), client.Message{Conv: room, Text: "first"}))(t).Seq}
 			some := func(n int) {
@@ -92,6 +93,7 @@ func TestTimelineMatchesHistory(t *testing.T) {
 
 func TestTimelineFetchesEditsThatDoNotFitIntoThePage(t *testing.T) {
 	run(t, fsm.Level4, func(t *testing.T, s *server) {
+		t.Helper()
 		ann, long := s.connect("ann"), strings.Repeat("x", 90_000)
 		for range 6 {
 			seq := must(ann.Send(t.Context(), client.Message{Conv: room, Text: "short"}))(t).Seq
@@ -108,6 +110,7 @@ func TestTimelineFetchesEditsThatDoNotFitIntoThePage(t *testing.T) {
 
 func TestTimelineKeepsALimitedNumberOfMessages(t *testing.T) {
 	run(t, fsm.Level4, func(t *testing.T, s *server) {
+		t.Helper()
 		const total = 1020
 		timeline := must(s.connect("bob").Timeline(t.Context(), room))(t)
 		for i := range uint64(total) {
@@ -124,6 +127,7 @@ func TestTimelineKeepsALimitedNumberOfMessages(t *testing.T) {
 
 func TestTimelineNotifiesAllObserversAndEnds(t *testing.T) {
 	run(t, fsm.Level4, func(t *testing.T, s *server) {
+		t.Helper()
 		timeline := must(s.connect("bob").Timeline(t.Context(), room))(t)
 		first, second := timeline.Snapshot(), timeline.Snapshot()
 		s.Say(t, room, 1, "hello")

@@ -42,7 +42,10 @@ func (c cluster) interrupt(t *testing.T, file string, batch int32, fault func(im
 	importer := exec.CommandContext(t.Context(), clustertest.Binary(t), "import", "slack", file, "--addr", server.URL, "--auth-secret-file", c.SecretFile())
 	importer.Env, importer.Stdout, importer.Stderr = []string{"HOME=" + t.TempDir()}, &output, &output
 	must(t, importer.Start())
-	go func() { reached <- fmt.Errorf("the importer ended with %v:\n%s", importer.Wait(), &output) }()
+	go func() {
+		_ = importer.Wait() // the state below includes the exit status
+		reached <- fmt.Errorf("the importer ended with %v:\n%s", importer.ProcessState, &output)
+	}()
 	must(t, <-reached)
 	fault(importer)
 	return <-reached

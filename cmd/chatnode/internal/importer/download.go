@@ -78,7 +78,7 @@ func downloadOnce(ctx context.Context, c *http.Client, f *source.File) (_ *downl
 	defer watchdog.Stop()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, f.URL, nil)
 	if err != nil || req.URL.Hostname() == "" {
-		return nil, goneFile, nil //nolint:nilerr // a malformed link only omits its file
+		return nil, goneFile, nil // a malformed link only omits its file
 	}
 	resp, err := c.Do(req)
 	switch {

@@ -131,8 +131,11 @@ func (s *sender) transfer(ctx context.Context, f *source.File, route string) (om
 		if d == nil {
 			return omitted, err
 		}
-		defer d.Close() //nolint:errcheck // the temporary file is no longer needed
-		open, size = func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(d, 0, d.Size())), nil }, d.Size()
+		defer d.Close()
+		size = d.Size()
+		open = func() (io.ReadCloser, error) { //nolint:unparam // it has the type of source.Content.Open
+			return io.NopCloser(io.NewSectionReader(d, 0, size)), nil
+		}
 	}
 	err = retry(ctx, func() error {
 		r, err := open()

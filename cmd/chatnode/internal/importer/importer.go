@@ -157,7 +157,7 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.report.Conversations = append(r.report.Conversations, out)
-	r.report.Counts.add(out.Counts)
+	r.report.add(out.Counts)
 	return nil
 }
 

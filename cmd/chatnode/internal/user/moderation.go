@@ -83,7 +83,7 @@ restriction. You must be an admin of the conversation.`,
 	duration := cmd.Flags().Duration("for", time.Hour, "how long the restriction lasts, from 1s to 366d")
 	reason := cmd.Flags().String("reason", "", reasonHelp)
 	return a.conversationCommand(cmd, func(ctx context.Context, c *client.Client, conv chat.ConvID, args []string) error {
-		if *duration < chat.RestrictionDurationMin || *duration > chat.RestrictionDurationMax {
+		if *duration < chat.MinRestrictionDuration || *duration > chat.MaxRestrictionDuration {
 			return cli.UsageError("--for must be between 1s and 366d")
 		}
 		return c.Restrict(ctx, conv, chat.UserID(args[0]), *duration, *reason)
