@@ -59,7 +59,7 @@ func TestRolesOfRoutes(t *testing.T) {
 		"GET status": auth.RoleRead, "GET series": auth.RoleRead, "GET events": auth.RoleRead,
 		"GET users/sessions": auth.RoleRead, "GET files": auth.RoleRead,
 		"POST transfer": auth.RoleOperate, "POST remove": auth.RoleOperate, "POST upgrade": auth.RoleOperate, "POST drain": auth.RoleOperate,
-		"GET channels": auth.RoleRead,
+		"GET channels": auth.RoleRead | auth.RoleApp, "GET scim/groups": auth.RoleRead | auth.RoleApp,
 
 		"GET debug":   auth.RoleOperate,
 		"GET changes": auth.RoleRead | auth.RoleApp, "GET webhooks": auth.RoleRead,
@@ -68,7 +68,10 @@ func TestRolesOfRoutes(t *testing.T) {
 
 		"GET reports": auth.RoleApp, "POST reports/resolve": auth.RoleApp,
 	}
-	for _, route := range []string{"GET conversations", "POST users/disable", "POST users/delete"} {
+	for _, route := range []string{
+		"GET conversations", "POST users/disable", "POST users/delete", "POST channels/default", "POST channels/listed",
+		"POST scim/map", "POST scim/unmap", "POST users/import", "POST import/:conv", "PUT import/:conv/files/:file",
+	} {
 		open[route] = auth.RoleApp
 	}
 	open["GET users"], open["GET conversations/:conv"] = auth.RoleRead|auth.RoleApp, auth.RoleRead|auth.RoleApp
