@@ -25,5 +25,5 @@ test("a replica that has waited long for its vote is reported", () => {
   const status = { nodes: [], groups: [], upgrade: {} };
   const titles = (now) => recommendations({ status, series: {}, events: [], since: new Map([["3 n2", 0]]) }, now).map(({ title }) => title);
   assert.deepEqual(titles(0), []);
-  assert.deepEqual(titles(24 * 3600e3), ["The copy of group 3 on n2 does not catch up"]);
+  assert.deepEqual(titles(24 * 3600e3), ["The replica of group 3 on n2 does not catch up"]);
 });

@@ -1,13 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { blankSigns, endsInCode, hasMarkdown, inOneLine, markdown, plain } from "../static/js/messages/markdown.js";
+import { outline, parts } from "./outline.js";
 
 const nobody = () => [];
-// Lazily loaded components and the wrappers of blocks are left out.
-const parts = (tree) =>
-  [tree].flat(Infinity).filter((it) => it && typeof it.type !== "function").flatMap((it) => (it.type === "div" ? parts(it.kids) : it));
-// Elements as tag⟨content⟩, a list item with its number.
-const outline = (tree) => parts(tree).map((it) => (it.type ? `${it.type}${it.props.value ?? ""}⟨${outline(it.kids)}⟩` : it)).join("");
 const links = (tree) => parts(tree).flatMap((it) => it.props?.href ?? links(it.kids));
 const preview = (text) => inOneLine({ type: "message", content_type: "text/markdown", text });
 

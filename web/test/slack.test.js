@@ -2,11 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { markdown } from "../static/js/messages/markdown.js";
+import { outline } from "./outline.js";
 
 const cases = JSON.parse(readFileSync(new URL("../../internal/slackmsg/testdata/rendered.json", import.meta.url), "utf8"));
-
-/** Returns elements as tag⟨content⟩. @param {any} tree @returns {string} */
-const outline = (tree) => [tree].flat(Infinity).filter(Boolean).map((it) => (it.type ? `${it.type}⟨${outline(it.kids)}⟩` : it)).join("");
 
 test("the Markdown that the server writes for Slack messages renders as intended", () => {
   for (const { slack, markdown: text, rendered } of cases) {
