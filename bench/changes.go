@@ -131,7 +131,7 @@ func (w Changes) measureConsumer(ctx context.Context, r *Run, app *backend.Clien
 	var consumer sync.WaitGroup
 	var failed error
 	consumer.Go(func() {
-		for page, err := range app.FollowChanges(following, backend.ChangesOptions{Cursor: start.Cursor}) {
+		for page, err := range app.FollowChanges(following, backend.ChangesOptions{Cursor: start.Cursor, Limit: 1000}) {
 			var entries []*chat.Entry
 			for _, change := range page.Changes {
 				for i := range change.Entries {

@@ -25,7 +25,7 @@ const (
 	AreaSummary byte = 0x0f // what an append needs of a conversation that is not in memory: hash64 (slot first) ‖ idhash
 	AreaRoster  byte = 0x11 // the people whom an identity provider pushes: hash64 (slot first) ‖ idhash ‖ kind ‖ …
 	AreaListing byte = 0x15 // the channels in the channel directory: hash64 (slot first) ‖ idhash
-	AreaChange  byte = 0x12 // the change index: slot ‖ offset
+	AreaChange  byte = 0x12 // the change index: slot ‖ padding ‖ offset
 	AreaWebhook byte = 0x13 // cluster webhooks: hash64 (slot first) ‖ idhash
 	AreaEnd     byte = 0xff // behind all areas
 )

@@ -328,7 +328,7 @@ func TestGoldenBytes(t *testing.T) {
 		}
 		return true, nil
 	}))
-	if want := "014b41c0=010100 1241c00000000000000002=03746561010180a0f1c2b134 "; got.String() != want {
+	if want := "014b41c0=010100 1241c00000000000000000000000000000000000000000000002=03746561010180a0f1c2b134 "; got.String() != want {
 		t.Errorf("the rows are %s, want %s", &got, want)
 	}
 }

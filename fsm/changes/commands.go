@@ -41,6 +41,7 @@ func (x *Index) SetEnabled(tx *fsm.Tx, c *SetEnabled) (fsm.Result, error) {
 	if err != nil {
 		return fsm.Result{}, err
 	}
+	var changed []shard.Slot // written at the end, because every scan has to look at the transaction's earlier writes
 	for s := range c.Slots.All() {
 		state := states[s]
 		if state.Enabled == c.Enabled {
@@ -54,7 +55,10 @@ func (x *Index) SetEnabled(tx *fsm.Tx, c *SetEnabled) (fsm.Result, error) {
 			}
 			state.Floor = end + 1 // X2
 		}
-		if err := writeState(tx, s, state); err != nil {
+		states[s], changed = state, append(changed, s)
+	}
+	for _, s := range changed {
+		if err := writeState(tx, s, states[s]); err != nil {
 			return fsm.Result{}, err
 		}
 	}
@@ -107,9 +111,6 @@ func (x *Index) Trim(tx *fsm.Tx, c *Trim) (fsm.Result, error) {
 		}
 		if err != nil {
 			return fsm.Result{}, err
-		}
-		if slot := x.enabled[upTo.Slot]; slot != nil {
-			slot.state = state
 		}
 	}
 	for _, key := range keys {

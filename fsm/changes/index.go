@@ -19,8 +19,7 @@ type Sink interface {
 
 // Index writes the change index of one Raft group. It is a component of the conversation state machine. The zero value is ready for use.
 type Index struct {
-	loaded  bool
-	enabled map[shard.Slot]*openSlot
+	enabled map[shard.Slot]*openSlot // nil until it has been loaded
 
 	// The runs of the current batch, and their ends. They are written only at points that the Raft log determines, because the boundaries
 	// between runs must be the same on all replicas (X4).
@@ -31,17 +30,16 @@ type Index struct {
 
 // openSlot is the cached state of an enabled slot.
 type openSlot struct {
-	state slotState
-	end   Offset // 0 until it has been read; an enabled slot never ends at 0
-	run   int    // 1 + the position of the slot's last run in Index.runs, or 0 if it has none there
+	end Offset
+	run int // 1 + the position of the slot's last run in Index.runs, or 0 if it has none there
 }
 
 // Add gives the next offset to a new entry, if its slot is enabled.
-func (x *Index) Add(tx *fsm.Tx, s shard.Slot, conv chat.ConvID, seq chat.Seq) (err error) {
+func (x *Index) Add(tx *fsm.Tx, s shard.Slot, conv chat.ConvID, seq chat.Seq) error {
 	if tx.Level < fsm.Level4 {
 		return nil
 	}
-	if !x.loaded {
+	if x.enabled == nil {
 		if err := x.load(tx); err != nil {
 			return err
 		}
@@ -49,11 +47,6 @@ func (x *Index) Add(tx *fsm.Tx, s shard.Slot, conv chat.ConvID, seq chat.Seq) (e
 	slot := x.enabled[s]
 	if slot == nil {
 		return nil
-	}
-	if slot.end == 0 {
-		if slot.end, err = readEnd(tx.W, tx.Group, s, slot.state); err != nil {
-			return err
-		}
 	}
 	if slot.run == 0 || x.runs[slot.run-1].Conv != conv {
 		x.runs, x.ends = append(x.runs, run{Conv: conv, First: seq, TimeMS: tx.TimeMS}), append(x.ends, Position{Slot: s})
@@ -67,17 +60,25 @@ func (x *Index) Add(tx *fsm.Tx, s shard.Slot, conv chat.ConvID, seq chat.Seq) (e
 	return nil
 }
 
+// load reads the ends of all enabled slots at once. A scan that follows a write has to sort the rows in memory again, so reading each end
+// at its first use would take seconds of CPU time under load.
 func (x *Index) load(tx *fsm.Tx) error {
 	states, err := readStates(tx.W, tx.Group)
 	if err != nil {
 		return err
 	}
-	x.loaded, x.enabled = true, make(map[shard.Slot]*openSlot)
+	enabled := make(map[shard.Slot]*openSlot)
 	for s, state := range states {
-		if state.Enabled {
-			x.enabled[s] = &openSlot{state: state}
+		if !state.Enabled {
+			continue
 		}
+		end, err := readEnd(tx.W, tx.Group, s, state)
+		if err != nil {
+			return err
+		}
+		enabled[s] = &openSlot{end: end}
 	}
+	x.enabled = enabled
 	return nil
 }
 
@@ -105,7 +106,7 @@ func (x *Index) Flush(tx *fsm.Tx) error {
 
 // Invalidate discards the cached state of all slots. Call it after [Index.Flush] when slots have moved.
 func (x *Index) Invalidate(tx *fsm.Tx) {
-	x.loaded, x.enabled = false, nil
+	x.enabled = nil
 	if sink, ok := tx.Sink.(Sink); ok {
 		sink.ChangesReset(tx.Index)
 	}

@@ -57,10 +57,16 @@ func stateKey(group uint32, s shard.Slot) []byte {
 	return fsm.AppendSlot(rows.GroupKey(group, stateLetter, ""), s)
 }
 
-const runKeyBytes = fsm.GroupBytes + 1 + 2 + 8
+// The store's write buffer keeps keys with the same first 22 bytes in one chain, which is cheap to extend and to scan (see package rowbuf).
+// The padding makes the runs of a slot such a chain. It takes almost no space on disk, where keys are prefix-compressed.
+const (
+	runKeyPadding = 15
+	runKeyBytes   = fsm.GroupBytes + 1 + 2 + runKeyPadding + 8
+)
 
 func runKey(dst []byte, group uint32, s shard.Slot, end Offset) []byte {
-	return binary.BigEndian.AppendUint64(fsm.AppendSlot(fsm.AppendPrefix(dst, group, fsm.AreaChange), s), uint64(end))
+	dst = fsm.AppendSlot(fsm.AppendPrefix(dst, group, fsm.AreaChange), s)
+	return binary.BigEndian.AppendUint64(append(dst, make([]byte, runKeyPadding)...), uint64(end))
 }
 
 func errMalformed() error { return rows.Corrupt(op, "a stored row of the change index is malformed") }

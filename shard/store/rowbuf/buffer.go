@@ -164,27 +164,32 @@ func (b *Buffer) Keys() int {
 	return b.places
 }
 
-// ordered gives the chains in the order of keys. The caller holds mu.
+// ordered returns the chains in the order of their keys. It sorts only the chains that were added since the last call, because scans and
+// writes may alternate. The caller holds mu.
 func (b *Buffer) ordered() []uint32 {
 	b.orderMu.Lock()
 	defer b.orderMu.Unlock()
-	if len(b.order) == len(b.chains) {
-		return b.order
+	old := b.order
+	if len(old) == len(b.chains) {
+		return old
 	}
-	sorted := make([]sortable, len(b.chains))
-	for i := range b.chains {
-		sorted[i] = sortable{head: headOf(b.chains[i].key(), sharedBytes), n: uint32(i)}
+	added := make([]sortable, 0, len(b.chains)-len(old))
+	for i := len(old); i < len(b.chains); i++ {
+		added = append(added, sortable{head: headOf(b.chains[i].key(), sharedBytes), n: uint32(i)})
 	}
-	slices.SortFunc(sorted, func(x, y sortable) int {
+	compareKeys := func(x, y uint32) int { return bytes.Compare(b.chains[x].key(), b.chains[y].key()) }
+	slices.SortFunc(added, func(x, y sortable) int {
 		if x.head != y.head {
 			return compare(x.head, y.head)
 		}
-		return bytes.Compare(b.chains[x.n].key(), b.chains[y.n].key())
+		return compareKeys(x.n, y.n)
 	})
-	order := make([]uint32, len(sorted)) // a new one: readers have the old
-	for i, s := range sorted {
-		order[i] = s.n
+	order := make([]uint32, 0, len(b.chains)) // a new slice, because readers still use the old one
+	for _, chain := range added {
+		before, _ := slices.BinarySearchFunc(old, chain.n, compareKeys)
+		order, old = append(append(order, old[:before]...), chain.n), old[before:]
 	}
+	order = append(order, old...)
 	b.order = order
 	return order
 }
