@@ -74,19 +74,31 @@ func (c *centrifugo) stop() {
 	c.kill()
 }
 
-// connect opens a connection that uses the JSON protocol, as browsers do.
-func (c *centrifugo) connect() (*centrifuge.Client, error) {
+// connect opens a connection that uses the JSON protocol, as browsers do. It waits for the server's reply, because the client can lose
+// requests that are made before then.
+func (c *centrifugo) connect(ctx context.Context) (*centrifuge.Client, error) {
 	one := centrifuge.NewJsonClient(c.url, centrifuge.Config{ReadTimeout: startWait})
 	c.mu.Lock()
 	c.conns = append(c.conns, one)
 	c.mu.Unlock()
-	return one, one.Connect()
+	connected := make(chan struct{})
+	signal := sync.OnceFunc(func() { close(connected) })
+	one.OnConnected(func(centrifuge.ConnectedEvent) { signal() })
+	if err := one.Connect(); err != nil {
+		return nil, err
+	}
+	select {
+	case <-connected:
+		return one, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
 
 // subscribe calls got with the data of each publication until the client is closed. It returns when
 // the server has accepted.
 func (c *centrifugo) subscribe(ctx context.Context, got func(data []byte)) error {
-	one, err := c.connect()
+	one, err := c.connect(ctx)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func (r *runner) fanout(ctx context.Context, c *centrifugo) error {
 	if err := c.subscribeAll(ctx, r.o.Subscribers, got); err != nil {
 		return err
 	}
-	sender, err := c.connect()
+	sender, err := c.connect(ctx)
 	if err != nil {
 		return err
 	}
