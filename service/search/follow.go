@@ -104,7 +104,7 @@ func (x *Index) work(ctx context.Context, g shard.GroupID, fn func(v View) error
 	if err := x.look(g, fn); err != nil || x.Hurry {
 		return err
 	}
-	return x.pace.pause(ctx, mono.Since(begun), x.Behind())
+	return x.pace.pause(ctx, mono.Since(begun), x.Behind)
 }
 
 func (x *Index) look(g shard.GroupID, fn func(v View) error) error {

@@ -139,7 +139,7 @@ func TestNoViewInPauses(t *testing.T) {
 	r.write(1, func(int) fsm.Command { return fsmtest.Group("tea", "ann", r.id()) })
 	r.write(2000, func(int) fsm.Command { return fsmtest.Send("tea", "ann", r.id(), "kettle") })
 	open, paused := 0, 0
-	r.deps.Hurry, r.deps.Dir = false, t.TempDir()
+	r.deps.Hurry, r.deps.Dir, r.deps.Proposed = false, t.TempDir(), func() (commands, entries uint64) { return 0, 0 }
 	r.deps.View = func(shard.GroupID) (search.View, error) {
 		v, err := r.state.View()
 		open++

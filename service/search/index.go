@@ -34,6 +34,9 @@ type Deps struct {
 	Within  time.Duration  // deadline for purging deleted text from the index files
 	Hurry   bool           // index at full speed, without pauses
 	Logger  *slog.Logger
+
+	// Proposed returns how many commands this node has proposed as a leader, and in how many Raft log entries. It is not used if Hurry is set.
+	Proposed func() (commands, entries uint64)
 }
 
 // View is a read-only snapshot of a Raft group's state.
@@ -75,6 +78,7 @@ func New(cfg Config, d Deps) *Index {
 func Open(d Deps) *Index {
 	x := &Index{Deps: d, summaries: lru.New[reads.Place, summary](summariesBytesMax)}
 	x.whole, x.kept = make(map[shard.GroupID]bool), make(map[shard.GroupID]holding)
+	x.pace.proposed = d.Proposed
 	x.current.Store(mono.Now())
 	x.open()
 	return x

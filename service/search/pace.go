@@ -18,56 +18,78 @@ const (
 	pauseAtLeast = 10 * time.Millisecond
 )
 
-// Under steady load, that share is too small and the index would never catch up. A late index therefore also takes the CPU time that
-// nothing else uses. It does not slow down a node whose CPU is saturated, because searches return the same results with a late index.
+// Under steady load, that share is too small and the index would never catch up. A late index therefore takes more, as long as the node has
+// capacity to spare. Idle CPU time is one sign of that. Small Raft log entries are another: Raft combines more commands in each entry as they
+// queue up, so a node uses all the CPU time that it can get at almost any load, and keeps its throughput when it gets less. Once the entries
+// are large, batching saves little more. Writes then have priority, because searches return the same results with a late index.
 const (
 	lateAfter  = 3 * time.Second
 	spareCores = 0.2 // idle CPU capacity that the indexer leaves for bursts of requests
+	largeEntry = 40  // commands per log entry at which an entry's fixed costs are about a fifth of its total
 )
 
 // pace limits the indexer's CPU use by pausing it.
 type pace struct {
+	proposed func() (commands, entries uint64) // see Deps.Proposed
+
 	parts     int           // the indexer may work for 1/parts of the time
 	lateParts int           // replaces parts while the index is late, if it is smaller
-	worked    time.Duration // work time since the last pause
+	worked    time.Duration // work time that no pause has made up for yet
 
 	// The fields below describe the last sample of the node's CPU use.
 	looked int64         // time of the sample, from mono.Now
 	used   time.Duration // the process's CPU time at the sample
 	idle   time.Duration // the machine's idle time at the sample
 	own    time.Duration // the indexer's work time since the sample
+
+	commands, entries uint64 // the results of proposed at the sample
 }
 
-// pause is called after each unit of work, and sleeps long enough to keep the indexer within its permitted share of CPU time.
-func (p *pace) pause(ctx context.Context, worked, lag time.Duration) error {
+// pause is called after each unit of work, and sleeps long enough to keep the indexer within its permitted share of CPU time. It sleeps
+// in short steps, because the share can grow during a pause of several seconds. The function lag returns the index's current lag.
+func (p *pace) pause(ctx context.Context, worked time.Duration, lag func() time.Duration) error {
 	p.worked += worked
 	p.own += worked
-	if elapsed := mono.Since(p.looked); elapsed >= lookAtNode {
-		used, idle := cputime.Used(), cputime.Idle()
-		p.parts = busyParts
-		if p.used > 0 {
-			p.parts = partsOf(elapsed, used-p.used, p.own)
+	for {
+		p.sample()
+		parts := p.parts
+		if lag() > lateAfter {
+			parts = min(parts, p.lateParts)
 		}
-		spare := float64(runtime.GOMAXPROCS(0)) - (used-p.used).Seconds()/elapsed.Seconds() // GOMAXPROCS reflects a container's CPU limit
-		if idle > 0 {
-			spare = min(spare, (idle-p.idle).Seconds()/elapsed.Seconds())
+		factor := time.Duration(parts - 1)
+		if factor == 0 {
+			p.worked = 0
 		}
-		p.lateParts = adaptParts(p.lateParts, spare)
-		p.looked, p.used, p.idle, p.own = mono.Now(), used, idle, 0
+		if factor*p.worked < pauseAtLeast {
+			return nil
+		}
+		step := min(factor*p.worked, lookAtNode)
+		if !mono.Sleep(ctx, step) {
+			return context.Cause(ctx)
+		}
+		p.worked -= step / factor
 	}
-	parts := p.parts
-	if lag > lateAfter {
-		parts = min(parts, p.lateParts)
+}
+
+// sample measures the node's CPU use and adjusts the indexer's share, unless it has done so recently.
+func (p *pace) sample() {
+	elapsed := mono.Since(p.looked)
+	if elapsed < lookAtNode {
+		return
 	}
-	pause := time.Duration(parts-1) * p.worked
-	if pause < pauseAtLeast {
-		return nil
+	used, idle := cputime.Used(), cputime.Idle()
+	p.parts = busyParts
+	if p.used > 0 {
+		p.parts = partsOf(elapsed, used-p.used, p.own)
 	}
-	p.worked = 0
-	if !mono.Sleep(ctx, pause) {
-		return context.Cause(ctx)
+	spare := float64(runtime.GOMAXPROCS(0)) - (used-p.used).Seconds()/elapsed.Seconds() // GOMAXPROCS reflects a container's CPU limit
+	if idle > 0 {
+		spare = min(spare, (idle-p.idle).Seconds()/elapsed.Seconds())
 	}
-	return nil
+	commands, entries := p.proposed()
+	p.lateParts = adaptParts(p.lateParts, spare, commands-p.commands, entries-p.entries)
+	p.commands, p.entries = commands, entries
+	p.looked, p.used, p.idle, p.own = mono.Now(), used, idle, 0
 }
 
 // partsOf returns n such that the indexer may run for 1/n of the time. It computes n from the elapsed time, the CPU time that the whole
@@ -77,9 +99,10 @@ func partsOf(elapsed, used, own time.Duration) int {
 	return min(max(int(10*busyParts*others/elapsed), idleParts), busyParts)
 }
 
-// adaptParts doubles the share of a late indexer while there is spare CPU capacity, given in cores, and halves it otherwise.
-func adaptParts(parts int, spare float64) int {
-	if spare > spareCores {
+// adaptParts doubles the share of a late indexer while the node has capacity to spare, and halves it otherwise. It takes the number of idle
+// CPU cores, and the number of commands and log entries that the node has proposed since the last call.
+func adaptParts(parts int, spare float64, commands, entries uint64) int {
+	if spare > spareCores || commands < largeEntry*entries {
 		return max(parts/2, 1)
 	}
 	return min(max(2*parts, 1), busyParts)

@@ -24,17 +24,24 @@ func TestPartsOfTheTime(t *testing.T) {
 	}
 }
 
-func TestLateIndexTakesOnlySpareCPUTime(t *testing.T) {
+func TestLateIndexTakesOnlySpareCapacity(t *testing.T) {
 	parts := busyParts
 	for _, c := range []struct {
-		spare float64
-		want  int
-	}{{0.05, busyParts}, {1, 1}, {0, busyParts}} {
+		name              string
+		spare             float64
+		commands, entries uint64
+		want              int
+	}{
+		{"no idle CPU time and large entries", 0.05, 5000, 100, busyParts},
+		{"an idle core", 1, 5000, 100, 1},
+		{"no idle CPU time on a follower", 0, 0, 0, busyParts},
+		{"no idle CPU time, but small entries", 0, 300, 100, 1},
+	} {
 		for range 8 {
-			parts = adaptParts(parts, c.spare)
+			parts = adaptParts(parts, c.spare, c.commands, c.entries)
 		}
 		if parts != c.want {
-			t.Errorf("with %v spare cores the indexer works for 1/%d of the time, want 1/%d", c.spare, parts, c.want)
+			t.Errorf("with %s, the indexer works for 1/%d of the time, want 1/%d", c.name, parts, c.want)
 		}
 	}
 }
