@@ -71,7 +71,11 @@ func (c *Conversation) Replies(thread chat.Seq) (list []chat.Entry) {
 
 // message returns the message seq if the user may act on it, and otherwise nil.
 func (c *Conversation) message(u chat.UserID, seq chat.Seq) *chat.Entry {
-	if seq <= c.Trimmed || !slices.ContainsFunc(c.Visible(u), func(e chat.Entry) bool { return e.Seq == seq && e.Type == chat.Message }) {
+	visible := c.Visible(u)
+	if c.rights.App {
+		visible = c.Entries
+	}
+	if seq <= c.Trimmed || !slices.ContainsFunc(visible, func(e chat.Entry) bool { return e.Seq == seq && e.Type == chat.Message }) {
 		return nil
 	}
 	return &c.Entries[seq-1]
@@ -169,7 +173,7 @@ func (m *Model) hideAck(c conv.Act, res fsm.Result) fsm.Result {
 	if res.Refused() || m.level < fsm.Level3 || in.Shown().Open {
 		return res
 	}
-	s := in.Standings()[c.Sender]
+	s := in.acting(c.Sender)
 	if s.member() || slices.ContainsFunc(s.Spans, func(sp Span) bool { return sp.From <= res.Ack.Seq && res.Ack.Seq <= sp.To }) {
 		return res
 	}
@@ -208,12 +212,12 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 	}); done {
 		return res
 	}
-	s, msg, was := in.Standings()[c.Sender], in.message(c.Sender, c.Target), in.reaction(c.Sender, c.Target)
+	s, msg, was := in.acting(c.Sender), in.message(c.Sender, c.Target), in.reaction(c.Sender, c.Target)
 	own := msg != nil && msg.Sender == c.Sender
 	switch {
-	case in.Restriction(c.Sender).Banned:
+	case in.Restriction(c.Sender).Banned && !m.rights.App:
 		return m.refuse(c, in.outsider(c.Sender))
-	case m.level >= fsm.Level3 && c.Text == "" && (c.Type == chat.Redact && own || c.Type == chat.React && was.Body.Text != ""):
+	case m.level >= fsm.Level3 && c.Text == "" && (c.Type == chat.Redact && (own || m.rights.App) || c.Type == chat.React && was.Body.Text != ""):
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Sender))
 	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender), c.Type == chat.Edit && in.adminsOnly(s.Role):
@@ -228,7 +232,7 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 	note := in.Note(c.Target, c.Sender)
 	edits := in.about(c.Target, chat.Edit)
 	var title, contentType string
-	admin := s.Role >= chat.Admin && in.Entries[0].Body.Kind != chat.Direct
+	admin := m.rights.App || s.Role >= chat.Admin && in.Entries[0].Body.Kind != chat.Direct
 	switch {
 	case note.Erased && c.Type == chat.Redact:
 		return in.ack(in.about(c.Target, chat.Redact)[0].Seq, true)

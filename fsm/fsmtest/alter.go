@@ -59,7 +59,7 @@ func (m *Model) alter(ms int64, salt chat.Salt, cmd conv.AlterWithPermissions, g
 	}); done {
 		return res
 	}
-	kind, s := in.Entries[0].Body.Kind, in.Standings()[c.Actor]
+	kind, s := in.Entries[0].Body.Kind, in.acting(c.Actor)
 	switch {
 	case !s.member():
 		return m.refuse(c, in.membersOnly())

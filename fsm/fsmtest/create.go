@@ -48,17 +48,21 @@ func (m *Model) creationOf(c conv.Create) (chat.Entry, chat.Code) {
 	}
 	seen := map[chat.UserID]bool{}
 	for _, ch := range c.Members {
-		if !m.user(ch.User) || ch.Role == chat.NoRole || ch.Role > chat.Owner || (seen[ch.User] && ch.User != c.Creator) {
+		if !m.user(ch.User) || ch.Role == chat.NoRole || ch.Role > chat.Owner || seen[ch.User] && (ch.User != c.Creator || m.rights.App) {
 			return e, chat.Invalid
 		}
 		seen[ch.User] = true
 	}
-	if len(others)+1 > int(c.MembersMax) {
+	members := append([]chat.Change{{User: c.Creator, Role: chat.Owner}}, others...)
+	if m.rights.App {
+		members = slices.SortedFunc(slices.Values(c.Members), func(a, b chat.Change) int { return strings.Compare(string(a.User), string(b.User)) })
+	}
+	if len(members) > int(c.MembersMax) {
 		return e, chat.MemberLimit
 	}
 	e.Body = chat.Body{
 		Title: c.Title, Kind: c.Kind, Policy: max(c.Policy, chat.FromJoin), MembersMax: c.MembersMax,
-		Changes: append([]chat.Change{{User: c.Creator, Role: chat.Owner}}, others...),
+		Changes: members,
 	}
 	return e, chat.OK
 }

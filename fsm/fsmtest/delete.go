@@ -16,7 +16,7 @@ func (m *Model) delete(ms int64, salt chat.Salt, c conv.Delete, got fsm.Result) 
 	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(*chat.Entry) bool { return true }); done {
 		return res
 	}
-	s := in.Standings()[c.Actor]
+	s := in.acting(c.Actor)
 	switch {
 	case !s.member():
 		return m.refuse(c, in.membersOnly())

@@ -38,16 +38,20 @@ func (c *Conversation) entryAdded(e chat.Entry) {
 	if e.Device == chat.ImportDevice && !c.Standings()[e.Sender].member() {
 		return
 	}
+	own := c.Marks[e.Sender]
+	if own == nil || e.Device == chat.WebhookDevice || c.rights.App && !c.Standings()[e.Sender].member() { // only members have a read position
+		own = &Mark{}
+	}
 	if e.ThreadOnly {
-		c.Marks[e.Sender].Flags |= rows.Wrote
-		c.Marks[e.Sender].LiftedMS = e.TimeMS
+		own.Flags |= rows.Wrote
+		own.LiftedMS = e.TimeMS
 		return
 	}
-	if e.Device != chat.WebhookDevice && (e.Type == chat.Message || e.Type == chat.Created) {
-		c.Marks[e.Sender].readTo(e.Seq)
+	if e.Type == chat.Message || e.Type == chat.Created {
+		own.readTo(e.Seq)
 	}
-	if e.Device != chat.WebhookDevice && e.Type == chat.Message {
-		c.Marks[e.Sender].Flags = c.Marks[e.Sender].Flags&^rows.Mentioned | rows.Wrote
+	if e.Type == chat.Message {
+		own.Flags = own.Flags&^rows.Mentioned | rows.Wrote
 	}
 	if e.Structure().Mentions == nil || e.Type == chat.Edit && c.Entries[e.Target-1].ThreadOnly {
 		return
@@ -158,7 +162,7 @@ func (m *Model) setMark(ms int64, salt chat.Salt, c conv.SetMark, notify *chat.N
 // blocked reports whether the other user of a direct conversation has blocked the sender.
 func (c *Conversation) blocked(sender chat.UserID) bool {
 	for u, mark := range c.Marks {
-		if u != sender && mark.Flags&rows.Blocks != 0 {
+		if u != sender && mark.Flags&rows.Blocks != 0 && !c.rights.App {
 			return true
 		}
 	}

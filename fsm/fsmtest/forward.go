@@ -91,7 +91,7 @@ func (m *Model) setPreview(ms int64, salt chat.Salt, c conv.SetPreview, requeste
 	}); done {
 		return res
 	}
-	s, msg := in.Standings()[c.Sender], in.message(c.Sender, c.Target)
+	s, msg := in.acting(c.Sender), in.message(c.Sender, c.Target)
 	switch {
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Sender))

@@ -51,6 +51,9 @@ func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 	if m.level >= fsm.Level4 {
 		cmd = g.syncing(cmd)
 	}
+	if m.level >= fsm.Level4 && g.r.IntN(12) == 0 {
+		cmd = g.erasing(m)
+	}
 	from := origin(cmd)
 	if m.level < fsm.Level3 || from.Conv == "" {
 		return cmd
@@ -65,8 +68,12 @@ func (g *Generator) Vary(m *Model, cmd fsm.Command) fsm.Command {
 	if m.level >= fsm.Level4 {
 		cmd = g.withPermissions(g.withMetadata(m, cmd))
 	}
-	if g.r.IntN(4) == 0 && origin(cmd).Conv != "" {
-		return conv.Capitalized{Conv: origin(cmd).Conv, Capitals: chat.Capitals(g.r.Uint32()), Command: fsm.Encode(nil, cmd)}
+	id := origin(cmd).Conv
+	if g.r.IntN(4) == 0 && id != "" {
+		cmd = conv.Capitalized{Conv: id, Capitals: chat.Capitals(g.r.Uint32()), Command: fsm.Encode(nil, cmd)}
+	}
+	if m.level >= fsm.Level4 {
+		cmd = g.withRights(id, cmd)
 	}
 	return cmd
 }

@@ -3,7 +3,6 @@ package fsmtest
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv"
+	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
 // Model is the dumb twin of the conversation machine: every conversation is a
@@ -21,6 +21,7 @@ type Model struct {
 	Deleted map[chat.ConvID]*Conversation
 	acks    []rooted // since the last CheckRoots
 	level   fsm.Level
+	rights  conv.Rights // of the current command
 }
 
 // NewModel makes a model without conversations.
@@ -48,6 +49,8 @@ type Conversation struct {
 
 	webhooks map[string]*webhook
 	synced   synced
+	rights   conv.Rights // of the current command
+	erasures map[chat.UserID]rows.Erasure
 
 	attached []chat.Attachment // of all messages, erased ones too
 
@@ -135,29 +138,6 @@ func (c *Conversation) Visible(u chat.UserID) (out []chat.Entry) {
 	return out
 }
 
-// Root is the tree hash of RFC 6962 over the first n entries.
-func (c *Conversation) Root(n int) chat.Hash {
-	for i := len(c.leaves); i < len(c.Entries); i++ {
-		c.leaves = append(c.leaves, chat.LeafHash(&c.Entries[i]))
-	}
-	return treeHash(c.leaves[:n])
-}
-
-func treeHash(l []chat.Hash) chat.Hash {
-	switch len(l) {
-	case 0:
-		return sha256.Sum256(nil)
-	case 1:
-		return l[0]
-	}
-	k := 1
-	for 2*k < len(l) {
-		k *= 2
-	}
-	left, right := treeHash(l[:k]), treeHash(l[k:])
-	return sha256.Sum256(append(append([]byte{1}, left[:]...), right[:]...))
-}
-
 const (
 	day     = int64(24 * 60 * 60 * 1000)
 	oldAge  = 7 * day
@@ -167,6 +147,9 @@ const (
 // Check applies a command to the model and compares the answer that a machine
 // gave. Where an id may or may not be forgotten already, it follows the machine.
 func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result) error {
+	if c, ok := cmd.(conv.WithRights); ok {
+		return m.checkWithRights(ms, salt, c, got)
+	}
 	if c, ok := cmd.(conv.Capitalized); ok {
 		return m.checkCapitalized(ms, salt, c, got)
 	}
@@ -242,6 +225,14 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.setPreview(ms, salt, c, 0, got)
 	case conv.ReplacePreview:
 		return m.setPreview(ms, salt, c.SetPreview, c.Edit, got)
+	case conv.EraseAll:
+		return m.eraseAll(ms, salt, c, got)
+	case conv.EraseUser:
+		return m.eraseUser(c)
+	case conv.EraseBatch:
+		return m.eraseBatch(ms, salt, c)
+	case conv.Report:
+		return m.report(ms, salt, c, got)
 	case conv.Trim:
 		return m.trim(ms, c)
 	case conv.Delete:
@@ -332,11 +323,13 @@ func (m *Model) append(ms int64, salt chat.Salt, c conv.Append, got fsm.Result) 
 	if c.After != (chat.ClientID{}) && conv.find(ms, c.Sender, c.After, fsm.Result{Ack: chat.Ack{Dup: got.Code != chat.PredecessorAbsent}}) == nil {
 		return refuse(chat.PredecessorAbsent)
 	}
-	s := conv.Standings()[c.Sender]
+	s := conv.acting(c.Sender)
 	switch {
 	case !s.member():
 		return m.refuse(c, conv.outsider(c.Sender))
 	case s.Role < chat.Writer, conv.blocked(c.Sender), conv.restricted(ms, c.Sender), conv.adminsOnly(s.Role):
+		return m.refuse(c, chat.Forbidden)
+	case conv.Entries[len(conv.Entries)-1].MsgNo == 0 && m.mayNotBegin(c):
 		return m.refuse(c, chat.Forbidden)
 	case c.SourceGone:
 		return m.refuse(c, chat.Invalid)
@@ -371,6 +364,9 @@ func (m *Model) first(ms int64, salt chat.Salt, c conv.Append, message chat.Entr
 	if c.Target != 0 {
 		return refuse(chat.Invalid)
 	}
+	if m.mayNotBegin(c) {
+		return refuse(chat.Forbidden)
+	}
 	if code := cmp.Or(badMessage(c), m.Convs[c.Conv].badUploads(c)); code != chat.OK {
 		return refuse(code)
 	}
@@ -398,7 +394,7 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 		return res
 	}
 	all := conv.Standings()
-	actor := all[c.Actor]
+	actor := conv.acting(c.Actor)
 	if !actor.member() {
 		return m.refuse(c, conv.membersOnly())
 	}
@@ -437,7 +433,7 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 	switch {
 	case members > int(conv.Entries[0].Body.MembersMax):
 		return m.refuse(c, chat.MemberLimit)
-	case members > 0 && owners == 0:
+	case members > 0 && owners == 0 && !m.rights.App && conv.hasOwner():
 		return m.refuse(c, chat.LastOwner)
 	case typ == chat.MemberAdded && conv.restricted(ms, c.Actor),
 		slices.ContainsFunc(c.Changes, func(ch chat.Change) bool { return conv.Restriction(ch.User).Banned }):
@@ -449,7 +445,7 @@ func (m *Model) changeMembers(ms int64, salt chat.Salt, c conv.ChangeMembers, go
 
 // judge walks the changes in order and stops at the first that is refused.
 func (m *Model) judge(all map[chat.UserID]*Standing, c conv.ChangeMembers) (typ chat.EntryType, code chat.Code) {
-	actor := all[c.Actor].Role
+	actor := m.Convs[c.Conv].acting(c.Actor).Role
 	for _, ch := range c.Changes {
 		was := Standing{}
 		if s := all[ch.User]; s != nil {

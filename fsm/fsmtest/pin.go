@@ -40,7 +40,7 @@ func (m *Model) pin(ms int64, salt chat.Salt, c conv.Pin, got fsm.Result) fsm.Re
 	}); done {
 		return res
 	}
-	s, pins := in.Standings()[c.Actor], in.Pins()
+	s, pins := in.acting(c.Actor), in.Pins()
 	there := slices.Contains(pins, c.Target)
 	switch {
 	case !s.member():

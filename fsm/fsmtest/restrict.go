@@ -31,7 +31,7 @@ func (c *Conversation) Restriction(u chat.UserID) (r chat.Restriction) {
 
 // restricted reports whether a restriction prevents a member from writing.
 func (c *Conversation) restricted(ms int64, u chat.UserID) bool {
-	return c.Restriction(u).UntilMS > c.now(ms) && c.Standings()[u].Role < chat.Admin
+	return c.Restriction(u).UntilMS > c.now(ms) && c.acting(u).Role < chat.Admin
 }
 
 // outsider returns the error code for a write by a non-member.
@@ -59,7 +59,7 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 	if res, done := in.retried(ms, c.Actor, c.ClientID, got, func(e *chat.Entry) bool { return e.Type != chat.Edit || e.Body.Text != text }); done {
 		return res
 	}
-	actor, old, role := in.Standings()[c.Actor], in.Restriction(c.User), chat.NoRole
+	actor, old, role := in.acting(c.Actor), in.Restriction(c.User), chat.NoRole
 	if s := in.Standings()[c.User]; s != nil {
 		role = s.Role
 	}

@@ -1,6 +1,7 @@
 package fsmtest
 
 import (
+	"crypto/sha256"
 	"fmt"
 
 	"github.com/chatnode/chatnode/chat"
@@ -33,4 +34,27 @@ func (m *Model) CheckRoots() error {
 		}
 	}
 	return nil
+}
+
+// Root is the tree hash of RFC 6962 over the first n entries.
+func (c *Conversation) Root(n int) chat.Hash {
+	for i := len(c.leaves); i < len(c.Entries); i++ {
+		c.leaves = append(c.leaves, chat.LeafHash(&c.Entries[i]))
+	}
+	return treeHash(c.leaves[:n])
+}
+
+func treeHash(l []chat.Hash) chat.Hash {
+	switch len(l) {
+	case 0:
+		return sha256.Sum256(nil)
+	case 1:
+		return l[0]
+	}
+	k := 1
+	for 2*k < len(l) {
+		k *= 2
+	}
+	left, right := treeHash(l[:k]), treeHash(l[k:])
+	return sha256.Sum256(append(append([]byte{1}, left[:]...), right[:]...))
 }

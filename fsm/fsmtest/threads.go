@@ -57,7 +57,9 @@ func (c *Conversation) posted(level fsm.Level) {
 	}
 	thread := c.Thread(e.Seq)
 	c.join(thread, e.Seq-1, e.Structure().Mentions...)
-	c.followers[thread][e.Sender] = e.Seq
+	if c.Standings()[e.Sender].member() {
+		c.followers[thread][e.Sender] = e.Seq
+	}
 }
 
 // readThreads advances a user's read position in the thread that the parameter `only` specifies, or in all threads if `only` is
