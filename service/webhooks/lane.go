@@ -3,13 +3,16 @@ package webhooks
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/internal/backoff"
+	"github.com/chatnode/chatnode/internal/humanize"
 	"github.com/chatnode/chatnode/internal/mono"
 	"github.com/chatnode/chatnode/service/changestream"
+	"github.com/chatnode/chatnode/wire"
 )
 
 const (
@@ -60,7 +63,10 @@ func (l *lane) run(ctx context.Context) {
 		case chat.CodeOf(err) == chat.Expired:
 			l.failed(l.number, errExpired, true)
 			return
-		case err != nil: // the cluster is at fault, and the lag shows it
+		case err != nil:
+			if ctx.Err() == nil && !wire.FaultOf(chat.CodeOf(err)).Retry { // a failover ends by itself, and shows only as lag
+				l.failed(l.number, fmt.Errorf("cannot read the change stream: %s", humanize.Reason(err)), false)
+			}
 			mono.Sleep(ctx, readRetry)
 		default:
 			l.accepted(l.number, page)
