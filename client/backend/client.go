@@ -28,6 +28,8 @@ import (
 const (
 	attemptTimeout = 20 * time.Second
 	retryFor       = 30 * time.Second // longer than an election
+
+	unparsable = "cannot parse the response; check that the address belongs to a chatnode server"
 )
 
 var retryDelays = backoff.Policy{Min: 100 * time.Millisecond, Max: 4 * time.Second, Jitter: true}
@@ -170,6 +172,8 @@ func (c *Client) attempt(ctx context.Context, node, token string, r *Request) ([
 		return nil, humanize.New("request", chat.Canceled, "canceled before the server responded; the request may still have taken effect", context.Cause(ctx))
 	case err != nil:
 		return nil, humanize.New("request", chat.Unavailable, "no response from "+node, err)
+	case resp.Request != nil && resp.Request.Method != r.Method: // the response to that GET would pass for a success
+		return nil, invalid(node + " redirected the request, which turned it into a GET; use the final address, such as the one with https")
 	case resp.StatusCode/100 == 2:
 		return body, nil
 	}
@@ -192,7 +196,7 @@ func decode(body []byte, result any) error {
 		return nil
 	}
 	if err := json.Unmarshal(body, result); err != nil {
-		return humanize.New("request", chat.Invalid, "cannot parse the response; check that the address belongs to a chatnode server", err)
+		return humanize.New("request", chat.Invalid, unparsable, err)
 	}
 	return nil
 }

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { buffer } from "node:stream/consumers";
-import { Backend, ChatError, newID, verifyWebhook } from "@chatnode/client/backend";
+import { Backend, ChatError, verifyWebhook } from "@chatnode/client/backend";
 import { trackInquiries } from "./inquiries.js";
 
 const { CHATNODE_URL = "http://127.0.0.1:7400", CHATNODE_AUTH_SECRET, BEFORE_SEND_SECRET, STATE_FILE = "state.json", PORT = "3000" } = process.env;
@@ -35,7 +35,7 @@ async function openConversation(user, buyer) {
   const conv = `listing-${listing.id}-${buyer}`;
   const members = [buyer, listing.seller].map((member) => ({ user: member, role: "writer" }));
   try {
-    await backend.request("POST", "/v1/conversations", { key: newID(), body: { conv, kind: "group", title: listing.title, members, data: { listing } } });
+    await backend.conversations.create({ conv, kind: "group", title: listing.title, members, data: { listing } });
   } catch (error) {
     if (error.code !== "exists") throw error;
   }

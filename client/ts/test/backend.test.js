@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { test } from "node:test";
 import { inspect } from "node:util";
-import { Backend, path, verifyWebhook } from "../dist/backend/index.js";
+import { Backend, newID, path, verifyWebhook } from "../dist/backend/index.js";
 import { client, fresh, urls } from "./nodes.js";
 
 const secret = process.env.CHATNODE_AUTH_SECRET;
@@ -33,6 +33,47 @@ test("users and their profiles can be managed", async () => {
   assert.throws(() => path`/v1/users/${".."}`, { code: "invalid" });
 });
 
+test("a conversation can be managed from its creation to its deletion", async () => {
+  const [conv, buyer, seller] = ["order:{17}", "buyer", "seller"].map(fresh);
+  const { conversations, messages, users } = backend;
+  const order = { conv, kind: "group", title: "Teapot", members: [{ user: buyer, role: "writer" }], data: { id: 17 } };
+  assert.equal((await conversations.create(order)).conv, conv);
+  await assert.rejects(conversations.create(order), { code: "exists" });
+  await conversations.update(conv, { topic: "Paid" });
+  await conversations.changeMembers(conv, [{ user: seller, role: "admin" }]);
+  const { title, topic, data } = await conversations.get(conv);
+  assert.deepEqual({ title, topic, data }, { title: "Teapot", topic: "Paid", data: { id: 17 } });
+  assert.deepEqual((await conversations.members(conv, { offset: 1 })).members.map(({ user }) => user), [buyer]);
+
+  const notice = { conv, text: "Shipped", id: newID() };
+  const { seq } = await messages.send(notice);
+  assert.equal((await messages.send(notice)).dup, true);
+  await messages.edit(conv, seq, { text: "Delivered" });
+  const reply = await messages.sendAs(buyer, { conv, text: "Thanks", target: seq });
+  await messages.send({ to: seller, text: "You have sold a teapot" });
+  assert.equal((await users.conversations(seller)).total_unread, 3);
+
+  const texts = async (options) => (await messages.history(conv, options)).entries.map((entry) => `${entry.sender}:${entry.text ?? ""}`);
+  assert.deepEqual(await texts({ after: seq }), ["app:Delivered", `${buyer}:Thanks`]);
+  assert.deepEqual(await texts({ view: "pinned" }), []);
+  await messages.delete(conv, reply.seq);
+  assert.deepEqual(await texts({ view: "thread", target: seq, limit: 1, after: seq - 1 }), ["app:Shipped"]);
+  assert.deepEqual(await texts({ view: "messages", limit: 1 }), [`${buyer}:`]);
+  await messages.deleteAll(conv, buyer);
+
+  const listed = async () => {
+    for await (const one of conversations.list()) if (one.conv === conv) return one.msg_no;
+  };
+  assert.equal(await listed(), 2);
+  await conversations.delete(conv);
+  assert.equal(await listed(), undefined);
+});
+
+test("a missing user ID does not make the application act instead", async () => {
+  await assert.rejects(backend.messages.sendAs(undefined, { conv: "any", text: "Hi" }), /user ID/);
+  await assert.rejects(backend.users.setProfile(undefined, { name: "Sam" }), /user ID/);
+});
+
 test("webhook signatures are verified", async () => {
   const [key, body, now] = [Buffer.from(secret), '{"text":"🍵"}', Math.floor(Date.now() / 1000)];
   const whsec = `whsec_${key.toString("base64")}`;
@@ -42,6 +83,8 @@ test("webhook signatures are verified", async () => {
   };
   assert.deepEqual(await verifyWebhook(body, signed(now), ["whsec_b3RoZXI=", whsec]), { text: "🍵" });
   assert.deepEqual(await verifyWebhook(Buffer.from(body), new Headers(signed(now)), whsec), { text: "🍵" });
+  const upperCase = Object.fromEntries(Object.entries(signed(now)).map(([name, value]) => [name.toUpperCase(), value]));
+  assert.deepEqual(await verifyWebhook(body, upperCase, whsec), { text: "🍵" });
   await assert.rejects(verifyWebhook(`${body} `, signed(now), whsec), { code: "unauthenticated" });
   await assert.rejects(verifyWebhook(body, signed(now - 600), whsec), /5 minutes/);
   await assert.rejects(verifyWebhook(body, {}, whsec), { code: "unauthenticated" });

@@ -1,7 +1,7 @@
 import { ChatError } from "../errors.js";
 import type { Entry } from "../protocol.js";
 import { pauseAfter } from "../retry.js";
-import type { Requester } from "./request.js";
+import { sleep, type Requester } from "./request.js";
 
 const defaultWait = 30_000;
 const responseTime = 20_000; // in addition to the wait
@@ -107,18 +107,4 @@ export class Changes {
 export function explainOldServer(cause: unknown): never {
   if (!(cause instanceof ChatError) || cause.code !== "not_found") throw cause;
   throw new ChatError("not_found", "the server has no change stream; update it, and run chatnode upgrade --finalize", 0, { cause });
-}
-
-/** Resolves after `ms`, or when the signal aborts. */
-function sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  if (ms <= 0 || signal?.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const done = () => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", done);
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    signal?.addEventListener("abort", done);
-  });
 }

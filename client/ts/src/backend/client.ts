@@ -4,7 +4,9 @@ import { http } from "../http.js";
 import { pauseAfter } from "../retry.js";
 import { Changes } from "./changes.js";
 import { Channels } from "./channels.js";
-import type { Requester, RequestOptions } from "./request.js";
+import { Conversations } from "./conversations.js";
+import { Messages } from "./messages.js";
+import { sleep, type Requester, type RequestOptions } from "./request.js";
 import { SCIM } from "./scim.js";
 import { Signer, type TokenOptions } from "./token.js";
 import { Moderation } from "./moderation.js";
@@ -41,9 +43,12 @@ export interface BackendOptions {
  * ```
  */
 export class Backend implements Requester {
+  /** Conversations and their members. */
+  readonly conversations = new Conversations(this);
+  /** The messages of any conversation. */
+  readonly messages = new Messages(this, () => this.user);
   /** History imports from other chat systems. */
   readonly imports = new Imports(this);
-
   /** Public channels and default channels. */
   readonly channels = new Channels(this);
   /** SCIM groups and their mappings to conversations. */
@@ -54,7 +59,6 @@ export class Backend implements Requester {
   readonly changes = new Changes(this);
   /** Cluster webhooks, which post the change stream to an endpoint. */
   readonly webhooks = new Webhooks(this);
-
   /** Bans, restrictions, invite links and the report queue. */
   readonly moderation = new Moderation(this);
 
@@ -101,16 +105,17 @@ export class Backend implements Requester {
         const untried = attempt + 1 < this.nodes.length;
         const pause = untried ? error.retryAfter : pauseAfter(error, Math.min(attempt, 3));
         if (!repeatable || (!untried && performance.now() + pause > until)) throw error;
-        await new Promise((resolve) => setTimeout(resolve, pause));
+        await sleep(pause, signal);
       }
     }
   }
 
   /** Returns the token for a request. A token has either the scope for the admin API or the application role, so the route decides. */
-  private async credentials(path: string, { user, asApp }: RequestOptions): Promise<string> {
-    if (user !== undefined) return this.token(user, { ttl: ownTokenLife });
+  private async credentials(path: string, options: RequestOptions): Promise<string> {
+    // An undefined user is an error. The request must not get the application's rights instead.
+    if ("user" in options) return this.token(options.user!, { ttl: ownTokenLife });
     if (!this.signer) return typeof this.#token === "function" ? this.#token() : this.#token!;
-    return this.signer.sign(this.user, { ttl: ownTokenLife }, path.startsWith("/v1/admin/") && !asApp ? "admin" : "admin:app");
+    return this.signer.sign(this.user, { ttl: ownTokenLife }, path.startsWith("/v1/admin/") && !options.asApp ? "admin" : "admin:app");
   }
 }
 

@@ -14,7 +14,7 @@ export interface RequestOptions {
   timeout?: number;
   /** Cancels the request. */
   signal?: AbortSignal;
-  /** Sends the request with a token for this user instead of the application's. It requires the `secret` option. */
+  /** Sends the request with a token for this user instead of the application's. It requires the `secret` option. An explicit undefined is an error. */
   user?: string;
   /** Uses the application role even for an admin route, so that the request cannot affect an administrator. */
   asApp?: boolean;
@@ -34,4 +34,18 @@ export function path(parts: TemplateStringsArray, ...values: (string | number)[]
     return encodeURIComponent(value);
   });
   return String.raw({ raw: parts }, ...segments);
+}
+
+/** Resolves after `ms`, or when the signal aborts. */
+export function sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  if (ms <= 0 || signal?.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    const done = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", done);
+      resolve();
+    };
+    const timer = setTimeout(done, ms);
+    signal?.addEventListener("abort", done);
+  });
 }

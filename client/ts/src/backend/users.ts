@@ -1,6 +1,6 @@
 import { ChatError } from "../errors.js";
 import type { Profile } from "../people.js";
-import type { Data } from "../protocol.js";
+import type { Data, FeedPage } from "../protocol.js";
 import { path, type Requester } from "./request.js";
 
 /** A user as administrators see them. */
@@ -127,6 +127,14 @@ export class Users {
   /** Revokes one session or API key. */
   async revokeSession(user: string, device: string): Promise<void> {
     await this.api.request("POST", `${users}/sessions/end`, { body: { user, device }, idempotent: true });
+  }
+
+  /**
+   * Returns a page of a user's conversation list, with the unread counts, most recently active first. For the next page, pass `before` from the result.
+   * Requires the `secret` option.
+   */
+  conversations(user: string, { before, limit }: { before?: string; limit?: number } = {}): Promise<FeedPage> {
+    return this.api.request("GET", "/v1/feed", { query: { before, limit }, user });
   }
 
   /** Returns a user's public profile. */

@@ -17,7 +17,7 @@ export async function verifyWebhook<T = unknown>(body: string | Uint8Array, head
     throw new ChatError("invalid", "pass the raw request body as a string or bytes, not the parsed JSON");
   }
   const keys = await Promise.all([secrets].flat().map(importSecret));
-  const header = (name: string) => String((typeof headers.get === "function" ? headers.get(name) : (headers as Record<string, unknown>)[name]) ?? "");
+  const header = (name: string) => headerOf(headers, name);
   const encoder = new TextEncoder();
   const timestamp = header("webhook-timestamp");
   const prefix = encoder.encode(`${header("webhook-id")}.${timestamp}.`);
@@ -35,6 +35,12 @@ export async function verifyWebhook<T = unknown>(body: string | Uint8Array, head
     throw new ChatError("unauthenticated", "the webhook's timestamp is more than 5 minutes off: the request is a replay, or this machine's clock is wrong");
   }
   return JSON.parse(new TextDecoder().decode(content)) as T;
+}
+
+/** Returns a header, or "". Some platforms, such as AWS API Gateway, pass the names in their original case. */
+function headerOf(headers: WebhookHeaders, name: string): string {
+  const value = typeof headers.get === "function" ? headers.get(name) : Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
+  return String(value ?? "");
 }
 
 async function importSecret(secret: string): Promise<CryptoKey> {

@@ -1,0 +1,66 @@
+import { newID, randomHex } from "../ids.js";
+import type { CreateOptions } from "../options.js";
+import type { FoundMembers } from "../people.js";
+import type { Ack, Change, Info, Kind, Settings } from "../protocol.js";
+import { path, type Requester } from "./request.js";
+
+/** An item of {@link Conversations.list}. */
+export interface ListedConversation {
+  conv: string;
+  kind: Kind;
+  /** The latest sequence number. */
+  head: number;
+  /** The number of messages that have been sent. */
+  msg_no: number;
+  /** The time of the latest entry, in Unix milliseconds. */
+  time: number;
+}
+
+/** Manages conversations and their members, without being a member. Use it as `backend.conversations`. */
+export class Conversations {
+  constructor(private readonly api: Requester) {}
+
+  /**
+   * Creates a group conversation or channel that has exactly the listed members. It generates an ID unless `conv` is set, and rejects with the code `exists`
+   * if that ID is in use.
+   */
+  async create({ conv = `g-${randomHex(10)}`, id = newID(), ...options }: CreateOptions): Promise<Ack & { conv: string }> {
+    return { ...(await this.api.request<Ack>("POST", "/v1/conversations", { body: { conv, ...options }, key: id })), conv };
+  }
+
+  /** Returns a conversation's settings, custom data, latest sequence number and first 500 members. */
+  async get(conv: string): Promise<Info> {
+    return this.api.request("GET", path`/v1/conversations/${conv}`);
+  }
+
+  /** Changes the given settings. */
+  async update(conv: string, settings: Settings): Promise<Ack> {
+    return this.api.request("PATCH", path`/v1/conversations/${conv}`, { body: settings, key: newID() });
+  }
+
+  /** Permanently deletes a group conversation or channel for all members. */
+  async delete(conv: string): Promise<Ack> {
+    return this.api.request("DELETE", path`/v1/conversations/${conv}`, { key: newID() });
+  }
+
+  /** Yields every conversation of the cluster, in no particular order. */
+  async *list(): AsyncGenerator<ListedConversation> {
+    type Page = { conversations: ListedConversation[]; page?: string };
+    let page: string | undefined;
+    do {
+      const found: Page = await this.api.request("GET", "/v1/admin/conversations", { query: { limit: 200, page }, asApp: true });
+      yield* found.conversations;
+      page = found.page;
+    } while (page);
+  }
+
+  /** Returns a page of the members whose name or ID contains `text`. `limit` is 60 by default, and at most 500. */
+  async members(conv: string, { text, offset, limit }: { text?: string; offset?: number; limit?: number } = {}): Promise<FoundMembers> {
+    return this.api.request("GET", path`/v1/conversations/${conv}/members`, { query: { q: text, offset, limit } });
+  }
+
+  /** Adds up to 100 members, changes their roles, or removes them with the role `none`. All changes must be of the same kind. */
+  async changeMembers(conv: string, changes: Change[]): Promise<Ack> {
+    return this.api.request("POST", path`/v1/conversations/${conv}/members`, { body: { changes }, key: newID() });
+  }
+}
