@@ -44,11 +44,12 @@ func CheckRestrictionReason(reason string) (code Code, rule string) {
 // RestrictionChange is the content of an entry that imposes or lifts a ban or restriction. Such an entry is an edit of the
 // conversation's first entry. Exactly one of the user IDs is set.
 type RestrictionChange struct {
-	Ban        UserID `json:"ban"`         // the user who was banned
-	Unban      UserID `json:"unban"`       // the user whose ban was lifted
-	Restrict   UserID `json:"restrict"`    // the user who was restricted
-	Unrestrict UserID `json:"unrestrict"`  // the user whose restriction was lifted
-	DurationMS int64  `json:"duration_ms"` // the duration of a restriction, counted from the time of the entry
+	Ban        UserID `json:"ban"`          // the user who was banned
+	Unban      UserID `json:"unban"`        // the user whose ban was lifted
+	Restrict   UserID `json:"restrict"`     // the user who was restricted
+	Unrestrict UserID `json:"unrestrict"`   // the user whose restriction was lifted
+	Deleted    UserID `json:"user_deleted"` // the user whose ban or restriction ended because the user was deleted
+	DurationMS int64  `json:"duration_ms"`  // the duration of a restriction, counted from the time of the entry
 }
 
 // ParseRestrictionChange parses the text of an edit of a conversation's first entry. It returns the zero value if the edit changes
@@ -56,7 +57,7 @@ type RestrictionChange struct {
 func ParseRestrictionChange(text string) (c RestrictionChange) {
 	name, _, _ := strings.Cut(text, ":")
 	switch name {
-	case `{"ban"`, `{"unban"`, `{"restrict"`, `{"unrestrict"`:
+	case `{"ban"`, `{"unban"`, `{"restrict"`, `{"unrestrict"`, `{"user_deleted"`:
 		if json.Unmarshal([]byte(text), &c) != nil {
 			return RestrictionChange{}
 		}

@@ -57,6 +57,8 @@ var letters = [256]slotRule{
 
 	'A': {slot: byFirstID}, // a running job that deletes one user's messages in a conversation
 	'X': {slot: byID},      // a deleted user whose messages are being erased
+
+	'N': {slot: bySecondID}, // a user's ban or restriction in a conversation
 }
 
 // SlotOfRow returns the slot of a row, given its key without the group prefix. The result `moves` is false for a row that
@@ -158,6 +160,12 @@ func byID(id []byte) (shard.Slot, bool) { return shard.SlotOfBytes(id), len(id) 
 // byFirstID returns the slot of a row whose key is an ID, followed by a zero byte and more.
 func byFirstID(rest []byte) (shard.Slot, bool) {
 	id, _, _ := bytes.Cut(rest, []byte{0})
+	return byID(id)
+}
+
+// bySecondID returns the slot of a row whose key is any ID, followed by a zero byte and the ID that determines the slot.
+func bySecondID(rest []byte) (shard.Slot, bool) {
+	_, id, _ := bytes.Cut(rest, []byte{0})
 	return byID(id)
 }
 

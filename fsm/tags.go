@@ -62,6 +62,8 @@ const (
 	TagSetDefault      Tag = 59
 	TagOnboarded       Tag = 367
 
+	TagDropRestriction Tag = 68
+
 	TagReject        Tag = 72
 	TagCreateWebhook Tag = 73
 	TagRevokeWebhook Tag = 74
@@ -208,6 +210,8 @@ var commands = [...]struct {
 	TagJoin:            {Level4, keyed},
 	TagSetDefault:      {Level4, keyed},
 	TagOnboarded:       {Level4, keyed},
+
+	TagDropRestriction: {Level4, keyed},
 
 	TagReject:        {Level4, keyed},
 	TagCreateWebhook: {Level4, keyed},

@@ -127,7 +127,8 @@ var rules = map[fsm.Tag]rule{
 	fsm.TagJoin:       ruleOf((*Machine).joinChannel),
 	fsm.TagSetDefault: ruleOf((*Machine).setDefault),
 
-	fsm.TagResolveCase: ruleOf((*Machine).resolveCase),
+	fsm.TagResolveCase:     ruleOf((*Machine).resolveCase),
+	fsm.TagDropRestriction: ruleOf((*Machine).dropRestriction),
 }
 
 type rule struct {

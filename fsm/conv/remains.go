@@ -33,6 +33,11 @@ func (m *Machine) removeRest(h *hot) error {
 					return err
 				}
 			}
+			if kind == rows.KindRestriction {
+				if err := m.deleteRestrictionRows(h, chat.UserID(key[len(lower):])); err != nil {
+					return err
+				}
+			}
 			if kind == rows.KindErasure {
 				if err := m.tx.W.Delete(rows.ErasureID{Conv: h.ID, User: chat.UserID(key[len(lower):])}.RunningKey(m.tx.Group)); err != nil {
 					return err

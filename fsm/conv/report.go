@@ -29,8 +29,8 @@ func (c *Report) Walk(f *fsm.Codec) {
 	fsm.Text(f, 4, &c.Text)
 }
 
-// ReportsCreator is the sender of the first entry of a reports conversation that the server created.
-const ReportsCreator chat.UserID = "chatnode"
+// ServerUser is the sender of the entries that the server writes on its own, such as the first entry of a reports conversation.
+const ServerUser chat.UserID = "chatnode"
 
 // reportDevice stands in for the device ID that commands require. The entries have [chat.AppDevice] instead.
 const reportDevice = "report"
@@ -90,7 +90,7 @@ func (m *Machine) reportsConversation(c *Report) (h *hot, res fsm.Result, err er
 		return nil, nothingToReport, nil
 	}
 	create := Create{
-		Conv: c.Conv, Kind: chat.Group, Title: "Reports", Policy: chat.AllHistory, Creator: ReportsCreator, Device: reportDevice, MembersMax: chat.GroupMembersMax,
+		Conv: c.Conv, Kind: chat.Group, Title: "Reports", Policy: chat.AllHistory, Creator: ServerUser, Device: reportDevice, MembersMax: chat.GroupMembersMax,
 	}
 	if res := m.normalize(&create, false); res.Refused() {
 		return nil, res, nil

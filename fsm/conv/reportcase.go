@@ -4,21 +4,37 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
 )
 
-// ResolveCase moves a case of the report queue from the open to the resolved cases. The first resolution wins. The command only records
-// the actions, which the proposer has already performed, and appends no entry. Only the server proposes it.
+// ResolveCase is one step of resolving a case of the report queue. The proposer claims the case, performs the actions in other Raft groups,
+// and then records them, which moves the case from the open to the resolved cases. The claim keeps a second moderator from acting in the
+// meantime. The command appends no entry, and only the server proposes it.
 type ResolveCase struct {
 	Conv    chat.ConvID // the conversation that stores the reports
 	By      chat.UserID
 	Request chat.ClientID // identifies retries
 	ID      chat.Seq
 	Actions []chat.ReportAction
+	Step    CaseStep
 }
+
+// CaseStep selects what a [ResolveCase] does.
+type CaseStep uint8
+
+// The steps of a resolution.
+const (
+	RecordResolution CaseStep = iota
+	ClaimCase                 // rejects all other requests for [CaseClaimTime]
+	ReleaseCase               // gives up the claim, because an action has failed
+)
+
+// CaseClaimTime is the duration of a claim. A proposer must stop performing actions before its claim ends.
+const CaseClaimTime = 90 * time.Second
 
 // Tag implements [fsm.Command].
 func (ResolveCase) Tag() fsm.Tag { return fsm.TagResolveCase }
@@ -33,6 +49,7 @@ func (c *ResolveCase) Walk(f *fsm.Codec) {
 	fsm.ID(f, 3, &c.Request)
 	fsm.Uint(f, 4, &c.ID, math.MaxUint64)
 	fsm.Texts(f, 5, &c.Actions, len(chat.ReportActions()))
+	fsm.Uint(f, 6, &c.Step, uint64(ReleaseCase))
 }
 
 // Check validates the fields that do not depend on the state of the queue.
@@ -79,7 +96,17 @@ func (m *Machine) resolveCase(c *ResolveCase) (fsm.Result, error) {
 	if ok, err := rows.Get(m.tx.W, open, &row); !ok {
 		return NoSuchCase(), err
 	}
-	row.Resolution, row.Request = chat.Resolution{By: c.By, TimeMS: m.now(h), Actions: c.Actions}, c.Request
+	if row.Request != c.Request && row.ClaimEndMS > m.now(h) {
+		return fsm.Refuse(chat.Conflict, string(row.ClaimedBy)+" is resolving this report: if it is still open in two minutes, try again"), nil
+	}
+	row.Request, row.ClaimedBy, row.ClaimEndMS = c.Request, "", 0
+	if c.Step == ClaimCase {
+		row.ClaimedBy, row.ClaimEndMS = c.By, m.now(h)+CaseClaimTime.Milliseconds()
+	}
+	if c.Step != RecordResolution {
+		return fsm.Result{}, m.put(open, &row)
+	}
+	row.Resolution = chat.Resolution{By: c.By, TimeMS: m.now(h), Actions: c.Actions}
 	return fsm.Result{}, cmp.Or(m.tx.W.Delete(open), m.tx.W.Delete(rows.OpenCaseKey(&h.Prefix, row.Conv, row.Seq)), m.put(resolved, &row))
 }
 

@@ -106,11 +106,16 @@ func (m *Machine) restrict(c *Restrict) (fsm.Result, error) {
 	if err != nil || res.Refused() {
 		return res, err
 	}
+	m.purgeReason(h, old)
+	return a.alter(text)
+}
+
+// purgeReason has the reason of a replaced or deleted restriction removed from the disk.
+func (m *Machine) purgeReason(h *hot, old chat.Restriction) {
 	if old.Reason != "" {
-		key := rows.Named(&h.Prefix, rows.KindRestriction, c.User)
+		key := rows.Named(&h.Prefix, rows.KindRestriction, old.User)
 		m.tx.Erase(key, key)
 	}
-	return a.alter(text)
 }
 
 // impose stores a ban or restriction in place of the user's previous one, and removes a banned member.
@@ -148,7 +153,8 @@ func (a *action) impose(c *Restrict, old chat.Restriction) (res fsm.Result, err 
 		h.roles[at].unrestricted = false
 	}
 	h.Moderated = true
-	return res, m.put(rows.Named(&h.Prefix, rows.KindRestriction, c.User), &row)
+	index := rows.RestrictionID{User: c.User, Conv: h.ID}.IndexKey(m.tx.Group)
+	return res, cmp.Or(m.put(rows.Named(&h.Prefix, rows.KindRestriction, c.User), &row), m.put(index, nil))
 }
 
 // lift deletes a ban or restriction. Lifting a ban does not restore the membership.
@@ -160,29 +166,41 @@ func (a *action) lift(c *Restrict, old chat.Restriction) (res fsm.Result, err er
 	case !c.Ban && old.UntilMS <= m.now(h):
 		return a.refuse(chat.Invalid, "this user is not restricted")
 	}
-	if err := m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindRestriction, c.User)); err != nil {
-		return res, err
+	return res, m.removeRestriction(h, c.User)
+}
+
+// removeRestriction deletes a user's ban or restriction, and updates [rows.Conv.Moderated]. The caller must store the conversation's row.
+func (m *Machine) removeRestriction(h *hot, user chat.UserID) error {
+	if err := m.deleteRestrictionRows(h, user); err != nil {
+		return err
 	}
 	rest, err := rows.Keys(m.tx.W, h.Prefix.Key(nil, rows.KindRestriction), h.Prefix.Key(nil, rows.KindRestriction+1), 1)
 	h.Moderated = len(rest) > 0
-	return res, err
+	return err
+}
+
+func (m *Machine) deleteRestrictionRows(h *hot, user chat.UserID) error {
+	index := rows.RestrictionID{User: user, Conv: h.ID}.IndexKey(m.tx.Group)
+	return cmp.Or(m.tx.W.Delete(rows.Named(&h.Prefix, rows.KindRestriction, user)), m.tx.W.Delete(index))
 }
 
 // expireRestrictions deletes the restrictions that had expired by the time of the latest entry, and reports whether the conversation is
 // still at its limit.
 func (m *Machine) expireRestrictions(h *hot) (full bool, err error) {
-	var expired [][]byte
+	var expired []chat.Restriction
 	active := 0
 	err = rows.Each(m.tx.W, &h.Prefix, rows.KindRestriction, func(user []byte, r rows.Restriction) bool {
 		if r.ActiveAt(h.TimeMS) {
 			active++
 		} else {
-			expired = append(expired, rows.Named(&h.Prefix, rows.KindRestriction, user))
+			r.User = chat.UserID(user)
+			expired = append(expired, r.Restriction)
 		}
 		return true
 	})
-	for _, key := range expired {
-		err = cmp.Or(err, m.tx.W.Delete(key))
+	for _, r := range expired {
+		m.purgeReason(h, r)
+		err = cmp.Or(err, m.deleteRestrictionRows(h, r.User))
 	}
 	return active >= chat.RestrictionsMax, err
 }

@@ -112,6 +112,31 @@ func TestRestrictionsArePaged(t *testing.T) {
 	s.equal("the pages", []any{len(first.List), first.Next, len(second.List), second.List[0].User, second.Next}, []any{200, "u199", 1, "u200", ""})
 }
 
+func TestDropRestriction(t *testing.T) {
+	s := newScene(t, fsm.Level4)
+	restrictedIn := func(user chat.UserID) []chat.ConvID { return askScene(s, reads.RestrictedInQuery{User: user}) }
+	head := func() chat.Seq { return askScene(s, reads.InfoQuery{Conv: s.in, User: "ann"}).Head }
+	timed := s.restrict("bob", 1000)
+	timed.Reason = "too loud"
+	s.ok(timed)
+	s.ok(s.ban("abe", "bo"))
+	s.n += 1000
+	last := s.say("cy", 0)
+	s.equal("the index", []any{restrictedIn("b"), restrictedIn("bo"), restrictedIn("bob")}, "[[] [g] [g]]")
+
+	s.ok(conv.DropRestriction{Conv: s.in, User: "bob"})
+	s.equal("the head after an expired restriction", head(), last)
+	for range 2 {
+		s.ok(conv.DropRestriction{Conv: s.in, User: "bo"})
+	}
+	s.equal("the entry after a ban", []any{head(), s.entry(last + 1).Body.Text}, []any{last + 1, `{"user_deleted":"bo"}`})
+	s.equal("what is left", []any{s.stores("too loud"), s.stores("spam"), restrictedIn("bo"), restrictedIn("bob")}, "[false false [] []]")
+
+	s.ok(s.ban("abe", "eve"))
+	s.ok(conv.Trim{Conv: s.in, UpTo: s.ok(conv.Delete{Conv: s.in, Actor: "ann", Device: "phone", ClientID: s.id()})})
+	s.equal("the index of a deleted conversation", restrictedIn("eve"), "[]")
+}
+
 func TestInviteLinks(t *testing.T) {
 	s := newScene(t, fsm.Level4)
 	byAnn, byAbe := s.invite("ann"), s.invite("abe")

@@ -247,6 +247,8 @@ func (m *Model) apply(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 		return m.createWithPermissions(ms, salt, c, got)
 	case conv.Restrict:
 		return m.restrict(ms, salt, c, got)
+	case conv.DropRestriction:
+		return m.dropRestriction(ms, salt, c)
 	case conv.Retire:
 		return m.retire(ms, salt, c)
 	case conv.Join:

@@ -22,7 +22,7 @@ func (c *Conversation) Restriction(u chat.UserID) (r chat.Restriction) {
 			r = chat.Restriction{User: u, Banned: true, By: e.Sender, TimeMS: e.TimeMS}
 		case change.Restrict:
 			r = chat.Restriction{User: u, UntilMS: e.TimeMS + change.DurationMS, By: e.Sender, TimeMS: e.TimeMS}
-		case change.Unban, change.Unrestrict:
+		case change.Unban, change.Unrestrict, change.Deleted:
 			r = chat.Restriction{}
 		}
 	}
@@ -89,6 +89,14 @@ func (m *Model) restrict(ms int64, salt chat.Salt, c conv.Restrict, got fsm.Resu
 	return in.add(ms, salt, altered(c, text))
 }
 
+func (m *Model) dropRestriction(ms int64, salt chat.Salt, c conv.DropRestriction) fsm.Result {
+	if in := m.Convs[c.Conv]; in != nil && in.Restriction(c.User).ActiveAt(in.now(0)) {
+		body := chat.Body{ContentType: "application/json", Text: fmt.Sprintf(`{"user_deleted":%q}`, c.User)}
+		in.add(ms, salt, chat.Entry{Conv: c.Conv, Sender: "chatnode", Device: chat.AppDevice, Type: chat.Edit, Target: 1, Body: body})
+	}
+	return fsm.Result{}
+}
+
 func (c *Conversation) revokeInvitations(by chat.UserID) {
 	for _, i := range c.Invitations {
 		if i.Actor == by {
@@ -127,6 +135,9 @@ func (g *Generator) moderate(m *Model) fsm.Command {
 		}
 		if old := in.Restriction(c.User); old.User != "" && g.r.IntN(4) > 0 {
 			c.Ban, c.Lift = old.Banned, true
+		}
+		if c.Lift && g.r.IntN(3) == 0 {
+			return conv.DropRestriction{Conv: c.Conv, User: c.User}
 		}
 	}
 	if c.Lift = c.Lift || g.r.IntN(10) == 0; !c.Lift {

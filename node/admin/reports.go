@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/fsm"
@@ -26,7 +25,7 @@ const ReportsPath = "/v1/admin/reports"
 const (
 	opReports      = "reports"
 	reportsDefault = 50
-	resolveTimeout = time.Minute // for all actions of one resolution
+	resolveTimeout = conv.CaseClaimTime * 2 / 3 // for all actions of one resolution
 
 	moderatorDevice chat.DeviceID = "moderator"
 )
@@ -76,8 +75,8 @@ func (a *admin) findCase(ctx context.Context, id chat.Seq) (chat.ReportCase, err
 	return page.List[0], nil
 }
 
-// resolveReport performs the requested actions, and then records the resolution. In this order, a failure or a crash leaves the case open
-// instead of resolved without effect, and every action is safe to repeat.
+// resolveReport claims a case, performs the requested actions, and then records the resolution. In this order, only one moderator acts, and
+// a failure or a crash leaves the case open instead of resolved without effect. Every action is safe to repeat.
 func (a *admin) resolveReport(r *http.Request) (any, error) {
 	var req ResolveRequest
 	if err := json.NewDecoder(r.Body).Decode(&req); err != nil || req.ID == 0 {
@@ -99,13 +98,21 @@ func (a *admin) resolveReport(r *http.Request) (any, error) {
 		return nil, chat.E(opReports, chat.Invalid, "a user cannot be banned from a direct conversation: disable the account instead", nil)
 	}
 	resolve.Actions = slices.DeleteFunc(chat.ReportActions(), func(action chat.ReportAction) bool { return !slices.Contains(req.Actions, action) })
+	step := func(s conv.CaseStep) error {
+		resolve.Step = s
+		return a.apply(ctx, a.ReportsConv, resolve)
+	}
+	if err := step(conv.ClaimCase); err != nil {
+		return nil, err
+	}
 	m := moderation{admin: a, r: r.WithContext(ctx), about: &c, reason: req.Reason}
 	for _, action := range resolve.Actions {
 		if err := m.perform(action); err != nil {
+			_ = step(conv.ReleaseCase) // if this fails too, the claim lapses
 			return nil, err
 		}
 	}
-	if err := a.apply(ctx, a.ReportsConv, resolve); err != nil {
+	if err := step(conv.RecordResolution); err != nil {
 		return nil, err
 	}
 	return a.findCase(ctx, req.ID)

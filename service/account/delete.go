@@ -101,11 +101,11 @@ func (s *Provisioning) finishDeletions(ctx context.Context, g shard.GroupID) (mo
 	return false, err
 }
 
-// leave removes a deleted user from all conversations, and releases the user's email addresses.
+// leave removes a deleted user from all conversations, deletes the user's bans and restrictions, and releases the user's email addresses.
 func (s *Provisioning) leave(ctx context.Context, u chat.UserID) error {
 	_, failed := router.WithStableMap(s.deps.Store, func(m *shard.Map) (_ struct{}, failed error) {
 		for _, g := range m.Holders() {
-			failed = cmp.Or(failed, s.leaveGroup(ctx, u, g))
+			failed = cmp.Or(failed, s.leaveGroup(ctx, u, g), s.dropRestrictions(ctx, u, g))
 		}
 		return struct{}{}, failed
 	})
@@ -133,6 +133,24 @@ func (s *Provisioning) leaveGroup(ctx context.Context, u chat.UserID, g shard.Gr
 		}
 		if failed != nil {
 			return failed
+		}
+	}
+}
+
+// dropRestrictions deletes a user's bans and restrictions in one Raft group, because their reasons are data about the user.
+func (s *Provisioning) dropRestrictions(ctx context.Context, u chat.UserID, g shard.GroupID) error {
+	if s.deps.Store.Level() < fsm.LevelOf(fsm.TagDropRestriction) {
+		return nil
+	}
+	for q := (reads.RestrictedInQuery{User: u}); ; {
+		page, err := router.AskGroup(ctx, s.deps.Store, g, q, proposeWait)
+		if err != nil || len(page) == 0 {
+			return err
+		}
+		for _, q.After = range page {
+			if _, err := s.do(ctx, opDelete, string(q.After), conv.DropRestriction{Conv: q.After, User: u}); err != nil {
+				return err
+			}
 		}
 	}
 }

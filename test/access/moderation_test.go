@@ -35,7 +35,7 @@ func TestModeration(t *testing.T) {
 	}
 	for name, scenario := range map[string]func(moderating){
 		"a ban ends every request": moderating.banEndsEveryRequest, "a ban ends live access": moderating.banEndsLiveAccess,
-		"restriction": moderating.restriction, "report queue": moderating.reportQueue,
+		"restriction": moderating.restriction, "report queue": moderating.reportQueue, "deleted user": moderating.deletedUser,
 		"blocked mentions": moderating.blockedMentions, "succession": moderating.succession,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -181,14 +181,21 @@ func (m moderating) reportQueue() {
 	m.equal("the grouped reports", []any{older.Count, older.Message.Text, older.EditedText, older.Reports[0].Reason},
 		[]any{2, "spam 0", "harmless", "second thought"})
 
+	head := func() chat.Seq {
+		info, err := owner.Info(ctx, "queue")
+		m.ok(err)
+		return info.Head
+	}
+	before := head()
 	var codes [4]chat.Code
 	var wg sync.WaitGroup
 	for i := range codes {
-		wg.Go(func() { codes[i] = code(m.app.ResolveReport(ctx, newer.ID, "", chat.ActionDismiss)) })
+		wg.Go(func() { codes[i] = code(m.app.ResolveReport(ctx, newer.ID, fmt.Sprint("reason ", i), chat.ActionBan)) })
 	}
 	wg.Wait()
 	slices.Sort(codes[:])
 	m.equal("concurrent resolutions", codes, []chat.Code{chat.OK, chat.Conflict, chat.Conflict, chat.Conflict})
+	m.equal("their entries, which are one removal and one ban", head()-before, 2)
 	m.equal("a later resolution", code(m.app.ResolveReport(ctx, newer.ID, "", chat.ActionBan)), chat.Conflict)
 	m.equal("dismissing and banning", code(m.app.ResolveReport(ctx, older.ID, "", chat.ActionDismiss, chat.ActionBan)), chat.Invalid)
 	m.equal("an unknown case", code(m.app.ResolveReport(ctx, 999, "", chat.ActionBan)), chat.NotFound)
@@ -213,6 +220,23 @@ func (m moderating) reportQueue() {
 		}) {
 			m.Errorf("the audit log lacks the action %s", action)
 		}
+	}
+}
+
+func (m moderating) deletedUser() {
+	ctx, owner := m.Context(), m.sdk(m.T, "tidy-owner")
+	for _, conv := range []chat.ConvID{"tidy-banned", "tidy-restricted"} {
+		m.ok(owner.Create(ctx, client.Conversation{Conv: conv, Members: []chat.Change{{User: "departed", Role: chat.Writer}}}))
+	}
+	m.ok(owner.Create(ctx, client.Conversation{Conv: "tidy-stranger"}))
+	m.ok(m.app.Ban(ctx, "tidy-banned", "departed", "spam"))
+	m.ok(m.app.Restrict(ctx, "tidy-restricted", "departed", time.Hour, "spam"))
+	m.ok(m.app.Ban(ctx, "tidy-stranger", "departed", "spam"))
+	m.ok(m.app.Ban(ctx, "tidy-stranger", "departed-2", "spam"))
+	m.ok(m.app.DeleteUser(ctx, "departed"))
+	for conv, want := range map[chat.ConvID]int{"tidy-banned": 0, "tidy-restricted": 0, "tidy-stranger": 1} {
+		list, err := m.app.Restrictions(ctx, conv)
+		m.equal("the bans and restrictions of "+string(conv), []any{len(list), err}, []any{want, nil})
 	}
 }
 

@@ -19,6 +19,7 @@ const (
 	readRanking      = 68
 	readMentioners   = 69
 	readCases        = 70
+	readRestrictedIn = 71
 )
 
 // answerModeration executes a read of one of the kinds above.
@@ -27,6 +28,8 @@ func answerModeration(dst []byte, r fsm.Reader, group uint32, h fsm.ReadHeader, 
 	switch h.Kind {
 	case readRestrictions:
 		return answerRestrictions(dst, r, group, conv, req)
+	case readRestrictedIn:
+		return answerRestrictedIn(dst, r, group, req)
 	case readInviteLinks:
 		return answerInviteLinks(dst, r, group, conv, req)
 	case readDuties:
@@ -129,6 +132,43 @@ func answerRestrictions(dst []byte, r fsm.Reader, group uint32, conv chat.ConvID
 		return page.Next == ""
 	})
 	return flat.Encode(dst, page.walk), err
+}
+
+// RestrictedInQuery asks a Raft group for a page of the conversations that store a ban or restriction of a user, even an expired one. The
+// server reads it for itself.
+type RestrictedInQuery struct {
+	User  chat.UserID
+	After chat.ConvID // the last conversation of the previous page
+}
+
+func (q *RestrictedInQuery) walk(c *flat.Codec) {
+	flat.Str8(c, &q.User)
+	flat.Str8(c, &q.After)
+}
+
+func walkRestrictedIn(list *[]chat.ConvID, c *flat.Codec) { flat.Str8s(c, list, RestrictionsPageMax) }
+
+// Request encodes the query.
+func (q RestrictedInQuery) Request() ([]byte, error) {
+	return request(fsm.ReadHeader{Kind: readRestrictedIn, Level: wire.Linearizable}, q.walk)
+}
+
+// Decode decodes the response, which is sorted. It is empty after the last page.
+func (RestrictedInQuery) Decode(b []byte) ([]chat.ConvID, error) {
+	return decode(opRestrictions, b, walkRestrictedIn)
+}
+
+func answerRestrictedIn(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) {
+	var q RestrictedInQuery
+	if !flat.Decode(req, q.walk) {
+		return dst, fsm.ErrRead()
+	}
+	ids, err := rows.RestrictionsOf(r, group, rows.RestrictionID{User: q.User, Conv: q.After}, RestrictionsPageMax)
+	list := make([]chat.ConvID, len(ids))
+	for i, id := range ids {
+		list[i] = id.Conv
+	}
+	return flat.Encode(dst, func(c *flat.Codec) { walkRestrictedIn(&list, c) }), err
 }
 
 // restrictedUntil returns the time at which a member's restriction expires or has expired, or 0 if no restriction applies to the member.

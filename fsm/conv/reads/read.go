@@ -62,7 +62,7 @@ var since = [...]uint8{
 	readConversations: 4, readErasure: 4,
 
 	readRestrictions: 4, readInviteLinks: 4, readDuties: 4, readRanking: 4, readMentioners: 4, readCases: 4,
-	readChannel: 4,
+	readChannel: 4, readRestrictedIn: 4,
 }
 
 func request(h fsm.ReadHeader, walk func(*flat.Codec)) ([]byte, error) {
@@ -127,7 +127,7 @@ func Answer(dst []byte, r fsm.Reader, group uint32, req []byte) ([]byte, error) 
 		return answerErasure(dst, r, group, rest)
 	case h.Kind == readFeed:
 		return answerFeed(dst, r, group, rest)
-	case h.Kind >= readRestrictions && h.Kind <= readCases:
+	case h.Kind >= readRestrictions && h.Kind <= readRestrictedIn:
 		return answerModeration(dst, r, group, h, rest)
 	case h.Kind == readAccesses:
 		return answerAccesses(dst, r, group, chat.ConvID(h.Key), rest)

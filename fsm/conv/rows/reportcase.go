@@ -23,7 +23,10 @@ type Case struct {
 	Reports []CaseReport
 
 	Resolution chat.Resolution // zero while the case is open
-	Request    chat.ClientID   // identifies the request that resolved the case
+	Request    chat.ClientID   // identifies the request that resolved or claimed the case
+
+	ClaimedBy  chat.UserID // the moderator whose actions are being performed; empty if there is none
+	ClaimEndMS int64       // when the claim lapses, in case its request never finishes
 }
 
 // CaseReport identifies the latest report of one user.
@@ -44,11 +47,15 @@ func (v *Case) walk(c *flat.Codec) {
 		flat.Str8(c, &v.Reports[i].User)
 		flat.Uint(c, &v.Reports[i].Seq)
 	}
-	if c.More(v.Resolution.By != "") {
+	if c.More(v.Resolution.By != "" || v.ClaimedBy != "") {
 		flat.Str8(c, &v.Resolution.By)
 		flat.Uint(c, &v.Resolution.TimeMS)
 		flat.Str8s(c, &v.Resolution.Actions, actionsMax)
 		c.Fixed(v.Request[:])
+	}
+	if c.More(v.ClaimedBy != "") {
+		flat.Str8(c, &v.ClaimedBy)
+		flat.Uint(c, &v.ClaimEndMS)
 	}
 }
 

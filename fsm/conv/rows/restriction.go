@@ -1,6 +1,8 @@
 package rows
 
 import (
+	"bytes"
+	"math"
 	"unicode/utf8"
 
 	"github.com/chatnode/chatnode/chat"
@@ -47,6 +49,42 @@ func ReadRestriction[T flat.Bytes](r fsm.Reader, p *Prefix, conv *Conv, user T) 
 func Banned[T flat.Bytes](r fsm.Reader, p *Prefix, conv *Conv, user T) (bool, error) {
 	restriction, err := ReadRestriction(r, p, conv, user)
 	return restriction.Banned, err
+}
+
+// restrictionIndex is the letter of the rows that index each [Restriction] by its user. A user who was never a member can be banned, so the
+// user's read state rows do not lead to all of them.
+const restrictionIndex = 'N'
+
+// RestrictionID identifies a [Restriction].
+type RestrictionID struct {
+	User chat.UserID
+	Conv chat.ConvID
+}
+
+// IndexKey returns the key of the restriction's index row, which has no value.
+func (id RestrictionID) IndexKey(group uint32) []byte {
+	return append(append(append(GroupKey(group, restrictionIndex, ""), id.User...), 0), id.Conv...)
+}
+
+// RestrictionsOf returns up to `most` bans and restrictions of the user after.User in a Raft group, in the conversations that sort after
+// after.Conv.
+func RestrictionsOf(r fsm.Reader, group uint32, after RestrictionID, most int) ([]RestrictionID, error) {
+	return indexedRestrictions(r, append(after.IndexKey(group), 0), RestrictionID{after.User, "\xff"}.IndexKey(group), most)
+}
+
+// AllRestrictions returns the whole index of a Raft group's bans and restrictions.
+func AllRestrictions(r fsm.Reader, group uint32) ([]RestrictionID, error) {
+	return indexedRestrictions(r, GroupKey(group, restrictionIndex, ""), GroupKey(group, restrictionIndex+1, ""), math.MaxInt)
+}
+
+func indexedRestrictions(r fsm.Reader, lower, upper []byte, most int) (list []RestrictionID, err error) {
+	keys, err := Keys(r, lower, upper, most)
+	start := len(GroupKey(0, restrictionIndex, ""))
+	for _, key := range keys {
+		user, conv, _ := bytes.Cut(key[start:], []byte{0})
+		list = append(list, RestrictionID{chat.UserID(user), chat.ConvID(conv)})
+	}
+	return list, err
 }
 
 // Admission is the row that identifies the invitation with which a user last joined. It is kept when the user leaves or is banned, so

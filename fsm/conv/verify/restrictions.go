@@ -4,7 +4,9 @@ import (
 	"cmp"
 
 	"github.com/chatnode/chatnode/chat"
+	"github.com/chatnode/chatnode/fsm"
 	"github.com/chatnode/chatnode/fsm/conv/rows"
+	"github.com/chatnode/chatnode/internal/invariant"
 )
 
 // followRestrictions replays an entry that imposes or lifts a ban or restriction.
@@ -13,7 +15,7 @@ func (v *verifier) followRestrictions(e *rows.Stored) {
 		return
 	}
 	c := chat.ParseRestrictionChange(string(e.Text))
-	delete(v.restrictions, cmp.Or(c.Unban, c.Unrestrict))
+	delete(v.restrictions, cmp.Or(c.Unban, c.Unrestrict, c.Deleted))
 	if user := cmp.Or(c.Ban, c.Restrict); user != "" {
 		r := chat.Restriction{Banned: c.Ban != "", By: chat.UserID(e.Sender), TimeMS: e.TimeMS}
 		if !r.Banned {
@@ -30,9 +32,10 @@ func (v *verifier) followRestrictions(e *rows.Stored) {
 // row of an expired restriction may have been deleted.
 func (v *verifier) checkRestrictions() error {
 	var broken error
+	var stored []chat.UserID
 	err := rows.Each(v.r, &v.prefix, rows.KindRestriction, func(name []byte, row rows.Restriction) bool {
 		user := chat.UserID(name)
-		row.Reason = ""
+		stored, row.Reason = append(stored, user), ""
 		switch {
 		case !v.row.Moderated || row.Restriction != v.restrictions[user]:
 			broken = v.broken("a stored ban or restriction does not match the conversation's entries", "user", user)
@@ -44,6 +47,11 @@ func (v *verifier) checkRestrictions() error {
 	})
 	if err := cmp.Or(err, broken); err != nil {
 		return err
+	}
+	for _, user := range stored {
+		if indexed, err := rows.Get(v.r, rows.RestrictionID{User: user, Conv: v.row.ID}.IndexKey(v.group), nil); !indexed {
+			return cmp.Or(err, v.broken("a ban or restriction is missing from the Raft group's index", "user", user))
+		}
 	}
 	for user, r := range v.restrictions {
 		if r.ActiveAt(v.at.TimeMS) {
@@ -57,4 +65,19 @@ func (v *verifier) checkRestrictions() error {
 		return broken == nil
 	})
 	return cmp.Or(err, broken)
+}
+
+// checkRestrictionIndex verifies that each ban or restriction in the Raft group's index exists.
+func checkRestrictionIndex(r fsm.Reader, group uint32) error {
+	list, err := rows.AllRestrictions(r, group)
+	if err != nil {
+		return err
+	}
+	for _, id := range list {
+		p := rows.PrefixOf(group, id.Conv)
+		if exists, err := rows.Get(r, rows.Named(&p, rows.KindRestriction, id.User), new(rows.Restriction)); !exists {
+			return cmp.Or(err, invariant.Broken("an indexed ban or restriction does not exist", "conv", id.Conv, "user", id.User))
+		}
+	}
+	return nil
 }

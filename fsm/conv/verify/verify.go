@@ -37,7 +37,7 @@ func Group(r fsm.Reader, group uint32) (Totals, error) {
 	if err != nil {
 		return out, err
 	}
-	if err := checkRunningErasures(r, group); err != nil {
+	if err := cmp.Or(checkRunningErasures(r, group), checkRestrictionIndex(r, group)); err != nil {
 		return out, err
 	}
 	feeds, summaries := feedRowCount{complete: complete}, 0
