@@ -138,6 +138,7 @@ func post(ctx context.Context, client *http.Client, cluster string, w *webhook.W
 	}
 	req.Header.Set("Content-Type", contentType)
 	req.Header.Set("User-Agent", "chatnode")
+	req.Header["Idempotency-Key"] = nil // not sent, but lets net/http retry if the endpoint has just closed an idle connection
 	signer.Sign(req.Header, requestID(cluster, w, entries), now, body)
 	resp, err := client.Do(req)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"net/netip"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -23,6 +24,28 @@ func postTo(t *testing.T, dialer *safedial.Dialer, url string) error {
 	defer client.CloseIdleConnections()
 	w := &webhook.Webhook{Settings: webhook.Settings{URL: url}, Secret: webhooksig.NewSecret()}
 	return post(t.Context(), client, "c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}})
+}
+
+func TestConnectionThatTheEndpointClosesIsNotAFailure(t *testing.T) {
+	var requests atomic.Int32
+	endpoint := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		if requests.Add(1) == 2 {
+			panic(http.ErrAbortHandler) // like a keep-alive timeout that coincides with the request
+		}
+	}))
+	defer endpoint.Close()
+	loopback, err := safedial.New("push.allow", []string{"127.0.0.1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	client := NewClient(loopback)
+	defer client.CloseIdleConnections()
+	w := &webhook.Webhook{Settings: webhook.Settings{URL: endpoint.URL}, Secret: webhooksig.NewSecret()}
+	for range 2 {
+		if err := post(t.Context(), client, "c-1", w, []chat.Entry{{Conv: "tea", Seq: 2, Type: chat.Message}}); err != nil {
+			t.Error(err)
+		}
+	}
 }
 
 func TestResponses(t *testing.T) {
