@@ -72,7 +72,7 @@ func (c *Conversation) Replies(thread chat.Seq) (list []chat.Entry) {
 // message returns the message seq if the user may act on it, and otherwise nil.
 func (c *Conversation) message(u chat.UserID, seq chat.Seq) *chat.Entry {
 	visible := c.Visible(u)
-	if c.rights.App {
+	if c.rights.App || c.alwaysShared() {
 		visible = c.Entries
 	}
 	if seq <= c.Trimmed || !slices.ContainsFunc(visible, func(e chat.Entry) bool { return e.Seq == seq && e.Type == chat.Message }) {
@@ -174,7 +174,7 @@ func (m *Model) hideAck(c conv.Act, res fsm.Result) fsm.Result {
 		return res
 	}
 	s := in.acting(c.Sender)
-	if s.member() || slices.ContainsFunc(s.Spans, func(sp Span) bool { return sp.From <= res.Ack.Seq && res.Ack.Seq <= sp.To }) {
+	if s.member() || s != nil && slices.ContainsFunc(s.Spans, func(sp Span) bool { return sp.From <= res.Ack.Seq && res.Ack.Seq <= sp.To }) {
 		return res
 	}
 	return in.ack(c.Target, res.Ack.Dup)
@@ -217,7 +217,7 @@ func (m *Model) act(ms int64, salt chat.Salt, edit conv.Edit, got fsm.Result) fs
 	switch {
 	case in.Restriction(c.Sender).Banned && !m.rights.App:
 		return m.refuse(c, in.outsider(c.Sender))
-	case m.level >= fsm.Level3 && c.Text == "" && (c.Type == chat.Redact && (own || m.rights.App) || c.Type == chat.React && was.Body.Text != ""):
+	case m.level >= fsm.Level3 && s != nil && c.Text == "" && (c.Type == chat.Redact && (own || m.rights.App) || c.Type == chat.React && was.Body.Text != ""):
 	case !s.member():
 		return m.refuse(c, in.outsider(c.Sender))
 	case s.Role < chat.Writer, in.blocked(c.Sender), in.restricted(ms, c.Sender), c.Type == chat.Edit && in.adminsOnly(s.Role):

@@ -47,6 +47,28 @@ func (c *Conversation) acting(u chat.UserID) *Standing {
 	return c.Standings()[u]
 }
 
+// knowsAsApp reports whether the sender of a command may have learned with the application role that the conversation exists, from an entry
+// or a stored rejection. A result then need not hide the conversation, even if the user has never been a member.
+func (m *Model) knowsAsApp(cmd fsm.Command) bool {
+	from := origin(cmd)
+	in := m.Convs[from.Conv]
+	return in != nil && m.level >= fsm.Level4 &&
+		(slices.ContainsFunc(in.Entries, func(e chat.Entry) bool { return e.Sender == from.Sender && e.Device == chat.AppDevice }) ||
+			slices.ContainsFunc(in.Refused[from.Sender], func(r Refusal) bool { return r.ID == from.ClientID && r.Code != chat.NotFound }))
+}
+
+// alwaysShared reports whether the history has been visible to new members since the conversation's creation. Former members can then
+// delete what they have written with the application role after they left.
+func (c *Conversation) alwaysShared() bool {
+	var o Options
+	for _, e := range c.Entries {
+		if o.follow(e); o.SharedFrom != 1 {
+			return false
+		}
+	}
+	return true
+}
+
 // mayNotBegin reports whether the current command's rights forbid the first message of a conversation.
 func (m *Model) mayNotBegin(c conv.Append) bool {
 	return m.rights.NoDirect && c.Conv[:2] == "d~" && !m.saved(c.Conv, c.Sender)

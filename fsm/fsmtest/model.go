@@ -163,8 +163,8 @@ func (m *Model) Check(ms int64, salt chat.Salt, cmd fsm.Command, got fsm.Result)
 	if c := m.Convs[origin(cmd).Conv]; c != nil && m.level < fsm.Level4 {
 		c.level3 = chat.Seq(len(c.Entries))
 	}
-	if told := chat.CodeOf(got.Err("apply")); told != m.told(cmd, want.Code) {
-		return fmt.Errorf("%T %.300v at time %d ms: rejected with code %q, but the client gets the unexpected code %q", cmd, cmd, ms, got.Code, told)
+	if told := chat.CodeOf(got.Err("apply")); told != m.told(cmd, want.Code) && (told != want.Code || !m.knowsAsApp(cmd)) {
+		return fmt.Errorf("%T %.300v at time %d ms: the client gets the code %q, want %q for the result %q", cmd, cmd, ms, told, m.told(cmd, want.Code), want.Code)
 	}
 	got.Msg = ""
 	if got.Ack.Seq != 0 {

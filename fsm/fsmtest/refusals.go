@@ -44,7 +44,7 @@ func (m *Model) told(cmd fsm.Command, code chat.Code) chat.Code {
 	id, user := origin(cmd).Conv, origin(cmd).Sender
 	message, _ := cmd.(conv.Append)
 	switch tag := cmd.Tag(); {
-	case m.rights.App, tag == fsm.TagReport, code == chat.OK: // a non-member can delete a message that it sent as the application
+	case m.rights.App, tag == fsm.TagReport:
 		return code
 	case id == "", tag == fsm.TagCreate, tag == fsm.TagCreateWithPermissions, message.Direct != "", tag == fsm.TagDelete && m.Deleted[id] != nil:
 		return code
