@@ -62,6 +62,17 @@ func (e *endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(response)
 }
 
+func TestDevNodeStartsBeforeTheEndpoint(t *testing.T) {
+	t.Parallel()
+	secretFile := filepath.Join(t.TempDir(), "secret")
+	check(t, os.WriteFile(secretFile, []byte(webhooksig.NewSecret()), 0o600))
+	n := clustertest.New(t, clustertest.Config{}).AddWith(t, "dev")
+	n.Start(t, "--before-send-url", "http://"+clustertest.Addr(t), "--before-send-secret-file", secretFile)
+	if log := n.Log(); !strings.Contains(log, "#ticket=") || strings.Contains(log, "webhook failed") {
+		t.Errorf("the node printed:\n%s", log)
+	}
+}
+
 func TestBeforeSend(t *testing.T) {
 	t.Parallel()
 	secret, secretFile := webhooksig.NewSecret(), filepath.Join(t.TempDir(), "secret")

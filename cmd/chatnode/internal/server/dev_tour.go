@@ -30,7 +30,7 @@ const (
 // greet creates and fills the sample conversation of a dev node if it does not exist yet. The sample user who posts the
 // introduction then leaves the conversation, because a member who never reads would prevent every message from being
 // shown as read.
-func greet(ctx context.Context, base string, scheme *auth.HS256) error {
+func greet(ctx context.Context, base string, scheme *auth.HS256, sampleMessages bool) error {
 	guide, err := dialAs(ctx, base, scheme, devHost)
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func greet(ctx context.Context, base string, scheme *auth.HS256) error {
 		Conv: devConv, Title: "Welcome", Policy: chat.AllHistory,
 		Members: []chat.Change{{User: devUser, Role: chat.Owner}, {User: devGuest, Role: chat.Writer}},
 	})
-	if err == nil && !made.Dup {
+	if err == nil && !made.Dup && sampleMessages {
 		err = tour(ctx, base, scheme, guide)
 	}
 	_, left := guide.Leave(ctx, devConv)

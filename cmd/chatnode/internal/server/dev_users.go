@@ -25,7 +25,7 @@ const (
 
 // welcome creates the sample users and their conversation if they do not exist yet. It returns lines to print, with a new
 // single-use sign-in link for each user.
-func welcome(ctx context.Context, n *node.Node) (lines string, err error) {
+func welcome(ctx context.Context, n *node.Node, sampleMessages bool) (lines string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, devWait)
 	defer cancel()
 	base, scheme := n.Addresses().ClientURL(), n.Secret()
@@ -51,5 +51,6 @@ func welcome(ctx context.Context, n *node.Node) (lines string, err error) {
 		link := strings.Replace(cli.Link(base, cli.LinkTicket, answer.Ticket), "/#", "/c/"+string(devConv)+"#", 1)
 		lines += fmt.Sprintf("  %s   %s\n", who.word, link)
 	}
-	return lines + "           Open each link in a separate browser profile or private window. A link works only once.\n", greet(ctx, base, scheme)
+	lines += "           Open each link in a separate browser profile or private window. A link works only once.\n"
+	return lines, greet(ctx, base, scheme, sampleMessages)
 }

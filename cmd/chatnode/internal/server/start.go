@@ -119,7 +119,7 @@ func (a *app) serveNode(cmd *cobra.Command, begin func(peers []string) (node.Opt
 		if loaded.From("cluster.groups") != "default" {
 			warnIgnoredGroups(log, cfg.Cluster.Groups, n.Groups())
 		}
-		return n, a.announce(ctx, n, how)
+		return n, a.announce(ctx, n, how, &cfg)
 	})
 }
 
@@ -248,7 +248,7 @@ func applyMemory(log *slog.Logger, m node.Memory) {
 
 // announce prints a new cluster's join token, or the addresses of a dev node. Failing to print the token is an error,
 // because other nodes need it to join.
-func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) error {
+func (a *app) announce(ctx context.Context, n *node.Node, how node.Options, cfg *node.Config) error {
 	if token := n.JoinToken(); token != "" && !how.Dev {
 		if err := a.Printf("join token (shown once; other nodes need it): %s\n", token); err != nil {
 			return fmt.Errorf("cannot print the join token (it will be printed at the next start): %w", err)
@@ -258,7 +258,8 @@ func (a *app) announce(ctx context.Context, n *node.Node, how node.Options) erro
 		}
 	}
 	if how.Dev {
-		links, err := welcome(ctx, n)
+		// The sample messages would wait for a before-send endpoint that the developer has not started yet.
+		links, err := welcome(ctx, n, cfg.BeforeSend.URL == "")
 		if err != nil && ctx.Err() == nil {
 			a.PrintError(fmt.Errorf("cannot create the sign-in links: %w", err))
 		}
