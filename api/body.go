@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"reflect"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -75,6 +76,9 @@ func (s *Server) fields(c *call, into any) error {
 // faultOf converts a JSON decoding error to a message for the client.
 func faultOf(err error) string {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
+		if wrong.Type.Kind() == reflect.Slice && wrong.Type.Elem().Kind() != reflect.Uint8 {
+			return fmt.Sprintf("the field %.64s must be an array", wrong.Field)
+		}
 		return fmt.Sprintf("the field %.64s must have the type %s", wrong.Field, wrong.Type)
 	}
 	if _, field, ok := strings.Cut(err.Error(), "unknown field "); ok {

@@ -58,8 +58,10 @@ func (s *Server) readChanges(c *call) error {
 		return chat.E("changes", chat.Forbidden, "the change stream requires the role admin:app; create a token with chatnode token NAME --role app", nil)
 	}
 	var req changesRequest
-	if err := s.fields(c, &req); err != nil {
-		return err
+	if c.Request().ContentLength != 0 { // every field is optional
+		if err := s.fields(c, &req); err != nil {
+			return err
+		}
 	}
 	q, err := req.parse(s.cfg.WaitMax)
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 
 const conversationsPath = "/v1/conversations"
 
-// CreateConversation creates a conversation that has exactly the listed members. The application does not become a member. The error has
-// the code [chat.Exists] if the conversation's ID is in use.
+// CreateConversation creates a conversation that has exactly the listed members. The application does not become a member. Repeating the
+// call succeeds and sets Dup. The error has the code [chat.Exists] if the conversation was created with other settings or members.
 func (c *Client) CreateConversation(ctx context.Context, n client.Conversation) (client.Created, error) {
 	if n.MembersMax < 0 {
 		return client.Created{}, invalid("MembersMax must not be negative")

@@ -18,11 +18,13 @@ func TestBackendManagesAConversation(t *testing.T) {
 	app, err := backend.New(backend.Config{Addresses: []string{c.url}, Secret: []byte(secret)})
 	m := moderating{t, c, app}
 	m.ok(err)
-	const conv = "order:{17}"
+	const conv = "order:17+a"
 	order := client.Conversation{Conv: conv, Title: "Teapot", Members: []chat.Change{{User: "buyer", Role: chat.Writer}}, Data: `{"id":"<17>"}`}
 	created, err := app.CreateConversation(ctx, order)
 	m.equal("the creation", []any{created.Conv, created.Seq, err}, []any{conv, 1, nil})
-	m.equal("a second creation", code(app.CreateConversation(ctx, order)), chat.Exists)
+	created, err = app.CreateConversation(ctx, order)
+	m.equal("the same creation again", []any{created.Dup, err}, []any{true, nil})
+	m.equal("a different creation", code(app.CreateConversation(ctx, client.Conversation{Conv: conv})), chat.Exists)
 	m.ok(app.UpdateConversation(ctx, conv, client.Changes{Topic: new("Paid"), Invite: new(chat.PermitMembers), Policy: new(chat.AllHistory)}))
 	m.ok(app.ChangeMembers(ctx, conv, chat.Change{User: "seller", Role: chat.Admin}, chat.Change{User: "support", Role: chat.Reader}))
 	m.ok(app.ChangeMembers(ctx, conv, chat.Change{User: "support"}))
@@ -41,7 +43,7 @@ func TestBackendManagesAConversation(t *testing.T) {
 	reply, err := app.SendAs(ctx, "buyer", client.Message{Conv: conv, Text: "Thanks", Target: sent.Seq})
 	m.ok(err)
 	m.ok(app.SendAs(ctx, "buyer", client.Message{Conv: conv, Text: "spam"}))
-	m.equal("sending as a former member", code(app.SendAs(ctx, "support", client.Message{Conv: conv, Text: "Hi"})), chat.NotMember)
+	m.equal("sending as a former member", code(app.SendAs(ctx, "support", client.Message{Conv: conv, Text: "Hi"})), chat.NotFound)
 	m.equal("sending as no one", code(app.SendAs(ctx, "", notice)), chat.Invalid)
 	m.ok(app.Send(ctx, client.Message{To: "seller", Text: "You have sold a teapot"}))
 	feed, err := app.UserConversations(ctx, "seller", "")

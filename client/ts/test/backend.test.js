@@ -34,11 +34,12 @@ test("users and their profiles can be managed", async () => {
 });
 
 test("a conversation can be managed from its creation to its deletion", async () => {
-  const [conv, buyer, seller] = ["order:{17}", "buyer", "seller"].map(fresh);
+  const [conv, buyer, seller] = ["order:17+a", "buyer", "seller"].map(fresh);
   const { conversations, messages, users } = backend;
   const order = { conv, kind: "group", title: "Teapot", members: [{ user: buyer, role: "writer" }], data: { id: 17 } };
   assert.equal((await conversations.create(order)).conv, conv);
-  await assert.rejects(conversations.create(order), { code: "exists" });
+  assert.equal((await conversations.create(order)).dup, true);
+  await assert.rejects(conversations.create({ ...order, title: "Kettle" }), { code: "exists" });
   await conversations.update(conv, { topic: "Paid" });
   await conversations.changeMembers(conv, [{ user: seller, role: "admin" }]);
   const { title, topic, data } = await conversations.get(conv);

@@ -60,6 +60,10 @@ func (c *cluster) testBadRequests(t *testing.T) {
 		_, err := other.ReadChanges(t.Context(), backend.ChangesOptions{Cursor: cursor})
 		wantError(t, err, chat.Forbidden, "--role app")
 	}
+	poll := backend.Request{Method: http.MethodPost, Path: "/v1/changes"}
+	check(t, c.app.Do(t.Context(), poll, nil)) // without a body
+	poll.Body = map[string]string{"types": "message"}
+	wantError(t, c.app.Do(t.Context(), poll, nil), chat.Invalid, "types must be an array")
 	_, err := c.app.PutWebhook(t.Context(), "bad", backend.WebhookSettings{URL: "receiver.test/events"})
 	wantError(t, err, chat.Invalid, "https or http URL")
 	wantError(t, c.app.ResumeWebhook(t.Context(), "bad", false), chat.NotFound, "no cluster webhook")

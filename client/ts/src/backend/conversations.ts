@@ -21,8 +21,8 @@ export class Conversations {
   constructor(private readonly api: Requester) {}
 
   /**
-   * Creates a group conversation or channel that has exactly the listed members. It generates an ID unless `conv` is set, and rejects with the code `exists`
-   * if that ID is in use.
+   * Creates a group conversation or channel that has exactly the listed members. It generates an ID unless `conv` is set. Repeating the call succeeds and
+   * sets `dup`. It rejects with the code `exists` if the conversation was created with other settings or members.
    */
   async create({ conv = `g-${randomHex(10)}`, id = newID(), ...options }: CreateOptions): Promise<Ack & { conv: string }> {
     return { ...(await this.api.request<Ack>("POST", "/v1/conversations", { body: { conv, ...options }, key: id })), conv };
