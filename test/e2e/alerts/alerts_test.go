@@ -12,6 +12,7 @@ import (
 	"math/big"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,7 +32,7 @@ func TestAlerts(t *testing.T) {
 	if os.Getenv("CHATNODE_SLOW") == "" {
 		t.Skip("SKIPPED: needs Prometheus and a minute; make alerts-test runs it")
 	}
-	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 2})
+	c := clustertest.Start(t, clustertest.Config{Nodes: 3, Groups: 2, Args: []string{"--push-allow", "127.0.0.1"}})
 	front := c.AddFrontend(t)
 	front.Start(t)
 	neglected := clustertest.New(t, clustertest.Config{Groups: 1})
@@ -41,15 +42,24 @@ func TestAlerts(t *testing.T) {
 	lone.Start(t, append(endingCertificate(t), "--storage-reserve-bytes", "1000000000000000")...)
 	p := startPrometheus(t, map[string][]*clustertest.Node{"chat": slices.Concat(c.Nodes, c.Frontends), "neglected": {lone}})
 	talk(t, front.URL(), c.Token(t, "ann"))
+	operate := func(args ...string) {
+		t.Helper()
+		if _, stderr, code := clustertest.Run(t, append(args, "--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile())...); code != 0 {
+			t.Fatal(stderr)
+		}
+	}
+	gone := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusGone) }))
+	defer gone.Close()
+	operate("changes", "enable")
+	operate("cluster-webhook", "set", "archive", gone.URL)
 
 	p.firing("neglected", "BackupOld", "CertificateEnds n1", "DiskFull n1", "DiskFillsUp n1", "TooFewNodes")
 	for _, expr := range slices.Concat(rules(t, p), panels(t)) {
 		p.answers(expr)
 	}
-	p.firing("chat", "BackupOld")
-	if _, stderr, code := clustertest.Run(t, "backup", t.TempDir(), "--addr", c.Nodes[0].URL(), "--auth-secret-file", c.SecretFile()); code != 0 {
-		t.Fatal(stderr)
-	}
+	p.firing("chat", "BackupOld", "WebhookStopped")
+	operate("cluster-webhook", "delete", "archive")
+	operate("backup", t.TempDir())
 	p.firing("chat")
 
 	c.Nodes[2].Kill(t)
