@@ -23,11 +23,13 @@ func (m *Model) checkWithRights(ms int64, salt chat.Salt, c conv.WithRights, got
 // as calls apply with the given rights. If they include the application role, the new entries of the conversation get the given device.
 func (m *Model) as(id chat.ConvID, rights conv.Rights, device chat.DeviceID, apply func()) {
 	in, before := m.Convs[id], 0
-	if m.rights = rights; in != nil {
+	m.rights = rights
+	if in != nil {
 		in.rights, before = rights, len(in.Entries)
 	}
 	apply()
-	if m.rights = (conv.Rights{}); in == nil {
+	m.rights = conv.Rights{}
+	if in == nil {
 		in = m.Convs[id]
 	}
 	if in == nil {
@@ -62,7 +64,8 @@ func (m *Model) knowsAsApp(cmd fsm.Command) bool {
 func (c *Conversation) alwaysShared() bool {
 	var o Options
 	for _, e := range c.Entries {
-		if o.follow(e); o.SharedFrom != 1 {
+		o.follow(e)
+		if o.SharedFrom != 1 {
 			return false
 		}
 	}
