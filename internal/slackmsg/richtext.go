@@ -65,11 +65,11 @@ func (d *document) richSpan(e object) span {
 	case "text":
 		return span{text: str(e["text"])}
 	case "user":
-		return span{text: d.mention(str(e["user_id"]), "")}
+		return span{text: d.mention(str(e["user_id"]), d.labelOf("@"+str(e["user_id"])))}
 	case "channel":
-		return span{text: d.channel(str(e["channel_id"]), "")}
+		return span{text: d.channel(str(e["channel_id"]), d.labelOf("#"+str(e["channel_id"])))}
 	case "usergroup":
-		return span{text: "@" + firstName(str(e["usergroup_id"]))}
+		return span{text: "@" + firstName(d.labelOf("!subteam^"+str(e["usergroup_id"])), str(e["usergroup_id"]))}
 	case "broadcast":
 		return span{text: d.broadcast(str(e["range"]))}
 	case "date":
@@ -80,6 +80,20 @@ func (d *document) richSpan(e object) span {
 		return span{text: richEmoji(e)}
 	}
 	return link(oneLine(e["text"]), oneLine(e["url"]), 0) // a link, or a type that Slack added later
+}
+
+// labelOf returns the label that the message's text has for a reference such as "!subteam^S1", or "". Rich text contains only IDs, and
+// exports do not list user groups.
+func (d *document) labelOf(target string) string {
+	if d.labels == nil {
+		d.labels = map[string]string{}
+		for _, token := range angled.FindAllString(str(d.fallback), -1) {
+			if target, label, ok := strings.Cut(token[1:len(token)-1], "|"); ok {
+				d.labels[target] = strings.TrimPrefix(entities.Replace(label), "@")
+			}
+		}
+	}
+	return d.labels[target]
 }
 
 func richEmoji(e object) string {

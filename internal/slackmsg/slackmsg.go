@@ -39,7 +39,7 @@ type Result struct {
 
 // Convert converts a message. As in Slack, the text is only a fallback if the message has blocks.
 func (c Converter) Convert(m Message) Result {
-	d := &document{Converter: c}
+	d := &document{Converter: c, fallback: m.Text}
 	d.addBlocks(m.Blocks)
 	if len(d.blocks) == 0 {
 		d.addText(str(m.Text), str(m.Mrkdwn) != "false")
@@ -97,6 +97,9 @@ type document struct {
 	blocks []block
 	gap    bool // the next block starts a paragraph
 	result Result
+
+	fallback any               // the message's text
+	labels   map[string]string // the labels of the references in fallback; see [document.labelOf]
 }
 
 func (d *document) add(b block) {

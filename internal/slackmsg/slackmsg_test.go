@@ -122,6 +122,12 @@ var payloads = []struct{ name, payload, want string }{
 		"un\u2060**bold** \n**next** &amp; @ann👋🏽:custom:\n2. https://example.com\n    - `x`\n> q\n> r\n````\n```\n````",
 	},
 	{
+		"names that only the text has", `{"text":"<!subteam^S1|@oncall> <#C2|random> <@U3|bob>","blocks":[{"type":"rich_text","elements":[{"elements":[
+		{"type":"usergroup","usergroup_id":"S1"},{"type":"text","text":" "},{"type":"channel","channel_id":"C2"},{"type":"text","text":" "},
+		{"type":"user","user_id":"U3"},{"type":"text","text":" "},{"type":"usergroup","usergroup_id":"S2"}]}]}]}`,
+		"@oncall #random @bob @S2",
+	},
+	{
 		"bold next to italics that cannot be shown", `{"blocks":[{"type":"rich_text","elements":[{"elements":[
 		{"type":"text","text":"a","style":{"italic":true}},{"type":"text","text":"b","style":{"bold":true}}]}]}]}`,
 		"a\u2060**b**",
