@@ -52,13 +52,16 @@ var (
 )
 
 // Expand replaces the shortcodes in text with emoji, except inside Markdown code.
-func Expand(text string) string {
+func Expand(text string) string { return ExpandWith(text, Lookup) }
+
+// ExpandWith is like [Expand], but resolves the shortcodes with the given function.
+func ExpandWith(text string, lookup func(name string) (string, bool)) string {
 	return piece.ReplaceAllStringFunc(text, func(part string) string {
 		if part[0] == '`' || !strings.HasSuffix(part, ":") || strings.Count(part, ":")%2 != 0 {
 			return part // code, or a shortcode that is only part of a word
 		}
 		return name.ReplaceAllStringFunc(part, func(written string) string {
-			if sign, ok := byName()[strings.Trim(written, ":")]; ok {
+			if sign, ok := lookup(strings.Trim(written, ":")); ok {
 				return sign
 			}
 			return written

@@ -79,12 +79,15 @@ func TestAccountsAndAttachments(t *testing.T) {
 		if users := c.run(t, 0, "user", "list"); strings.Contains(users, "abe") {
 			t.Errorf("an account was created:\n%s", users)
 		}
-		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken"), "--download-files")
+		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken"), "--download-files is not set", "2 of the accounts have no password yet")
+		contains(t, c.run(t, 0, "import", "slack", export, "--rename-taken", "--download-files"), "0  attachments\n", "files cannot be added")
 		contains(t, c.get(t, "ann", "/v1/conversations/board/messages"), "not_found")
 		c.reads(t, c.Token(t, "ann-2"), "board")
 		contains(t, c.run(t, 1, "user", "add", "abe", "--link"), "user reset")
 
 		users := filepath.Join(folder(t, map[string]string{"users.csv": "ann@example.org,ann\r\n"}), "users.csv")
+		capital := filepath.Join(folder(t, map[string]string{"users.csv": "ann,Ann"}), "users.csv")
+		contains(t, c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "ann"), "--users", capital, "--dry-run"), "not valid usernames")
 		c.run(t, 0, "import", "slack", workspace(t, "mapped", files.URL, "ann"), "--users", users)
 		c.reads(t, c.Token(t, "ann"), "mapped")
 		if downloads.Load() != 0 {
@@ -94,7 +97,7 @@ func TestAccountsAndAttachments(t *testing.T) {
 	t.Run("password link and attachment", func(t *testing.T) {
 		links := filepath.Join(t.TempDir(), "links.csv")
 		args := []string{"import", "slack", workspace(t, "linked", files.URL, "bob"), "--links", links, "--download-files", "--download-allow", "127.0.0.1"}
-		contains(t, c.run(t, 0, args...), "1  attachments\n")
+		contains(t, c.run(t, 0, args...), "1  attachments\n", "the links work only on this machine")
 		text, err := os.ReadFile(links)
 		must(t, err)
 		rows, err := csv.NewReader(strings.NewReader(string(text))).ReadAll()
@@ -108,7 +111,8 @@ func TestAccountsAndAttachments(t *testing.T) {
 		must(t, err)
 		contains(t, string(content), "the content")
 		contains(t, c.get(t, "bob", "/v1/profile"), "Real bob")
-		contains(t, c.run(t, 0, args...), "wrote 0 password links")
+		contains(t, c.run(t, 0, args...), "1  attachments\n", "wrote 0 password links")
+		contains(t, c.run(t, 0, args[:3]...), "1  attachments\n")
 	})
 	t.Run("single sign-on", func(t *testing.T) {
 		c.run(t, 0, "import", "slack", workspace(t, "staff", files.URL, "cy"), "--sso-prefix", "staff:")

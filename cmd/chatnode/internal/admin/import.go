@@ -130,7 +130,7 @@ func (a *app) importExport(ctx context.Context, format exportFormat, name string
 	if f.asJSON {
 		err = cli.WriteJSON(a.Stdout, report)
 	} else {
-		err = a.printImport(report)
+		err = a.printImport(report, links != nil)
 	}
 	if err == nil && links != nil {
 		err = a.writeLinks(ctx, f.Client, links, report.Users)

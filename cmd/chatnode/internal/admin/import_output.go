@@ -21,8 +21,8 @@ import (
 )
 
 // printImport prints the summary of an import.
-func (a *app) printImport(r *importer.Report) error {
-	kinds, unchanged, existing := map[string]int{}, 0, 0
+func (a *app) printImport(r *importer.Report, withLinks bool) error {
+	kinds, unchanged, existing, unclaimed := map[string]int{}, 0, 0, 0
 	for _, c := range r.Conversations {
 		switch {
 		case c.Error != "":
@@ -38,6 +38,9 @@ func (a *app) printImport(r *importer.Report) error {
 	for _, u := range r.Users {
 		if u.Existing {
 			existing++
+		}
+		if u.Claimable {
+			unclaimed++
 		}
 	}
 	var out strings.Builder
@@ -74,6 +77,9 @@ func (a *app) printImport(r *importer.Report) error {
 	section("Omitted", r.Omitted)
 	if unchanged > 0 {
 		fmt.Fprintf(&out, "An earlier run had already imported %d of the %d conversations.\n", unchanged, len(r.Conversations))
+	}
+	if unclaimed > 0 && !withLinks {
+		fmt.Fprintf(&out, "%d of the accounts have no password yet: create links with --links FILE, or with chatnode user reset NAME --link.\n", unclaimed)
 	}
 	return a.Printf("%s", out.String())
 }
@@ -119,6 +125,9 @@ func (a *app) writeLinks(ctx context.Context, c *adminclient.Client, file *os.Fi
 		return fmt.Errorf("--links: %w", err)
 	}
 	fmt.Fprintf(a.Stderr, "chatnode: wrote %d password links to %s; anyone who has a link can take over its account\n", len(rows), file.Name())
+	if len(rows) > 0 && cli.IsLocal(c.Base) {
+		fmt.Fprintf(a.Stderr, "chatnode: the links work only on this machine; before you share them, replace %s with the server's public address\n", c.Base)
+	}
 	return nil
 }
 

@@ -24,10 +24,16 @@ func Link(base, kind, value string) string {
 
 // PrintLink prints a link that is meant to be shared, with a warning if it points to a loopback address.
 func (a *App) PrintLink(base, kind, value string) error {
-	if u, err := url.Parse(base); err == nil && isLoopback(u.Hostname()) {
+	if IsLocal(base) {
 		fmt.Fprintln(a.Stderr, "chatnode: this link works only on this machine; to share it, set --addr to the server's public address")
 	}
 	return a.PrintSecret(Link(base, kind, value))
+}
+
+// IsLocal reports whether a URL works only on this machine.
+func IsLocal(base string) bool {
+	u, err := url.Parse(base)
+	return err == nil && isLoopback(u.Hostname())
 }
 
 func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }

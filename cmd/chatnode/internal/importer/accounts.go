@@ -9,12 +9,14 @@ import (
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
+	"github.com/chatnode/chatnode/fsm/user"
 	"github.com/chatnode/chatnode/wire/imports"
 )
 
 var (
 	renamedUser  = source.Changed("users", "the name is in use; given a number")
 	guestUser    = source.Changed("users", "guests; their accounts are disabled")
+	tokenOnly    = source.Changed("users", "mapped to new IDs that are not valid usernames; they cannot sign in with a password")
 	inactiveUser = source.Changed("users", "bots, deactivated or unknown users; their accounts are disabled")
 )
 
@@ -154,6 +156,8 @@ func (r *run) createAccounts(ctx context.Context, all []*naming) error {
 			r.tally.Add(guestUser, 1, string(n.Account))
 		case !existing && n.Disabled():
 			r.tally.Add(inactiveUser, 1, string(n.Account))
+		case !existing && !user.ValidName(n.Account) && !strings.Contains(string(n.Account), ":"): // such as "Ann"; a colon indicates SSO
+			r.tally.Add(tokenOnly, 1, string(n.Account))
 		}
 		if n.attempt > 0 {
 			r.tally.Add(renamedUser, 1, string(n.Account))

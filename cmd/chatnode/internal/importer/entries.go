@@ -130,7 +130,11 @@ func (w *writer) message(m *source.Message) {
 		w.write(imports.Entry{Type: imports.React, Sender: r.User.Account, Target: seq, Text: r.Name})
 	}
 	if m.Pinned {
-		w.write(imports.Entry{Type: imports.Pin, Target: seq})
+		pin := imports.Entry{Type: imports.Pin, Target: seq}
+		if m.PinnedBy != nil {
+			pin.Sender = m.PinnedBy.Account
+		}
+		w.write(pin)
 	}
 }
 

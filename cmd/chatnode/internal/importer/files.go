@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/chatnode/chatnode/chat"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
@@ -21,13 +22,14 @@ import (
 
 const (
 	fileNameBytesMax = 255
-	uploadsMax       = 4 // concurrent uploads per conversation; the server allows as many per user
+	uploadsMax       = 4 // concurrent uploads per conversation, and per user because the server allows no more
 	transferStall    = time.Minute
 )
 
 var (
 	lostFile     = source.Omitted("attachments", "their messages were omitted or deleted")
-	linkedFile   = source.Omitted("attachments", "only linked in the export; --download-files downloads them")
+	linkedFile   = source.Omitted("attachments", "only linked in the export, and --download-files is not set")
+	lateDownload = source.Omitted("attachments", "an earlier run imported their messages without --download-files, and files cannot be added")
 	damagedFile  = source.Omitted("attachments", "unreadable in the export")
 	oversizeFile = source.Omitted("attachments", "larger than the server accepts (files.max_bytes, files.user_bytes)")
 	changedFile  = source.Omitted("attachments", "changed since an interrupted import uploaded them")
@@ -44,16 +46,19 @@ func (s *sender) unavailable(f *source.File) (_ source.Reason, omit bool) {
 	return cmp.Or(f.Missing, linkedFile), true
 }
 
-// countFiles counts files that this run does not upload, and returns how many of them are available.
-func (s *sender) countFiles(files []source.File) (available int) {
-	for i := range files {
-		if reason, omit := s.unavailable(&files[i]); omit {
-			s.count(reason, 1)
-		} else {
-			available++
+// countFiles counts the omitted files of a message that an earlier run imported, and returns the number of the other files.
+func (s *sender) countFiles(files []source.File) (attached int) {
+	for _, f := range files {
+		switch {
+		case f.Content != nil, f.URL != "" && strings.HasSuffix(s.source, withDownloads):
+			attached++
+		case f.URL != "" && s.Downloads != nil:
+			s.count(lateDownload, 1)
+		default:
+			s.count(cmp.Or(f.Missing, linkedFile), 1)
 		}
 	}
-	return available
+	return attached
 }
 
 // attachFiles uploads the files of entries and attaches them. For each file that it omits, it adds a note to the message.
@@ -78,7 +83,7 @@ func (s *sender) attachFiles(ctx context.Context, entries []entry) (attached int
 			var omit bool
 			if o.omitted, omit = s.unavailable(f); !omit && !s.DryRun {
 				all.Go(func() (err error) {
-					o.omitted, err = s.transfer(ctx, f, imports.FilePath(s.id, id)+"?user="+url.QueryEscape(string(e.Sender)))
+					o.omitted, err = s.transfer(ctx, f, id, e.Sender)
 					return err
 				})
 			}
@@ -121,7 +126,7 @@ func fileName(name string) string {
 }
 
 // transfer uploads a file from the export or from its link. If the file itself is the problem, it returns the reason to omit it.
-func (s *sender) transfer(ctx context.Context, f *source.File, route string) (omitted source.Reason, err error) {
+func (s *sender) transfer(ctx context.Context, f *source.File, id chat.ClientID, user chat.UserID) (omitted source.Reason, err error) {
 	var open func() (io.ReadCloser, error)
 	var size int64
 	if f.Content != nil {
@@ -137,6 +142,12 @@ func (s *sender) transfer(ctx context.Context, f *source.File, route string) (om
 			return io.NopCloser(io.NewSectionReader(d, 0, size)), nil
 		}
 	}
+	uploads := s.uploadsOf(user)
+	if err := uploads.Acquire(ctx, 1); err != nil {
+		return omitted, err
+	}
+	defer uploads.Release(1)
+	route := imports.FilePath(s.id, id) + "?user=" + url.QueryEscape(string(user))
 	err = retry(ctx, func() error {
 		r, err := open()
 		if err != nil {
@@ -154,6 +165,16 @@ func (s *sender) transfer(ctx context.Context, f *source.File, route string) (om
 		return changedFile, nil
 	}
 	return omitted, err
+}
+
+// uploadsOf returns the limit on a user's concurrent uploads in all conversations.
+func (r *run) uploadsOf(user chat.UserID) *semaphore.Weighted {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.uploads[user] == nil {
+		r.uploads[user] = semaphore.NewWeighted(uploadsMax)
+	}
+	return r.uploads[user]
 }
 
 // exportReader marks its errors, so that they are not mistaken for a failure of the connection.

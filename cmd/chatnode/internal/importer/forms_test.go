@@ -53,6 +53,9 @@ func TestEveryFormGivesTheSameResult(t *testing.T) {
 		}
 		if system == "mattermost" {
 			forms["the file itself"] = filepath.Join(tt.export.folder(t), "import.jsonl")
+			forms["next to another JSON Lines file"] = tt.export.with("extras.jsonl", "{}").folder(t)
+			ownName := renamed(func(name string) string { return strings.Replace(name, "import.jsonl", "bulk.json", 1) })
+			forms["under another name"] = ownName.with("a.json", "{}").with("data/attached.jsonl", "{}").folder(t)
 			compressed := tt.export.with("all.jsonl.gz", string(gzipped([]byte(tt.export["import.jsonl"]))))
 			forms["the compressed file"] = filepath.Join(compressed.folder(t), "all.jsonl.gz")
 		} else {

@@ -31,6 +31,7 @@ var (
 	lostPin         = source.Omitted("pins", "their messages were omitted or deleted")
 	tooManyPins     = source.Omitted("pins", "a conversation can have only 50; the latest were kept")
 	tooManyMembers  = source.Omitted("memberships", "a channel can have only 10,000 members, and a group conversation 500")
+	noMembers       = source.Changed("conversations", "private and without members; nobody can read them until the application role adds members")
 	longDescription = source.Changed("titles and topics", "too long; shortened")
 )
 
@@ -261,6 +262,9 @@ func (h *history) chooseMembers() {
 	}
 	slices.SortStableFunc(users, func(a, b chat.UserID) int { return rank(b) - rank(a) })
 	h.count(tooManyMembers, len(users)-most)
+	if len(users) == 0 && !h.Public && len(h.messages) > 0 {
+		h.count(noMembers, 1)
+	}
 	for _, u := range users[:min(len(users), most)] {
 		h.members = append(h.members, imports.Member{User: u, Role: roles[u].String()})
 		delete(wrote, u)

@@ -62,14 +62,15 @@ type run struct {
 	tally  *source.Tally
 	now    time.Time
 
-	mu     sync.Mutex // guards report while conversations are imported
-	report Report
+	mu      sync.Mutex // guards the following fields while conversations are imported
+	report  Report
+	uploads map[chat.UserID]*semaphore.Weighted
 }
 
 // Run imports an export. If the server rejects a conversation, Run records that in the report and continues with the others. It returns an
 // error if it cannot continue at all. The tally already counts what was omitted when the export was opened.
 func Run(ctx context.Context, export *source.Export, tally *source.Tally, o Options) (*Report, error) {
-	r := &run{Options: o, export: export, tally: tally, now: time.Now()}
+	r := &run{Options: o, export: export, tally: tally, now: time.Now(), uploads: map[chat.UserID]*semaphore.Weighted{}}
 	r.report = Report{DryRun: o.DryRun, Users: []UserReport{}, Conversations: []ConversationReport{}}
 	r.Progress.setStage("checking accounts")
 	users, err := r.chooseAccounts(ctx)
@@ -161,6 +162,10 @@ func (r *run) importOne(ctx context.Context, j job) error {
 	return nil
 }
 
+// withDownloads ends the source of a conversation whose import began with downloads enabled. A later run can use the other setting, and
+// needs to know whether the messages that it skips have their linked files.
+const withDownloads = ":downloads"
+
 // begin finds the conversation's ID, creates the conversation if necessary, and returns the progress of its import.
 func (s *sender) begin(ctx context.Context, first int) (state imports.State, err error) {
 	origin := hashOf(s.Prefix+" "+s.Origin) + ":"
@@ -168,34 +173,53 @@ func (s *sender) begin(ctx context.Context, first int) (state imports.State, err
 		s.id, s.kind = conversationID(s.Conversation, s.Prefix, attempt)
 		s.source, s.total = s.digest(s.kind)
 		s.source = origin + s.source
-		for e := range s.entries(s.kind) {
-			state, err = s.post(ctx, imports.Batch{Entries: []imports.Entry{e.Entry}})
-			break
+		if s.Downloads != nil {
+			s.source += withDownloads
 		}
+		state, err = s.create(ctx)
 		switch {
 		case chat.CodeOf(err) == chat.Exists, err == nil && !strings.HasPrefix(state.Source, origin):
 			continue
 		case err != nil:
-		case state.Source != s.source:
+		case strings.TrimSuffix(state.Source, withDownloads) != strings.TrimSuffix(s.source, withDownloads):
 			err = errDiffers
 		case s.kind != s.Kind:
 			s.count(directAsGroup, 1)
 		case attempt > 0:
 			s.count(renamedChannel, 1)
 		}
+		s.source = state.Source
 		return state, err
 	}
 	return state, chat.E("import", chat.Exists, "all IDs that were tried for it are in use: pass another --prefix", nil)
 }
 
-// patience is how long a request is retried. It covers an election and the restart of a node.
+// create sends the conversation's first entry. A dry run sends an empty batch instead, which changes nothing but gets the same response
+// if the ID is in use.
+func (s *sender) create(ctx context.Context) (imports.State, error) {
+	var b imports.Batch
+	if s.DryRun && s.Client != nil {
+		return s.request(ctx, b)
+	}
+	for e := range s.entries(s.kind) {
+		b.Entries = append(b.Entries, e.Entry)
+		break
+	}
+	return s.post(ctx, b)
+}
+
+// patience is how long a request is retried after its first failure. It covers an election and the restart of a node.
 const patience = time.Minute
 
 // retry calls fn until it succeeds or fails for a reason that waiting cannot change. All requests of the import API are idempotent.
 func retry(ctx context.Context, fn func() error) error {
-	policy, deadline := backoff.Policy{Min: 50 * time.Millisecond, Max: 2 * time.Second, Jitter: true}, time.Now().Add(patience)
+	policy := backoff.Policy{Min: 50 * time.Millisecond, Max: 2 * time.Second, Jitter: true}
+	var deadline time.Time
 	for failures := 1; ; failures++ {
 		err := fn()
+		if failures == 1 { // an upload can take longer than patience
+			deadline = time.Now().Add(patience)
+		}
 		code := chat.CodeOf(err) // a response from a proxy has the code internal
 		temporary := slices.Contains([]chat.Code{chat.Unavailable, chat.Busy, chat.Timeout, chat.RateLimited, chat.Internal}, code)
 		if !temporary || errors.Is(err, errUnreadable) || time.Now().After(deadline) || !mono.Sleep(ctx, policy.Delay(failures)) {

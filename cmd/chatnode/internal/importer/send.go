@@ -97,11 +97,16 @@ func (s *sender) sendBatch(ctx context.Context, state imports.State, entries []e
 }
 
 // post sends one batch. In a dry run, it returns the state that the server would have afterwards.
-func (s *sender) post(ctx context.Context, b imports.Batch) (state imports.State, err error) {
-	b.Source = s.source
+func (s *sender) post(ctx context.Context, b imports.Batch) (imports.State, error) {
 	if s.DryRun {
-		return imports.State{Source: b.Source, Head: b.After + chat.Seq(len(b.Entries)), Done: b.Last}, ctx.Err()
+		return imports.State{Source: s.source, Head: b.After + chat.Seq(len(b.Entries)), Done: b.Last}, ctx.Err()
 	}
+	return s.request(ctx, b)
+}
+
+// request sends one batch to the server, even in a dry run.
+func (s *sender) request(ctx context.Context, b imports.Batch) (state imports.State, err error) {
+	b.Source = s.source
 	err = retry(ctx, func() error { return s.Client.Post(ctx, imports.BatchPath(s.id), b, &state) })
 	return state, err
 }

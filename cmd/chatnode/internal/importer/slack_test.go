@@ -2,29 +2,35 @@ package importer
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/slack"
+	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 )
 
 // slackExport has one example of each irregularity that real exports contain.
 var slackExport = files{
 	"users.json": `[
-{"id":"U1","name":"ann","profile":{"real_name":"Ann Arbor","email":"ann@example.org"}},
+{"id":"U1","name":"ann","profile":{"real_name":"Ann Arbor","email":"ann@example.org","is_custom_image":true}},
 {"id":"U2","name":"Bób","is_admin":true,"profile":{"real_name":"Bob","fields":[]}},
 {"id":"U3","name":"cy","deleted":true,"profile":null},
 {"id":"U4","name":"operator","profile":{}}]`,
 	"channels.json": `[
 {"id":"C1","name":"general","created":"1600000050","creator":"U3","members":["U1","U2","U3"],
- "topic":{"value":"Ask <@U1> &amp; co"},"pins":[{"id":"1600000001.000100"},{"id":"1500000000.000001"}]},
+ "topic":{"value":"Ask <@U1> &amp; co"},"pins":[{"id":"1600000001.000100","user":"U2"},{"id":"1500000000.000001"}]},
 {"id":"C2","name":"café","created":1599999990,"creator":"U1","is_archived":true,"members":[]},
 {"id":"C3","name":"flagged","created":1600000000,"is_private":true,"members":["U4"]}]`,
-	"groups.json": `[{"id":"G1","name":"secret","created":1600000000,"creator":"U1","members":["U1"]}]`,
-	"dms.json":    `[{"id":"D1","created":1600000000,"members":["U1","U2"]}]`,
-	"mpims.json":  `null`,
+	"groups.json":             `[{"id":"G1","name":"secret","created":1600000000,"creator":"U1","members":["U1"]},{"id":"G2","name":"vacant"}]`,
+	"dms.json":                `[{"id":"D1","created":1600000000,"members":["U1","U2"]},{"id":"D2","members":null}]`,
+	"file_conversations.json": `[{"id":"C4","name":"FC:F5:To do?","members":["U1"]},{"id":"C5","name":"FC:F6:Notes","members":["U1"]}]`,
+	"lists.json":              `[""]`,
+	"canvases.json":           `[{"id":"F5"}]`,
+	"mpims.json":              `null`,
 	"general/2020-09-13.json": `[
 {"type":"message","subtype":"channel_join","user":"U1","text":"<@U1> has joined","ts":"1600000000.000100"},
 {"type":"message","user":"U2","text":"second in this millisecond","ts":"1600000001.000200"},
@@ -48,11 +54,16 @@ var slackExport = files{
 {"type":"message","user":"U1","text":"","ts":"1600000105.000100","files":[
  {"id":"F1","name":"a.txt","url_private":"https://files.slack.com/a.txt?t=xoxe-1-secret"},{"id":"F2","mode":"hidden_by_limit"},
  {"id":"F3","name":"b.txt"},{"id":"F4","title":"Plan","is_external":true,"url_private":"https://example.org/plan"}]}]`,
-	"__uploads/F3/b.txt":     "content",
-	"café/2020-09-13.json":   `[{"user":"U1","text":"bonjour","ts":"1600000000.000100"}]`,
-	"secret/2020-09-13.json": `[{"user":"U2","text":"before I left","ts":"1600000000.000100"}]`,
-	"D1/2020-09-13.json":     `[{"user":"U2","text":"psst","ts":"1600000000.000100"}]`,
-	"stray/2020-09-13.json":  `[{"user":"U1","text":"unlisted","ts":"1600000000.000100"}]`,
+	"__uploads/F3/b.txt":                "content",
+	"café/2020-09-13.json":              `[{"user":"U1","text":"bonjour","ts":"1600000000.000100"}]`,
+	"secret/2020-09-13.json":            `[{"user":"U2","text":"before I left","ts":"1600000000.000100"}]`,
+	"D1/2020-09-13.json":                `[{"user":"U2","text":"psst","ts":"1600000000.000100"}]`,
+	"D2/2020-09-13.json":                `[{"user":"U3","text":"bye","ts":"1600000000.000100"},{"user":"U1","text":"bye","ts":"1600000001.000100"}]`,
+	"vacant/2020-09-13.json":            `[{"user":"U1","text":"last one out","ts":"1600000000.000100"}]`,
+	"FC_F5_To do_/2020-09-13.json":      `[{"user":"U1","text":"done","ts":"1600000000.000100"}]`,
+	"__uploads/F7/users.json":           `{"an attachment":"with the name of a list"}`,
+	"general/attachments/channels.json": `{}`,
+	"stray/2020-09-13.json":             `[{"user":"U1","text":"unlisted","ts":"1600000000.000100"}]`,
 }
 
 const slackConverted = `cafe
@@ -61,9 +72,17 @@ const slackConverted = `cafe
   3 -10s ann members [{ann none}]
   4 -10s ann settings public admins-only
   5 +0s ann message "bonjour"
+comments-on-to-do
+  1 +0s ann create channel "Comments on To do?"
+  2 +0s ann members [{ann owner}]
+  3 +0s ann message "done"
 d~ann~bob
   1 +0s bob create direct "" [{bob writer} {ann writer}]
   2 +0s bob message "psst"
+d~ann~cy
+  1 +0s cy create direct "" [{cy writer} {ann writer}]
+  2 +0s cy message "bye"
+  3 +1s ann message "bye"
 flagged
   1 +0s operator-2 create channel "flagged"
   2 +0s operator-2 members [{operator-2 owner}]
@@ -78,7 +97,7 @@ general
   8 +1s bob react ->7 "👍🏻"
   9 +1s guest.x react ->7 "👍🏻"
   10 +1s ann react ->7 ":party_parrot:"
-  11 +1s cy pin ->7
+  11 +1s bob pin ->7
   12 +1s bob message "second in this millisecond"
   13 +2s ci message "build failed"
   14 +3s slackbot message "[empty message]"
@@ -101,17 +120,27 @@ stray
   1 +0s ann create channel "stray"
   2 +0s ann members [{ann owner}]
   3 +0s ann message "unlisted"
+vacant
+  1 +0s ann create channel "vacant"
+  2 +0s ann members [{ann writer}]
+  3 +0s ann members [{ann none}]
+  4 +0s ann message "last one out"
 1 attachments: hidden by the limits of Slack's free plan
-1 attachments: only linked in the export; --download-files downloads them
+1 attachments: only linked in the export, and --download-files is not set
+1 canvases: not supported
+1 conversations: comment sections of canvases and lists, without comments
 2 messages: no text and no attachments
 1 messages: duplicates
 1 messages: records of edits and deletions
 1 messages: system notices, such as "joined the channel"
 1 pins: their messages are not in the export
+1 profile pictures: not imported; users can upload them again
 1 reactions: a user can have only one reaction per message
 1 reactions: their users are not listed in the export
 1 attachments: stored by other services; imported as links
+1 conversations: direct or group conversations without members in the export; their authors became members
 1 conversations: not listed in the export; imported as private channels of their authors
+1 conversations: private and without members; nobody can read them until the application role adds members
 3 messages: time missing or in the future; given the time of another message
 1 messages: older than the export; restored from the copy in a reply
 1 messages: replies to messages that are not in the export; start their threads
@@ -139,6 +168,28 @@ func TestSlackGridKeepsWorkspacesApart(t *testing.T) {
 		if strings.Contains(text, "public") != (id == "company") || strings.Contains(text, "only b") != strings.Contains(text, "{bob") {
 			t.Errorf("%s:\n%s", id, text)
 		}
+	}
+}
+
+func TestSlackGridMergesListsOfUsers(t *testing.T) {
+	a, err := archive.Open(files{
+		"org_users.json":        `[{"id":"U1","name":"ann"}]`,
+		"teams/a/users.json":    `[{"id":"U1","name":"ann","is_restricted":true,"profile":{"email":"ann@example.org"}}]`,
+		"teams/a/channels.json": `[{"id":"C1","name":"general"}]`,
+	}.folder(t))
+	must(t, err)
+	defer a.Close()
+	export, err := slack.Open(t.Context(), a, new(source.Tally))
+	must(t, err)
+	if u := export.Users[0]; len(export.Users) != 1 || !u.Guest || u.Email != "ann@example.org" {
+		t.Errorf("got %d users, the first of which is %+v", len(export.Users), u)
+	}
+}
+
+func TestSlackFolderOfOneChannel(t *testing.T) {
+	got, err := convert(t, slack.Open, filepath.Join(slackExport.folder(t), "secret"))
+	if err != nil || !strings.HasPrefix(got.String(), "secret\n") || strings.Contains(got.String(), "public") {
+		t.Errorf("got %v, %v", got, err)
 	}
 }
 

@@ -30,7 +30,8 @@ func (f *File) Open() (io.ReadCloser, error) { return f.open() }
 
 // Archive is an opened export.
 type Archive struct {
-	Single bool // the export is one file and not a collection of files
+	Name   string // the name of the file or folder, without its extension
+	Single bool   // the export is one file and not a collection of files
 
 	files   map[string]*File // by the NFC form of the name, because macOS decomposes accents
 	dir     *os.Root         // for a single file, its folder
@@ -40,7 +41,7 @@ type Archive struct {
 // Open opens the export at a path, and detects its form from its content. It fails if the archive is truncated, if a path in it
 // points outside it, or if an entry expands implausibly.
 func Open(name string) (*Archive, error) {
-	a := &Archive{files: map[string]*File{}}
+	a := &Archive{Name: strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), files: map[string]*File{}}
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err

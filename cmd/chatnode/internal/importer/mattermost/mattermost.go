@@ -9,7 +9,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,6 +29,8 @@ var (
 	badLine         = source.Omitted("lines", "not valid JSON")
 	unknownLine     = source.Omitted("lines", "of an unknown type, or without their required fields")
 	customEmoji     = source.Omitted("custom emoji", "not supported")
+	directHeader    = source.Omitted("headers", "direct and group conversations are imported without them")
+	savedPost       = source.Omitted("saved messages", "the messages are imported, but not who saved them")
 	unlistedChannel = source.Changed("conversations", "not listed in the export; imported as private channels")
 	teamOnly        = source.Changed("conversations", "public only within an invite-only team; imported as private channels")
 )
@@ -43,6 +47,7 @@ type line struct {
 	DirectChannel *struct {
 		Members      []string `json:"members"` // until version 9
 		Participants []struct{ Username string }
+		Header       string `json:"header"`
 	} `json:"direct_channel"`
 }
 
@@ -108,22 +113,46 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 
 var errNotAnExport = errors.New("this is not a Mattermost export, which contains a file such as import.jsonl that starts with a version line")
 
-// findLines returns the JSON Lines file. It is the one closest to the top, because attachments can have any name.
+// findLines returns the JSON Lines file. It is the one closest to the top, because attachments can have any name. mmctl calls it
+// import.jsonl, but older versions let the operator choose the name.
 func findLines(a *archive.Archive) (*archive.File, error) {
 	files := a.Files()
 	if a.Single {
 		return files[0], nil
 	}
 	depth := func(f *archive.File) int { return strings.Count(f.Name, "/") }
-	files = slices.DeleteFunc(files, func(f *archive.File) bool { return path.Ext(f.Name) != ".jsonl" && path.Base(f.Name) != "export.json" })
 	slices.SortStableFunc(files, func(f, g *archive.File) int { return depth(f) - depth(g) })
-	switch {
-	case len(files) == 0:
-		return nil, errNotAnExport
-	case len(files) > 1 && depth(files[0]) == depth(files[1]):
-		return nil, fmt.Errorf("both %s and %s could be the export: unpack it if necessary, and give the path of one of them", files[0].Name, files[1].Name)
+	var found []*archive.File
+	for _, f := range files {
+		if len(found) > 0 && depth(f) > depth(found[0]) {
+			break
+		}
+		switch name := path.Base(f.Name); {
+		case name == "import.jsonl":
+			return f, nil
+		case path.Ext(name) == ".jsonl", name == "export.json", path.Ext(name) == ".json" && startsWithVersion(f):
+			found = append(found, f)
+		}
 	}
-	return files[0], nil
+	switch {
+	case len(found) == 0:
+		return nil, errNotAnExport
+	case len(found) > 1:
+		return nil, fmt.Errorf("both %s and %s could be the export: unpack it if necessary, and give the path of one of them", found[0].Name, found[1].Name)
+	}
+	return found[0], nil
+}
+
+var versionLine = regexp.MustCompile(`^\s*\{[^\n]*"type"\s*:\s*"version"`)
+
+func startsWithVersion(f *archive.File) bool {
+	r, err := f.Open()
+	if err != nil {
+		return false
+	}
+	defer r.Close()
+	start, _ := io.ReadAll(io.LimitReader(textfile.NewReader(r), 1<<10)) // scan reports the error
+	return versionLine.Match(start)
 }
 
 func (x *export) scan(ctx context.Context, t *source.Tally) error {
@@ -193,19 +222,23 @@ func (x *export) add(l *line, text []byte, t *source.Tally) (known bool, err err
 		c := x.channel(l.Channel.Team, l.Channel.Name)
 		c.channel, c.listed = *l.Channel, true
 	case l.User != nil && l.User.Username != "":
-		x.addUser(l.User)
+		x.addUser(l.User, t)
 	case l.Bot != nil && l.Bot.Username != "":
-		x.addUser(l.Bot).Bot = true
+		x.addUser(l.Bot, t).Bot = true
 	case l.DirectChannel != nil:
 		members := l.DirectChannel.Members
 		for _, p := range l.DirectChannel.Participants {
 			members = append(members, p.Username)
 		}
-		return x.direct(members) != nil, nil
+		c := x.direct(members)
+		if c != nil && l.DirectChannel.Header != "" {
+			t.Add(directHeader, 1, c.Name)
+		}
+		return c != nil, nil
 	case l.Post != nil && l.Post.Channel != "":
-		return true, x.addPost(x.channel(l.Post.Team, l.Post.Channel), l.Post, text)
+		return true, x.addPost(x.channel(l.Post.Team, l.Post.Channel), l.Post, text, t)
 	case l.DirectPost != nil && x.direct(l.DirectPost.Members) != nil:
-		return true, x.addPost(x.direct(l.DirectPost.Members), l.DirectPost, text)
+		return true, x.addPost(x.direct(l.DirectPost.Members), l.DirectPost, text, t)
 	default:
 		return false, nil
 	}
@@ -260,9 +293,10 @@ func (x *export) direct(usernames []string) *conversation {
 	return c
 }
 
-func (x *export) addPost(c *conversation, p *post, text []byte) (err error) {
+func (x *export) addPost(c *conversation, p *post, text []byte, t *source.Tally) (err error) {
 	for _, p := range p.thread() {
 		c.Records++
+		t.Add(savedPost, len(p.SavedBy), "")
 		x.author(p)
 		for _, r := range p.Reactions {
 			x.user(r.User)

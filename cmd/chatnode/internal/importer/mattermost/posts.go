@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/chatnode/chatnode/chat"
@@ -13,6 +14,7 @@ import (
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/archive"
 	"github.com/chatnode/chatnode/cmd/chatnode/internal/importer/source"
 	"github.com/chatnode/chatnode/internal/emoji"
+	"github.com/chatnode/chatnode/internal/slackmsg"
 )
 
 var missingFile = source.Omitted("attachments", "not in the export")
@@ -27,6 +29,7 @@ type post struct {
 	Message  string         `json:"message"`
 	CreateAt source.Decimal `json:"create_at"`
 	Pinned   bool           `json:"is_pinned"`
+	SavedBy  []string       `json:"flagged_by"`
 	Replies  []*post        `json:"replies"`
 	Props    struct {
 		FromWebhook      any    `json:"from_webhook"`
@@ -64,8 +67,11 @@ func (c *card) markdown() string {
 	}
 	lines := []string{c.Pretext, c.Author, title, c.Text}
 	for _, f := range c.Fields {
-		if f.Value == nil {
+		switch v := f.Value.(type) {
+		case nil:
 			f.Value = ""
+		case float64: // fmt would use an exponent for a million
+			f.Value = strconv.FormatFloat(v, 'f', -1, 64)
 		}
 		lines = append(lines, source.Join(": ", f.Title, fmt.Sprint(f.Value)))
 	}
@@ -110,7 +116,7 @@ func (x *export) convert(p *post) source.Message {
 		m.Text = source.Join("\n\n", m.Text, p.Props.Cards[i].markdown())
 	}
 	if strings.Count(m.Text, ":") > 1 {
-		m.Text = emoji.Expand(m.Text)
+		m.Text = emoji.ExpandWith(m.Text, func(name string) (string, bool) { return slackmsg.Emoji(skinTones.Replace(name)) })
 	}
 	if strings.Contains(m.Text, "@") {
 		m.Text, m.Mentions = x.mentions(m.Text)

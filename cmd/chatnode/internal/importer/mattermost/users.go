@@ -16,6 +16,7 @@ type user struct {
 	LastName    string         `json:"last_name"`
 	DisplayName string         `json:"display_name"` // of a bot
 	Roles       string         `json:"roles"`
+	Picture     string         `json:"profile_image"`
 	DeleteAt    source.Decimal `json:"delete_at"`
 	Teams       []struct {
 		Name     string
@@ -40,7 +41,10 @@ func (x *export) newUser(key string, u source.User) *source.User {
 	return &u
 }
 
-func (x *export) addUser(in *user) *source.User {
+func (x *export) addUser(in *user, tally *source.Tally) *source.User {
+	if in.Picture != "" {
+		tally.Add(source.ProfilePicture, 1, "")
+	}
 	u := x.user(in.Username)
 	if in.Email != "" { // exports have no user IDs, and two servers can have different people with the same username
 		u.Email, u.Origin = in.Email, "mattermost:"+strings.ToLower(in.Username+" "+in.Email)
@@ -79,12 +83,12 @@ func (x *export) addMembers() {
 }
 
 // author returns the author of a post. A post from a webhook carries the name of the user who created the webhook, but that user did not
-// write it. During [Open], author adds the user if necessary.
+// write it. Plugins and slash commands also set from_webhook, but give no name. During [Open], author adds the user if necessary.
 func (x *export) author(p *post) *source.User {
-	if p.Props.FromWebhook != "true" && p.Props.FromWebhook != true {
+	name := cmp.Or(p.Props.OverrideUsername, p.Props.WebhookName)
+	if name == "" || p.Props.FromWebhook != "true" && p.Props.FromWebhook != true {
 		return x.user(p.User)
 	}
-	name := cmp.Or(p.Props.OverrideUsername, p.Props.WebhookName, "Webhook")
 	key := "webhook " + name // a username has no spaces
 	if u := x.users[key]; u != nil {
 		return u

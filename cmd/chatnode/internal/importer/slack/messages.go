@@ -38,7 +38,12 @@ type message struct {
 	Files     []file         `json:"files"`
 	File      *file          `json:"file"` // until 2018
 	PinnedTo  []string       `json:"pinned_to"`
+	PinInfo   pinInfo        `json:"pinned_info"`
 	Root      *message       `json:"root"` // in a reply that also appears in the channel
+}
+
+type pinInfo struct {
+	User string `json:"pinned_by"`
 }
 
 type file struct {
@@ -92,7 +97,7 @@ func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error
 	}
 	for _, pin := range c.listing.Pins {
 		if i, ok := index[int64(pin.ID)]; ok && pin.ID != 0 {
-			list[i].Pinned = true
+			list[i].Pinned, list[i].PinnedBy = true, cmp.Or(list[i].PinnedBy, x.users.byKey[pin.User])
 		} else {
 			t.Add(lostPin, 1, c.Name)
 		}
@@ -103,7 +108,7 @@ func (x *export) read(c *conversation, t *source.Tally) ([]source.Message, error
 // convert converts a message of the named file, or counts it as omitted and returns false.
 func (x *export) convert(m *message, file string, t *source.Tally) (source.Message, bool) {
 	out := source.Message{
-		ID: int64(m.TS), TimeUS: int64(m.TS), Author: x.users.byKey[m.key()], Pinned: len(m.PinnedTo) > 0,
+		ID: int64(m.TS), TimeUS: int64(m.TS), Author: x.users.byKey[m.key()], Pinned: len(m.PinnedTo) > 0, PinnedBy: x.users.byKey[m.PinInfo.User],
 		Broadcast: m.Subtype == "thread_broadcast" || m.Subtype == "reply_broadcast", Deleted: m.Subtype == "tombstone",
 		Notice: strings.HasPrefix(m.Subtype, "channel_") || strings.HasPrefix(m.Subtype, "group_") || slices.Contains(noticeSubtypes, m.Subtype),
 	}

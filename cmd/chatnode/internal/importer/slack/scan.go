@@ -141,7 +141,7 @@ func (x *export) scanConversation(ctx context.Context, c *conversation, t *sourc
 		}
 	}
 	for _, id := range authors {
-		if c.unlisted && present[id] {
+		if c.inferred && present[id] {
 			c.listing.Members = append(c.listing.Members, id)
 		}
 	}

@@ -18,6 +18,8 @@ import (
 var (
 	unlistedFolder = source.Changed("conversations", "not listed in the export; imported as private channels of their authors")
 	workspaceOnly  = source.Changed("conversations", "public only within one of several workspaces; imported as private channels")
+	memberless     = source.Changed("conversations", "direct or group conversations without members in the export; their authors became members")
+	noComments     = source.Omitted("conversations", "comment sections of canvases and lists, without comments")
 	otherFile      = source.Omitted("files", "not daily message files")
 	emptyFile      = source.Omitted("files", "empty")
 	badListing     = source.Omitted("list items", "without an ID or a name")
@@ -42,6 +44,9 @@ var listings = []struct {
 
 var dailyFile = regexp.MustCompile(`(?i)^\d{4}-\d\d-\d\d.*\.json$`)
 
+// commentSection matches the name of the conversation in which Slack keeps the comments on a canvas or a list. Its group is their title.
+var commentSection = regexp.MustCompile(`^FC:\w+:(.*)`)
+
 // listing is an element of one of the files that list conversations.
 type listing struct {
 	ID       string         `json:"id"`
@@ -55,7 +60,10 @@ type listing struct {
 	Members  []string       `json:"members"`
 	Topic    struct{ Value string }
 	Purpose  struct{ Value string }
-	Pins     []struct{ ID source.Decimal }
+	Pins     []struct {
+		ID   source.Decimal
+		User string
+	}
 }
 
 // conversation is a conversation with the files of its messages.
@@ -64,7 +72,7 @@ type conversation struct {
 	listing  listing
 	dirs     []string // the folders of the files that list it; several workspaces can share a channel
 	days     []*archive.File
-	unlisted bool
+	inferred bool // the export does not list its members, so they are inferred from its messages
 }
 
 // export holds what is needed to convert messages. It does not change after [Open] returns.
@@ -82,9 +90,8 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 	x.converter = slackmsg.Converter{User: x.users.mention, Channel: x.channelName}
 	files := a.Files()
 	if a.Single {
-		name := strings.TrimSuffix(files[0].Name, path.Ext(files[0].Name))
-		x.addUnlisted(name, files, t)
-	} else if err := x.readLists(files, t); err != nil {
+		x.addUnlisted(strings.TrimSuffix(files[0].Name, path.Ext(files[0].Name)), files, t)
+	} else if err := x.readLists(a.Name, files, t); err != nil {
 		return nil, err
 	}
 	if err := x.scan(ctx, t); err != nil {
@@ -95,6 +102,13 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 	}
 	out := &source.Export{System: "Slack", Close: func() {}}
 	for _, c := range x.conversations {
+		switch {
+		case c.Records == 0 && commentSection.MatchString(c.listing.Name):
+			t.Add(noComments, 1, c.listing.Name)
+			continue
+		case c.Records > 0 && c.inferred && c.Kind != chat.Channel:
+			t.Add(memberless, 1, cmp.Or(c.listing.Name, c.listing.ID))
+		}
 		out.Conversations = append(out.Conversations, x.describe(c))
 	}
 	out.Users = x.users.all
@@ -102,18 +116,18 @@ func Open(ctx context.Context, a *archive.Archive, t *source.Tally) (*source.Exp
 }
 
 // readLists reads the lists of users and conversations, wherever they are, and assigns the daily files to the conversations.
-func (x *export) readLists(files []*archive.File, t *source.Tally) (err error) {
+func (x *export) readLists(exportName string, files []*archive.File, t *source.Tally) (err error) {
 	byName, folders := map[string][]*archive.File{}, newFolders()
 	for _, f := range files {
 		dir, name := path.Dir(f.Name), path.Base(f.Name)
-		byName[name] = append(byName[name], f)
 		switch {
 		case path.Base(path.Dir(dir)) == "__uploads": // added by slackdump and slack-advanced-exporter
 			x.uploads[path.Base(dir)] = f
 		case path.Base(dir) == "attachments" && !dailyFile.MatchString(name): // added by slackdump
 			id, _, _ := strings.Cut(name, "-")
 			x.uploads[id] = f
-		default:
+		default: // an attachment can have any name, including that of a list
+			byName[name] = append(byName[name], f)
 			folders.add(f)
 		}
 	}
@@ -123,12 +137,19 @@ func (x *export) readLists(files []*archive.File, t *source.Tally) (err error) {
 				t.Add(badListing, 1, f.Name)
 				return
 			}
+			if u.Profile.CustomImage && x.users.byKey[u.ID] == nil {
+				t.Add(source.ProfilePicture, 1, "")
+			}
 			x.users.add(u.ID, u.user())
 		}))
 	}
 	for name, reason := range notImported {
 		for _, f := range byName[name] {
-			_ = each(f, func(*struct{}) { t.Add(reason, 1, f.Name) }) // nothing depends on these files
+			_ = each(f, func(item *map[string]any) { // nothing depends on these files
+				if len(*item) > 0 { // Slack writes [""] if there are none
+					t.Add(reason, 1, f.Name)
+				}
+			})
 		}
 	}
 	workspaces := 0
@@ -149,7 +170,7 @@ func (x *export) readLists(files []*archive.File, t *source.Tally) (err error) {
 		}
 	}
 	for _, rest := range folders.assign(x.conversations, t) {
-		x.addUnlisted(path.Base(rest.path), rest.days, t)
+		x.addUnlisted(path.Base(path.Join(exportName, rest.path)), rest.days, t)
 	}
 	return err
 }
@@ -176,12 +197,13 @@ func (x *export) addListed(list *archive.File, l *listing, kind chat.Kind, publi
 	case l.MPIM, kind == chat.Channel && !public && strings.HasPrefix(l.Name, "mpdm-"):
 		c.Kind = chat.Group
 	}
+	c.inferred = c.Kind != chat.Channel && len(l.Members) == 0 // older versions of slackdump omit the members
 	x.byID[id], x.conversations = c, append(x.conversations, c)
 	return c
 }
 
 func (x *export) addUnlisted(name string, days []*archive.File, t *source.Tally) {
-	c := &conversation{listing: listing{Name: name}, days: days, unlisted: true}
+	c := &conversation{listing: listing{Name: name}, days: days, inferred: true}
 	c.Origin, c.Kind = "slack:folder:"+name, chat.Channel
 	x.conversations = append(x.conversations, c)
 	t.Add(unlistedFolder, 1, name)
@@ -199,6 +221,9 @@ func (x *export) describe(c *conversation) *source.Conversation {
 	out, l := &c.Conversation, &c.listing
 	out.Name, out.Archived, out.CreatedMS, out.Creator = cmp.Or(l.Name, l.ID), l.Archived, int64(l.Created)/1000, x.users.byKey[l.Creator]
 	if c.Kind == chat.Channel {
+		if match := commentSection.FindStringSubmatch(l.Name); match != nil {
+			out.Name = "Comments on " + cmp.Or(match[1], "a canvas")
+		}
 		out.Title = out.Name
 		out.Topic = source.Join("\n", x.plain(l.Topic.Value), x.plain(l.Purpose.Value))
 	}

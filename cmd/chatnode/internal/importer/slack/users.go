@@ -14,6 +14,7 @@ type profile struct {
 	RealName    string `json:"real_name"`
 	DisplayName string `json:"display_name"`
 	Email       string `json:"email"`
+	CustomImage bool   `json:"is_custom_image"`
 }
 
 // account is an element of users.json.
@@ -52,14 +53,16 @@ type directory struct {
 	byKey map[string]*source.User
 }
 
-// add returns the user with the given key, and adds u if there is none. It fills in names that were unknown so far.
+// add returns the user with the given key, and adds u if there is none. An Enterprise Grid export lists a user several times, so add
+// also fills in what was unknown so far.
 func (d *directory) add(key string, u source.User) *source.User {
 	known := d.byKey[key]
 	if known == nil {
 		known = new(u)
 		d.byKey[key], d.all = known, append(d.all, known)
 	}
-	known.Username, known.Name = cmp.Or(known.Username, u.Username), cmp.Or(known.Name, u.Name)
+	known.Username, known.Name, known.Email = cmp.Or(known.Username, u.Username), cmp.Or(known.Name, u.Name), cmp.Or(known.Email, u.Email)
+	known.Guest = known.Guest || u.Guest
 	return known
 }
 

@@ -33,6 +33,9 @@ type User struct {
 	Account chat.UserID // set by the importer before it reads any messages
 }
 
+// ProfilePicture is the reason for which both readers omit a user's picture.
+var ProfilePicture = Omitted("profile pictures", "not imported; users can upload them again")
+
 // Disabled reports whether a new account for the user starts out disabled. That includes guests, because every chatnode user can
 // read all public channels.
 func (u *User) Disabled() bool { return u.Bot || u.Guest || u.Inactive }
@@ -70,6 +73,7 @@ type Message struct {
 	Mentions    []chat.UserID
 	Reactions   []Reaction
 	Files       []File
+	PinnedBy    *User // nil if unknown
 
 	Broadcast bool // a reply that also appears in the conversation
 	Pinned    bool

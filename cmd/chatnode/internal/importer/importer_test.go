@@ -1,0 +1,25 @@
+package importer
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/chatnode/chatnode/chat"
+)
+
+func TestRetryAfterLongUpload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const upload = 10 * patience
+		start, attempts := time.Now(), 0
+		err := retry(t.Context(), func() error {
+			if attempts++; attempts == 1 {
+				time.Sleep(upload)
+			}
+			return chat.E("upload", chat.Unavailable, "no leader", nil)
+		})
+		if retried := time.Since(start) - upload; chat.CodeOf(err) != chat.Unavailable || retried < patience || retried > 2*patience {
+			t.Errorf("gave up after %d attempts and %v: %v", attempts, retried, err)
+		}
+	})
+}
