@@ -30,6 +30,10 @@ func build(source string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	messages, err := newTranslator(os.DirFS(filepath.Join(root, "../locales")))
+	if err != nil {
+		return nil, err
+	}
 	files := make(map[string]string)
 	for _, name := range copied {
 		text, err := os.ReadFile(filepath.Join(root, name))
@@ -39,7 +43,8 @@ func build(source string) (map[string]string, error) {
 		files[name] = string(text)
 	}
 	for _, entry := range entries {
-		if err := buildEntry(root, entry, files); err != nil {
+		p := page{root: root, entry: entry, messages: messages}
+		if err := p.build(files); err != nil {
 			return nil, err
 		}
 	}
@@ -49,12 +54,19 @@ func build(source string) (map[string]string, error) {
 		}
 		files[name] = forOldBrowsers(text)
 	}
-	return files, nil
+	return files, messages.compile(files)
 }
 
-// buildEntry compiles an entry point and its lazily loaded modules, and adds the results to the map `files`.
-func buildEntry(root, entry string, files map[string]string) error {
-	alone, err := compile(root, entry, "", output{})
+// page is an entry point together with its lazily loaded modules.
+type page struct {
+	root, entry string
+	messages    *translator
+}
+
+// build compiles the page, and adds the results to the map `files`.
+func (p page) build(files map[string]string) error {
+	entry := p.entry
+	alone, err := p.compile(entry, "", output{})
 	if err != nil {
 		return err
 	}
@@ -64,11 +76,11 @@ func buildEntry(root, entry string, files map[string]string) error {
 		if _, done := files[name]; done {
 			continue
 		}
-		source, err := chunkSource(root, name)
+		source, err := p.chunkSource(name)
 		if err != nil {
 			return err
 		}
-		part, err := compile(root, name, source, alone)
+		part, err := p.compile(name, source, alone)
 		if err != nil {
 			return err
 		}
@@ -96,7 +108,7 @@ func buildEntry(root, entry string, files map[string]string) error {
 		return nil
 	}
 	source := fmt.Sprintf("import %q;\n%s", "./"+entry, strings.Join(slices.Sorted(maps.Keys(exports)), ""))
-	whole, err := compile(root, entry, source, output{})
+	whole, err := p.compile(entry, source, output{})
 	files[entry] = whole.text
 	return err
 }
@@ -122,7 +134,8 @@ func (o output) parts() (names []string) {
 }
 
 // compile bundles the file `name`, or `source` in its place if that is not empty. It leaves out the modules that `shared` contains.
-func compile(root, name, source string, shared output) (output, error) {
+func (p page) compile(name, source string, shared output) (output, error) {
+	root := p.root
 	resolve := func(a api.OnResolveArgs) (api.OnResolveResult, error) {
 		module, err := filepath.Rel(root, filepath.Join(a.ResolveDir, a.Path))
 		module = filepath.ToSlash(module)
@@ -140,7 +153,10 @@ func compile(root, name, source string, shared output) (output, error) {
 		AbsWorkingDir: root, EntryPoints: []string{name}, Outfile: "out", Metafile: true, PreserveSymlinks: true,
 		Bundle: true, Format: api.FormatESModule, Charset: api.CharsetUTF8, TsconfigRaw: "{}",
 		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true, Engines: engines,
-		Plugins: []api.Plugin{{Name: "parts", Setup: func(b api.PluginBuild) { b.OnResolve(api.OnResolveOptions{Filter: `^\.`}, resolve) }}},
+		Plugins: []api.Plugin{{Name: "parts", Setup: func(b api.PluginBuild) {
+			b.OnResolve(api.OnResolveOptions{Filter: `^\.`}, resolve)
+			b.OnLoad(api.OnLoadOptions{Filter: `\.js$`}, p.load)
+		}}},
 	}
 	if source != "" {
 		options.EntryPoints = nil
@@ -155,4 +171,20 @@ func compile(root, name, source string, shared output) (output, error) {
 	out := meta.Outputs[options.Outfile]
 	out.text = string(result.OutputFiles[0].Contents)
 	return out, err
+}
+
+// load reads a module, and inlines its English messages. The SDK has none.
+func (p page) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
+	if strings.HasPrefix(a.Path, filepath.Join(p.root, "sdk")) {
+		return api.OnLoadResult{}, nil
+	}
+	source, err := os.ReadFile(a.Path)
+	if err != nil {
+		return api.OnLoadResult{}, err
+	}
+	inlined, err := p.messages.inline(p.entry, string(source))
+	if err != nil {
+		return api.OnLoadResult{}, fmt.Errorf("%s: %w", a.Path, err)
+	}
+	return api.OnLoadResult{Contents: &inlined}, nil
 }

@@ -40,7 +40,7 @@ func TestPartsShareModulesWithTheirScript(t *testing.T) {
 	})
 	files := make(map[string]string)
 	if err == nil {
-		err = buildEntry(root, "js/app.js", files)
+		err = page{root: root, entry: "js/app.js", messages: &translator{used: make(map[string]map[string]bool)}}.build(files)
 	}
 	if err != nil {
 		t.Fatal(err)

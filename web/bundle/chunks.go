@@ -52,10 +52,10 @@ func chunkOf(module string) string {
 
 // chunkSource returns the entry point of a chunk, which exports everything that its modules export. It returns "" if the file is
 // a single module. The exports are listed by name, so that a name that two modules export fails the build.
-func chunkSource(root, name string) (string, error) {
+func (p page) chunkSource(name string) (string, error) {
 	var source strings.Builder
 	for _, module := range chunks[name] {
-		out, err := compile(root, "js/"+module, "", output{})
+		out, err := p.compile("js/"+module, "", output{})
 		if err != nil {
 			return "", err
 		}

@@ -1,4 +1,5 @@
 // The chat client: who is signed in, and which address shows what.
+import "./i18n/startup.js";
 import { html, render, useEffect, useLayoutEffect, useRef, useState } from "./ui/view.js";
 import { BrowserStorage, connect, isPrivate, MemoryStorage, Nodes, Session } from "../sdk/index.js";
 import { Attachments } from "./attachments/attachment-list.js";

@@ -1,4 +1,5 @@
 // The operator's console: what is wrong, what to do about it, and the numbers behind it.
+import "../i18n/startup.js";
 import { html, render, useEffect, useLayoutEffect, useState } from "../ui/view.js";
 import { Providers, SignInError, signInMethods } from "../auth/sso.js";
 import { useChanges } from "../lib/observable.js";

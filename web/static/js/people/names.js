@@ -1,12 +1,11 @@
 // Display names are chosen freely, in any script. These functions keep them from misleading the reader.
+import { isolated } from "../i18n/translate.js";
 
+export { isolated };
 export { fold as folded } from "../../sdk/searchtext.js";
 
 /** Removes what could break the line or reorder the text around a name or title: control and bidirectional formatting characters. */
 export const printable = (text = "") => text.replace(/\p{Bidi_C}/gu, "").replace(/[\p{Cc}\u2028\u2029]+/gu, " ");
-
-/** Keeps a right-to-left name from reordering the sentence around it. @param {string} name */
-export const isolated = (name) => (/[\u0590-\u08ff\ufb1d-\ufefc\p{Bidi_C}]/u.test(name) ? `\u2068${name}\u2069` : name);
 
 /** The letters on an avatar; for a name without any, its first whole symbol. @param {string} name */
 export function initials(name) {

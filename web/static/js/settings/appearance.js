@@ -1,6 +1,6 @@
 // How the pages look on this device.
 const key = "chatnode look";
-const standard = { theme: "system", density: "normal" };
+const standard = { theme: "system", density: "normal", language: "" }; // an empty language follows the browser
 
 export function appearance() {
   try {

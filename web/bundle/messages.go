@@ -1,0 +1,109 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/chatnode/chatnode/web/locales"
+)
+
+// translateCall matches a call of t or rich from i18n/translate.js, and its first argument if that is a string literal. It also
+// matches line comments, so that examples in them are skipped.
+var translateCall = regexp.MustCompile(`(?m)^\s*//.*|(?:^|[^\w.$]|\.\.\.)(?:t|rich)\(\s*("[^"]*")?`)
+
+// serverPrefixes are the prefixes of the messages that Go code uses. Scripts may use them too.
+var serverPrefixes = []string{"language.", "push."}
+
+// translator inlines the English messages into the scripts, and compiles the other languages.
+type translator struct {
+	catalogs map[string]*locales.Catalog
+	inlined  map[string]string
+
+	mu   sync.Mutex                 // esbuild loads modules concurrently
+	used map[string]map[string]bool // the message IDs that each entry point and its chunks use
+}
+
+func newTranslator(catalogFiles fs.FS) (*translator, error) {
+	catalogs, err := locales.Load(catalogFiles)
+	if err != nil {
+		return nil, err
+	}
+	t := &translator{catalogs: catalogs, inlined: catalogs[locales.Source].Inlined(), used: make(map[string]map[string]bool)}
+	return t, locales.Validate(catalogs)
+}
+
+// inline replaces the message IDs in a module with their English text, and fills in the list of languages.
+func (t *translator) inline(entry, source string) (string, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.used[entry] == nil {
+		t.used[entry] = make(map[string]bool)
+	}
+	var problems []error
+	source = translateCall.ReplaceAllStringFunc(source, func(call string) string {
+		if strings.HasPrefix(strings.TrimSpace(call), "//") {
+			return call
+		}
+		argument := translateCall.FindStringSubmatch(call)[1]
+		id := strings.Trim(argument, `"`)
+		english, known := t.inlined[id]
+		switch {
+		case argument == "":
+			problems = append(problems, errors.New("the first argument of t and rich must be a message ID in double quotes"))
+		case !known:
+			problems = append(problems, fmt.Errorf("web/locales/%s.json has no message %q", locales.Source, id))
+		}
+		t.used[entry][id] = true
+		literal, _ := json.Marshal(english) // cannot fail for a string
+		return strings.TrimSuffix(call, argument) + string(literal)
+	})
+	tags := slices.Sorted(maps.Keys(t.catalogs))
+	names := make([]string, len(tags))
+	for i, tag := range tags {
+		names[i] = t.catalogs[tag].Name()
+	}
+	lists := strings.NewReplacer("{{languages}}", strings.Join(tags, " "), "{{languageNames}}", strings.Join(names, "|"))
+	return lists.Replace(source), errors.Join(problems...)
+}
+
+// compile adds one catalog per language and page to files. It fails if no script uses a message.
+func (t *translator) compile(files map[string]string) error {
+	pages := map[string]map[string]string{"locales/": {}, "locales/console/": {}}
+	unused := maps.Clone(t.inlined)
+	for entry, ids := range t.used {
+		dir := "locales/"
+		if strings.Contains(entry, "console") {
+			dir += "console/"
+		}
+		for id := range ids {
+			pages[dir][id] = t.inlined[id]
+			delete(unused, id)
+		}
+	}
+	maps.DeleteFunc(unused, func(id, _ string) bool {
+		return slices.ContainsFunc(serverPrefixes, func(prefix string) bool { return strings.HasPrefix(id, prefix) })
+	})
+	if len(unused) > 0 {
+		return fmt.Errorf("no script uses these messages, so remove them from web/locales: %s", strings.Join(slices.Sorted(maps.Keys(unused)), ", "))
+	}
+	for tag, catalog := range t.catalogs {
+		if tag == locales.Source {
+			continue
+		}
+		for dir, inlined := range pages {
+			compiled, err := catalog.Compile(inlined)
+			if err != nil {
+				return err
+			}
+			files[dir+tag+".json"] = string(compiled)
+		}
+	}
+	return nil
+}
