@@ -5,9 +5,11 @@
 package locales
 
 import (
+	"bytes"
 	"cmp"
 	"embed"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -73,6 +75,9 @@ func Parse(tag string, data []byte) (*Catalog, error) {
 	}
 	var tree map[string]any
 	if err := json.Unmarshal(data, &tree); err != nil {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			return nil, fmt.Errorf("line %d: %w", 1+bytes.Count(data[:syntax.Offset], []byte("\n")), err)
+		}
 		return nil, fmt.Errorf("not a JSON object: %w", err)
 	}
 	c := &Catalog{Tag: parsed, Messages: make(map[string]Message)}
@@ -96,6 +101,9 @@ func (c *Catalog) add(prefix string, tree map[string]any) error {
 			}
 			if c.Messages[id] == nil {
 				c.Messages[id] = make(Message)
+			}
+			if c.Messages[id][category] != "" {
+				return fmt.Errorf("%s%s is defined twice", prefix, key)
 			}
 			c.Messages[id][category] = value
 		default:

@@ -1,6 +1,7 @@
+import "./english.js";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { blankSigns, endsInCode, hasMarkdown, inOneLine, markdown, plain } from "../static/js/messages/markdown.js";
+import { blankSigns, directionOf, endsInCode, hasMarkdown, inOneLine, markdown, plain } from "../static/js/messages/markdown.js";
 import { outline, parts } from "./outline.js";
 
 const nobody = () => [];
@@ -97,4 +98,15 @@ test("the longest messages of unclosed markers render in bounded time", { timeou
     assert.ok(markdown(text, nobody));
     assert.equal(blankSigns(text).length, text.length);
   }
+});
+
+test("a leading mention does not set the direction of a message", () => {
+  const mentions = (text) => [...text.matchAll(/@(Ann Lee|علي)/g)].map(({ 0: { length }, index }) => ({ from: index, to: index + length }));
+  const want = { "@Ann Lee مرحبا": "rtl", "@علي hello": "ltr", "@علي @Ann Lee, שלום": "rtl", "hello @علي": "ltr", "1. مرحبا Ann": "rtl", "@علي": "ltr" };
+  for (const [text, direction] of Object.entries(want)) assert.equal(directionOf(text, mentions), direction, text);
+});
+
+test("code is left to right", () => {
+  const [code] = parts(parts(markdown("`שלום = 1`", nobody))[0].kids);
+  assert.deepEqual([code.type, code.props.dir], ["code", "ltr"]);
 });

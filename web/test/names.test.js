@@ -3,9 +3,6 @@ import { test } from "node:test";
 import { initials, isOpaque, Labels, shortName } from "../static/js/people/names.js";
 import { foldReactions, noted } from "../static/js/messages/entries.js";
 
-globalThis.navigator ??= { languages: ["en-GB"] };
-const { noticeText } = await import("../static/js/messages/system-messages.js");
-
 test("initials are whole characters", () => {
   const want = { "ann lee": "AL", "🇩🇪 Ann 🇫🇷": "A", "🇩🇪": "🇩🇪", "👩🏽‍💻": "👩🏽‍💻", "E\u0301va": "E\u0301", "田中 一": "田", "Ann (u2)": "A", "": "" };
   for (const [name, mark] of Object.entries(want)) assert.equal(initials(name), mark);
@@ -54,9 +51,4 @@ test("leading emoji and symbols do not replace a shortened name", () => {
   const want = { "🌸 Ann Lee": "🌸 Ann", "🇩🇪 👩🏽‍💻 Ann Lee": "🇩🇪 👩🏽‍💻 Ann", "🌸Ann Lee": "🌸Ann", "- Ann": "- Ann", "🌸": "🌸", " Ann Lee": "Ann", "": "" };
   for (const [name, short] of Object.entries(want)) assert.equal(shortName(name), short);
   assert.equal(initials("🌸Ann Lee"), "AL");
-});
-
-test("a title cannot break or reorder a system message", () => {
-  const text = JSON.stringify({ title: "a\u2069\u202e\nb" });
-  assert.equal(noticeText({ type: "edit", target: 1, sender: "ann", text }, String), "ann named it “a b”");
 });

@@ -1,6 +1,7 @@
 // The dialog in which users browse, search and join public channels.
 import { html, useState } from "../ui/view.js";
-import { plural } from "../lib/format.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { CreateDialog } from "../list/create-dialog.js";
 import { printable } from "../people/names.js";
 import { addressOf } from "../shell/links.js";
@@ -22,23 +23,23 @@ export function BrowseDialog({ model, go, onClose }) {
     onClose();
     go(addressOf(conv));
   };
-  const joinAndOpen = (conv) => join(model, conv).then(() => open(conv), ({ message }) => setFailure(message));
-  const problem = error ?? (partial && "Some channels may be missing, because part of the server is unavailable.");
-  const empty = text.trim() ? "No channel matches your search." : "There are no public channels yet.";
-  return html`<${Dialog} label="Browse channels" onClose=${onClose}><div class="dlg browse"><h2>Browse channels</h2>
+  const joinAndOpen = (conv) => join(model, conv).then(() => open(conv), (cause) => setFailure(errorText(cause)));
+  const problem = error ?? (partial && t("channels.partial"));
+  const empty = text.trim() ? t("channels.noResults") : t("channels.empty");
+  return html`<${Dialog} label=${t("channels.browse")} onClose=${onClose}><div class="dlg browse"><h2>${t("channels.browse")}</h2>
     <label class="seek"><${Icon} name="search" s />
-      <input type="search" placeholder="Search channels" aria-label="Search channels" maxlength=${queryMax} autofocus
+      <input type="search" placeholder=${t("channels.search")} aria-label=${t("channels.search")} maxlength=${queryMax} autofocus
         value=${text} onInput=${(event) => setText(event.target.value)} /></label>
     <div class="scroll" aria-busy=${waiting}>
       <ul role="list">${channels.map((channel) => html`<${ChannelRow} key=${channel.conv} channel=${channel} onOpen=${open} onJoin=${joinAndOpen} />`)}</ul>
       <p class="soft" role="status">${!channels.length && !waiting && !error && empty}</p>
-      ${more && html`<button class="btn bare" onClick=${more}>Show more</button>`}
+      ${more && html`<button class="btn bare" onClick=${more}>${t("common.showMore")}</button>`}
     </div>
     ${problem && html`<p class="note bad" role="alert"><${Icon} name="alert" /><span class="grow">${problem}</span>
-      <button class="btn s" onClick=${retry}>Try again</button></p>`}
+      <button class="btn s" onClick=${retry}>${t("common.retry")}</button></p>`}
     ${failure && html`<p class="note bad" role="alert"><${Icon} name="alert" />${failure}</p>`}
-    <div class="row"><button class="btn" onClick=${() => setCreating(true)}>Create channel</button>
-      <button class="btn main" onClick=${onClose}>Done</button></div></div><//>`;
+    <div class="row"><button class="btn" onClick=${() => setCreating(true)}>${t("channels.create")}</button>
+      <button class="btn main" onClick=${onClose}>${t("common.done")}</button></div></div><//>`;
 }
 
 /** @param {{channel: import("../../sdk/index.js").ListedChannel, onOpen: (conv: string) => void, onJoin: (conv: string) => void}} props */
@@ -51,7 +52,7 @@ function ChannelRow({ channel: { conv, title, topic, member_count, joined }, onO
   };
   return html`<li><a class="rowb" href=${addressOf(conv)} onClick=${preview}><${Avatar} id=${conv} room size="s" />
       <span class="grow"><b class="cut" dir="auto" translate="no">${name}</b>
-        <small class="cut">${plural(member_count, "member")}${topic && html` · <bdi>${printable(topic)}</bdi>`}</small></span></a>
-    ${joined && html`<span class="soft joined">Joined</span>`}
-    ${!joined && html`<button class="btn s" aria-label="Join ${name}" onClick=${() => onJoin(conv)}>Join</button>`}</li>`;
+        <small class="cut">${t("common.memberCount", { count: member_count })}${topic && html` · <bdi>${printable(topic)}</bdi>`}</small></span></a>
+    ${joined && html`<span class="soft joined">${t("channels.joined")}</span>`}
+    ${!joined && html`<button class="btn s" aria-label=${t("channels.joinNamed", { name })} onClick=${() => onJoin(conv)}>${t("common.join")}</button>`}</li>`;
 }

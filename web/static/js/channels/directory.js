@@ -1,6 +1,8 @@
 // Searching and joining the public channels of the channel directory.
 import { useEffect, useState } from "../ui/view.js";
 import { findChannels, joinChannel } from "../../sdk/channels.js";
+import { errorText, UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 
 /** @import { Model } from "../state/model.js" */
 /** @import { ListedChannel } from "../../sdk/index.js" */
@@ -26,7 +28,8 @@ export function useChannels(model, text, limit) {
     let current = true;
     const earlier = request.page ? result.channels : [];
     const search = async () => {
-      const page = await findChannels(model.session, request.text, { page: request.page, limit }).catch((error) => ({ channels: [], error: error.message }));
+      const page = await findChannels(model.session, request.text, { page: request.page, limit })
+        .catch((error) => ({ channels: [], error: errorText(error) }));
       // A channel that was renamed between two pages can be on both.
       const channels = [...new Map([...earlier, ...page.channels].map((channel) => [channel.conv, channel])).values()];
       if (current) setResult({ ...page, channels, request });
@@ -49,7 +52,7 @@ export function useChannels(model, text, limit) {
 /** Joins a channel. It succeeds if the user is already a member. @param {Model} model @param {string} conv */
 export async function join(model, conv) {
   await joinChannel(model.client, conv).catch((error) => {
-    if (error.code === "not_found") throw new Error("This channel is no longer available.");
+    if (error.code === "not_found") throw new UserError(t("channels.unavailable"));
     if (error.code !== "already_member") throw error;
   });
 }

@@ -1,4 +1,6 @@
 import { html, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { join } from "./directory.js";
 
 /**
@@ -11,11 +13,11 @@ export function JoinBar({ model, room }) {
   const onClick = async () => {
     setBusy(true);
     setFailure(null);
-    await join(model, room.id).catch((error) => setFailure(error.message));
+    await join(model, room.id).catch((error) => setFailure(errorText(error)));
     await room.loadInfo();
     setBusy(false);
   };
   return html`<div class="closed join-bar">
-    ${failure ? html`<p class="note bad" role="alert">${failure}</p>` : html`<p>You are previewing this channel.</p>`}
-    <button class="btn main" disabled=${busy} onClick=${onClick}>Join channel</button></div>`;
+    ${failure ? html`<p class="note bad" role="alert">${failure}</p>` : html`<p>${t("channels.previewing")}</p>`}
+    <button class="btn main" disabled=${busy} onClick=${onClick}>${t("channels.join")}</button></div>`;
 }

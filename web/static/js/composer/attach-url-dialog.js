@@ -1,4 +1,6 @@
 import { html, useState } from "../ui/view.js";
+import { UserError } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 import { Field } from "../ui/field.js";
 
@@ -19,7 +21,7 @@ function webAddress(text) {
   } catch {
     // The same answer as for another scheme.
   }
-  throw new Error("This is not a web address. It begins with https://");
+  throw new UserError(t("composer.invalidUrl"));
 }
 
 // Adds a file to a message. The service keeps where it is, not the file.
@@ -30,10 +32,10 @@ export function AttachURLDialog({ onPick, onClose }) {
     const url = webAddress(address.trim());
     onPick({ name: name.trim() || nameIn(url), url: url.href });
   };
-  return html`<${FormDialog} title="Attach a file" button="Attach" disabled=${!address.trim()} run=${run} onClose=${onClose}>
-    <${Field} id="address" label="Its web address" value=${address} onInput=${(event) => setAddress(event.target.value)}
-      inputmode="url" autocomplete="off" spellcheck="false" autofocus
-      hint="The file stays where it is. Whoever may open it there can open it here." />
-    <${Field} id="name" label="Name" value=${name} onInput=${(event) => setName(event.target.value)}
-      maxlength="200" autocomplete="off" dir="auto" hint="What others see. Without one it is that of the address." /><//>`;
+  return html`<${FormDialog} title=${t("composer.attachFile")} button=${t("composer.attach")} disabled=${!address.trim()} run=${run} onClose=${onClose}>
+    <${Field} id="address" label=${t("composer.url")} value=${address} onInput=${(event) => setAddress(event.target.value)}
+      inputmode="url" dir="ltr" autocomplete="off" spellcheck="false" autofocus
+      hint=${t("composer.urlHint")} />
+    <${Field} id="name" label=${t("common.name")} value=${name} onInput=${(event) => setName(event.target.value)}
+      maxlength="200" autocomplete="off" dir="auto" hint=${t("composer.fileNameHint")} /><//>`;
 }

@@ -3,7 +3,7 @@ import { html, useLayoutEffect, useState } from "../ui/view.js";
 import { findMentions } from "../../sdk/mention.js";
 import { begunChannel, useChannelSuggestions } from "../channels/channel-autocomplete.js";
 import { begunName } from "../emoji/shortcodes.js";
-import { count } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { folded, isOpaque } from "../people/names.js";
 import { Person, usePeople } from "../people/user-search.js";
@@ -17,14 +17,14 @@ import { replaceText } from "./textarea.js";
 const offersMax = 8;
 const typedMax = 121; // an @ and the longest id
 
-const everyone = { all: "All members", here: "Members who are online" };
+const everyone = { all: t("composer.allMembers"), here: t("composer.onlineMembers") };
 
 /** Says before sending whom the @all or @here in a text reaches, or why it reaches nobody. */
 function reachOf(word, room, { edit, threadOnly }) {
   if (!word || !room.threaded || room.direct || edit) return null;
-  if (!mayCall(room)) return `Only admins can use @${word} here. It is sent as plain text.`;
-  if (threadOnly) return `@${word} notifies nobody unless you also send this to the conversation.`;
-  return word === "all" ? `Notifies all ${count(room.size)} members.` : "Notifies the members who are online now.";
+  if (!mayCall(room)) return t("composer.mentionAdminsOnly", { mention: `@${word}` });
+  if (threadOnly) return t("composer.mentionInThread", { mention: `@${word}` });
+  return word === "all" ? t("composer.notifiesAll", { count: room.size }) : t("composer.notifiesOnline");
 }
 
 /** The mention that is being typed before the cursor, if one can begin there. @param {HTMLTextAreaElement} area */
@@ -69,7 +69,7 @@ function memberOffers({ me, people }, room, query, remote, calls) {
   users.splice(words.includes(query) ? 0 : users.length, 0, ...words);
   const view = (user) =>
     words.includes(user)
-      ? html`<${Icon} name="users" /><b class="word">@${user}</b><span class="soft cut">${everyone[user]}</span>`
+      ? html`<${Icon} name="users" /><b class="word" dir="ltr" translate="no">@${user}</b><span class="soft cut">${everyone[user]}</span>`
       : html`<${Person} people=${people} user=${user} />`;
   // A name stands for an id that tells nothing, where it can mean no other member.
   const written = (user) => {
@@ -134,6 +134,7 @@ export function Autocomplete({ model, room, box, text, edit, threadOnly }) {
     html`<li key=${offer.key} id="offer-${i}" role="option" aria-selected=${i === at} onClick=${() => complete(offer)}>${offer.view()}</li>`;
   const reach = reachOf(everyoneOf(text, room, people), room, { edit, threadOnly });
   if (!offers.length) return reach && html`<p class="left" role="status">${reach}</p>`;
-  return html`<ul class="complete" id="offers" role="listbox" aria-label=${begun.emoji ? "Emoji" : begun.channel ? "Channels" : "Members"}
+  const label = begun.emoji ? t("emoji.title") : begun.channel ? t("composer.channels") : t("common.members");
+  return html`<ul class="complete" id="offers" role="listbox" aria-label=${label}
     onMouseDown=${(event) => event.preventDefault()}>${offers.map(option)}</ul>`;
 }

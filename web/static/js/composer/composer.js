@@ -1,7 +1,8 @@
 import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { Attachments } from "../attachments/attachment-list.js";
 import { trimmed } from "../drafts/draft.js";
-import { every } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
+import { spanName } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { endsInCode, hasMarkdown } from "../messages/markdown.js";
 import { IconButton } from "../ui/icon-button.js";
@@ -76,7 +77,7 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     onSend({ text: "", tray });
     draft.cancel();
   };
-  const go = html`<button class="go" aria-label=${edit ? "Save" : "Send"} disabled=${!sendable} onClick=${send}>
+  const go = html`<button class="go" aria-label=${edit ? t("common.save") : t("common.send")} disabled=${!sendable} onClick=${send}>
     <${Icon} name=${edit ? "check" : "send"} /></button>`;
   const actionOf = ({ key, ctrlKey, metaKey }) => {
     if (key === "Escape" && (edit || reply)) return () => draft.cancel();
@@ -101,12 +102,15 @@ export function Composer({ model, room, log = room.log, draft, label, placeholde
     ${files.length > 0 && html`<${AttachedURLs} draft=${draft} />`}
     <${Hints} model=${model} room=${room} edit=${edit} text=${text} left=${characters > 0 ? textMax - characters : null} />
     <${Formatting} box=${box} />
-    <div class="box">${!touch.matches && html`<${IconButton} icon="smile" label="Emoji" expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}
+    <div class="box">
+      ${!touch.matches && html`<${IconButton} icon="smile" label=${t("emoji.title")} expanded=${emoji} onClick=${() => setEmoji(!emoji)} />`}
       ${tray && html`<${Attachments} part="UploadTray" tray=${tray} box=${box} />`}
-      ${byAddress && html`<${IconButton} icon="clip" label="Attach a file" onClick=${() => setAttaching(true)} />`}
-      <textarea ref=${box} rows="1" dir="auto" placeholder=${room.slow ? `One message ${every(room.slow)}` : placeholder} aria-label=${label}
+      ${byAddress && html`<${IconButton} icon="clip" label=${t("composer.attachFile")} onClick=${() => setAttaching(true)} />`}
+      <textarea ref=${box} rows="1" dir=${text ? "auto" : null} aria-label=${label}
+        placeholder=${room.slow ? t("composer.slowMode", { duration: spanName(room.slow) }) : placeholder}
         onInput=${onInput} onKeyDown=${onKeyDown} enterkeyhint=${touch.matches ? "enter" : "send"}></textarea>
       ${tray && !text && !sendable ? html`<${Attachments} part="Microphone" tray=${tray} onSend=${sendVoice}>${go}<//>` : go}
-      ${emoji && html`<${Menu} label="Emoji" verb="Insert" onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div>
+      ${emoji && html`<${Menu} label=${t("emoji.title")} verb="insert"
+        onEmoji=${(sign) => replaceText(box.current, sign)} onClose=${() => setEmoji(false)} />`}</div>
     ${attaching && html`<${AttachURLDialog} onPick=${attach} onClose=${() => setAttaching(false)} />`}</div>`;
 }

@@ -1,17 +1,17 @@
 // The line above the composer that shows the message being replied to or edited.
 import { html, useEffect } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { useChanges } from "../lib/observable.js";
 import { isErased, textOf } from "../messages/entries.js";
 import { inOneLine } from "../messages/markdown.js";
-import { isolated } from "../people/names.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 
 function titleOf({ edit, reply }, { client, people, me }) {
-  if (!edit) return `Reply to ${reply.sender === me ? "yourself" : isolated(people.name(reply.sender))}`;
-  if (edit.error) return `Not saved: ${edit.error.replace(/^message rejected: |\.$/g, "")}.`;
-  if (!edit.saving) return "Edit message";
-  return client.state.phase === "online" ? "Saving…" : "Saved as soon as there is a connection";
+  if (!edit) return reply.sender === me ? t("composer.replyToSelf") : t("composer.replyTo", { name: people.name(reply.sender) });
+  if (edit.error) return html`<span>${t("composer.notSaved")}</span> <span>${edit.error}</span>`;
+  if (!edit.saving) return t("composer.editMessage");
+  return client.state.phase === "online" ? t("composer.saving") : t("composer.savesWhenOnline");
 }
 
 /** Ends a reply or an edit whose message no longer exists. Text that the user has typed stays. @param {import("../drafts/draft.js").Draft} draft */
@@ -32,5 +32,5 @@ export function DraftContext({ model, room, log, draft }) {
   return html`<div class="context"><${Icon} name=${edit ? "edit" : "reply"} />
     <span class="grow cut"><b class=${edit?.error && "bad"} role=${edit && "status"}>${titleOf(draft, model)}</b><br />
       <span class="soft" dir="auto">${message ? inOneLine(message) : "…"}</span></span>
-    <${IconButton} icon="close" label="Cancel" hint="Esc" onClick=${() => draft.cancel()} /></div>`;
+    <${IconButton} icon="close" label=${t("common.cancel")} hint="Esc" onClick=${() => draft.cancel()} /></div>`;
 }

@@ -57,6 +57,7 @@ export function useEmojiSuggestions(box, text, query) {
     key: sign,
     text: sign,
     taken: () => countPick(sign),
-    view: () => html`<span class="sign" aria-hidden="true">${sign}</span><span class="cut">:${all.find((name) => name.startsWith(query)) ?? all[0]}:</span>`,
+    view: () => html`<span class="sign" aria-hidden="true">${sign}</span>
+      <span class="cut" dir="ltr" translate="no">:${all.find((name) => name.startsWith(query)) ?? all[0]}:</span>`,
   }));
 }

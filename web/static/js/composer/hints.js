@@ -1,6 +1,6 @@
 import { html } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
-import { count } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
 import { endsInCode } from "../messages/markdown.js";
 import { mentionsOf } from "./mentions.js";
 
@@ -11,8 +11,9 @@ import { mentionsOf } from "./mentions.js";
 export function Hints({ model, room, edit, text, left }) {
   const addsMention = edit && mentionsOf(text, room, model.people).some((user) => !structureOf(edit.message).mentions?.includes(user));
   return [
-    endsInCode(text) && html`<p class="left" role="status">Enter adds a line until you close the code block with ${"```"}</p>`,
-    addsMention && html`<p class="left" role="status">An edit notifies nobody. Mention them in a new message.</p>`,
-    left !== null && html`<p class=${left < 0 ? "left over" : "left"} role="status">${count(Math.abs(left))} characters ${left < 0 ? "too many" : "left"}</p>`,
+    endsInCode(text) && html`<p class="left" role="status">${t("composer.inCodeBlock", { fence: "```" })}</p>`,
+    addsMention && html`<p class="left" role="status">${t("composer.mentionInEdit")}</p>`,
+    left !== null && html`<p class=${left < 0 ? "left over" : "left"} role="status">
+      ${left < 0 ? t("composer.charactersOver", { count: -left }) : t("composer.charactersLeft", { count: left })}</p>`,
   ];
 }

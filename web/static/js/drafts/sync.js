@@ -2,6 +2,7 @@
 import { html } from "../ui/view.js";
 import { readDrafts, saveDraft } from "../../sdk/drafts.js";
 import { isPrivate, threadOf } from "../../sdk/index.js";
+import { t } from "../i18n/translate.js";
 import { isMessage, withNotes } from "../messages/entries.js";
 import { onDraftChange, trimmed } from "./draft.js";
 import { isEmpty, merge, same } from "./merge.js";
@@ -228,8 +229,8 @@ export function DraftConflict({ draft }) {
     if (both) draft.take(`${draft.text}\n${text}`, draft.reply);
     keepMine().catch(() => {}); // then it is asked again
   };
-  return html`<div class="context other"><span class="grow cut"><b role="status">Draft on another device</b><br />
+  return html`<div class="context other"><span class="grow cut"><b role="status">${t("drafts.otherDevice")}</b><br />
       <span class="soft" dir="auto">${text.slice(0, 300)}</span></span>
-    <button class="btn bare s" onClick=${decide(true)}>Add</button>
-    <button class="btn bare s" onClick=${decide(false)}>Discard</button></div>`;
+    <button class="btn bare s" onClick=${decide(true)}>${t("common.add")}</button>
+    <button class="btn bare s" onClick=${decide(false)}>${t("drafts.discard")}</button></div>`;
 }

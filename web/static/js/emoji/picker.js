@@ -1,11 +1,28 @@
 // Picking an emoji: the user's favourites in a row, and all of them with a search.
 import { html, useEffect, useMemo, useState } from "../ui/view.js";
+import { catalog, t } from "../i18n/translate.js";
 import { Icon } from "../ui/icons.js";
 import { countPick, favorites } from "./favorites.js";
 import { EmojiNames } from "./shortcodes.js";
 
 const quickMax = 6;
 const columns = 7; // as in writing.css
+
+/** The categories, by their names in emoji.txt. @type {Record<string, string>} */
+const categories = {
+  "Smileys & emotion": t("emoji.smileys"),
+  "People & body": t("emoji.people"),
+  "Animals & nature": t("emoji.nature"),
+  "Food & drink": t("emoji.food"),
+  "Travel & places": t("emoji.travel"),
+  Activities: t("emoji.activities"),
+  Objects: t("emoji.objects"),
+  Symbols: t("emoji.symbols"),
+  Flags: t("emoji.flags"),
+};
+
+/** Returns the accessible name of an emoji's button. @param {"react" | "insert"} verb @param {string} emoji */
+const labelOf = (verb, emoji) => (verb === "react" ? t("emoji.reactWith", { emoji }) : t("emoji.insert", { emoji }));
 
 /** @type {EmojiNames | null} */
 let names = null;
@@ -57,9 +74,10 @@ function onPickerKey(event) {
   if (at >= 0 && /^(\S|Backspace)$/u.test(key)) return input.focus();
   const focus = (element) => (element ?? target).focus();
   const inSearch = { ArrowDown: () => focus(buttons[0]), Enter: () => buttons[0]?.click() };
+  const right = catalog.dir === "rtl" ? -1 : 1;
   const inGrid = {
-    ArrowLeft: () => focus(buttons[at - 1]),
-    ArrowRight: () => focus(buttons[at + 1]),
+    ArrowLeft: () => focus(buttons[at - right]),
+    ArrowRight: () => focus(buttons[at + right]),
     ArrowUp: () => focus(acrossRows(buttons, at, -1) ?? input),
     ArrowDown: () => focus(acrossRows(buttons, at, 1)),
   };
@@ -75,8 +93,8 @@ function sectionsOf(all, own, query) {
   const known = all?.all ?? [];
   const groups = [...new Set(known.map(({ group }) => group))];
   return [
-    ["Used most", own.map((sign) => known.find((emoji) => emoji.sign === sign) ?? { sign })],
-    ...groups.map((title) => /** @type {[string, typeof known]} */ ([title, known.filter(({ group }) => group === title)])),
+    [t("emoji.frequent"), own.map((sign) => known.find((emoji) => emoji.sign === sign) ?? { sign })],
+    ...groups.map((title) => /** @type {[string, typeof known]} */ ([categories[title] ?? title, known.filter(({ group }) => group === title)])),
   ];
 }
 
@@ -87,20 +105,21 @@ function Picker({ verb, own, pick }) {
   const first = sections[0][1][0];
   const button = (emoji) => {
     const name = emoji.names?.[0];
-    return html`<button key=${emoji.sign} tabindex=${emoji === first ? 0 : -1} aria-label="${verb} ${name?.replaceAll("_", " ") ?? emoji.sign}"
+    return html`<button key=${emoji.sign} tabindex=${emoji === first ? 0 : -1} aria-label=${labelOf(verb, name?.replaceAll("_", " ") ?? emoji.sign)}
       title=${name && `:${name}:`} onClick=${() => pick(emoji.sign)}>${emoji.sign}</button>`;
   };
-  const section = ([title, list]) => [title && html`<h2>${title}</h2>`, html`<div class="signs">${list.map(button)}</div>`];
-  const says = failed ? "The other emoji need a connection." : all && !first && "No emoji has this name.";
+  const section = ([title, list]) => [title && html`<h2>${title}</h2>`, html`<div class="signs" translate="no">${list.map(button)}</div>`];
+  const says = failed ? t("emoji.loadFailed") : all && !first && t("emoji.noResults");
   return html`<div class="picker" onKeyDown=${onPickerKey}>
     <label class="seek"><${Icon} name="search" s />
-      <input type="search" placeholder="Search emoji" aria-label="Search emoji" value=${query} onInput=${(event) => setQuery(event.target.value)} /></label>
+      <input type="search" placeholder=${t("emoji.search")} aria-label=${t("emoji.search")}
+        value=${query} onInput=${(event) => setQuery(event.target.value)} /></label>
     <div class="scroll" key=${query}>${sections.map(section)}<p class="soft" role="status">${says}</p></div></div>`;
 }
 
 /**
  * With onMore the favourites, and a button that opens the others; without it all of them.
- * @param {{verb: string, onPick: (sign: string) => void, onMore?: () => void}} props
+ * @param {{verb: "react" | "insert", onPick: (sign: string) => void, onMore?: () => void}} props
  */
 export function EmojiPicker({ verb, onPick, onMore }) {
   const [own] = useState(favorites); // they keep their places while the menu is open
@@ -109,6 +128,7 @@ export function EmojiPicker({ verb, onPick, onMore }) {
     onPick(sign);
   };
   if (!onMore) return html`<${Picker} verb=${verb} own=${own} pick=${pick} />`;
-  const button = (sign) => html`<button role="menuitem" aria-label="${verb} ${sign}" onClick=${() => pick(sign)}>${sign}</button>`;
-  return html`<div class="quick">${own.slice(0, quickMax).map(button)}<button role="menuitem" aria-label="More emoji" onClick=${onMore}>+</button></div>`;
+  const button = (sign) => html`<button role="menuitem" aria-label=${labelOf(verb, sign)} onClick=${() => pick(sign)}>${sign}</button>`;
+  return html`<div class="quick">${own.slice(0, quickMax).map(button)}
+    <button role="menuitem" aria-label=${t("emoji.more")} onClick=${onMore}>+</button></div>`;
 }

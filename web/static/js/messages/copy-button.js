@@ -1,4 +1,5 @@
 import { html, useEffect, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { IconButton } from "../ui/icon-button.js";
 
@@ -12,5 +13,5 @@ export function CopyButton({ text }) {
     return () => clearTimeout(timer);
   }, [copied]);
   const onClick = () => copy(text).then(() => setCopied(true), () => setCopied(false));
-  return html`<${IconButton} icon=${copied ? "check" : "copy"} label=${copied ? "Copied" : "Copy code"} s onClick=${onClick} />`;
+  return html`<${IconButton} icon=${copied ? "check" : "copy"} label=${copied ? t("common.copied") : t("messages.copyCode")} s onClick=${onClick} />`;
 }

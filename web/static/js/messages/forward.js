@@ -3,7 +3,8 @@ import { html, useEffect, useRef, useState } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
 import { filesOf } from "../attachments/describe.js";
 import { mentionsOf } from "../composer/mentions.js";
-import { exactTime } from "../lib/format.js";
+import { catalog, rich, t } from "../i18n/translate.js";
+import { exactTime, listOf } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { RoomAvatar } from "../list/conversation-row.js";
 import { folded, isolated } from "../people/names.js";
@@ -26,15 +27,17 @@ const toldFor = 5000; // ms
 /** Says who wrote a forwarded message, and links to it if the service has said where it is. room is what all messages share. */
 export function Origin({ item, room }) {
   const from = structureOf(item).forward;
-  const line = (content) => html`<p class="from"><${Icon} name="forward" s /><span>${content}</span></p>`;
-  // Only the service knows the text and the author of one that is on its way.
-  if (!from) return line(item.error?.code === "invalid" ? "The message to forward is gone" : "Forwarded message");
+  const line = (content) => html`<p class="from" dir=${catalog.dir}><${Icon} name="forward" s /><span>${content}</span></p>`;
+  // Only the server knows the text and the author of a message that is still being forwarded.
+  if (!from) return line(item.error?.code === "invalid" ? t("forward.originalGone") : t("forward.pending"));
   const { sender, time, conv, seq } = from;
+  const name = html`<button data-user=${sender} aria-haspopup="dialog" title=${exactTime(time)}><bdi translate="no">${room.fullName(sender)}</bdi></button>`;
+  if (!conv) return line(rich("forward.from", { name }));
   const known = room.model.rooms.get(conv);
-  const where = known?.listed && !known.direct ? room.model.title(known) : from.title || "show message";
-  return line(html`<span class="sr">Forwarded </span>From${" "}
-    <button data-user=${sender} aria-haspopup="dialog" title=${exactTime(time)}><bdi translate="no">${room.fullName(sender)}</bdi></button>
-    ${conv && html`, <a href=${addressOf(conv, seq)} onClick=${openHere}><bdi>${where}</bdi></a>`}`);
+  const title = known?.listed && !known.direct ? room.model.title(known) : from.title;
+  const link = (content) => html`<a href=${addressOf(conv, seq)} onClick=${openHere}>${content}</a>`;
+  if (!title) return line(rich("forward.fromWithLink", { name, link }));
+  return line(rich("forward.fromChat", { name, chat: link(html`<bdi translate="no">${title}</bdi>`) }));
 }
 
 /** Says for a few seconds what was done. @param {{text: string, to?: Room, onClose: () => void}} props */
@@ -46,7 +49,7 @@ function Told({ text, to, onClose }) {
     return () => clearTimeout(timer);
   }, [text]);
   return html`<p class="told" role="status"><span class="cut">${shown && text}</span>
-    ${to && html`<a href=${addressOf(to.id)} onClick=${openHere}>Open</a>`}</p>`;
+    ${to && html`<a href=${addressOf(to.id)} onClick=${openHere}>${t("forward.openChat")}</a>`}</p>`;
 }
 
 /** Copies a message into the user's saved messages as soon as it is drawn. @param {Props} props */
@@ -55,8 +58,8 @@ export function Save({ model, room, item, onClose }) {
   const save = async () => (saved.private ? sendCopy(model, room, item, saved) : saved.send({ text: "", forward: { conv: room.id, seq: item.seq } }));
   const [failed, setFailed] = useState(false);
   useEffect(() => void save().catch(setFailed), []);
-  if (failed) return html`<${Told} text="Not saved: its files did not load" onClose=${onClose} />`;
-  return html`<${Told} text="Added to Saved messages" to=${saved} onClose=${onClose} />`;
+  if (failed) return html`<${Told} text=${t("forward.saveFailed")} onClose=${onClose} />`;
+  return html`<${Told} text=${t("forward.saved")} to=${saved} onClose=${onClose} />`;
 }
 
 /** Where a message may go that fits a query: saved messages, the list, then other people. @param {Model} model @param {string} query */
@@ -89,8 +92,9 @@ export function Forward({ model, room, item, onClose }) {
   const [word, setWord] = useState("");
   const sent = useRef(false);
   const [closed, setClosed] = useState(false);
-  const names = chosen.map((to) => isolated(model.title(to))).join(", ");
-  if (closed) return html`<${Told} text="Forwarded to ${names}" to=${chosen.length === 1 && chosen[0] !== room && chosen[0]} onClose=${onClose} />`;
+  const names = listOf(chosen.map((to) => isolated(model.title(to))));
+  const destination = chosen.length === 1 && chosen[0] !== room && chosen[0];
+  if (closed) return html`<${Told} text=${t("forward.done", { names })} to=${destination} onClose=${onClose} />`;
 
   const toggle = (to) => setChosen(chosen.includes(to) ? chosen.filter((other) => other !== to) : [...chosen, to].slice(0, chosenMax));
   const find = ({ target: { value } }) => {
@@ -116,18 +120,22 @@ export function Forward({ model, room, item, onClose }) {
   };
   const full = chosen.length === chosenMax;
   const row = (to) => html`<li key=${to.id}><label class="rowb"><${RoomAvatar} model=${model} room=${to} size="s" />
-    <span class="grow cut" dir="auto" translate="no">${model.title(to)}</span>${to.private && html`<${Icon} name="lock" s label="Private" />`}
+    <span class="grow cut" dir="auto" translate="no">${model.title(to)}</span>
+    ${to.private && html`<${Icon} name="lock" s label=${t("common.encrypted")} />`}
     <input type="checkbox" checked=${chosen.includes(to)} disabled=${full && !chosen.includes(to)} onChange=${() => toggle(to)} /></label></li>`;
-  return html`<${FormDialog} title="Forward" button=${exposed ? "Send it anyway" : chosen.length > 1 ? `Send to ${chosen.length}` : "Send"}
+  const button = exposed ? t("forward.sendAnyway") : chosen.length > 1 ? t("forward.sendToMany", { count: chosen.length }) : t("common.send");
+  const limit = t("forward.limit", { count: chosenMax });
+  return html`<${FormDialog} title=${t("forward.title")} button=${button}
     danger=${exposed} disabled=${!chosen.length} run=${run} onClose=${() => (sent.current ? setClosed(true) : onClose())}>
     <p class="quote"><b translate="no">${people.name(structureOf(item).forward?.sender ?? item.sender)}</b>
       <span class="cut" dir="auto">${inOneLine(item)}</span></p>
-    <label class="seek"><${Icon} name="search" s /><input type="search" placeholder="Who, or where" aria-label="Find a conversation" dir="auto"
-      value=${query} onInput=${find} onKeyDown=${onKeyDown} autocomplete="off" autofocus /></label>
+    <label class="seek"><${Icon} name="search" s /><input type="search" placeholder=${t("forward.search")} aria-label=${t("forward.search")}
+      dir=${query ? "auto" : null} value=${query} onInput=${find} onKeyDown=${onKeyDown} autocomplete="off" autofocus /></label>
     <ul class=${exposed ? "picks scroll short" : "picks scroll"}>${offered.map(row)}${
-      !offered.length && html`<li class="soft">Nobody and nothing of that name.</li>`}</ul>
-    <p class="hint soft" role="status">${chosen.length ? `To ${names}.${full ? " Five is the most at once." : ""}` : "Choose up to five."}</p>
-    <${Field} id="word" label="Add a message" value=${word} onInput=${(event) => setWord(event.target.value)} autocomplete="off" dir="auto"
-      maxlength="4000" hint=${copied ? "They get a copy in your name." : "They see who wrote it."} />
-    ${exposed && html`<p class="note bad" role="alert"><${Icon} name="alert" />This message is private. Where it is going, the server can read it.</p>`}<//>`;
+      !offered.length && html`<li class="soft">${t("common.noResults")}</li>`}</ul>
+    <p class="hint soft" role="status">${chosen.length > 0 && html`<span>${t("forward.recipients", { names })}</span>`}
+      ${full && html`<br />`}${(full || !chosen.length) && html`<span>${limit}</span>`}</p>
+    <${Field} id="word" label=${t("forward.comment")} value=${word} onInput=${(event) => setWord(event.target.value)} autocomplete="off" dir="auto"
+      maxlength="4000" hint=${copied ? t("forward.sentAsCopy") : t("forward.showsSender")} />
+    ${exposed && html`<p class="note bad" role="alert"><${Icon} name="alert" />${t("forward.leavesEncryption")}</p>`}<//>`;
 }

@@ -1,6 +1,7 @@
 // Previews of links. They are text that the sender's node has read: the page asks no other site.
 import { html, useEffect, useLayoutEffect, useState } from "../ui/view.js";
 import { dropPreview, firstLink, previewLink } from "../../sdk/sharing.js";
+import { t } from "../i18n/translate.js";
 import { IconButton } from "../ui/icon-button.js";
 import { Icon } from "../ui/icons.js";
 import { textOf } from "./entries.js";
@@ -29,7 +30,7 @@ export function LinkCard({ item, preview: { url = "", title, text, site }, room 
     <a class="grow" href=${url} target="_blank" rel="noopener noreferrer">
       <b class="clip" dir="auto">${title}</b>${text && html`<span class="clip" dir="auto">${text}</span>`}
       <small dir="ltr">${hostOf(url)}${site && html` · <bdi>${site}</bdi>`}</small></a>
-    ${removable && html`<${IconButton} icon="close" s label="Remove preview" onClick=${remove} />`}</div>`;
+    ${removable && html`<${IconButton} icon="close" s label=${t("messages.removePreview")} onClick=${remove} />`}</div>`;
 }
 
 /** Shows above the box what the first link of a draft will look like. link is a reference, which gets the link to send along. */
@@ -66,7 +67,7 @@ export function DraftPreview({ client, draft, text, link }) {
     draw({});
   };
   return html`<div class="context previewed"><${Icon} name="link" />
-    <span class="grow"><b class="cut" dir="auto">${preview?.title ?? "Getting a preview…"}</b>
+    <span class="grow"><b class="cut" dir="auto">${preview?.title ?? t("composer.loadingPreview")}</b>
       <span class="cut soft" dir="auto">${preview?.text ?? hostOf(url)}</span></span>
-    <${IconButton} icon="close" label="Send without a preview" onClick=${decline} /></div>`;
+    <${IconButton} icon="close" label=${t("composer.declinePreview")} onClick=${decline} /></div>`;
 }

@@ -2,6 +2,7 @@
 // elements rather than HTML source, so nothing that a user writes can become a tag. Unknown syntax is displayed as it was typed.
 import { html } from "../ui/view.js";
 import { filesOf, describeFiles } from "../attachments/describe.js";
+import { catalog, t } from "../i18n/translate.js";
 import { openHere } from "../shell/links.js";
 import { lazy } from "../ui/lazy.js";
 import { isErased, textOf, typeOf } from "./entries.js";
@@ -85,6 +86,13 @@ export function weave(text, ranges, inside, outside) {
   return [between(0), ranges.map((range, i) => [inside(range), between(i + 1)])];
 }
 
+/** Returns the direction of the first letter outside of mentions, or else that of the page. @param {string} text @param {Mentions} mentions */
+export function directionOf(text, mentions) {
+  const prose = text.includes("@") ? weave(text, mentions(text), () => "", String).flat(2).join("") : text;
+  if (!/\p{L}/u.test(prose)) return catalog.dir;
+  return /^\P{L}*[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/u.test(prose) ? "rtl" : "ltr";
+}
+
 /** How many signs open a span, and close it. @param {string} span */
 const signsOf = (span) => (span[0] === span[1] ? 2 : 1);
 
@@ -129,8 +137,8 @@ export const endsWithBlock = (text) => blocksIn(text).some(({ to }) => to >= tex
 
 /** What a message says, where there is room for one line only. */
 export function inOneLine(message) {
-  if (isErased(message)) return "Message deleted";
-  if (message.unreadable) return "Private message";
+  if (isErased(message)) return t("messages.deleted");
+  if (message.unreadable) return t("messages.encrypted");
   const text = (textOf(message).trim() || describeFiles(filesOf(message))).slice(0, 4000);
   const line = (typeOf(message) === "text/markdown" ? blankSigns(text) : text).replaceAll("\0", "").replace(/\s+/g, " ");
   // The cut must not fall inside an emoji or a flag, or before an accent.
@@ -162,7 +170,7 @@ function spans(text, pattern, mentions) {
     if (label) return labeledLink(match);
     const signs = signsOf(whole);
     const inner = whole.slice(signs, -signs);
-    if (whole[0] === "`") return html`<code dir="auto">${inner}</code>`;
+    if (whole[0] === "`") return html`<code dir="ltr">${inner}</code>`;
     return html`<${{ "**": "strong", "~~": "s" }[whole.slice(0, 2)] ?? "em"}>${spans(inner, pattern, mentions)}<//>`;
   };
   return weave(text, matches(text, pattern), span, (rest) => (mentions && rest.includes("@") ? weave(rest, mentions(rest), mention, emails) : rest));
@@ -177,14 +185,15 @@ export function markdown(text, mentions) {
   const item = (line) => html`<li value=${line.match(/^\d+/)?.[0]}>${spans(line.replace(/\S+ /, ""), inMarkdown, mentions)}</li>`;
   const items = (match) => html`<${match[1] ? "ul" : "ol"} class=${match[1] === "-" ? "md dashed" : "md"} dir="auto">${match[0].split("\n").map(item)}<//>`;
   const block = (match) => html`<div class="code-block" dir="ltr">
-    <pre class="code" tabindex="0" role="group" aria-label="Code, ${match[2] ?? "text"}"><code>${match[3]}</code></pre>
+    <pre class="code" tabindex="0" role="group"
+      aria-label=${match[2] ? t("messages.codeIn", { language: match[2] }) : t("messages.code")}><code>${match[3]}</code></pre>
     <${CopyButton} text=${match[3]} /></div>`;
   const title = (match) => html`<h2 class="md h${match[1].length}" dir="auto">${spans(match[2], inMarkdown, mentions)}</h2>`;
   const grid = (match) => {
     const [header, delimiters, ...body] = rowsOf(match[0]);
     const align = (column) => (delimiters[column]?.endsWith(":") ? (delimiters[column][0] === ":" ? "center" : "end") : null);
     const row = (cells, tag) => html`<tr>${cells.map((cell, i) => html`<${tag} data-align=${align(i)}>${spans(cell, inMarkdown, mentions)}<//>`)}</tr>`;
-    return html`<div class="md-table" tabindex="0" role="group" aria-label="Table" dir="auto">
+    return html`<div class="md-table" tabindex="0" role="group" aria-label=${t("messages.table")} dir="auto">
       <table><thead>${row(header, "th")}</thead><tbody>${body.map((cells) => row(cells, "td"))}</tbody></table></div>`;
   };
   const lines = (rest) => weave(rest, listsIn(rest), items, paragraph);

@@ -1,8 +1,9 @@
 // What can be done with a message, in its menu and by single keys.
 import { html } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
+import { t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
-import { count, exactTime } from "../lib/format.js";
+import { exactTime, listOf } from "../lib/format.js";
 import { mayBan } from "../moderation/rules.js";
 import { isolated } from "../people/names.js";
 import { showProfile } from "../people/profile-cards.js";
@@ -18,17 +19,20 @@ function changesOf(item, { model, conversation: room, draft, writable, openThrea
   const posts = writable && room.mayPost;
   const pinned = isPinned(item);
   return [
-    posts && { icon: "reply", text: "Reply", key: "R", run: () => draft.answer(item) },
-    posts && openThread && { icon: "thread", text: "Reply in thread", key: "T", run: () => openThread(item) },
-    posts && own && !structureOf(item).forward && { icon: "edit", text: "Edit", key: "E", run: () => draft.change(item) },
-    model.has("forward") && { icon: "forward", text: "Forward…", key: "F", run: () => openDialog("forward", item) },
+    posts && { icon: "reply", text: t("messages.reply"), key: "R", run: () => draft.answer(item) },
+    posts && openThread && { icon: "thread", text: t("messages.replyInThread"), key: "T", run: () => openThread(item) },
+    posts && own && !structureOf(item).forward && { icon: "edit", text: t("common.edit"), key: "E", run: () => draft.change(item) },
+    model.has("forward") && { icon: "forward", text: t("messages.forward"), key: "F", run: () => openDialog("forward", item) },
     model.has("saved") && !room.saved && !room.private &&
-      { icon: "bookmark", text: "Save for me", key: "S", run: () => openDialog("save", item) },
-    model.has("reactions") && item.note?.reactions?.length && { icon: "users", text: "Who reacted", run: () => openDialog("reactions", item) },
-    manages && { icon: "pin", text: pinned ? "Unpin" : "Pin for all", key: "P", run: () => model.client.pin(room.id, item.seq, !pinned).catch(failed) },
-    (own || (manages && !room.direct)) && { icon: "trash", text: "Delete for everyone", key: "Delete", bad: true, run: () => openDialog("delete", item) },
-    !own && !room.private && model.has("reports") && { icon: "flag", text: "Report…", run: () => openDialog("report", item) },
-    mayBan(model, room, item.sender) && { icon: "ban", text: "Ban sender…", bad: true, run: () => openDialog("ban", item) },
+      { icon: "bookmark", text: t("messages.save"), key: "S", run: () => openDialog("save", item) },
+    model.has("reactions") && item.note?.reactions?.length &&
+      { icon: "users", text: t("messages.viewReactions"), run: () => openDialog("reactions", item) },
+    manages &&
+      { icon: "pin", text: pinned ? t("messages.unpin") : t("messages.pin"), key: "P", run: () => model.client.pin(room.id, item.seq, !pinned).catch(failed) },
+    (own || (manages && !room.direct)) &&
+      { icon: "trash", text: t("messages.delete"), key: "Delete", bad: true, run: () => openDialog("delete", item) },
+    !own && !room.private && model.has("reports") && { icon: "flag", text: t("messages.report"), run: () => openDialog("report", item) },
+    mayBan(model, room, item.sender) && { icon: "ban", text: t("messages.banSender"), bad: true, run: () => openDialog("ban", item) },
   ];
 }
 
@@ -36,10 +40,10 @@ function actionsOf(item, common) {
   const { me, conversation: room, leave, failed } = common;
   return [
     ...(room.lively && item.seq && !isErased(item) ? changesOf(item, common) : []),
-    leave && !room.saved && { icon: "dot", text: "Mark unread", key: "U", run: () => room.set({ marked_unread: true }).then(leave, failed) },
-    item.sender !== me && { icon: "user", text: "About the sender", key: "I", run: () => showProfile(item.sender) },
-    !isErased(item) && { icon: "copy", text: "Copy text", key: "C", run: () => copy(textOf(item)) },
-    { icon: "link", text: "Copy link", key: "L", run: () => copy(location.origin + addressOf(room.id, item.seq)) },
+    leave && !room.saved && { icon: "dot", text: t("messages.markUnread"), key: "U", run: () => room.set({ marked_unread: true }).then(leave, failed) },
+    item.sender !== me && { icon: "user", text: t("messages.viewProfile"), key: "I", run: () => showProfile(item.sender) },
+    !isErased(item) && { icon: "copy", text: t("messages.copyText"), key: "C", run: () => copy(textOf(item)) },
+    { icon: "link", text: t("common.copyLink"), key: "L", run: () => copy(location.origin + addressOf(room.id, item.seq)) },
   ].filter(Boolean);
 }
 
@@ -49,19 +53,21 @@ export const actionOf = (key, item, common) => actionsOf(item, common).find((act
 function readBy(item, { me, name, conversation: room }) {
   if (item.sender !== me || item.only || !room.receipts.size || room.direct) return "";
   const readers = room.readers(item.seq);
-  return `Read by ${readers.length} of ${room.receipts.size}${readers.length ? `: ${readers.map(name).map(isolated).join(", ")}` : ""}`;
+  const values = { read: readers.length, total: room.receipts.size, names: listOf(readers.map(name).map(isolated)) };
+  return readers.length ? t("messages.readByNames", values) : t("messages.readBy", values);
 }
 
 // With `all` it has the actions, otherwise only the emoji to react with.
 export const MessageMenu = ({ item, room: common, all, onEmoji, onClose }) =>
-  html`<${Menu} label="Message ${item.seq}" verb="React with" onEmoji=${onEmoji} onClose=${onClose} actions=${all ? actionsOf(item, common) : []}
-    foot=${[`Message ${count(item.seq)}, ${exactTime(item.time)}`, readBy(item, common)]} />`;
+  html`<${Menu} label=${t("messages.numbered", { number: String(item.seq) })} verb="react" onEmoji=${onEmoji} onClose=${onClose}
+    actions=${all ? actionsOf(item, common) : []}
+    foot=${[t("messages.numberAndTime", { number: item.seq, time: exactTime(item.time) }), readBy(item, common)]} />`;
 
 /** The buttons that appear on a message under the pointer or the keyboard focus. */
 export function MessageToolbar({ item, menu, setMenu, react, reply }) {
   const opens = (name) => ({ expanded: menu === name, onClick: () => setMenu(menu ? null : name) });
-  return html`<div class="acts" role="toolbar" aria-label="Message ${item.seq}">
-    ${react && html`<${IconButton} icon="smile" label="React" hint="+" ...${opens("react")} />`}
-    ${react && reply && html`<${IconButton} icon="reply" label="Reply" hint="R" onClick=${reply} />`}
-    <${IconButton} icon="more" label="More" ...${opens("more")} /></div>`;
+  return html`<div class="acts" role="toolbar" aria-label=${t("messages.numbered", { number: String(item.seq) })}>
+    ${react && html`<${IconButton} icon="smile" label=${t("messages.react")} hint="+" ...${opens("react")} />`}
+    ${react && reply && html`<${IconButton} icon="reply" label=${t("messages.reply")} hint="R" onClick=${reply} />`}
+    <${IconButton} icon="more" label=${t("messages.more")} ...${opens("more")} /></div>`;
 }

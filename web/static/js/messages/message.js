@@ -3,14 +3,16 @@ import { html, useLayoutEffect, useRef, useState } from "../ui/view.js";
 import { structureOf } from "../../sdk/index.js";
 import { AttachmentList } from "../attachments/attachment-list.js";
 import { filesOf, isVisual } from "../attachments/describe.js";
-import { clock, count, day, dayName, exactTime, plural } from "../lib/format.js";
+import { t } from "../i18n/translate.js";
+import { clock, count, day, dayName, exactTime } from "../lib/format.js";
 import { pressOnMessage, usesPointer } from "../shell/keyboard.js";
 import { Avatar, DeliveryStatus } from "../ui/avatar.js";
 import { Icon } from "../ui/icons.js";
 import { hash } from "../ui/identicon.js";
 import { lazy } from "../ui/lazy.js";
 import { foldReactions, isErased, isUnfinished, previewOf, sameReaction, textOf, typeOf } from "./entries.js";
-import { endsWithBlock, inOneLine, markdown, onlyEmoji, plain } from "./markdown.js";
+import { directionOf, endsWithBlock, inOneLine, markdown, onlyEmoji, plain } from "./markdown.js";
+import { SystemText } from "./system-messages.js";
 
 const LinkCard = lazy(() => import("./link-preview.js"), "LinkCard", "idle");
 const MessageMenu = lazy(() => import("./message-menu.js"), "MessageMenu", "idle");
@@ -26,7 +28,6 @@ const longPress = 450; // ms
 const longText = 900; // characters
 const longLines = 12;
 
-const rightToLeft = (text) => /^[^\p{L}]*[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/u.test(text);
 const isLong = (text) => text.length > longText || text.split("\n", longLines + 1).length > longLines;
 // A line that is longer than any bubble. The browser then need not measure the text to find the width.
 const isWide = (text) => /[ -~]{160}/.test(text);
@@ -43,22 +44,12 @@ export const joined = (a, b) =>
   b.time - a.time < joinWithin;
 
 export const DaySeparator = ({ time, onPick }) =>
-  html`<li class="day"><${onPick ? "button" : "span"} onClick=${onPick} title=${onPick && "Go to a date"}>${dayName(time)}<//></li>`;
+  html`<li class="day"><${onPick ? "button" : "span"} onClick=${onPick} title=${onPick && t("search.jumpToDate")}>${dayName(time)}<//></li>`;
 
-export const UnreadSeparator = ({ n }) => html`<li class="unread"><span>${count(n)} new</span></li>`;
+export const UnreadSeparator = ({ n }) => html`<li class="unread"><span>${t("messages.newCount", { count: n })}</span></li>`;
 
-// Each of the names in a notice opens its person's card. nameOf gave them to the text.
-export function SystemMessage({ item, text, nameOf }) {
-  const parts = [];
-  for (const user of new Set([item.sender, ...(item.changes ?? []).slice(0, 4).map((change) => change.user)])) {
-    const name = nameOf(user);
-    const at = text.indexOf(name);
-    if (at < 0) continue;
-    parts.push(text.slice(0, at), html`<span data-user=${user}>${name}</span>`);
-    text = text.slice(at + name.length);
-  }
-  return html`<li class="system" data-key=${keyOf(item)} data-seq=${item.seq}>${parts}${text}</li>`;
-}
+export const SystemMessage = ({ item, model }) =>
+  html`<li class="system" data-key=${keyOf(item)} data-seq=${item.seq}><${SystemText} entry=${item} model=${model} linked /></li>`;
 
 // room holds what all messages of a conversation have in common: who reads, names, what can be done.
 // With again it answers what the one above answers, too.
@@ -120,22 +111,23 @@ export function Message({ item, first, last, again, state, room }) {
   const className = Object.keys(classes).filter((key) => classes[key]).join(" ");
   return html`<li class=${className} data-key=${keyOf(item)} data-seq=${item.seq} tabindex="-1" ...${events}>
     ${faced && (first ? html`<${Avatar} id=${item.sender} name=${name} size="s" opens=${!bot} />` : html`<span></span>`)}
-    <div class="stack"><div class="bubble" dir=${rightToLeft(text) ? "rtl" : "ltr"}>
+    <div class="stack"><div class="bubble" dir=${directionOf(text, (all) => room.mentions(item, all))}
+      style=${edited ? { "--edited": JSON.stringify(t("messages.edited")) } : null}>
         ${bot ? html`<${WebhookAuthor} item=${item} room=${room} />` : faced && first
           ? html`<div class="name g${hash(item.sender) % 6}" dir="auto" translate="no" data-user=${item.sender}>${room.sender(item.sender)}</div>`
           : html`<span class="sr">${name}: </span>`}
         ${item.target > 0 && item.target !== room.thread && !again && !erased && html`<${Quote} seq=${item.target} room=${room} />`}
         ${copied && html`<${Origin} item=${item} room=${room} />`}
-        ${erased ? html`<p>Message deleted</p>` : html`<${Content} item=${item} room=${room} long=${classes.tall} />`}
+        ${erased ? html`<p>${t("messages.deleted")}</p>` : html`<${Content} item=${item} room=${room} long=${classes.tall} />`}
         ${preview?.url && html`<${LinkCard} item=${item} preview=${preview} room=${room} />`}
-        <span class="meta">${classes.pinned && html`<${Icon} name="pin" label="Pinned" />`}${edited && "edited "}
+        <span class="meta">${classes.pinned && html`<${Icon} name="pin" label=${t("messages.pinned")} />`}${edited && [t("messages.edited"), " "]}
           ${unfinished && html`<${StreamStatus} updated=${updated || item.time} client=${room.model.client} />`}
           <time dir="ltr" datetime=${new Date(item.time).toISOString()} title=${active && exactTime(item.time)}>${clock(item.time)}</time>
           ${mine && html`<${DeliveryStatus} state=${state} />`}</span>
         ${active && item.seq &&
           html`<${MessageToolbar} item=${item} menu=${menu} setMenu=${setMenu}
             react=${react} reply=${room.conversation.mayPost && (() => room.reply(item))} />`}</div>
-      ${reactions?.length > 0 && html`<ul class="reactions" aria-label="Reactions">
+      ${reactions?.length > 0 && html`<ul class="reactions" aria-label=${t("messages.reactions")}>
         ${foldReactions(reactions).map((r) => reaction(r, sameReaction(r.text, own), toggle, room, near && item))}</ul>`}
       ${replies > 0 && room.openThread && html`<${Replies} item=${item} room=${room} />`}
       ${state === "failed" && html`<${SendFailure} item=${item} room=${room} />`}</div>
@@ -173,7 +165,8 @@ function Content({ item, room, long }) {
   const draw = typeOf(item) === "text/markdown" ? markdown : plain;
   return html`${files.length > 0 && html`<${AttachmentList} item=${item} files=${files} room=${room} />`}
     <div class=${long && !open ? "text long" : "text"}>${draw(textOf(item), (text) => room.mentions(item, text))}</div>
-    ${long && html`<button class="more" onClick=${() => setOpen(!open)} aria-expanded=${!!open}>${open ? "Show less" : "Show all"}</button>`}`;
+    ${long && html`<button class="more" onClick=${() => setOpen(!open)} aria-expanded=${!!open}>
+      ${open ? t("messages.showLess") : t("messages.showAll")}</button>`}`;
 }
 
 // near is the message while the pointer or the focus is on it.
@@ -184,13 +177,13 @@ const reaction = ({ text, count: n }, own, toggle, room, near) => html`<li key=$
 
 const Replies = ({ item, room }) => html`<button class="replies" onClick=${() => room.openThread(item)}>
   ${item.note.repliers?.map((user) => html`<${Avatar} key=${user} id=${user} name=${room.fullName(user)} size="xs" />`)}
-  <b>${plural(item.note.replies, "reply", "replies")}</b></button>`;
+  <b>${t("messages.replyCount", { count: item.note.replies })}</b></button>`;
 
 // The message that is answered, in one line. It is read when it is not here.
 function Quote({ seq, room }) {
   const quoted = room.find(seq);
-  const absent = quoted ? "An earlier message" : "…";
+  const line = quoted?.sender ? inOneLine(quoted) : quoted ? t("messages.earlier") : "…";
   return html`<button class="quote" onClick=${() => room.jump(seq)}>
     <b translate="no">${quoted?.sender && room.name(quoted.sender)}</b>
-    <span class="cut" dir="auto">${quoted?.sender ? inOneLine(quoted) : absent}</span></button>`;
+    <span class="cut" dir=${directionOf(line, (all) => room.mentions(quoted, all))}>${line}</span></button>`;
 }

@@ -1,7 +1,8 @@
 // Who has reacted to a message. room is what all messages of a conversation share.
 import { html, useEffect, useState } from "../ui/view.js";
 import { whoReacted } from "../../sdk/sharing.js";
-import { count, plural } from "../lib/format.js";
+import { rich, t } from "../i18n/translate.js";
+import { count, listOf } from "../lib/format.js";
 import { useChanges } from "../lib/observable.js";
 import { isolated } from "../people/names.js";
 import { Avatar } from "../ui/avatar.js";
@@ -10,8 +11,6 @@ import { foldReactions } from "./entries.js";
 
 const hintNames = 5;
 const pageNames = 50; // each of them may cost a request for the name
-
-const listed = new Intl.ListFormat("en");
 
 /** Covers the button of a reaction, and gives it the first names as a hint once the pointer is on it. */
 export function ReactionTooltip({ item, text, n, room }) {
@@ -25,8 +24,9 @@ export function ReactionTooltip({ item, text, n, room }) {
     return () => (current = false);
   }, [wanted, item.note]);
   const others = n - who.length;
-  const names = [...who.map(({ user }) => isolated(room.name(user))), ...(who.length && others > 0 ? [plural(others, "other")] : [])];
-  return html`<span class="hinted" title=${listed.format(names)} onPointerMove=${() => setWanted(true)}></span>`;
+  const names = who.map(({ user }) => isolated(room.name(user)));
+  if (who.length && others > 0) names.push(t("reactions.others", { count: others }));
+  return html`<span class="hinted" title=${listOf(names)} onPointerMove=${() => setWanted(true)}></span>`;
 }
 
 /** Lists them all, by emoji. at is the emoji that is shown first. */
@@ -51,13 +51,18 @@ export function ReactionsDialog({ model, room, item, at = "", onClose }) {
     setText(next);
   };
   const tab = (reaction) => html`<button type="button" aria-pressed=${reaction.text === text} onClick=${() => choose(reaction.text)}>
-    <bdi>${reaction.text || "All"}</bdi> <span class="num">${count(reaction.count)}</span></button>`;
+    <bdi>${reaction.text || t("reactions.all")}</bdi> <span class="num">${count(reaction.count)}</span></button>`;
+  const nameOf = (user) => {
+    const name = html`<bdi translate="no">${people.name(user)}</bdi>`;
+    return user === me ? rich("reactions.ownName", { name }) : name;
+  };
   const row = ({ user, text: emoji }) => html`<li key=${user}><button type="button" class="rowb" data-user=${user} onClick=${onClose}>
     <${Avatar} id=${user} name=${people.name(user)} size="s" />
-    <span class="grow cut"><bdi translate="no">${people.name(user)}</bdi>${user === me && " (you)"}</span><bdi class="emoji cut">${emoji}</bdi></button></li>`;
-  return html`<${InfoDialog} title="Who reacted" onClose=${onClose}>
-    <div class="seg reacted" role="group" aria-label="Show">${[all, ...reactions].map(tab)}</div>
-    <ul class="picks scroll" tabindex="0" aria-label="People">${list?.who.map(row)}
-      ${list?.who.length === 0 && html`<li class="soft">${list.failed ? "This cannot be read now." : "Nobody any more."}</li>`}
-      ${list?.before && html`<li><button type="button" class="btn bare s" onClick=${() => setBefore(list.before)}>Show more</button></li>`}</ul><//>`;
+    <span class="grow cut">${nameOf(user)}</span><bdi class="emoji cut">${emoji}</bdi></button></li>`;
+  return html`<${InfoDialog} title=${t("messages.reactions")} onClose=${onClose}>
+    <div class="seg reacted" role="group" aria-label=${t("reactions.filter")}>${[all, ...reactions].map(tab)}</div>
+    <ul class="picks scroll" tabindex="0" aria-label=${t("reactions.people")}>${list?.who.map(row)}
+      ${list?.who.length === 0 && html`<li class="soft">${list.failed ? t("reactions.failed") : t("reactions.none")}</li>`}
+      ${list?.before && html`<li><button type="button" class="btn bare s" onClick=${() => setBefore(list.before)}>${t("common.showMore")}</button></li>`}
+    </ul><//>`;
 }

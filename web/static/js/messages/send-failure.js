@@ -1,17 +1,18 @@
 import { html } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { copy } from "../lib/clipboard.js";
 import { failures } from "./use-messages.js";
 
 /**
  * Returns the text for an error, and whether sending the message again can help.
- * @param {{code: string, message: string}} [error]
+ * @param {{code: string, reason?: string}} [error]
  */
 function explain(error) {
-  const reason = error?.code === "forbidden" && error.message.match(/^message rejected: (.+)/)?.[1]; // from the before-send webhook
-  if (reason) return [reason, false];
-  // The server stores a rejection without its reason, which is lost if the first response did not arrive.
-  const unexplained = error?.code === "forbidden" && error.message.startsWith("an earlier request");
-  return (!unexplained && failures[error?.code]) || ["Not sent.", true];
+  const unexplained = [t("messages.notSent"), true];
+  if (error?.code !== "forbidden") return failures[error?.code] ?? unexplained;
+  // The cause of a rejection can be lost if the first response did not arrive. Another attempt reveals it.
+  return error.reason ? [errorText(error), false] : unexplained;
 }
 
 /**
@@ -26,7 +27,7 @@ export function SendFailure({ item, room: { model, conversation } }) {
   };
   const discard = () => model.client.discard(item.id) && conversation.discarded(item.id);
   return html`<p class="why"><span dir="auto">${why}</span><span>
-    ${retryable && html`<button class="btn bare s" onClick=${retry}>Try again</button>`}
-    <button class="btn bare s" onClick=${() => copy(item.text)}>Copy text</button>
-    <button class="btn bare s bad" onClick=${discard}>Delete</button></span></p>`;
+    ${retryable && html`<button class="btn bare s" onClick=${retry}>${t("common.retry")}</button>`}
+    <button class="btn bare s" onClick=${() => copy(item.text)}>${t("messages.copyText")}</button>
+    <button class="btn bare s bad" onClick=${discard}>${t("common.delete")}</button></span></p>`;
 }

@@ -1,5 +1,6 @@
 // The label of a streamed message that its author has not finished.
 import { html, useEffect, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 
 const interruptedAfter = 60_000; // ms without an update; the same as streamTimeout in the SDK
 
@@ -13,6 +14,6 @@ export function StreamStatus({ updated, client }) {
     return () => clearTimeout(timer);
   }, [updated, checks]);
   return left > 0
-    ? html`<span class="stream-status writing">Writing…</span>`
-    : html`<span class="stream-status" title="The sender stopped before finishing this message.">Interrupted</span>`;
+    ? html`<span class="stream-status writing">${t("messages.streaming")}</span>`
+    : html`<span class="stream-status" title=${t("messages.interruptedHint")}>${t("messages.interrupted")}</span>`;
 }

@@ -4,10 +4,12 @@ import { html, useMemo, useRef, useState } from "../ui/view.js";
 import { findMentions, structureOf } from "../../sdk/index.js";
 import { rosterOf } from "../composer/mentions.js";
 import { Encryption } from "../encryption/loader.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 import { lazy } from "../ui/lazy.js";
 import { isMessage, showsOutside } from "./entries.js";
 import { DaySeparator, joined, keyOf, Message, UnreadSeparator, newDay, SystemMessage } from "./message.js";
-import { gather, noticeText } from "./system-messages.js";
+import { gather, isSystemMessage } from "./system-messages.js";
 
 const dialogs = {
   ban: lazy(() => import("../moderation/dialogs.js"), "BanDialog"),
@@ -19,11 +21,11 @@ const dialogs = {
 };
 
 export const failures = {
-  timeout: ["Not sent after a day of trying.", true],
-  forbidden: ["You can only read here now.", false],
-  not_found: ["You are no longer in this conversation.", false],
-  conflict: ["Not sent: the server was restored.", false],
-  too_large: ["The message is too long.", false],
+  timeout: [t("messages.sendTimedOut"), true],
+  forbidden: [t("messages.cannotPost"), false],
+  not_found: [t("messages.notMember"), false],
+  conflict: [t("messages.serverRestored"), false],
+  too_large: [t("messages.tooLong"), false],
 };
 
 // jump goes to a message, openThread to what answers one. In a thread it is the message that began
@@ -44,7 +46,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   );
   const made = useRef(new WeakMap());
   const arrange = (entries, pending) => {
-    const shown = entries.filter((entry) => isMessage(entry) || noticeText(entry, common.name));
+    const shown = entries.filter((entry) => isMessage(entry) || isSystemMessage(entry));
     return [...gather(model.privacy?.fold(shown, made.current) ?? shown, made.current), ...pending.filter((message) => thread || showsOutside(message))];
   };
   const render = (item, before, after) => {
@@ -58,9 +60,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
         ? html`<${Message} key=${keyOf(item)} item=${item} room=${common} state=${stateOf(item, model, room)}
             first=${isFirstNew || !joined(before, item)} last=${beforeNew || !joined(item, after)}
             again=${joined(before, item) && before.target === item.target} />`
-        : !item.run &&
-          html`<${SystemMessage} key=${keyOf(item)} item=${item} text=${noticeText(item, common.name, (user) => people.invited(user))}
-            nameOf=${common.name} />`,
+        : !item.run && html`<${SystemMessage} key=${keyOf(item)} item=${item} model=${model} />`,
     ];
   };
   const version = useMemo(
@@ -70,7 +70,7 @@ export function useMessages({ model, room, log = room.log, draft, jump, openThre
   const over = [
     failure &&
       html`<p class="note bad toast" role="alert"><span class="grow">${failure}</span>
-        <button class="btn bare s" onClick=${() => setFailure(null)}>Close</button></p>`,
+        <button class="btn bare s" onClick=${() => setFailure(null)}>${t("common.close")}</button></p>`,
     dialog &&
       html`<${dialogs[dialog.kind]} key=${dialog.kind + dialog.item.seq} ...${dialog} model=${model} room=${room} onClose=${() => setDialog(null)} />`,
   ];
@@ -89,11 +89,11 @@ function stateOf(item, model, room) {
 // What all messages of a conversation have in common.
 function shared({ model, room, draft, setFailure, setDialog, leave, takenBack }) {
   const { me, people, client } = model;
-  const name = (user) => (user === me ? "You" : people.name(user));
+  const name = (user) => (user === me ? t("common.you") : people.name(user));
   const { members, complete } = rosterOf(room);
   const writable = room.lively && room.writable && !room.row.blocked;
   const pins = new Set(room.info?.pinned);
-  const failed = (error) => setFailure(error.message);
+  const failed = (error) => setFailure(errorText(error));
   const openDialog = (kind, item, at) => setDialog({ kind, item, at, takenBack });
   return {
     model,

@@ -1,4 +1,5 @@
 import { html, useState } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { FormDialog } from "../ui/dialog.js";
 
 const field = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
@@ -11,7 +12,7 @@ export function GoToDate({ model, room, at, onClose }) {
     if (entries.length) at.current.go(entries[0].seq, true);
     else at.current.newest();
   };
-  return html`<${FormDialog} title="Go to a date" button="Go" disabled=${!date} run=${run} onClose=${onClose}>
+  return html`<${FormDialog} title=${t("search.jumpToDate")} button=${t("search.go")} disabled=${!date} run=${run} onClose=${onClose}>
     <input class="input" type="date" value=${date} max=${field(Date.now())}
-      onInput=${(event) => setDate(event.target.value)} aria-label="Date" /></${FormDialog}>`;
+      onInput=${(event) => setDate(event.target.value)} aria-label=${t("search.date")} /></${FormDialog}>`;
 }

@@ -1,10 +1,11 @@
 // What a text in the box above the list may mean: a conversation, a person, or words of messages.
 import { html } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { ConversationRow } from "../list/conversation-row.js";
 import { folded } from "../people/names.js";
 import { knownAs, merged, Person, usePeople } from "../people/user-search.js";
 import { addressOf } from "../shell/links.js";
-import { SearchResults, OnlyOpen } from "./results.js";
+import { SearchResults, EncryptedChatsNote } from "./results.js";
 import { isQuery, says, useSearch } from "./use-search.js";
 
 const roomsMax = 8;
@@ -26,16 +27,16 @@ export function QuickSwitcher({ model, query, open, go }) {
   const others = merged(knownAs(model, query, [me, ...known]), remote.users, [me, ...listed]);
   const [found, more] = useSearch(model, query);
   const nothing = !rooms.length && !others.length && !remote.waiting && !found?.hits.length && (found || !model.has("search") || !isQuery(query));
-  const none = model.has("search") && !isQuery(query) ? "Type more to search the messages." : undefined;
+  const none = model.has("search") && !isQuery(query) ? t("search.keepTyping") : undefined;
   const row = (room) => html`<${ConversationRow} key=${room.id} model=${model} room=${room} open=${open === room} go=${go} />`;
   const person = (user) => html`<li key=${user}>
     <button onClick=${() => go(addressOf(model.directID(user)))}>
       <${Person} people=${people} user=${user} presence=${model.presence(user)} /></button></li>`;
   return html`<div class="scroll finder">
-    ${rooms.length > 0 && html`<h3>Conversations</h3><ul role="list">${rooms.map(row)}</ul>`}
-    ${others.length > 0 && html`<h3>People</h3><ul class="found">${others.map(person)}</ul>`}
-    ${(found?.hits.length > 0 || more) && html`<h3>Messages</h3>
+    ${rooms.length > 0 && html`<h3>${t("search.conversations")}</h3><ul role="list">${rooms.map(row)}</ul>`}
+    ${others.length > 0 && html`<h3>${t("search.people")}</h3><ul class="found">${others.map(person)}</ul>`}
+    ${(found?.hits.length > 0 || more) && html`<h3>${t("search.messages")}</h3>
       <${SearchResults} model=${model} entries=${found.hits} where onPick=${({ conv, seq }) => go(addressOf(conv, seq))} onMore=${more} />`}
     ${nothing && html`<div class="void"><p role="status">${says(found ?? { hits: [] }, none)}</p></div>`}
-    <${OnlyOpen} model=${model} /></div>`;
+    <${EncryptedChatsNote} model=${model} /></div>`;
 }

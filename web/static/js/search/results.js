@@ -1,4 +1,5 @@
 import { html } from "../ui/view.js";
+import { t } from "../i18n/translate.js";
 import { since } from "../lib/format.js";
 import { blankSigns, inOneLine, weave } from "../messages/markdown.js";
 
@@ -12,13 +13,14 @@ function marked({ text, marks = [] }) {
 // Messages as a list, of which one is visited by a press. With `where` each names its conversation.
 export function SearchResults({ model, entries, where, onPick, onMore }) {
   const hit = (entry) => html`<li key="${entry.conv} ${entry.seq}"><button onClick=${() => onPick(entry)}>
-    <span class="line"><b class="cut" dir="auto">${model.people.name(entry.sender)}</b><time class="soft num">${since(entry.time)}</time></span>
+    <span class="line"><b class="cut" dir="auto" translate="no">${model.people.name(entry.sender)}</b>
+      <time class="soft num">${since(entry.time)}</time></span>
     ${where && html`<span class="soft cut" dir="auto">${model.titleOf(entry.type ? { conv: entry.conv } : entry)}</span>`}
     <span dir="auto">${entry.type ? inOneLine(entry) : marked(entry)}</span></button></li>`;
   return html`<ol class="scroll hits">${entries.map(hit)}
-    ${onMore && html`<li key="more"><button class="btn bare" onClick=${onMore}>Show more</button></li>`}</ol>`;
+    ${onMore && html`<li key="more"><button class="btn bare" onClick=${onMore}>${t("common.showMore")}</button></li>`}</ol>`;
 }
 
-/** Stands by a search of the service, for those who have private conversations. */
-export const OnlyOpen = ({ model }) =>
-  model.privacy?.inUse && html`<p class="soft small only-open">The server sees these words. Private conversations are searched from within one.</p>`;
+/** Tells users who have encrypted conversations that a search on the server does not cover them. */
+export const EncryptedChatsNote = ({ model }) =>
+  model.privacy?.inUse && html`<p class="soft small only-open">${t("search.onServer")}</p>`;

@@ -1,13 +1,14 @@
 // Search in the messages, beside a conversation.
 import { html, useEffect, useMemo, useRef, useState } from "../ui/view.js";
 import { visit } from "../details/pins-panel.js";
+import { locale, t } from "../i18n/translate.js";
 import { addressOf } from "../shell/links.js";
 import { Icon } from "../ui/icons.js";
 import { Panel } from "../ui/panel.js";
-import { SearchResults, OnlyOpen } from "./results.js";
+import { SearchResults, EncryptedChatsNote } from "./results.js";
 import { isQuery, says, useSearch } from "./use-search.js";
 
-const spans = [["", "Any time"], [7, "Past week"], [31, "Past month"], [366, "Past year"]];
+const spans = [["", t("search.anyTime")], [7, t("search.pastWeek")], [31, t("search.pastMonth")], [366, t("search.pastYear")]];
 
 const Select = ({ label, value, options, onPick }) =>
   html`<select aria-label=${label} value=${value} onChange=${(event) => onPick(event.target.value)}>
@@ -24,7 +25,7 @@ export function SearchPanel({ model, room, at, go, onClose }) {
   // The words stand last, since an open quote takes all that follows.
   const text = isQuery(words) ? [from && `from:${from}`, days && `after:${day(days)}`, words].filter(Boolean).join(" ") : "";
   // What is typed in a private conversation stays on the device, also when the search is widened.
-  const wide = room.private ? "All private conversations" : "All conversations";
+  const wide = room.private ? t("search.allEncrypted") : t("search.all");
   const [found, more] = useSearch(model, text, here ? room.id : undefined, room.private && !here);
   useEffect(() => box.current.focus(), []);
   const { people } = model;
@@ -32,22 +33,22 @@ export function SearchPanel({ model, room, at, go, onClose }) {
     () =>
       (room.info?.members ?? [])
         .map(({ user }) => [user, people.name(user)])
-        .sort(([, a], [, b]) => a.localeCompare(b)),
+        .sort(([, a], [, b]) => a.localeCompare(b, locale)),
     [room.info, people.version],
   );
-  const idle = text ? "Searching…" : "This device searches. The server sees nothing of it.";
+  const idle = text ? t("search.searching") : t("search.onDevice");
   const pick = (hit) => {
     if (hit.conv === room.id) visit(at, hit.seq, onClose);
     else go(addressOf(hit.conv, hit.seq));
   };
-  return html`<${Panel} title="Search" onClose=${onClose}><div class="pad find">
+  return html`<${Panel} title=${t("common.search")} onClose=${onClose}><div class="pad find">
       <label class="seek"><${Icon} name="search" s />
-        <input ref=${box} type="search" aria-label="Search messages" value=${words} onInput=${(event) => setWords(event.target.value)} /></label>
+        <input ref=${box} type="search" aria-label=${t("search.field")} value=${words} onInput=${(event) => setWords(event.target.value)} /></label>
       <div class="chips">
         <button aria-pressed=${here} onClick=${() => setHere(!here)}><span class="cut">${here ? model.title(room) : wide}</span></button>
-        <${Select} label="From" value=${from} options=${[["", "Anyone"], ...members]} onPick=${setFrom} />
-        <${Select} label="When" value=${days} options=${spans} onPick=${setDays} /></div>
+        <${Select} label=${t("search.sender")} value=${from} options=${[["", t("search.anyone")], ...members]} onPick=${setFrom} />
+        <${Select} label=${t("search.period")} value=${days} options=${spans} onPick=${setDays} /></div>
       <p class="soft" role="status">${found ? says(found) : room.private && idle}</p>
-      ${!here && !room.private && html`<${OnlyOpen} model=${model} />`}</div>
+      ${!here && !room.private && html`<${EncryptedChatsNote} model=${model} />`}</div>
     ${(found?.hits.length > 0 || more) && html`<${SearchResults} entries=${found.hits} model=${model} where=${!here} onPick=${pick} onMore=${more} />`}<//>`;
 }

@@ -1,5 +1,7 @@
 // Reads what a search finds, while somebody types.
 import { useEffect, useState } from "../ui/view.js";
+import { errorText } from "../i18n/error-text.js";
+import { t } from "../i18n/translate.js";
 
 const pause = 200; // ms after a key
 const readsMax = 10; // until something is found
@@ -21,7 +23,7 @@ export function useFound(read, asked, wait) {
     if (!asked) return setFound(null);
     let over = false;
     const show = (page) => over || setFound(page);
-    const timer = setTimeout(() => ask().then(show, (error) => show({ hits: [], error: error.message })), wait);
+    const timer = setTimeout(() => ask().then(show, (error) => show({ hits: [], error: errorText(error) })), wait);
     return () => {
       over = true;
       clearTimeout(timer);
@@ -50,9 +52,9 @@ export const useSearch = (model, text, conv, allPrivate = false) =>
     pause,
   );
 
-export function says({ hits, before, partial, error }, none = "Nothing found.") {
+export function says({ hits, before, partial, error }, none = t("common.noResults")) {
   if (error) return error;
-  if (!hits.length && partial) return "Not everything can be searched now. Try again in a moment.";
-  if (!hits.length) return before ? "Nothing found so far." : none;
-  return `${hits.length}${before ? "+" : ""} ${hits.length === 1 ? "message" : "messages"}`;
+  if (!hits.length && partial) return t("search.partial");
+  if (!hits.length) return before ? t("search.noResultsYet") : none;
+  return before ? t("search.countAtLeast", { count: hits.length }) : t("search.count", { count: hits.length });
 }
